@@ -10,17 +10,17 @@ t.test('an election is recorded with its reason on the node that started it', as
   let nowMs = 5;
   const histories = new GroupHistories('me', () => nowMs);
   t.same(histories.of(1), {});
-  histories.note(1, changed('follower', 'preCandidate', 'electionTimeout'));
-  histories.note(1, changed('preCandidate', 'candidate', 'preVoteWon'));
-  histories.note(1, changed('candidate', 'leader', 'electionWon'));
-  histories.note(1, { kind: 'leaderChanged', term: 2, leader: 'me' });
+  histories.track(1, changed('follower', 'preCandidate', 'electionTimeout'));
+  histories.track(1, changed('preCandidate', 'candidate', 'preVoteWon'));
+  histories.track(1, changed('candidate', 'leader', 'electionWon'));
+  histories.track(1, { kind: 'leaderChanged', term: 2, leader: 'me' });
   const election = { atMs: 5, term: 2, leader: 'me', reason: 'electionTimeout' };
   t.same(histories.of(1), { election });
   nowMs = 9;
-  histories.note(1, changed('leader', 'follower', 'quorumLost'));
-  histories.note(1, { kind: 'leaderChanged', term: 2, leader: undefined });
+  histories.track(1, changed('leader', 'follower', 'quorumLost'));
+  histories.track(1, { kind: 'leaderChanged', term: 2, leader: undefined });
   t.same(histories.of(1), { election, stoodDown: { atMs: 9, reason: 'quorumLost' } });
-  histories.note(1, { kind: 'leaderChanged', term: 3, leader: 'other' });
+  histories.track(1, { kind: 'leaderChanged', term: 3, leader: 'other' });
   t.same(
     histories.of(1).election,
     { atMs: 9, term: 3, leader: 'other' },

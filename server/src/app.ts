@@ -21,7 +21,7 @@ import { type RunningBackups, startBackups } from './backup/start-backups.ts';
 import { ClusterClock } from './cluster-clock.ts';
 import type { CommandContext } from './commands/command-context.ts';
 import { DirectoryView } from './commands/directory-view.ts';
-import { noteUse } from './commands/note-use.ts';
+import { trackUse } from './commands/track-use.ts';
 import { type Config, pageOrigins } from './config.ts';
 import type { NodeStatus } from './control/control-messages.ts';
 import { startControl } from './control/start-control.ts';
@@ -232,7 +232,7 @@ function compose(
       connectedPeers(cluster)
         .slice(0, FRAME_NODES_MAX)
         .map(({ name }) => name),
-    noteUse: (user) => noteUse(commands, user),
+    trackUse: (user) => trackUse(commands, user),
     deviceActive: ({ user, device }) => view.deviceActive(user, device),
     nowMs,
     level: () => cluster.level,

@@ -7,7 +7,7 @@ import { text } from 'node:stream/consumers';
 import { until } from '@rockpool/system/testing';
 import t, { type Test } from 'tap';
 import { Certificate } from '../src/launcher/certificate.ts';
-import { certificateFindings } from '../src/launcher/certificate-notes.ts';
+import { certificateFindings } from '../src/launcher/certificate-status.ts';
 import { certificateOf } from './kit/certificates.ts';
 
 const HOST = 'localhost';

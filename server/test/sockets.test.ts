@@ -274,7 +274,7 @@ function gateway(active = async () => false, monotonicMs = () => 0) {
     counters,
     otherNodes: () => ['2', '3'],
     deviceActive: active,
-    noteUse: async (user) => void used.push(user),
+    trackUse: async (user) => void used.push(user),
     monotonicMs,
     nowMs: () => clock.nowMs,
     level: () => 2,

@@ -27,7 +27,7 @@ export interface BatchWriterOptions<E extends Error> {
   readonly failWith: FailWith<E>;
   readonly onPoison: (error: E) => void;
   /** Stores the number of a durable batch elsewhere. The batch counts as written only when this resolves. */
-  readonly note?: (batch: number) => Promise<void>;
+  readonly track?: (batch: number) => Promise<void>;
   /** Low-priority operations to add to the next batch; they never cause a batch themselves. */
   readonly company?: () => readonly Operation[];
 }
@@ -137,7 +137,7 @@ export class BatchWriter<E extends Error> {
     try {
       await this.#store.write(batch.operations);
       this.times.end();
-      await this.#options.note?.(this.#lastBatch);
+      await this.#options.track?.(this.#lastBatch);
     } catch (error) {
       this.#flushing = undefined;
       const failure = this.#options.failWith(

@@ -58,7 +58,7 @@ export class LastBatch {
   }
 
   /** Resolves when the number survives the end of this process. */
-  async note(batch: number): Promise<void> {
+  async track(batch: number): Promise<void> {
     if (this.#isCondemned) return;
     this.#file.write(batch % 2 === 0 ? 0 : 1, batch);
     if (this.#sync) await this.#file.sync();

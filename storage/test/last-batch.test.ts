@@ -19,7 +19,7 @@ async function known(path: string): Promise<number | undefined> {
 
 async function noted(path: string, batches: readonly number[], sync = false): Promise<void> {
   const last = await LastBatch.open(path, { sync });
-  for (const batch of batches) await last.note(batch);
+  for (const batch of batches) await last.track(batch);
   await last.close();
 }
 
@@ -68,9 +68,9 @@ t.test(
   async (t) => {
     const path = await freshPath();
     const last = await LastBatch.open(path, { sync: false });
-    await last.note(1);
+    await last.track(1);
     await last.condemn();
-    for (const batch of [2, 3, 4]) await last.note(batch);
+    for (const batch of [2, 3, 4]) await last.track(batch);
     await last.close();
     const again = await LastBatch.open(path, { sync: false });
     refusal(t, again, 4);

@@ -14,7 +14,7 @@ import {
 import { logKeys, rowKeys } from '../src/base/store/row-keys.ts';
 import { encodeFileUse, newFileUse } from '../src/blocks/files/file-use.ts';
 import { FILES_READ_AT_START_MAX } from '../src/blocks/limits.ts';
-import { noteTransfer } from '../src/features/files/transfer-history.ts';
+import { trackTransfer } from '../src/features/files/transfer-history.ts';
 import { FOR_ALL } from '../src/mailbox/key-rules.ts';
 import { boxesOf } from '../src/mailbox/pool-boxes.ts';
 import { logIdOf } from '../src/records/logs/device-log.ts';
@@ -126,7 +126,7 @@ async function noteTransfers({ engine, pool, openPool, world }: TestClient) {
   if (values === undefined) throw new Error('the owner is not signed in');
   const notes = pool.files.slice(-TRANSFERS_MAX).map((entry) => {
     const place = { poolId: openPool.id, deviceId: openPool.deviceId, timeMs: entry.timeMs };
-    return noteTransfer(values, entry, place, { direction: 'sent' });
+    return trackTransfer(values, entry, place, { direction: 'sent' });
   });
   await world.time.settled(Promise.all(notes));
 }

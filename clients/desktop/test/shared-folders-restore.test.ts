@@ -5,7 +5,7 @@ import t from 'tap';
 import {
   countsOf,
   devicesOf,
-  noteToldBefore,
+  trackToldBefore,
 } from '../src/features/shared-folders/folder-facts.ts';
 import { giveUp, restoreFiles } from '../src/features/shared-folders/folder-past.ts';
 import { freeFiles } from '../src/features/shared-folders/folder-waits.ts';
@@ -94,7 +94,7 @@ t.test('what was sent before a pause stays in the status until it is undone', as
     a.write(path, `damaged ${path}`);
     await until('it is seen', () => a.state === 'emptied' || b.tree()?.[path] !== text);
   }
-  noteToldBefore(a.folder);
+  trackToldBefore(a.folder);
   await a.folder.resume('fetch');
   await network.agree();
   const timeMs = (countsOf(a.folder).toldBefore?.sinceMs ?? 0) - 1;

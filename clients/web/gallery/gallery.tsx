@@ -15,11 +15,11 @@ import { ServicesContext } from '../src/platform/services.ts';
 import { App } from '../src/start/page.tsx';
 import { accented } from './accented.ts';
 import { APP_PAGES, pretendApp } from './app-scenes.tsx';
+import { BANNER_PAGES, pretendBanner } from './banner-scenes.tsx';
 import { Components } from './components.tsx';
 import { connectionReports } from './connection-reports.ts';
 import { LockedPage, lock, storage } from './fake-lock.tsx';
 import { fakeRockpool } from './fake-rockpool.ts';
-import { NOTE_PAGES, pretendNote } from './note-scenes.tsx';
 import { pretendNotifications } from './notification-scenes.ts';
 import { me } from './own-devices.ts';
 import { withPseudoData } from './pseudo-data.ts';
@@ -28,7 +28,7 @@ import '../src/ui/tokens.css';
 
 const PAGES: Readonly<Record<string, ComponentType>> = {
   ...APP_PAGES,
-  ...NOTE_PAGES,
+  ...BANNER_PAGES,
   components: Components,
   locked: LockedPage,
   'phone-welcome': PhoneWelcome,
@@ -56,7 +56,7 @@ pretendApp(name);
 const language = search.get('language') ?? undefined;
 const isPseudo = language !== undefined && language in pseudoTranslations;
 const inLanguage = isPseudo ? withPseudoData : (rockpool: Rockpool) => rockpool;
-const forNote = pretendNote(name, isPseudo ? accented : (text) => text);
+const forBanner = pretendBanner(name, isPseudo ? accented : (text) => text);
 
 const content = () =>
   scene === undefined ? (
@@ -83,7 +83,7 @@ const content = () =>
         isBorrowed: name === 'borrowed-welcome',
         isStartedAnew: false,
         isAccountClosed: name === 'account-closed',
-        ...forNote,
+        ...forBanner,
       }}
     >
       <Page />

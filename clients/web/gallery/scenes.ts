@@ -7,6 +7,7 @@ import {
   type PoolView,
 } from '@rockpool/client-core';
 import { appScenes } from './app-scenes.tsx';
+import { bannerScenes } from './banner-scenes.tsx';
 import { boardScenes } from './board-scenes.ts';
 import { chatScenes } from './chat-scenes.ts';
 import { ada, leo, members, relayed, unreachable, withoutRelay } from './example-members.ts';
@@ -15,7 +16,6 @@ import { fileScenes } from './file-scenes.ts';
 import { liveScenes } from './live-scenes.ts';
 import { mailboxScenes } from './mailbox-scenes.ts';
 import { messageScenes } from './message-scenes.ts';
-import { noteScenes } from './note-scenes.tsx';
 import { notificationScenes } from './notification-scenes.ts';
 import { DAY_MS, me, NOW_MS } from './own-devices.ts';
 import { emptyOwnPool, ownPoolScenes } from './own-pool-scenes.ts';
@@ -437,4 +437,4 @@ const screens: Readonly<Record<string, ClientView>> = {
   'long-recent': { ...home, pools: [{ ...pool, entries: manyEntries.slice(-250) }] },
 };
 
-export const scenes = { ...screens, ...noteScenes(screens) };
+export const scenes = { ...screens, ...bannerScenes(screens) };

@@ -294,7 +294,7 @@ export class Driver implements MemberHooks {
 
   event(group: number, event: RaftEvent): void {
     const { logger, self } = this.#ports;
-    this.history.note(group, event);
+    this.history.track(group, event);
     switch (event.kind) {
       case 'roleChanged':
         logger.debug({ group, ...event }, 'role changed');

@@ -19,7 +19,7 @@ export class GroupHistories {
     return this.#groups.get(group) ?? {};
   }
 
-  note(group: number, event: RaftEvent): void {
+  track(group: number, event: RaftEvent): void {
     if (event.kind === 'roleChanged') {
       const { from, to, reason } = event;
       // A campaign begins when a follower becomes a pre-candidate; the reasons of later role changes do not

@@ -107,7 +107,7 @@ export class GroupMember {
       for (const { read } of ready.reads) this.#hooks.readConfirmed(this.group, read);
       for (const read of ready.failedReads) this.#hooks.readFailed(this.group, read);
       for (const to of ready.snapshotsFor) this.#hooks.sendSnapshot(this.group, to);
-      for (const event of ready.events) this.#noteEvent(event);
+      for (const event of ready.events) this.#trackEvent(event);
       if (ready.apply.length > 0) this.#applying = this.#applyPage(ready.apply);
     }
   }
@@ -182,7 +182,7 @@ export class GroupMember {
     return this.#stopped ? Promise.resolve() : this.#store.clearInactiveSide(this.group);
   }
 
-  #noteEvent(event: RaftEvent): void {
+  #trackEvent(event: RaftEvent): void {
     if (event.kind !== 'snapshotNotNeeded') {
       this.#hooks.event(this.group, event);
       return;

@@ -70,7 +70,7 @@ export class TickWheel {
     const elapsedMs = nowMs - this.#lastMs;
     this.#lastMs = nowMs;
     const lagMs = elapsedMs - due * tickMs;
-    this.#note(lagMs, nowMs);
+    this.#track(lagMs, nowMs);
     this.#untickedMs = Math.min(this.#untickedMs + elapsedMs, (due + CATCH_UP_TICKS_MAX) * tickMs);
     const ticks = Math.floor(this.#untickedMs / tickMs + EARLY_SHARE);
     this.#untickedMs -= ticks * tickMs;
@@ -84,7 +84,7 @@ export class TickWheel {
     });
   }
 
-  #note(lagMs: number, nowMs: number): void {
+  #track(lagMs: number, nowMs: number): void {
     if (nowMs - this.#windowStartMs >= LAG_WINDOW_MS) {
       this.#windowStartMs = nowMs;
       this.#lagBeforeMs = this.#lagMs;

@@ -92,7 +92,7 @@ export class PeerListener {
     this.#server.on('tlsClientError', (error, socket) => {
       // The client closed the connection itself: a peer that restarted or redialled, or a port scan.
       if ('code' in error && error.code === 'ECONNRESET') {
-        this.#noteFailure(socket);
+        this.#trackFailure(socket);
         return;
       }
       this.#failed(socket, { reason: error.message }, 'a TLS handshake failed');
@@ -253,13 +253,13 @@ export class PeerListener {
     frames.end(this.#frame(nodeId, FRAME_KIND.refusal, encodeRefusal(code)));
   }
 
-  #noteFailure({ remoteAddress: from }: Socket): void {
+  #trackFailure({ remoteAddress: from }: Socket): void {
     if (from !== undefined) this.#failures.count(from, performance.now());
   }
 
   #failed(socket: Socket, fields: object, message: string): void {
     const { remoteAddress: from } = socket;
-    this.#noteFailure(socket);
+    this.#trackFailure(socket);
     const code = 'PEER_UNKNOWN_KEY';
     this.#countRefusal(code);
     this.#log.warn(code, { code, from, ...fields }, message);

@@ -33,10 +33,10 @@ export class KeyIndex {
   }
 
   /** Updates the index for a staged row. `key` is its key on side 0. */
-  note(key: Uint8Array, exists: boolean): void {
+  track(key: Uint8Array, exists: boolean): void {
     if (key[0] !== KEY_KIND.row) return;
     for (const list of this.#groups.get(groupOfKey(key)) ?? []) {
-      if (hasPrefix(key, list.prefix)) list.note(latin1Of(key), exists);
+      if (hasPrefix(key, list.prefix)) list.track(latin1Of(key), exists);
     }
   }
 
@@ -73,7 +73,7 @@ export class KeyList {
     return this.#isFilled;
   }
 
-  note(name: string, exists: boolean): void {
+  track(name: string, exists: boolean): void {
     if (this.#isFilled) this.#put(name, exists);
     else this.#changes.set(name, exists);
   }

@@ -151,7 +151,7 @@ export class LogStore {
       ...options,
       lastBatch,
       failWith: storeFailure,
-      note: async (batch) => last?.note(batch),
+      track: async (batch) => last?.track(batch),
       company: () => peerStates.take(),
     });
     const identity = { ...found, bootNumber: found.bootNumber + 1 };
@@ -180,7 +180,7 @@ export class LogStore {
 
   /** Stores the state of a peer: at once if the peer has restarted, otherwise with the next batch. */
   rememberPeer(nodeId: string, state: StoreState, isNewBoot: boolean): void {
-    this.#peerStates.note(nodeId, state);
+    this.#peerStates.track(nodeId, state);
     if (isNewBoot) this.#writer.stage([peerOperation(nodeId, state)], 'urgent');
   }
 
@@ -201,7 +201,7 @@ export class LogStore {
       const key = this.#sides.toActiveSide(operation.key);
       const row = key === operation.key ? operation : { ...operation, key };
       rows.push(this.#staged.set(row));
-      this.#index.note(operation.key, operation.payload !== null);
+      this.#index.track(operation.key, operation.payload !== null);
       return row;
     });
     this.#writer.stage(placed, urgency, () => {

@@ -10,7 +10,7 @@ import { peerKey } from '../format/store-key.ts';
 export class PendingPeerStates {
   readonly #states = new Map<string, StoreState>();
 
-  note(nodeId: string, state: StoreState): void {
+  track(nodeId: string, state: StoreState): void {
     this.#states.set(nodeId, state);
   }
 

@@ -37,7 +37,7 @@ export class FailedConnections {
     this.#ports = ports;
   }
 
-  note(user: Ref, relay: RelayFault): void {
+  track(user: Ref, relay: RelayFault): void {
     const id = accountId(user);
     const others = this.#current().filter(({ failure }) => failure[0] !== id);
     const added = { failure: [id, relay], untilMs: this.#ports.nowMs() + FAILURE_KEPT_MS } as const;

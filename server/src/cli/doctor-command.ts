@@ -9,7 +9,7 @@ import { lostChanges, undecided } from '../findings/next-step.ts';
 import { nodeFindings, relayFindings } from '../findings/node-findings.ts';
 import { serviceFindings } from '../findings/service-findings.ts';
 import { readHostName } from '../host-name.ts';
-import { certificateFindings } from '../launcher/certificate-notes.ts';
+import { certificateFindings } from '../launcher/certificate-status.ts';
 import { Problem, parseStunUrls } from '../setting-values.ts';
 import { isInCompose } from '../turn/compose-services.ts';
 import { runningNodeDirectory } from './data-directory.ts';

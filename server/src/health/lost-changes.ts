@@ -47,7 +47,7 @@ export class LostChanges {
   }
 
   /** A client of this node has shown the link. */
-  note(chain: Bytes, chainEntry: LostChainEntry): void {
+  track(chain: Bytes, chainEntry: LostChainEntry): void {
     if (!this.#add(chain, chainEntry)) return;
     const restore = chainEntry.needsRestore ? 1 : 0;
     this.#tellPeers({ v: 1, type: 'lost', chain, since: chainEntry.sinceMs, restore });

@@ -12,7 +12,7 @@ import type { Authorization, Client } from 'acme-client';
 import { OperatorFailure } from '../operator-errors.ts';
 import { durationOf } from '../phrases.ts';
 import { replaceFile } from '../replace-file.ts';
-import { noteCertificate } from './certificate-notes.ts';
+import { writeCertificateStatus } from './certificate-status.ts';
 
 const RENEWAL_CHECK_MS = 3600 * 1000;
 /** The share of its lifetime that a certificate has left when it is renewed, as Let's Encrypt recommends. */
@@ -124,7 +124,10 @@ export class Certificate {
         pauseMs = pauseAfter(error, pauseMs);
         const words = `${explain(this.#options, error)}\n${againIn(pauseMs)}`;
         say(`The certificate was not renewed. ${words}`);
-        noteCertificate(dataDir, { kind: this.#serves() ? 'not-renewed' : 'missing', words });
+        writeCertificateStatus(dataDir, {
+          kind: this.#serves() ? 'not-renewed' : 'missing',
+          words,
+        });
       }
       this.#later(renew, pauseMs);
     };
@@ -140,7 +143,7 @@ export class Certificate {
     const { host, dataDir, say } = this.#options;
     try {
       if (pauseMs === RETRY_MS.first && !this.#serves())
-        noteCertificate(dataDir, { kind: 'missing', words: 'It is being ordered.' });
+        writeCertificateStatus(dataDir, { kind: 'missing', words: 'It is being ordered.' });
       // After a change of the host name, the former certificate still serves the former name.
       this.#use(use);
       await this.open(use);
@@ -150,7 +153,7 @@ export class Certificate {
       const waitMs = pauseAfter(cause, pauseMs);
       const words = `${message}\n${againIn(waitMs)}`;
       say(words);
-      noteCertificate(dataDir, { kind: this.#serves() ? 'not-renewed' : 'missing', words });
+      writeCertificateStatus(dataDir, { kind: this.#serves() ? 'not-renewed' : 'missing', words });
       this.#later(() => this.keepTrying(use, Math.min(3 * pauseMs, RETRY_MS.max)), waitMs);
     }
   }
@@ -175,14 +178,17 @@ export class Certificate {
     if (kept === undefined) return;
     this.#isInUse = this.#serves();
     use(kept);
-    this.#noteInUse();
+    this.#statusInUse();
   }
 
-  #noteInUse(): void {
+  #statusInUse(): void {
     if (!this.#isInUse) return;
     const words = this.#storeFailure ?? this.#lapses;
     const kind = this.#storeFailure === undefined ? 'former-name' : 'not-stored';
-    noteCertificate(this.#options.dataDir, words === undefined ? undefined : { kind, words });
+    writeCertificateStatus(
+      this.#options.dataDir,
+      words === undefined ? undefined : { kind, words },
+    );
   }
 
   #serves(): boolean {
@@ -288,7 +294,7 @@ export class Certificate {
       const words = `${cannotStore(host, error)} It is in use, but a restart would order another one.`;
       if (this.#storeFailure === undefined) say(words);
       this.#storeFailure = words;
-      const again = () => void this.#store().then(() => this.#noteInUse());
+      const again = () => void this.#store().then(() => this.#statusInUse());
       if (!this.#isClosed) this.#storeTimer = setTimeout(again, STORE_AGAIN_MS).unref();
     }
   }

@@ -23,9 +23,9 @@ import { SYSTEM_CLOCK } from './standby/clock.ts';
 import { isFromPeer, listenForPeers, PeerTransport } from './standby/peer-transport.ts';
 import { Role } from './standby/role.ts';
 import {
-  noteServingAlone,
   openRoleFile,
   type RoleFile,
+  trackServingAlone,
   writeRoleFile,
 } from './standby/role-file.ts';
 import { passOn, peerRoutes } from './standby/routes.ts';
@@ -62,7 +62,7 @@ export async function startMailbox(options: MailboxOptions): Promise<RunningMail
   log.info({ version: VERSION, nodes, diskBytes }, 'the mailbox starts');
   const metrics = new MailboxMetrics();
   const waits = new Waits();
-  const roleFile = peer ? openRoleFile(dataDir, peer.address) : noteServingAlone(dataDir);
+  const roleFile = peer ? openRoleFile(dataDir, peer.address) : trackServingAlone(dataDir);
   let role: Role<PeerTransport> | undefined;
   let wasDamaged = false;
   const keeper = await StoreKeeper.open({
@@ -72,7 +72,7 @@ export async function startMailbox(options: MailboxOptions): Promise<RunningMail
     reopened: () => waits.wake(),
     damaged() {
       wasDamaged = true;
-      role?.noteLoss();
+      role?.trackLoss();
     },
     discarded: () => role?.compareAgain(),
     ended: (reason, items) => metrics.ended.inc({ reason }, items),
@@ -88,7 +88,7 @@ export async function startMailbox(options: MailboxOptions): Promise<RunningMail
   const visitorOf = watchVisitors(app, options.machinesHost);
   const health = () => healthOf(keeper, backups, options.backup?.quotaBytes);
   if (peer && roleFile) role = makeRole(options, peer, { keeper, backups, log, health }, roleFile);
-  if (wasDamaged) role?.noteLoss();
+  if (wasDamaged) role?.trackLoss();
   await app.register(mailboxRoutes, {
     addressOf: (request) => addressKey(visitorOf(request)),
     isReady: (withCopy) => role === undefined || (withCopy ? role.isSettled : role.hasRole),

@@ -41,7 +41,7 @@ export interface GatewayPorts {
   otherNodes(): readonly string[];
   deviceActive(session: Session): Promise<boolean>;
   /** Stores that the account is in use today. */
-  noteUse(user: Ref): Promise<void>;
+  trackUse(user: Ref): Promise<void>;
   /** Wall clock in milliseconds. */
   nowMs(): number;
   readonly monotonicMs?: () => number;
@@ -138,7 +138,7 @@ export class Gateway {
       yield;
     }
     this.#isSweeping = false;
-    void this.#noteUses(Math.floor(nowMs / DAY_MS));
+    void this.#trackUses(Math.floor(nowMs / DAY_MS));
   }
 
   /** Tells every client which other nodes it can use, and closes its socket. */
@@ -184,13 +184,13 @@ export class Gateway {
   }
 
   /** One account after the other, so that the first minutes of a day do not fill the log. The next sweep continues after a failure. */
-  async #noteUses(day: number): Promise<void> {
+  async #trackUses(day: number): Promise<void> {
     if (this.#isNotingUses || this.#ports.level() < ACCOUNTS_LEVEL) return;
     this.#isNotingUses = true;
     try {
       for (const session of this.#sessions) {
         if (session.state.device === undefined || session.usedDay === day) continue;
-        await this.#ports.noteUse(session.user);
+        await this.#ports.trackUse(session.user);
         session.usedDay = day;
       }
     } catch (error) {

@@ -166,7 +166,7 @@ function handle(
     case 'admin':
       return context.administration.answer(session.state.device, frame.request);
     case 'unconnected':
-      context.administration.failures.note(session.user, frame.relay);
+      context.administration.failures.track(session.user, frame.relay);
       return { type: 'ok' };
     case 'anchorOffer':
       return handleAnchorOffer(context, session);

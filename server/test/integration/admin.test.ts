@@ -383,10 +383,10 @@ t.test(
       counted: () => {},
     });
     const { ref } = createTestPerson(HERE);
-    failures.note(ref, 'none');
+    failures.track(ref, 'none');
     node.hasRelay = true;
     t.same(failures.list(), []);
-    failures.note(ref, 'closed');
+    failures.track(ref, 'closed');
     t.same(failures.list(), [[accountId(ref), 'closed']]);
     node.nowMs = FAILURE_KEPT_MS;
     t.same(failures.list(), []);

@@ -98,7 +98,7 @@ export class StoredBox {
    * Notes the present listing. The result stores it, and is to be called once all that it lists has been read. The row may have
    * megabytes, so it is written at most once while the room is open.
    */
-  noteListing(): (contents?: () => Promise<Contents>) => Promise<void> {
+  trackListing(): (contents?: () => Promise<Contents>) => Promise<void> {
     const { cursor } = this.#box;
     if (this.#isSaved || !cursor || (this.#cursor && equalBytes(cursor, this.#cursor)))
       return async () => {};

@@ -72,7 +72,7 @@ export class FileUploader {
     const { ownItems, openPool, backup } = this.#deps;
     const offers = this.#deps.offers.all();
     this.#countReceipts(offers);
-    this.#noteEvictions(offers);
+    this.#trackEvictions(offers);
     const plans = this.#plan(offers);
     ownItems.updateFiles(Object.fromEntries(plans.flatMap((plan) => this.#stateOf(plan))));
     const open = plans.filter(
@@ -162,7 +162,7 @@ export class FileUploader {
    * A file that is gone while another one stays has been evicted. It goes again only when a status wants it, or two files would
    * keep evicting each other.
    */
-  #noteEvictions(offers: readonly OfferedFile[]): void {
+  #trackEvictions(offers: readonly OfferedFile[]): void {
     const { ownItems } = this.#deps;
     const isListed = (offer: OfferedFile) =>
       covers(this.#listed(offer), [0, offer.file.blocks]) ||

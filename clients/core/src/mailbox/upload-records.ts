@@ -11,7 +11,7 @@ import type { OpenPool } from '../pool/open-pool.ts';
 import { hasContent } from '../pool/rules/keeping.ts';
 import { DAY_MS } from '../pool/rules/rules.ts';
 import { logIdOf, positionsIn, type StoredRecord, shownTime } from '../records/logs/device-log.ts';
-import { isExpiringNote, wholeOf } from '../records/logs/expiring-notes.ts';
+import { isExpiringRelation, wholeOf } from '../records/logs/expiring-relations.ts';
 import type { Box, NewItem } from './box.ts';
 import type { Layer } from './forms.ts';
 import type { OpenKey } from './key-reader.ts';
@@ -284,7 +284,7 @@ async function editedBy({ logs }: OpenPool, record: StoredRecord): Promise<Store
 
 /** Whether the pool's time limit deletes the record's body. */
 function expires(record: StoredRecord): boolean {
-  return hasContent(record) || isExpiringNote(record);
+  return hasContent(record) || isExpiringRelation(record);
 }
 
 function sizeOf({ wire }: StoredRecord): number {

@@ -12,7 +12,7 @@ export const LATE_ENTRIES_MAX = 10_000;
 /** The newest edits of a text that are shown beside the original. */
 export const EDITS_KEPT_MAX = 20;
 /** A device keeps this many replies, edits, reactions and pins in memory for each person and pool, and ignores more. */
-export const NOTES_PER_PERSON_MAX = 200_000;
+export const RELATIONS_PER_PERSON_MAX = 200_000;
 /** The part of a message that its answers show. */
 export const QUOTE_CHARACTERS_MAX = 200;
 /** Changes of a person's name for one pool that are shown. */

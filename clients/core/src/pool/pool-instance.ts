@@ -498,7 +498,7 @@ export class PoolInstance {
     const record = Number.isInteger(recordPlace(id)[1]) ? await this.record(id) : undefined;
     if (record === undefined) return {};
     const entry =
-      this.entry(id) ?? (await (await this.allEntries()).stored.withNotes(toHex(record.id)));
+      this.entry(id) ?? (await (await this.allEntries()).stored.withRelations(toHex(record.id)));
     return { entry, record };
   }
 

@@ -7,7 +7,7 @@ import type { RecordReader } from '../records/readers.ts';
 import type { Id } from '../view/entries.ts';
 import type { MemberView, PoolView } from '../view/pool.ts';
 import type { PrivateMessages } from './entries/pool-entries.ts';
-import type { Marker, Message } from './notes/marked-entry.ts';
+import type { Marker, Message } from './relations/marked-entry.ts';
 import type { PluginSummary } from './sleep/summary.ts';
 import type { Lengths } from './unread/read-marks.ts';
 

@@ -8,13 +8,13 @@ import type { ActionResult, EngineErrorCode, Failure } from '../base/result.ts';
 import { failed, succeeded } from '../base/result.ts';
 import { cleanLines } from '../base/text/clean-text.ts';
 import type { StoredRecord } from '../records/logs/device-log.ts';
-import { note, type RecordBatch } from '../records/logs/record-batch.ts';
+import { type RecordBatch, relation } from '../records/logs/record-batch.ts';
 import { letsWrite } from '../view/default-rules.ts';
 import type { Id } from '../view/entries.ts';
 import { mentionedIn } from '../view/mentions.ts';
-import type { Message } from './notes/marked-entry.ts';
-import { isTextOrFile } from './notes/marked-entry.ts';
 import type { OpenPool } from './open-pool.ts';
+import type { Message } from './relations/marked-entry.ts';
+import { isTextOrFile } from './relations/marked-entry.ts';
 
 type Writing = 'write' | 'writeSecond' | 'privateMessages' | 'parts';
 export type PoolForSending = Pick<
@@ -43,7 +43,7 @@ type Content = { readonly text: string } | { readonly file: FileBody; readonly p
 /** Writes the message, and resolves with the id of its entry. A whisper takes no notes. */
 export type WriteMessage = (
   content: Content,
-  notesOf?: RecordBatch['notesOf'],
+  relationsOf?: RecordBatch['relationsOf'],
 ) => Promise<ActionResult<{ readonly entryId: Id }>>;
 
 /**
@@ -70,7 +70,7 @@ export async function prepareMessage(
   if (answered?.ok === false) return answered;
   const to = answered?.value.id;
   const hasNoPush = isUnpushed || (openPool.isOwn && !notifiesMe);
-  const write = async (content: Content, { notesOf, rowsOf }: RecordBatch) => {
+  const write = async (content: Content, { relationsOf, rowsOf }: RecordBatch) => {
     if (recipient !== undefined)
       return openPool.privateMessages?.write(
         recipient.user,
@@ -79,21 +79,21 @@ export async function prepareMessage(
       );
     const users = taggedUsers(openPool, 'text' in content ? content.text : '', mentions);
     const preview = 'file' in content ? content.preview : undefined;
-    const allNotesOf = (of: Bytes) => [
-      ...(to ? [note('reply', { v: 1, of, to })] : []),
-      ...(users ? [note('mention', { v: 1, of, users })] : []),
-      ...(preview ? [note('preview', { ...preview, of })] : []),
-      ...(openPool.isOwn && notifiesMe ? [note('notify', { v: 1, of })] : []),
-      ...(notesOf?.(of) ?? []),
+    const allRelationsOf = (of: Bytes) => [
+      ...(to ? [relation('reply', { v: 1, of, to })] : []),
+      ...(users ? [relation('mention', { v: 1, of, users })] : []),
+      ...(preview ? [relation('preview', { ...preview, of })] : []),
+      ...(openPool.isOwn && notifiesMe ? [relation('notify', { v: 1, of })] : []),
+      ...(relationsOf?.(of) ?? []),
     ];
-    const batch = { notesOf: allNotesOf, rowsOf };
+    const batch = { relationsOf: allRelationsOf, rowsOf };
     return 'text' in content
       ? openPool.write('text', { v: 1, text: content.text }, batch)
       : openPool.write('file', content.file, batch);
   };
-  const send: WriteMessage = async (content, notesOf) => {
+  const send: WriteMessage = async (content, relationsOf) => {
     const writeAndTell = async (rowsOf?: RecordBatch['rowsOf']) => {
-      const entryId = await write(content, { notesOf, rowsOf });
+      const entryId = await write(content, { relationsOf, rowsOf });
       if (entryId !== undefined && !isQuiet)
         for (const plugin of openPool.plugins.values()) plugin.onSent?.(entryId, hasNoPush);
       return entryId;
@@ -101,8 +101,8 @@ export async function prepareMessage(
     const entryId = await openPool.deps.sent.once(sendId, writeAndTell);
     return entryId === undefined ? failed('WHISPER_NO_RECIPIENT') : succeeded({ entryId });
   };
-  return succeeded<WriteMessage>((content, notesOf) => {
-    const written = send(content, notesOf);
+  return succeeded<WriteMessage>((content, relationsOf) => {
+    const written = send(content, relationsOf);
     if (!isQuiet && !hasNoPush)
       for (const plugin of openPool.plugins.values()) plugin.onSending?.(written);
     return written;

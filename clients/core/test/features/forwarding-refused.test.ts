@@ -5,7 +5,7 @@ import { say, userOf } from '../../testing/conversation.ts';
 import { furtherDevice, reopen, stopAll } from '../../testing/own-devices.ts';
 import { type TestClient, twoInAPool } from '../../testing/test-client.ts';
 
-async function forwardNote(client: TestClient, poolId: string): Promise<string> {
+async function forwardRelation(client: TestClient, poolId: string): Promise<string> {
   const { rockpool, ownPool } = client;
   const { entryId = '' } = await client.succeeds(rockpool.sendText(ownPool.id, 'a note'));
   return client.failureOf(rockpool.forward(ownPool.id, [entryId], poolId));
@@ -27,7 +27,7 @@ t.test('nothing is forwarded into a pool whose chain has forked', async (t) => {
   await writer.inviteFragment();
   const again = await reopen(placeA);
   await again.until('it has noticed', () => again.pool.alarm?.level === 'stop');
-  t.same([await forwardNote(again, id), again.texts], ['CHAIN_FORK', ['before']]);
+  t.same([await forwardRelation(again, id), again.texts], ['CHAIN_FORK', ['before']]);
   await stopAll(again, writer);
 });
 
@@ -35,6 +35,6 @@ t.test('nothing is forwarded into a pool that the person has left', async (t) =>
   const { a, b } = await twoInAPool();
   const { id } = b.pool;
   await b.succeeds(b.rockpool.endMembership(id, userOf(b)));
-  t.equal(await forwardNote(b, id), 'CHAIN_UNKNOWN');
+  t.equal(await forwardRelation(b, id), 'CHAIN_UNKNOWN');
   await stopAll(a, b);
 });

@@ -13,7 +13,7 @@ const HIDDEN = '0.0.0.0 rport 0';
 
 function seen(...lines: readonly string[]): SeenCandidates {
   const candidates = new SeenCandidates();
-  for (const line of lines) candidates.note(line);
+  for (const line of lines) candidates.track(line);
   return candidates;
 }
 

@@ -3,7 +3,7 @@
 import { decodeCbor, encodeCbor } from '@rockpool/protocol';
 import { createTestPerson } from '@rockpool/protocol/testing';
 import t from 'tap';
-import { noteTransfer } from '../../src/features/files/transfer-history.ts';
+import { trackTransfer } from '../../src/features/files/transfer-history.ts';
 import type { StorePort } from '../../src/index.ts';
 import { EXPIRY_CHECK_MS } from '../../src/pool/limits.ts';
 import { RECORDS_PER_READ, RECORDS_PER_SUMMARY } from '../../src/records/limits.ts';
@@ -81,7 +81,7 @@ async function leftInExport(client: TestClient): Promise<readonly string[]> {
 }
 
 /** A text and a file that are almost a day old, and notes on the text that are new. `b` is away unless `meets`. */
-async function withLateNotes(meets: boolean) {
+async function withLateRelations(meets: boolean) {
   const { world, a, b, placeA, placeB } = await twoInAPool();
   const old = await say(a, 'first words');
   await a.succeeds(a.rockpool.offerFile(a.pool.id, fileOf('plan.txt', Uint8Array.of(1))));
@@ -95,7 +95,7 @@ async function withLateNotes(meets: boolean) {
 }
 
 t.test('[CON-5] notes and the history of transfers go with their messages', async (t) => {
-  const { world, owner, member, placeA, placeB } = await withLateNotes(true);
+  const { world, owner, member, placeA, placeB } = await withLateRelations(true);
   await say(member, 'new words');
   await act(owner, (it, pool) => it.setRules(pool, { keptDays: 1 }));
   t.same([await leftAt(placeB), await leftInExport(member)], [LEFTOVERS, LEFTOVERS]);
@@ -115,7 +115,7 @@ t.test('[CON-5] the name of a file expires also on a device that lacks its offer
   // As another device of this person would have shared it.
   const place = { poolId: a.pool.id, deviceId: 'another', timeMs: offer!.timeMs };
   const absent = { ...offer!, id: offer!.id.replace(/\d+$/, '99'), name: 'absent.txt' };
-  await world.time.settled(noteTransfer(a.engine.signedIn!.values, absent, place, {}));
+  await world.time.settled(trackTransfer(a.engine.signedIn!.values, absent, place, {}));
   const names = () => a.rockpool.transfers().map(({ name }) => name);
   await world.time.pass(EXPIRY_CHECK_MS);
   t.same(names().sort(), ['absent.txt', 'plan.txt']);
@@ -125,7 +125,7 @@ t.test('[CON-5] the name of a file expires also on a device that lacks its offer
 });
 
 t.test('[CON-5] a device takes no notes on a message that has expired there', async (t) => {
-  const { world, owner, member, placeA, placeB } = await withLateNotes(false);
+  const { world, owner, member, placeA, placeB } = await withLateRelations(false);
   await owner.stop();
   await world.time.pass(EXPIRY_CHECK_MS);
   const alone = await restart(member, placeB);
@@ -145,7 +145,7 @@ t.test('[CON-5] a device takes no notes on a message that has expired there', as
 });
 
 t.test('[CON-5] the notes that b3f8dd52 has left behind are deleted', async (t) => {
-  const { world, owner, member, placeB } = await withLateNotes(true);
+  const { world, owner, member, placeB } = await withLateRelations(true);
   const { store } = placeB;
   await owner.stop();
   const notes = await store.list('record2/');

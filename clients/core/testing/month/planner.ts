@@ -229,8 +229,8 @@ class Planner {
     const verb = dice.pick(['reply', 'edit', 'edit', 'delete', 'react', 'react', 'pin']);
     const mustBeOwn = verb === 'edit' || (verb === 'delete' && dice.chance(0.7));
     const choices = screen.messages.filter(({ label }) => {
-      const { isNote, author, readers } = facts.message(label);
-      return !isNote && (verb === 'delete' || !readers) && (!mustBeOwn || author === person);
+      const { isRelation, author, readers } = facts.message(label);
+      return !isRelation && (verb === 'delete' || !readers) && (!mustBeOwn || author === person);
     });
     if (choices.length === 0) return yield* this.#write(device, screen);
     const marked = choices.filter((it) =>

@@ -204,7 +204,7 @@ export class Scene {
       device.ids.add(id);
       device.disk.ids.add(id);
       for (const facts of this.allFacts) {
-        facts.noteKeys(device.name, id);
+        facts.relationKeys(device.name, id);
         facts.device(device.name).isClockAhead = device.clockAheadMs > 0;
       }
     }

@@ -3,7 +3,7 @@
 import { BLOCK_BYTES, type Bytes, DEVICE_EXTENSION_MAX_MS, toHex } from '@rockpool/protocol';
 import { decodePush } from '@rockpool/protocol/push';
 import { type ActionResult, deliveryMark, type Entry, type PoolView } from '../../src/index.ts';
-import { isTextOrFile } from '../../src/pool/notes/marked-entry.ts';
+import { isTextOrFile } from '../../src/pool/relations/marked-entry.ts';
 import { createPoint } from '../mesh/cheap-crypto.ts';
 import type { Dice } from '../mesh/dice.ts';
 import { openAllPools } from '../open-all-pools.ts';

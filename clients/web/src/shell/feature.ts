@@ -14,9 +14,9 @@ import type { LucideIcon } from 'lucide-react';
 import type { FunctionComponent, ReactNode } from 'react';
 import type { AppServices } from '../platform/services.ts';
 import type { Choice } from '../ui/choice-menu.tsx';
+import type { PoolBanner } from './banners/ranked-banners.ts';
 import type { Draft } from './composer/draft.ts';
 import type { Outbox } from './composer/outbox.ts';
-import type { PoolNote } from './notes/ranked-notes.ts';
 import type { Message, PoolRights } from './rights.ts';
 import type { MessageTraitsOf, PoolTraitsOf, TextWordsOf } from './traits.ts';
 
@@ -48,7 +48,7 @@ export interface Feature {
   /** Items at the top of the list of pools. */
   readonly railRows?: readonly FunctionComponent<PoolsProps>[];
   /** Below the list of pools. */
-  readonly railNotes?: readonly FunctionComponent<PoolsProps>[];
+  readonly railBanners?: readonly FunctionComponent<PoolsProps>[];
   /** Above the person's name. */
   readonly railFoot?: readonly FunctionComponent[];
 
@@ -69,7 +69,7 @@ export interface Feature {
   /** Between the list of messages and the message field. They can use `useMessageContext`. */
   readonly listParts?: readonly FunctionComponent<ListProps>[];
   /** Hooks that may offer a note for below the header. Only one of all notes is shown. */
-  readonly poolNotes?: readonly ((pool: PoolView) => PoolNote | undefined)[];
+  readonly poolBanners?: readonly ((pool: PoolView) => PoolBanner | undefined)[];
   /** In the menu "+" beside the message field. Each is asked when the menu is drawn, and undefined offers nothing. */
   readonly addChoices?: readonly ((
     to: PoolProps & Pick<Draft, 'whisperTo'>,
@@ -270,7 +270,7 @@ export function collectSlots(features: readonly Feature[]): Slots {
     awaitedRows: all('awaitedRows'),
     railButtons: all('railButtons'),
     railRows: all('railRows'),
-    railNotes: all('railNotes'),
+    railBanners: all('railNotes'),
     railFoot: all('railFoot'),
     settings: all('settings'),
     advancedSettings: all('advancedSettings'),
@@ -280,7 +280,7 @@ export function collectSlots(features: readonly Feature[]): Slots {
     addChoices: all('addChoices'),
     poolBars: all('poolBars'),
     listParts: all('listParts'),
-    poolNotes: all('poolNotes'),
+    poolBanners: all('poolNotes'),
     composerButtons: all('composerButtons'),
     messageBodies: all('messageBodies'),
     messageLabels: all('messageLabels'),

@@ -15,6 +15,7 @@ import { useObservable } from '../ui/observable.ts';
 import { poolName } from '../ui/pool-name.ts';
 import { ONE_PANE, useMediaQuery, usePageInUse, WIDE_SCREEN } from '../ui/use-screen.ts';
 import { useVisibleArea } from '../ui/use-visible-area.ts';
+import { DeviceBanners } from './banners/device-banners.tsx';
 import { useDrafts } from './composer/use-drafts.ts';
 import { useEarlyTexts } from './composer/use-early-texts.ts';
 import { SenderContext, useOutbox } from './composer/use-outbox.ts';
@@ -22,8 +23,7 @@ import { AudienceDialog } from './composer/whisper-guard.tsx';
 import { Conversation } from './conversation/conversation.tsx';
 import { Dialogs } from './dialogs.tsx';
 import { isConversationCovered, LiveBriefs } from './live/live-frames.tsx';
-import { LocationQuestion } from './location/location-notes.tsx';
-import { DeviceNotes } from './notes/device-notes.tsx';
+import { LocationQuestion } from './location/location-notices.tsx';
 import { hasHadPool, useOpenPool } from './open-pool.ts';
 import { PageBars, PlaceOfBars } from './page-bars.tsx';
 import { inListOrder } from './rail/list-order.ts';
@@ -53,7 +53,7 @@ export function Home() {
   useVisibleArea();
   const bars = (
     <>
-      <DeviceNotes />
+      <DeviceBanners />
       {drawAll(pageBars, {})}
     </>
   );

@@ -3,7 +3,7 @@
 import { TAB_PROTOCOL } from '@rockpool/client-core/remote';
 import { AGENT_STOPS, type AskAgent, type Welcome } from '@rockpool/client-core/window';
 import english from '../../messages/en/window.json' with { type: 'json' };
-import { NoAgent } from '../features/window/window-notes.tsx';
+import { NoAgent } from '../features/window/window-banners.tsx';
 import { AgentValues, agentBlobs } from '../platform/adapters/agent-storage.ts';
 import { publicOrigin, setPublicOrigin } from '../platform/adapters/agent-window.ts';
 import { type PageStorage, setPageStorage } from '../platform/adapters/borrowed-computer.ts';

@@ -5,7 +5,7 @@ import { Failure } from './failure.tsx';
 import { ownError } from './own-error.ts';
 import { SelectField } from './select-field.tsx';
 import { t } from './texts.ts';
-import { TranslationNote } from './translation-note.tsx';
+import { TranslationNotice } from './translation-notice.tsx';
 
 /** Each language is offered by its own name, so that people find it on a page that they cannot read. */
 export function LanguageField() {
@@ -20,7 +20,7 @@ export function LanguageField() {
         options={[{ value: '', text: t('browserLanguage') }, ...languages]}
         onChoose={(tag) => (chooseLanguage(tag) ? location.reload() : setFailed(true))}
       />
-      <TranslationNote />
+      <TranslationNotice />
       {hasFailed && <Failure error={ownError(t, 'languageNotStored')} />}
     </>
   );

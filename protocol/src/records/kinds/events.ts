@@ -11,7 +11,7 @@ const day = textThat((it) => /^\d{4}-\d\d-\d\d$/.test(it), 'is no day');
 /** What the clocks of the event's zone show. A day alone means all day. */
 const clock = textThat((it) => /^\d{4}-\d\d-\d\d(T\d\d:\d\d)?$/.test(it), 'is no time');
 const line = text(TEXT_BYTES_MAX);
-const PART = { ...CHANGE, isNote: true, isContent: true, isState: true } as const;
+const PART = { ...CHANGE, isRelation: true, isContent: true, isState: true } as const;
 
 export const EVENTS_KINDS = {
   /** All fields of the event `of`. By its author or an owner. */
@@ -38,7 +38,7 @@ export const EVENTS_KINDS = {
   eventAnswer: {
     ...RESPONSE,
     body: map({ v, of: id, date: day }, { answer: oneOf('yes', 'maybe', 'no') }),
-    isNote: true,
+    isRelation: true,
     isDated: true,
   },
 } as const;

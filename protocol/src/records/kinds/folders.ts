@@ -72,6 +72,6 @@ export const FOLDERS_KINDS = {
   parcelTaken: {
     ...BOOKKEEPING,
     body: map({ v, of: id, copy: uint(), files: uint(), bytes: uint(), misses: on }),
-    isNote: true,
+    isRelation: true,
   },
 } as const;

@@ -6,7 +6,7 @@ import type { Meaning } from './meaning.ts';
 export interface SecondKindRules extends Meaning {
   readonly body: Shape<object>;
   /** It says something about the message that its `of` names, and expires with that message. */
-  readonly isNote?: true;
+  readonly isRelation?: true;
   /** It is a note about the day in its `date`. Such notes pile up, so they are read by the month, and not with their message. */
   readonly isDated?: true;
   /** It has words, files or drawings of a person. It expires, and a pool may hide it from newcomers. */

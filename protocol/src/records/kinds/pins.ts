@@ -5,7 +5,7 @@ import { id, on, v } from './kind.ts';
 import { CHANGE } from './meaning.ts';
 
 export const PINS_KINDS = {
-  pin: { ...CHANGE, body: map({ v, of: id, on }), isNote: true, isState: true },
-  important: { ...CHANGE, body: map({ v, of: id, on }), isNote: true, isState: true },
-  confirm: { ...CHANGE, body: map({ v, of: id, on }), isNote: true, isState: true },
+  pin: { ...CHANGE, body: map({ v, of: id, on }), isRelation: true, isState: true },
+  important: { ...CHANGE, body: map({ v, of: id, on }), isRelation: true, isState: true },
+  confirm: { ...CHANGE, body: map({ v, of: id, on }), isRelation: true, isState: true },
 } as const;

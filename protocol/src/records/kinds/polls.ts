@@ -9,13 +9,13 @@ const CHOICES_MAX = 64;
 
 export const POLLS_KINDS = {
   /** The text `of` is a poll: a question in its first line, and an option in each further one. */
-  poll: { ...DETAIL, body: map({ v, of: id, multiple: on }), isNote: true, mark: 'poll' },
+  poll: { ...DETAIL, body: map({ v, of: id, multiple: on }), isRelation: true, mark: 'poll' },
   /** The options that the person chooses, from 0. None takes the vote back. */
   vote: {
     ...RESPONSE,
     body: map({ v, of: id, choices: array(uint(CHOICES_MAX - 1), CHOICES_MAX) }),
-    isNote: true,
+    isRelation: true,
   },
   /** Later votes do not count. By the author of the poll or an owner. */
-  pollEnd: { ...CHANGE, body: map({ v, of: id }), isNote: true },
+  pollEnd: { ...CHANGE, body: map({ v, of: id }), isRelation: true },
 } as const;

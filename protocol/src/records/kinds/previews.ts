@@ -29,5 +29,5 @@ export type Preview = ShapeType<typeof previewShape>;
 
 export const PREVIEWS_KINDS = {
   /** Counts if it comes from the author of the file `of`. */
-  preview: { ...DETAIL, body: map({ v, of: id }, fields), isNote: true, isContent: true },
+  preview: { ...DETAIL, body: map({ v, of: id }, fields), isRelation: true, isContent: true },
 } as const;

@@ -11,6 +11,6 @@ export const REACTIONS_KINDS = {
     ...RESPONSE,
     counted: 'always',
     body: map({ v, of: id, emoji: text(REACTION_BYTES_MAX, 'required'), on }),
-    isNote: true,
+    isRelation: true,
   },
 } as const;

@@ -7,7 +7,7 @@ import { BOOKKEEPING } from './meaning.ts';
 
 export const RECEIPTS_KINDS = {
   /** The person has seen `of`, with its edits so far. */
-  acknowledge: { ...BOOKKEEPING, body: map({ v, of: id }), isNote: true, isState: true },
+  acknowledge: { ...BOOKKEEPING, body: map({ v, of: id }), isRelation: true, isState: true },
   /** The person has seen these first logs up to these lengths. */
   seen: {
     ...BOOKKEEPING,

@@ -11,13 +11,13 @@ export const RINGING_KINDS = {
     ...RESPONSE,
     counted: 'never',
     body: map({ v, of: id, step: oneOf('started', 'ended', 'accepted', 'declined') }),
-    isNote: true,
+    isRelation: true,
   },
   /** For how long the writer's device was in that call with somebody else. */
   ringTime: {
     ...RESPONSE,
     counted: 'never',
     body: map({ v, of: id, seconds: uint(CALL_SECONDS_MAX) }),
-    isNote: true,
+    isRelation: true,
   },
 } as const;

@@ -5,7 +5,7 @@ import type { Config } from '../../config.ts';
 import { ASKED_HEADER, CHALLENGE, OtherMachines } from '../../neighbours/other-machines.ts';
 import { OperatorFailure } from '../../operator-errors.ts';
 import { Certificate } from '../certificate.ts';
-import { noteCertificate } from '../certificate-notes.ts';
+import { writeCertificateStatus } from '../certificate-status.ts';
 import { LOOPBACK } from '../free-ports.ts';
 import { type FrontDoor, openFrontDoor } from '../front-door.ts';
 import { watchOwnCertificate } from '../own-certificate.ts';
@@ -75,7 +75,7 @@ export async function openMachineDoor(
     innerUrl: `${hasTls ? 'https' : 'http'}://${address}:${port}`,
     isOpen: () => !hasTls || Boolean(certificate) || acme.isInUse,
     keepCertificate() {
-      noteCertificate(dataDir);
+      writeCertificateStatus(dataDir);
       if (!hasTls) return () => {};
       if (certificate) return watchOwnCertificate(certificate, [host, ...formerHosts], use, say);
       void acme.keepTrying((obtained) => {

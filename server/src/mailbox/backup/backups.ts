@@ -311,7 +311,7 @@ export class Backups {
   async #takeFromCopy(name: string): Promise<'erased' | undefined> {
     if (await this.#options.isErased?.(name)) return 'erased';
     // A standby gets it from the active mailbox.
-    if (this.#isLoaded && !this.#options.mirror?.isErasing(name)) this.#checked.noteLoss(name);
+    if (this.#isLoaded && !this.#options.mirror?.isErasing(name)) this.#checked.trackLoss(name);
     return undefined;
   }
 
@@ -333,14 +333,14 @@ export class Backups {
       for await (const name of this.#store.list(prefix)) {
         if (this.#isPaused) throw new Refusal('noStore');
         if (only) listed.add(name);
-        if (unlisted.delete(name)) this.#checked.notePresence(name);
+        if (unlisted.delete(name)) this.#checked.trackPresence(name);
         add(name, this.#checked.isUnlisted(name));
       }
       for (const name of unlisted) add(name, true);
       // The index keeps what the store has lost, so that a copy can repair it, and a deletion reaches that copy.
       for (const name of this.#pools.get(only ?? '')?.names() ?? [])
         if (!listed.has(name) && !unlisted.has(name) && !(await this.#options.isErased?.(name))) {
-          this.#checked.noteLoss(name);
+          this.#checked.trackLoss(name);
           add(name, true);
         }
       const turns = new ConcurrencyLimit(POOLS_LOADED_AT_ONCE);

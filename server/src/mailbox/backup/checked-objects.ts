@@ -51,11 +51,11 @@ export class CheckedObjects implements Objects {
   }
 
   /** The store lists this object. An operator may have restored one that was missing. */
-  notePresence(name: string): void {
+  trackPresence(name: string): void {
     if (this.#deps.damage.get(name)?.isMissing) this.#deps.damage.delete(name);
   }
 
-  noteLoss(name: string, isMissing = true): void {
+  trackLoss(name: string, isMissing = true): void {
     const { damage, nowMs, onDamage } = this.#deps;
     if (damage.has(name)) return;
     damage.set(name, { isMissing, reportedUntilMs: nowMs() + REPORTED_MS });
@@ -74,7 +74,7 @@ export class CheckedObjects implements Objects {
   /** Undefined unless the store or the operator's copy has it intact. */
   async get(name: string): Promise<Uint8Array | undefined> {
     const data = await this.#read(name);
-    if (data === 'damaged') this.noteLoss(name, false);
+    if (data === 'damaged') this.trackLoss(name, false);
     else if (data !== undefined) return data;
     return this.isUnlisted(name) ? this.#deps.spare(name) : undefined;
   }

@@ -3,7 +3,7 @@
 import type { CheckedObjects } from './checked-objects.ts';
 import type { DirectoryObjects, Objects } from './objects.ts';
 
-type Store = Objects & Pick<CheckedObjects, 'noteLoss'>;
+type Store = Objects & Pick<CheckedObjects, 'trackLoss'>;
 type Directory = Pick<DirectoryObjects, 'folders' | 'move'>;
 
 interface Listener {
@@ -29,7 +29,7 @@ export class Journal implements Objects {
   readonly folders = (prefix: string) => this.#directory.folders(prefix);
   readonly get = (name: string) => this.#store.get(name);
   readonly move = (name: string, to: string) => this.#directory.move(name, to);
-  readonly noteLoss = (name: string) => this.#store.noteLoss(name);
+  readonly trackLoss = (name: string) => this.#store.trackLoss(name);
   readonly freeBytes = () => this.#store.freeBytes();
 
   async put(name: string, data: Uint8Array): Promise<void> {

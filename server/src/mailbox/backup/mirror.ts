@@ -93,7 +93,7 @@ export class Mirror {
       }
     };
     store.remove = async (name) => {
-      this.#noteErasure(name);
+      this.#trackErasure(name);
       this.#erasing.add(name);
       try {
         await remove(name);
@@ -255,7 +255,7 @@ export class Mirror {
     await this.#copy.remove(name);
   }
 
-  #noteErasure(name: string): void {
+  #trackErasure(name: string): void {
     try {
       // The line break comes first, because a crash may have cut the last line.
       appendFileSync(this.#erasuresFile, `\n${name}`, { mode: 0o600 });

@@ -66,7 +66,7 @@ export class BackupCopy {
     const writes = all.map(async ({ name, data }) => {
       if (data === undefined || !parseName(name)) return;
       // A mailbox of 0.5.0 passes on what is damaged, and never stops listing it.
-      if (!isIntact(name, data)) return this.#deps.objects.noteLoss(name);
+      if (!isIntact(name, data)) return this.#deps.objects.trackLoss(name);
       if (await this.#deps.objects.putCopy(name, data)) return;
       this.#isFull = true;
       this.#deps.isFull();

@@ -70,7 +70,7 @@ export class Follower {
     const { objects, clock } = deps;
     this.#deps = deps;
     this.#pause = new Waiters(clock);
-    this.#backups = objects && new BackupCopy({ ...deps, objects, isFull: this.#noteFull });
+    this.#backups = objects && new BackupCopy({ ...deps, objects, isFull: this.#trackFull });
     this.ended = this.#run();
   }
 
@@ -233,7 +233,7 @@ export class Follower {
     await this.#backups?.store(ofBackups);
     let mail: readonly Change[] = changes.filter(({ type }) => type !== 'object');
     const bytes = mail.reduce((sum, change) => sum + bytesOf(change), 0);
-    if (!takeSpace(bytes) && mail.some(needsSpace)) this.#noteFull();
+    if (!takeSpace(bytes) && mail.some(needsSpace)) this.#trackFull();
     const isFull = this.#fullSinceMs !== undefined;
     if (isFull) mail = mail.flatMap(erasuresIn);
     if (mail.length > 0) await replica.repeat(mail, this.isWhole ? position : undefined);
@@ -241,7 +241,7 @@ export class Follower {
       if (data === undefined && (!isFull || isFile(name))) await objects?.remove(name);
   }
 
-  readonly #noteFull = (): void => {
+  readonly #trackFull = (): void => {
     this.#fullSinceMs ??= this.#deps.clock.nowMs();
     [this.isWhole, this.isSettled] = [false, false];
   };

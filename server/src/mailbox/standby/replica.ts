@@ -186,7 +186,7 @@ export class Replica {
   }
 
   /** [STBY-5] Must be durable before the object is removed. */
-  async noteErasure(name: string, dateMs: number): Promise<void> {
+  async trackErasure(name: string, dateMs: number): Promise<void> {
     const period = Math.floor(dateMs / ERASURES_KEPT_MS);
     await this.commit([{ key: erasureKey(period, hashOf(name)), payload: MARK }]);
     if (period === this.#period) return;

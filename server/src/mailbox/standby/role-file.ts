@@ -40,7 +40,7 @@ export function openRoleFile(dataDir: string, address: string): RoleFile {
 }
 
 /** A former standby that serves alone takes over, so that it keeps its mail when it gets standbys again. */
-export function noteServingAlone(dataDir: string): undefined {
+export function trackServingAlone(dataDir: string): undefined {
   if (!existsSync(join(dataDir, FILE))) return;
   const { choice, ...file } = openRoleFile(dataDir, '');
   if (choice?.id === file.id) return;

@@ -164,7 +164,7 @@ export class Role<L extends Transport> {
   }
 
   /** [STBY-6] This mailbox has lost mail. Under a new id it makes way for a standby that has it, and copies it back. */
-  noteLoss(): void {
+  trackLoss(): void {
     const hasJoined = this.#file.copiedMs !== undefined;
     if (hasJoined && this.#feed?.inStep.length !== 0) this.#makeWay();
   }
@@ -330,7 +330,7 @@ export class Role<L extends Transport> {
         willErase: async (name) => {
           // A successor may have undone the deletion, and would repeat the erasure.
           if (this.hasRole && this.target !== 'here') throw new Refusal('noActive');
-          await replica.noteErasure(name, clock.dateMs());
+          await replica.trackErasure(name, clock.dateMs());
         },
         changed: (name, data) => feed.push({ type: 'object', name, ...(data && { data }) }),
       };

@@ -50,7 +50,7 @@ export async function handleOffer(
   const isInGrace = isCollecting(await commands.view.grace(frame.ref), commands.nowMs());
   const taken = await (isInGrace
     ? offerChainEntries(commands, frame)
-    : lateOffer(commands, frame, (chainEntry) => lost.note(frame.ref[1], chainEntry)));
+    : lateOffer(commands, frame, (chainEntry) => lost.track(frame.ref[1], chainEntry)));
   return taken.ok ? { type: 'ok' } : taken;
 }
 

@@ -89,7 +89,7 @@ export class Machine {
   /** As a store that finds its items damaged. Without a standby in step, they would be lost for good. */
   damage(): void {
     const id = this.#file?.id;
-    this.mailbox?.role.noteLoss();
+    this.mailbox?.role.trackLoss();
     if (id === this.#file?.id) return;
     for (const key of this.stored.rows.keys())
       if (/^(64|69)/.test(key)) this.stored.rows.delete(key);

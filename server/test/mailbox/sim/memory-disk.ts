@@ -72,7 +72,7 @@ export class MemoryDisk implements StoreDisk {
     put: (name: string, data: Uint8Array) =>
       this.#access(({ objects }) => void objects.set(name, data)),
     remove: (name: string) => this.#access(({ objects }) => void objects.delete(name)),
-    noteLoss: (name: string) => void this.stored.objects.delete(name),
+    trackLoss: (name: string) => void this.stored.objects.delete(name),
     move: () => Promise.reject(new Error('no simulated machine is away for weeks')),
     freeBytes: async () => Infinity,
   };

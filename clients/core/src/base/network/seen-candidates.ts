@@ -15,7 +15,7 @@ export type Mapping = 'steady' | 'changing' | 'unknown';
 export class SeenCandidates {
   readonly #seen = new Map<string, Candidate>();
 
-  note(line: string): void {
+  track(line: string): void {
     const candidate = parseCandidate(line);
     if (candidate === undefined || this.#seen.size >= CANDIDATES_MAX) return;
     const { kind, address, port, base, foundation } = candidate;
@@ -23,7 +23,7 @@ export class SeenCandidates {
   }
 
   noteDescription(sdp: string): void {
-    for (const line of candidatesInDescription(sdp)) this.note(line);
+    for (const line of candidatesInDescription(sdp)) this.track(line);
   }
 
   get any(): boolean {

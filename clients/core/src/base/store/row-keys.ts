@@ -34,9 +34,9 @@ export interface LogKeys {
   /** Key of the row that has the position of a record, or of one `edit` of it. Listing the key without `edit` finds all. */
   byId(id: Bytes, edit?: Bytes): string;
   /** Listing this key finds all notes on a message, with or without a date. */
-  notesOn(message: Bytes): string;
+  relationsTo(message: Bytes): string;
   /** Key of the row that has the position of a note on a message. Without `note`, it lists those of `month`, or the undated ones. */
-  noteOn(message: Bytes, note?: Bytes, month?: string): string;
+  relationTo(message: Bytes, relation?: Bytes, month?: string): string;
   marks(mark: string): string;
   mark(mark: string, logKey: string, seq: number): string;
   summary(logKey: string, page: number): string;
@@ -46,7 +46,7 @@ export interface LogKeys {
 export function logKeys(pool: Bytes, log: 'first' | 'second'): LogKeys {
   const named = (name: string) => `${name}${log === 'first' ? '' : '2'}/${toHex(pool)}`;
   const [records, arrivals, ids] = [`${named('record')}/`, `${named('arrival')}/`, named('id')];
-  const [notes, summaries] = [named('note'), named('summary')];
+  const [relations, summaries] = [named('note'), named('summary')];
   const marks = (mark: string) => `${named('mark')}/${mark}/`;
   const short = (id: Bytes) => toHex(id.subarray(0, ID_BYTES));
   return {
@@ -63,9 +63,9 @@ export function logKeys(pool: Bytes, log: 'first' | 'second'): LogKeys {
     arrival: (logKey, seq) => `${arrivals}${logKey}/${digits(seq)}`,
     indexed: `${named('indexed')}/`,
     byId: (id, edit) => `${ids}/${short(id)}${edit === undefined ? '' : `/${short(edit)}`}`,
-    notesOn: (message) => `${notes}/${short(message)}`,
-    noteOn: (message, note, month) =>
-      `${notes}/${short(message)}${month === undefined ? '' : `@${month}`}/${note === undefined ? '' : short(note)}`,
+    relationsTo: (message) => `${relations}/${short(message)}`,
+    relationTo: (message, relation, month) =>
+      `${relations}/${short(message)}${month === undefined ? '' : `@${month}`}/${relation === undefined ? '' : short(relation)}`,
     marks,
     mark: (mark, logKey, seq) => `${marks(mark)}${logKey}/${digits(seq)}`,
     summary: (logKey, page) => `${summaries}/${logKey}/${digits(page)}`,

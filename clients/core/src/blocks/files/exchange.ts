@@ -400,7 +400,7 @@ export class BlockExchange {
     const shown = () =>
       [completeOn.size, connectedHolders.size, fileState.download?.isQueued].join();
     const before = shown();
-    const isNews = this.#deps.copies.note(file, peer.device, all);
+    const isNews = this.#deps.copies.track(file, peer.device, all);
     if (all) {
       completeOn.add(peer.device);
       fileState.partlyOn.delete(peer.device);

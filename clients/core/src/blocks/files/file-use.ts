@@ -90,7 +90,7 @@ export function isBetterContent(added: FileUse, known: FileUse): boolean {
  * A newer offer lets a file that was deleted here be downloaded again, because its sender waits for it. A paused file stays
  * paused.
  */
-export function noteOffer(use: FileUse, offeredMs: number): void {
+export function trackOffer(use: FileUse, offeredMs: number): void {
   if (offeredMs <= use.offeredMs) return;
   if (use.offeredMs > 0 && !use.isPaused) use.isDeclined = false;
   use.offeredMs = offeredMs;

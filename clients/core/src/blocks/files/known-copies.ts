@@ -58,7 +58,7 @@ export class KnownCopies {
   }
 
   /** Returns whether anything has changed. */
-  note(file: SharedFile, device: string, hasAll: boolean): boolean {
+  track(file: SharedFile, device: string, hasAll: boolean): boolean {
     const nowMs = Math.floor(this.#clock.nowMs());
     const copies = this.#confirmedMs.get(file.id) ?? new Map<string, number>();
     const beforeMs = copies.get(device);

@@ -8,7 +8,7 @@ import { FREE_BYTES_RESERVED, SMALL_FILE_BYTES_MAX } from '../limits.ts';
 import type { FileRegistry } from './file-registry.ts';
 import type { StoredFileSettings } from './file-settings.ts';
 import type { FileState } from './file-state.ts';
-import { noteOffer } from './file-use.ts';
+import { trackOffer } from './file-use.ts';
 import type { DraftGrowth, ReceivedDrafts } from './received-drafts.ts';
 import { type FileStores, fileId, SharedFile } from './shared-file.ts';
 import type { StoredFiles } from './stored-files.ts';
@@ -128,7 +128,7 @@ export class Offers {
       const inPool = byPool.get(pool) ?? [];
       inPool.push(fileState);
       byPool.set(pool, inPool);
-      if (automaticIn !== undefined) noteOffer(file.use, offer.offeredMs ?? 0);
+      if (automaticIn !== undefined) trackOffer(file.use, offer.offeredMs ?? 0);
       if (file.complete || registry.awaited.has(fileState)) continue;
       const missing = size - file.bytesStored;
       if (automaticIn !== undefined && !platform.fetchesOnRequest && !file.use.isDeclined) {

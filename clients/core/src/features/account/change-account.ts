@@ -48,7 +48,7 @@ export async function createPasskey(engine: FeatureContext): Promise<ActionResul
   // The new passkey is at hand now, and may be in a drawer once the other one has confirmed it.
   const isSaving = engine.view().me?.restore?.isOn;
   const trial = made.ok && isSaving && (await tryNewPasskey(engine, made.value));
-  if (trial) trialsOf(engine)?.note(trial);
+  if (trial) trialsOf(engine)?.track(trial);
   return made;
 }
 

@@ -31,7 +31,7 @@ export class WholeHistory {
   readonly #lengths: ReadonlyMap<string, number>;
   /** The entries that are always in memory. */
   readonly #others;
-  #hasNotes = false;
+  #hasRelations = false;
   /** What the last `readEntries` has read. Each is handed out once, so that no later export gets what was deleted since. */
   #kept: { entries?: Entry[] | undefined; wires?: WireRecord[] | undefined } = {};
 
@@ -123,17 +123,17 @@ export class WholeHistory {
   }
 
   /** Showing the second logs adds the edits and reactions of all messages. They stay in memory. */
-  async #readNotes(): Promise<void> {
+  async #readRelations(): Promise<void> {
     for (const [key, length] of this.#lengths) {
       for (let from = 0; this.#logs.isSecond(key) && from < length; from += RECORDS_PER_READ) {
         await this.#logs.reader.readAndShow(key, from, from + RECORDS_PER_READ);
       }
     }
-    this.#hasNotes = true;
+    this.#hasRelations = true;
   }
 
   async *#allEntries(onRecord: (record: StoredRecord) => void): AsyncIterable<Entry> {
-    if (!this.#hasNotes) await this.#readNotes();
+    if (!this.#hasRelations) await this.#readRelations();
     const recent = new Map<string, Entry>();
     const oldest = recent.keys();
     const others = this.#others.values();

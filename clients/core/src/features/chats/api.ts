@@ -3,7 +3,7 @@
 import { failuresOf } from '../../base/result.ts';
 import type { Acted } from '../../engine/feature.ts';
 import { inPool } from '../../engine/feature.ts';
-import type { Message } from '../../pool/notes/marked-entry.ts';
+import type { Message } from '../../pool/relations/marked-entry.ts';
 import type { Id, PersonView } from '../../view/entries.ts';
 
 export interface ChatView {

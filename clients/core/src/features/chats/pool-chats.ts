@@ -1,8 +1,8 @@
 // What one open pool knows of private chats: whether it is one, and the whispers in it that belong to one.
 
 import { toHex } from '@rockpool/protocol';
-import { isTextOrFile, type Marker, type Message } from '../../pool/notes/marked-entry.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
+import { isTextOrFile, type Marker, type Message } from '../../pool/relations/marked-entry.ts';
 import { MAILBOX_SETTING } from '../../pool/rules/rules.ts';
 import type { PluginSummary } from '../../pool/sleep/summary.ts';
 import { deviceOf } from '../../records/logs/device-log.ts';
@@ -23,7 +23,7 @@ export const PARTNER_KEY = 'chatWith';
 export class PoolChats implements ChatPool {
   readonly openPool: OpenPool;
   readonly marker: Marker = {
-    notes: [],
+    relations: [],
     fields: ['isChatInvite', 'addsTo'],
     mark: ({ entry, origin }) => {
       const invite = inviteIn(this.openPool.id, entry);

@@ -3,7 +3,7 @@
 
 import { reuseIfEqual, reuseIfSameFields } from '../../base/reuse-if-equal.ts';
 import { deliveryMark } from '../../pool/delivery/delivery-mark.ts';
-import { isTextOrFile } from '../../pool/notes/marked-entry.ts';
+import { isTextOrFile } from '../../pool/relations/marked-entry.ts';
 import { isUnread } from '../../pool/unread/is-unread.ts';
 import type { Entry, Id } from '../../view/entries.ts';
 import type { MemberView, PoolView } from '../../view/pool.ts';

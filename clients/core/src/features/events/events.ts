@@ -4,7 +4,7 @@ import type { Acted, DevicePluginOf } from '../../engine/feature.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import { prepareMessage } from '../../pool/write-message.ts';
 import type { RecordContent } from '../../records/logs/compose-records.ts';
-import { note } from '../../records/logs/record-batch.ts';
+import { relation } from '../../records/logs/record-batch.ts';
 import type { Id } from '../../view/entries.ts';
 import { textOfPoll } from '../polls/poll-text.ts';
 import type { DateChange, EventAnswer, EventOptions, EventPlan, events } from './api.ts';
@@ -124,12 +124,12 @@ async function planEvent(pool: Pool, typed: EventPlan, { copyOf, ...options }: E
   const write = await prepareMessage(openPool, { ...options, ...told, whisperTo: undefined });
   if (!write.ok) return write;
   return write.value({ text }, (of) => [
-    note('poll', { v: 1, of, multiple: 0 }),
-    note('event', { v: 1, of, ...plan.value }),
+    relation('poll', { v: 1, of, multiple: 0 }),
+    relation('event', { v: 1, of, ...plan.value }),
     ...changes.map(({ isCancelled, ...change }) =>
-      note('eventDate', { v: 1, of, cancelled: isCancelled ? 1 : 0, ...change }),
+      relation('eventDate', { v: 1, of, cancelled: isCancelled ? 1 : 0, ...change }),
     ),
-    ...(isRunning ? [note('pollEnd', { v: 1, of: first.of })] : []),
+    ...(isRunning ? [relation('pollEnd', { v: 1, of: first.of })] : []),
   ]);
 }
 
@@ -190,7 +190,7 @@ async function edit(found: Found, typed: EventPlan): Acted {
   const { start } =
     slotsOf(schedule).find((it) => !it.isCancelled && isComing(it, plan.zone, events.nowMs)) ??
     plan;
-  const change = note('event', { v: 1, of, ...plan, ...(date && { date }) });
+  const change = relation('event', { v: 1, of, ...plan, ...(date && { date }) });
   const kind = plan.repeat ? 'seriesChanged' : 'changed';
   return announce(found, { ...plan, start, kind }, comingSlots(found), change);
 }
@@ -216,7 +216,12 @@ async function changeDate(found: Found, date: string, given: DateChange): Acted 
       ? { ...plan, start: slot.start, kind: 'changed' }
       : { ...plan, start: slot.start, before: before.start, kind: 'moved' };
   const cancelled = slot.isCancelled ? 1 : 0;
-  return announce(found, line, [slot], note('eventDate', { v: 1, of, date, cancelled, ...times }));
+  return announce(
+    found,
+    line,
+    [slot],
+    relation('eventDate', { v: 1, of, date, cancelled, ...times }),
+  );
 }
 
 async function cancel(found: Found): Acted {
@@ -225,7 +230,7 @@ async function cancel(found: Found): Acted {
   if (isCancelled) return succeeded();
   const kind = plan.repeat ? 'seriesCancelled' : 'cancelled';
   const line = { ...plan, start: next.start, kind } as const;
-  const said = await announce(found, line, comingSlots(found), note('pollEnd', { v: 1, of }));
+  const said = await announce(found, line, comingSlots(found), relation('pollEnd', { v: 1, of }));
   if (!said.ok && said.error.code === 'POOL_SILENCED') return said;
   // Where only owners write, an author can still call off their event.
   if (!said.ok) await openPool.writeSecond('pollEnd', { v: 1, of });

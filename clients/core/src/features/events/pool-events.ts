@@ -2,11 +2,11 @@
 
 import { fromHex, toHex } from '@rockpool/protocol';
 import { logOf } from '../../base/log.ts';
-import type { Marker, NotedMessage, Origin } from '../../pool/notes/marked-entry.ts';
-import type { Note } from '../../pool/notes/notes.ts';
-import { noteKind } from '../../pool/notes/notes.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
-import { messageOf } from '../../records/logs/expiring-notes.ts';
+import type { Marker, MessageWithRelations, Origin } from '../../pool/relations/marked-entry.ts';
+import type { Relation } from '../../pool/relations/relations.ts';
+import { relationKind } from '../../pool/relations/relations.ts';
+import { messageOf } from '../../records/logs/expiring-relations.ts';
 import type { Id, MessageMarks, TextEntry } from '../../view/entries.ts';
 import type { Poll } from '../polls/api.ts';
 import type { DateChange, EventAnswer, EventDate, EventPlan, PlannedEvent } from './api.ts';
@@ -36,7 +36,7 @@ const monthOf = (date: string) => date.slice(0, '2027-03'.length);
 
 export class PoolEvents {
   readonly #openPool: OpenPool;
-  readonly #kinds = noteKinds(
+  readonly #kinds = relationKinds(
     () => this.nowMs,
     (id, date) => this.#months.has(`${id}/${monthOf(date)}`),
   );
@@ -61,7 +61,7 @@ export class PoolEvents {
 
   get marker(): Marker {
     return {
-      notes: Object.values(this.#kinds),
+      relations: Object.values(this.#kinds),
       fields: ['event', 'shortText'],
       followsMembers: true,
       mark: (message) => this.#mark(message),
@@ -92,10 +92,16 @@ export class PoolEvents {
   }
 
   /** [CON-17] */
-  #mark({ entry, origin, notes, marks: { poll }, mayWrite }: NotedMessage): MessageMarks {
+  #mark({
+    entry,
+    origin,
+    relations,
+    marks: { poll },
+    mayWrite,
+  }: MessageWithRelations): MessageMarks {
     const asked = poll && planInPoll(poll);
     if (asked === undefined || poll === undefined) return {};
-    const byOrganizers = notes.filter((it) => it.isByOwner || it.user === entry.author.userId);
+    const byOrganizers = relations.filter((it) => it.isByOwner || it.user === entry.author.userId);
     const edits = byOrganizers.filter(this.#kinds.plan.has).filter(mayWrite);
     const changes = byOrganizers.filter(this.#kinds.change.has).filter(mayWrite);
     const edited = edits.at(-1)?.value ?? { plan: asked };
@@ -111,7 +117,7 @@ export class PoolEvents {
     const slot = coming.find((it) => !it.isCancelled) ?? coming[0] ?? slots.at(-1);
     if (slot === undefined) return {};
     if (slot.date !== schedule.firstDay) this.#readSoon(origin.id, slot.date);
-    const given = this.#answersIn(notes, poll, schedule).get(slot.date) ?? new Map();
+    const given = this.#answersIn(relations, poll, schedule).get(slot.date) ?? new Map();
     const answers = coming.length > 0 ? this.ofMembers(given) : given;
     const readers = this.readers(origin.written);
     const ends = byOrganizers.filter(({ kind }) => kind === 'pollEnd');
@@ -128,7 +134,7 @@ export class PoolEvents {
       hiddenFrom: this.#openPool.members.all().size - readers.length,
       mayChange: poll.mayClose,
       sequence: Math.max(0, Math.floor((changedMs - origin.key.ms) / 1_000)),
-      revision: `${notes.length}/${notes.reduce((sum, { key }) => sum + key.seq, 0)}`,
+      revision: `${relations.length}/${relations.reduce((sum, { key }) => sum + key.seq, 0)}`,
     };
     const kind = event.next.isCancelled ? 'cancelled' : 'planned';
     return { event, shortText: textOfLine({ ...plan, start: slot.start, kind }) };
@@ -180,9 +186,9 @@ export class PoolEvents {
   }
 
   /** [CON-19] By `date`. The votes in the poll are the answers for the first one. */
-  #answersIn(notes: readonly Note[], poll: Poll, { firstDay }: Schedule) {
+  #answersIn(relations: readonly Relation[], poll: Poll, { firstDay }: Schedule) {
     const byDate = new Map<string, Map<Id, EventAnswer>>();
-    for (const { user, value } of notes.filter(this.#kinds.answer.has)) {
+    for (const { user, value } of relations.filter(this.#kinds.answer.has)) {
       const answers = byDate.get(value.date) ?? new Map<Id, EventAnswer>();
       byDate.set(value.date, answers);
       if (value.answer !== undefined) answers.set(user, value.answer);
@@ -202,7 +208,7 @@ export class PoolEvents {
     const id = toHex(of);
     const later = slots.filter(({ date }) => date !== event.firstDay);
     await Promise.all(later.map(({ date }) => this.#read(id, date)));
-    return this.#answersIn(this.#openPool.entries.marks.notesAbout(id), poll, event);
+    return this.#answersIn(this.#openPool.entries.marks.relationsAbout(id), poll, event);
   }
 
   #readSoon(id: string, date: string): void {
@@ -218,7 +224,7 @@ export class PoolEvents {
       await Promise.resolve();
       const { logs, entries, scope, changed } = this.#openPool;
       if (scope.isClosed) return;
-      const records = await logs.notesOn(fromHex(id) ?? new Uint8Array(0), monthOf(date));
+      const records = await logs.relationsTo(fromHex(id) ?? new Uint8Array(0), monthOf(date));
       for (const record of records) entries.marks.addRecord(record);
       if (records.length > 0) changed();
     };
@@ -254,11 +260,11 @@ export class PoolEvents {
   }
 }
 
-function noteKinds(nowMs: () => number, isWanted: (id: string, date: string) => boolean) {
+function relationKinds(nowMs: () => number, isWanted: (id: string, date: string) => boolean) {
   // Three days cover every zone, the hour of the last date and the length of a whole day.
   const isAhead = (shownMs: number) => shownMs + 3 * DAY_MS > nowMs();
   return {
-    plan: noteKind('event', {
+    plan: relationKind('event', {
       read({ date, ...body }): Pick<Schedule, 'plan' | 'startDate'> | undefined {
         const plan = date === undefined || isClock(date) ? cleanPlan(body) : undefined;
         return plan && { plan, ...(date && { startDate: date }) };
@@ -269,7 +275,7 @@ function noteKinds(nowMs: () => number, isWanted: (id: string, date: string) => 
         return isAhead(clockMs(until) + clockMs(end) - clockMs(start));
       },
     }),
-    change: noteKind('eventDate', {
+    change: relationKind('eventDate', {
       read({ date, cancelled, start, end }): { date: string; change: DateChange } | undefined {
         const times = start === undefined ? undefined : { start, ...(end && { end }) };
         const change = { ...times, ...(cancelled === 1 && { isCancelled: true }) };
@@ -279,7 +285,7 @@ function noteKinds(nowMs: () => number, isWanted: (id: string, date: string) => 
       subjectOf: ({ date }) => date,
       fetchesMessage: ({ value: { change } }) => isAhead(clockMs(change.end ?? change.start ?? '')),
     }),
-    answer: noteKind('eventAnswer', {
+    answer: relationKind('eventAnswer', {
       read: ({ of, date, answer }) => (isWanted(toHex(of), date) ? { date, answer } : undefined),
       kept: DATES_MAX,
       subjectOf: ({ date }) => date,

@@ -199,7 +199,7 @@ export const files = {
     /** A kept file is fetched, and never deleted to make room. */
     keepFile: inPool<(poolId: Id, entryId: Id, isKept: boolean) => Acted>({ isLocal: true }),
     /** Adds to the history of transfers where the file was saved: a path, or the name that a browser gave it. */
-    noteSaved: inPool<(poolId: Id, entryId: Id, savedAs: string) => Acted>({ isLocal: true }),
+    trackSaved: inPool<(poolId: Id, entryId: Id, savedAs: string) => Acted>({ isLocal: true }),
     storage: onDevice<() => Acted<StorageView>>(),
     /** The oldest last copies that take space here, of one pool or of all. `deleteFileHere` deletes one. */
     lastCopies: onDevice<(poolId?: Id) => Acted<readonly LastCopy[]>>(),

@@ -89,7 +89,7 @@ function poolPlugin(
       if (backup?.files !== backedUp) cache.checkSoon();
       backedUp = backup?.files;
     },
-    onSent: (entryId) => void history.note(openPool, entryId, { direction: 'sent' }),
+    onSent: (entryId) => void history.track(openPool, entryId, { direction: 'sent' }),
     actions: {
       offerFile: (source, options) => offerFile(engine, openPool, { ...options, source }),
       openFile: (entryId, options) => openFile(engine, openPool, entryId, options),
@@ -114,8 +114,8 @@ function poolPlugin(
         if (isKept) await openPool.files.fetch(entryId);
         return withFile(entryId, (id) => swarm.setKept(id, isKept));
       },
-      noteSaved: (entryId, savedAs) =>
-        withFile(entryId, () => history.note(openPool, entryId, { savedAs })),
+      trackSaved: (entryId, savedAs) =>
+        withFile(entryId, () => history.track(openPool, entryId, { savedAs })),
     },
   };
 }

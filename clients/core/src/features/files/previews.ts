@@ -3,9 +3,9 @@
 
 import { fromHex, toHex } from '@rockpool/protocol';
 import type { Preview } from '@rockpool/protocol/conversation';
-import type { Marker, NotedMessage } from '../../pool/notes/marked-entry.ts';
-import { noteKind } from '../../pool/notes/notes.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
+import type { Marker, MessageWithRelations } from '../../pool/relations/marked-entry.ts';
+import { relationKind } from '../../pool/relations/relations.ts';
 import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import { compareKeys, keyOf } from '../../records/timeline.ts';
@@ -29,10 +29,10 @@ function plain({ size, ms, wave, album, caption }: Preview) {
   return { facts, place, caption };
 }
 
-const PREVIEW = noteKind('preview', { read: plain, countsUnconfirmed: true });
+const PREVIEW = relationKind('preview', { read: plain, countsUnconfirmed: true });
 
 export const previewMarker: Marker = {
-  notes: [PREVIEW],
+  relations: [PREVIEW],
   fields: ['preview', 'album'],
   mark(message) {
     const { facts, place, caption } = previewIn(message) ?? {};
@@ -46,10 +46,10 @@ export const previewMarker: Marker = {
   },
 };
 
-function previewIn({ entry, origin, notes }: NotedMessage): PlainPreview | undefined {
+function previewIn({ entry, origin, relations }: MessageWithRelations): PlainPreview | undefined {
   if (entry.kind !== 'file') return undefined;
   if (origin.preview !== undefined) return plain(origin.preview);
-  return notes.filter(PREVIEW.has).findLast(({ user }) => user === entry.author.userId)?.value;
+  return relations.filter(PREVIEW.has).findLast(({ user }) => user === entry.author.userId)?.value;
 }
 
 /** Undefined if there is nothing to say. The caller checks the result against the protocol's shape. */
@@ -96,9 +96,9 @@ async function storedPreview(openPool: OpenPool, id: Id): Promise<Preview | unde
   const ids = [record.id, fromHex(openPool.logs.formerId(record) ?? '')].flatMap((it) =>
     it?.length ? [it] : [],
   );
-  const notes = (await Promise.all(ids.map((of) => openPool.logs.partsOf(of)))).flat();
-  return notes
-    .filter((note) => openPool.authors.authorOf(note) === entry.author.userId)
+  const relations = (await Promise.all(ids.map((of) => openPool.logs.partsOf(of)))).flat();
+  return relations
+    .filter((relation) => openPool.authors.authorOf(relation) === entry.author.userId)
     .sort((a, b) => compareKeys(keyOf(a), keyOf(b)))
     .map(secondBodyOf)
     .findLast((body) => body?.kind === 'preview');

@@ -109,7 +109,7 @@ export class OwnTransfers {
     if (this.#engine.platform.deviceKind === 'anchor') return;
     for (const openPool of this.#engine.openPools.values()) {
       const [entryId] = openPool.files.entriesOf(fileId);
-      if (entryId !== undefined) this.#noteEnd(openPool, entryId, fileId, 'received');
+      if (entryId !== undefined) this.#trackEnd(openPool, entryId, fileId, 'received');
     }
   }
 
@@ -119,10 +119,10 @@ export class OwnTransfers {
       (id) => openPool?.entry(id)?.mine,
     );
     if (openPool !== undefined && entryId !== undefined)
-      this.#noteEnd(openPool, entryId, fileId, 'sent');
+      this.#trackEnd(openPool, entryId, fileId, 'sent');
   }
 
-  #noteEnd(
+  #trackEnd(
     openPool: OpenPool,
     entryId: Id,
     fileId: string,
@@ -131,17 +131,17 @@ export class OwnTransfers {
     const entry = openPool.entry(entryId);
     const people = entry?.kind === 'file' ? entry.transfer.sources : [];
     const bytesPerSecond = this.#engine.swarm.averageSpeed(fileId);
-    void this.note(openPool, entryId, { direction, people, bytesPerSecond });
+    void this.track(openPool, entryId, { direction, people, bytesPerSecond });
   }
 
   /** If the store is full, only this note is lost. */
-  async note(openPool: OpenPool, entryId: Id, facts: Partial<Transfer>): Promise<void> {
+  async track(openPool: OpenPool, entryId: Id, facts: Partial<Transfer>): Promise<void> {
     const account = this.#engine.account();
     const entry = openPool.entry(entryId);
     if (account === undefined || entry?.kind !== 'file') return;
     const timeMs = Math.floor(this.#engine.session.nowMs());
     const place = { poolId: openPool.id, deviceId: toHex(account.device), timeMs };
-    await noteTransfer(this.#values, entry, place, facts).catch(
+    await trackTransfer(this.#values, entry, place, facts).catch(
       this.#log.warning('A transfer was not noted.'),
     );
   }
@@ -151,7 +151,7 @@ export class OwnTransfers {
  * Adds a transfer, or further facts to it. The version begins at the time of the offer, so that a new device that fetches old
  * files replaces no newer transfers.
  */
-export function noteTransfer(
+export function trackTransfer(
   values: SharedValues,
   { id: entryId, name, folder, size, timeMs: offeredMs }: FileEntry,
   place: Pick<Transfer, 'poolId' | 'deviceId' | 'timeMs'>,

@@ -6,13 +6,13 @@ import { succeeded } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import type { Acted } from '../../engine/feature.ts';
 import { pausedFailure } from '../../identity/chains/alarm.ts';
-import type { Message } from '../../pool/notes/marked-entry.ts';
-import { isTextOrFile } from '../../pool/notes/marked-entry.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
+import type { Message } from '../../pool/relations/marked-entry.ts';
+import { isTextOrFile } from '../../pool/relations/marked-entry.ts';
 import type { SendOptions, WriteMessage } from '../../pool/write-message.ts';
 import { prepareMessage, withSource } from '../../pool/write-message.ts';
 import { recordPlace } from '../../records/logs/entry-id.ts';
-import { note } from '../../records/logs/record-batch.ts';
+import { relation } from '../../records/logs/record-batch.ts';
 import type { FileEntry, Id, TextEntry } from '../../view/entries.ts';
 import type { AlbumPlace } from '../files/api.ts';
 import { openFile, writeOffer } from '../files/offer-file.ts';
@@ -138,7 +138,7 @@ async function findTarget(
   if (!prepared.ok) return prepared;
   const isMarked = !openPool.isOwn && (!original.mine || original.isForwarded === true);
   const write: WriteMessage = (content) =>
-    prepared.value(content, (of) => (isMarked ? [note('forwarded', { v: 1, of })] : []));
+    prepared.value(content, (of) => (isMarked ? [relation('forwarded', { v: 1, of })] : []));
   return succeeded({ openPool, whisperTo: options.whisperTo, write });
 }
 

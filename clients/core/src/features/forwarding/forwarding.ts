@@ -1,19 +1,21 @@
 import type { FeatureContext } from '../../engine/context.ts';
 import type { DevicePluginOf } from '../../engine/feature.ts';
-import { noteKind } from '../../pool/notes/notes.ts';
+import { relationKind } from '../../pool/relations/relations.ts';
 import type { forwarding } from './api.ts';
 import { forward, saveEntry } from './forward.ts';
 
-const FORWARDED = noteKind('forwarded', { read: () => true, countsUnconfirmed: true });
+const FORWARDED = relationKind('forwarded', { read: () => true, countsUnconfirmed: true });
 
 export function start(engine: FeatureContext): DevicePluginOf<typeof forwarding> {
   return {
     pool: (openPool) => ({
       marker: {
-        notes: [FORWARDED],
+        relations: [FORWARDED],
         fields: ['isForwarded'],
-        mark: ({ entry, notes }) =>
-          notes.some((note) => FORWARDED.has(note) && note.user === entry.author.userId)
+        mark: ({ entry, relations }) =>
+          relations.some(
+            (relation) => FORWARDED.has(relation) && relation.user === entry.author.userId,
+          )
             ? { isForwarded: true }
             : {},
       },

@@ -8,8 +8,8 @@ import { cleanLines, isBlank } from '../../base/text/clean-text.ts';
 import { foldersDeletedWith, isImported } from '../../blocks/folders/imported.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import type { Acted, DevicePluginOf } from '../../engine/feature.ts';
-import { isTextOrFile, type Message } from '../../pool/notes/marked-entry.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
+import { isTextOrFile, type Message } from '../../pool/relations/marked-entry.ts';
 import { isUnread } from '../../pool/unread/is-unread.ts';
 import type { SendOptions } from '../../pool/write-message.ts';
 import {

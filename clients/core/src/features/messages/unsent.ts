@@ -1,7 +1,7 @@
 // What a client warns of before the person closes it, signs out or leaves a pool.
 
 import { markIfHere } from '../../pool/delivery/delivery-mark.ts';
-import type { Message } from '../../pool/notes/marked-entry.ts';
+import type { Message } from '../../pool/relations/marked-entry.ts';
 import { has } from '../../pool/unread/runs.ts';
 import { recordPlace } from '../../records/logs/entry-id.ts';
 import type { FileEntry } from '../../view/entries.ts';

@@ -7,8 +7,8 @@ import {
   type PushPayload,
   type PushSubject,
 } from '@rockpool/protocol/push';
-import { isTextOrFile } from '../../pool/notes/marked-entry.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
+import { isTextOrFile } from '../../pool/relations/marked-entry.ts';
 import { deviceOf, positionOf, type StoredRecord } from '../../records/logs/device-log.ts';
 import type { FileEntry, TextEntry } from '../../view/entries.ts';
 import {
@@ -68,11 +68,11 @@ export class CarriedRecords {
       .reverse();
     // A whisper is padded to more than a push holds.
     const isCarried = entry.whisperTo === undefined && isTextOrFile(this.#openPool.entry(entry.id));
-    const own = isCarried ? await this.#withNotes(entry) : [];
+    const own = isCarried ? await this.#withRelations(entry) : [];
     return [
       own,
       ...(await this.#recentRetractions()).map((record) => [record]),
-      ...(await Promise.all(earlier.map((it) => this.#withNotes(it)))),
+      ...(await Promise.all(earlier.map((it) => this.#withRelations(it)))),
     ];
   }
 
@@ -85,16 +85,16 @@ export class CarriedRecords {
   }
 
   /** The record of a message, and this device's notes on it. The one with the present text comes first. */
-  #withNotes({ id }: Message): Promise<readonly StoredRecord[]> {
+  #withRelations({ id }: Message): Promise<readonly StoredRecord[]> {
     const { logs, deviceId } = this.#openPool;
     const isOwn = ({ logKey, wire }: StoredRecord) => wire.body && deviceOf(logKey) === deviceId;
     const read = async () => {
       const record = await this.#openPool.record(id);
       if (record === undefined) return [];
-      const notes = (await logs.notesOn(record.id)).filter(isOwn);
-      const edits = notes.filter(({ header }) => header.kind === 'edit');
+      const relations = (await logs.relationsTo(record.id)).filter(isOwn);
+      const edits = relations.filter(({ header }) => header.kind === 'edit');
       const edit = edits.sort((a, b) => a.header.seq - b.header.seq).slice(-1);
-      return [...edit, record, ...notes.filter((note) => !edits.includes(note))];
+      return [...edit, record, ...relations.filter((relation) => !edits.includes(relation))];
     };
     return kept(this.#read, id, read);
   }

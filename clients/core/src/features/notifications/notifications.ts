@@ -3,9 +3,9 @@ import { logOf } from '../../base/log.ts';
 import { failed, succeeded } from '../../base/result.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
 import type { Acted, DevicePluginOf, PoolPluginOf } from '../../engine/feature.ts';
-import type { Marker } from '../../pool/notes/marked-entry.ts';
-import { noteKind } from '../../pool/notes/notes.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
+import type { Marker } from '../../pool/relations/marked-entry.ts';
+import { relationKind } from '../../pool/relations/relations.ts';
 import type { BrowserSubscription, notifications } from './api.ts';
 import { borrowTargets } from './borrowed-targets.ts';
 import { JoinPush } from './join-push.ts';
@@ -21,12 +21,12 @@ import { PushSender } from './push-sender.ts';
 /** The sections of the shared values that a `push` record repeats. */
 const WISHES = ['notify', 'quiet', 'ignored'];
 
-const NOTIFY = noteKind('notify', { read: () => true, countsUnconfirmed: true });
+const NOTIFY = relationKind('notify', { read: () => true, countsUnconfirmed: true });
 /** [PUSH-19] */
 const OWN_POOL_MARKER: Marker = {
-  notes: [NOTIFY],
+  relations: [NOTIFY],
   fields: ['notifiesMe'],
-  mark: ({ notes }) => (notes.some(NOTIFY.has) ? { notifiesMe: true } : {}),
+  mark: ({ relations }) => (relations.some(NOTIFY.has) ? { notifiesMe: true } : {}),
 };
 
 declare module '../../pool/sleep/summary.ts' {

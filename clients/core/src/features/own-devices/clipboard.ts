@@ -8,29 +8,29 @@ import type { Turns } from '../../base/turns.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import type { Acted } from '../../engine/feature.ts';
 import { catchUp, hasUnreadBox } from '../../mailbox/pool-boxes.ts';
-import type { Marker } from '../../pool/notes/marked-entry.ts';
-import { noteKind } from '../../pool/notes/notes.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
+import type { Marker } from '../../pool/relations/marked-entry.ts';
+import { relationKind } from '../../pool/relations/relations.ts';
 import { prepareMessage } from '../../pool/write-message.ts';
 import type { StoredRecord } from '../../records/logs/device-log.ts';
 import { entryId } from '../../records/logs/entry-id.ts';
-import { note } from '../../records/logs/record-batch.ts';
+import { relation } from '../../records/logs/record-batch.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import type { NewestRecords } from '../../records/readers.ts';
 import { compareKeys, keyOf } from '../../records/timeline.ts';
 import type { Id } from '../../view/entries.ts';
 import { type Clipboard, failed } from './api.ts';
 
-const CLIPBOARD = noteKind('clipboard', {
+const CLIPBOARD = relationKind('clipboard', {
   read: ({ crlf }) => (crlf ? 'crlf' : 'lf'),
   countsUnconfirmed: true,
 });
 
 /** An edit would lose the white space around the text, and would stay a version of it. */
 export const CLIPBOARD_MARKER: Marker = {
-  notes: [CLIPBOARD],
+  relations: [CLIPBOARD],
   fields: ['clipboard', 'isFixed'],
-  mark({ entry, notes }) {
+  mark({ entry, relations: notes }) {
     const clipboard = notes.findLast(CLIPBOARD.has)?.value;
     return clipboard && entry.kind === 'text' ? { clipboard, isFixed: true } : {};
   },
@@ -80,7 +80,7 @@ export class SharedClipboard {
       await this.#openPool.history.read;
       // The deletion comes first, because only a device's newest copy is found again after a crash.
       for (const copy of this.#newestFirst()) await this.#delete(copy);
-      return write.value({ text }, (of) => [note('clipboard', { v: 1, of, ...form })]);
+      return write.value({ text }, (of) => [relation('clipboard', { v: 1, of, ...form })]);
     });
   }
 

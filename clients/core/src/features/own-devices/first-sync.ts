@@ -94,7 +94,7 @@ export class FirstSyncState {
     const own = openPools.get(toHex(this.#account.user[1]));
     if (!this.#isRunning || own === undefined) return undefined;
     const others = own.view().members.flatMap(({ devices }) => devices.filter((it) => !it.isThis));
-    this.#noteCaughtUp(restore);
+    this.#trackCaughtUp(restore);
     const waitsForDevice = !this.#done.has(own.id);
     const isLacking = ({ id, isOwn, isMember, values }: ListedPool) =>
       isMember &&
@@ -110,7 +110,7 @@ export class FirstSyncState {
     return undefined;
   }
 
-  #noteCaughtUp({ isRestored, isLocked }: Restored): void {
+  #trackCaughtUp({ isRestored, isLocked }: Restored): void {
     const before = this.#done.size;
     for (const openPool of this.#deps.openPools.values()) {
       const { id, isOwn, peers } = openPool;

@@ -1,9 +1,9 @@
 import { failed, succeeded } from '../../base/result.ts';
 import type { DevicePluginOf } from '../../engine/feature.ts';
-import type { NotedMessage } from '../../pool/notes/marked-entry.ts';
-import type { Note } from '../../pool/notes/notes.ts';
-import { noteKind } from '../../pool/notes/notes.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
+import type { MessageWithRelations } from '../../pool/relations/marked-entry.ts';
+import type { Relation } from '../../pool/relations/relations.ts';
+import { relationKind } from '../../pool/relations/relations.ts';
 import { withMessage } from '../../pool/write-message.ts';
 import { compareKeys } from '../../records/timeline.ts';
 import type { MessageMarks } from '../../view/entries.ts';
@@ -15,11 +15,11 @@ type PoolForPins = Pick<
 >;
 
 /** A message that an owner has marked is shown, however old it is. */
-const fetchesMessage = ({ isByOwner, value }: Note<boolean>) => isByOwner && value;
+const fetchesMessage = ({ isByOwner, value }: Relation<boolean>) => isByOwner && value;
 const read = ({ on }: { readonly on: 0 | 1 }) => on === 1;
-const PIN = noteKind('pin', { read, fetchesMessage });
-const IMPORTANT = noteKind('important', { read, fetchesMessage });
-const CONFIRM = noteKind('confirm', { read });
+const PIN = relationKind('pin', { read, fetchesMessage });
+const IMPORTANT = relationKind('important', { read, fetchesMessage });
+const CONFIRM = relationKind('confirm', { read });
 
 const keeps = ({ isPinned, importance }: MessageMarks) =>
   isPinned === true || importance !== undefined;
@@ -28,7 +28,7 @@ export function start(): DevicePluginOf<typeof pins> {
   return {
     pool: (openPool) => ({
       marker: {
-        notes: [PIN, IMPORTANT, CONFIRM],
+        relations: [PIN, IMPORTANT, CONFIRM],
         fields: ['isPinned', 'importance'],
         mark: (message) => mark(openPool, message),
         keeps,
@@ -50,8 +50,8 @@ export function start(): DevicePluginOf<typeof pins> {
   };
 }
 
-function mark(openPool: PoolForPins, message: NotedMessage): MessageMarks {
-  const byOwners = message.notes.filter(({ isByOwner }) => isByOwner);
+function mark(openPool: PoolForPins, message: MessageWithRelations): MessageMarks {
+  const byOwners = message.relations.filter(({ isByOwner }) => isByOwner);
   if (byOwners.length === 0) return {};
   const importance = importanceOf(openPool, byOwners, message);
   return {
@@ -63,10 +63,10 @@ function mark(openPool: PoolForPins, message: NotedMessage): MessageMarks {
 /** [CON-2] */
 function importanceOf(
   { rules, authors }: PoolForPins,
-  byOwners: readonly Note[],
-  { entry, lastEdit }: NotedMessage,
+  byOwners: readonly Relation[],
+  { entry, lastEdit }: MessageWithRelations,
 ): Importance | undefined {
-  const unmarked = byOwners.findLastIndex((note) => IMPORTANT.has(note) && !note.value);
+  const unmarked = byOwners.findLastIndex((relation) => IMPORTANT.has(relation) && !relation.value);
   const since = byOwners.slice(unmarked + 1).filter((it) => IMPORTANT.has(it) || CONFIRM.has(it));
   const marking = since.find(IMPORTANT.has);
   if (marking === undefined) return undefined;

@@ -1,12 +1,12 @@
 import { succeeded } from '../../base/result.ts';
 import type { Acted, DevicePluginOf } from '../../engine/feature.ts';
-import type { NotedMessage } from '../../pool/notes/marked-entry.ts';
-import type { Note } from '../../pool/notes/notes.ts';
-import { noteKind } from '../../pool/notes/notes.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
+import type { MessageWithRelations } from '../../pool/relations/marked-entry.ts';
+import type { Relation } from '../../pool/relations/relations.ts';
+import { relationKind } from '../../pool/relations/relations.ts';
 import type { PoolForSending } from '../../pool/write-message.ts';
 import { prepareMessage, withMessage } from '../../pool/write-message.ts';
-import { note } from '../../records/logs/record-batch.ts';
+import { relation } from '../../records/logs/record-batch.ts';
 import type { Id, MessageMarks } from '../../view/entries.ts';
 import type { NewPoll, PollOptions, polls } from './api.ts';
 import { failed } from './api.ts';
@@ -15,15 +15,21 @@ import { pollInText, textOfPoll } from './poll-text.ts';
 
 type PoolForPolls = PoolForSending & Pick<OpenPool, 'people'>;
 
-const POLL = noteKind('poll', { read: ({ multiple }) => multiple === 1, countsUnconfirmed: true });
-const VOTE = noteKind('vote', { read: ({ choices }) => [...new Set(choices)], kept: VOTES_KEPT });
-const END = noteKind('pollEnd', { read: () => true });
+const POLL = relationKind('poll', {
+  read: ({ multiple }) => multiple === 1,
+  countsUnconfirmed: true,
+});
+const VOTE = relationKind('vote', {
+  read: ({ choices }) => [...new Set(choices)],
+  kept: VOTES_KEPT,
+});
+const END = relationKind('pollEnd', { read: () => true });
 
 export function start(): DevicePluginOf<typeof polls> {
   return {
     pool: (openPool) => ({
       marker: {
-        notes: [POLL, VOTE, END],
+        relations: [POLL, VOTE, END],
         fields: ['poll', 'isFixed'],
         followsMembers: true,
         mark: (message) => mark(openPool, message),
@@ -41,15 +47,17 @@ export function start(): DevicePluginOf<typeof polls> {
 /** [CON-9] The options come from the text as it was first written, so that no edit can change what somebody has voted for. */
 function mark(
   openPool: PoolForPolls,
-  { entry, origin, notes, lastEdit }: NotedMessage,
+  { entry, origin, relations, lastEdit }: MessageWithRelations,
 ): MessageMarks {
-  const isByAuthor = ({ user }: Note) => user === entry.author.userId;
-  const isMultiple = notes.filter(POLL.has).find(isByAuthor)?.value;
+  const isByAuthor = ({ user }: Relation) => user === entry.author.userId;
+  const isMultiple = relations.filter(POLL.has).find(isByAuthor)?.value;
   const asked = isMultiple === undefined ? undefined : pollInText(origin.text ?? '');
   if (isMultiple === undefined || asked === undefined) return {};
-  const end = notes.findIndex((it) => END.has(it) && (it.isByOwner || isByAuthor(it)));
+  const end = relations.findIndex((it) => END.has(it) && (it.isByOwner || isByAuthor(it)));
   const votes = new Map<string, readonly number[]>();
-  for (const { user, value } of (end === -1 ? notes : notes.slice(0, end)).filter(VOTE.has)) {
+  for (const { user, value } of (end === -1 ? relations : relations.slice(0, end)).filter(
+    VOTE.has,
+  )) {
     votes.delete(user);
     if (value.length > 0 && isAllowed(value, asked.options.length, isMultiple))
       votes.set(user, value);
@@ -85,7 +93,7 @@ async function createPoll(
   const write = await prepareMessage(openPool, { ...options, whisperTo: undefined });
   if (!write.ok) return write;
   const multiple = poll.isMultiple ? 1 : 0;
-  return write.value({ text }, (of) => [note('poll', { v: 1, of, multiple })]);
+  return write.value({ text }, (of) => [relation('poll', { v: 1, of, multiple })]);
 }
 
 function vote(openPool: PoolForPolls, entryId: Id, given: readonly number[]): Acted {

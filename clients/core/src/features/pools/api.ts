@@ -17,7 +17,7 @@ export interface InviteView {
 }
 
 /** `pool` and `by` are the names that the pool and the owner had then. */
-export interface RemovalNote {
+export interface RemovalNotice {
   readonly poolId: Id;
   readonly pool: string;
   readonly by: string;
@@ -27,7 +27,7 @@ export interface RemovalNote {
 declare module '../../view/account.ts' {
   interface Me {
     /** The pools from which the person was removed, until `dismissRemoval`; omitted if there is none. */
-    readonly removedFrom?: readonly RemovalNote[];
+    readonly removedFrom?: readonly RemovalNotice[];
     /** The pools that the person has left, of which a client must keep nothing; omitted if there is none. */
     readonly leftPoolIds?: readonly Id[];
   }

@@ -13,7 +13,7 @@ import { failed } from './api.ts';
 import { createInvite, createPool } from './create.ts';
 import { invitedNamesOf } from './invited-names.ts';
 import { SECOND_OWNER_FROM_MEMBERS } from './limits.ts';
-import { RemovalNotes } from './removal-notes.ts';
+import { RemovalNotices } from './removal-notices.ts';
 import {
   endMembership,
   isOnlyOwner,
@@ -34,7 +34,9 @@ const SOLE = 'sole';
 const soleShape = oneOf(1);
 
 export function start(engine: FeatureContext, { values }: SignIn): DevicePluginOf<typeof pools> {
-  const notes = new RemovalNotes(values, (cause) => engine.fail('A removal was not noted.', cause));
+  const notices = new RemovalNotices(values, (cause) =>
+    engine.fail('A removal was not noted.', cause),
+  );
   const naming = new Map<string, string>();
   const left = new Set<string>();
   const invited = invitedNamesOf(engine);
@@ -55,10 +57,10 @@ export function start(engine: FeatureContext, { values }: SignIn): DevicePluginO
           .set(SOLE, poolId, 1)
           .catch((cause) => engine.fail('An answer was not stored.', cause));
       },
-      dismissRemoval: (poolId) => notes.dismiss(poolId),
+      dismissRemoval: (poolId) => notices.dismiss(poolId),
     },
     me: () => {
-      const removedFrom = notes.all().filter(({ poolId }) => !engine.pools.get(poolId)?.isMember);
+      const removedFrom = notices.all().filter(({ poolId }) => !engine.pools.get(poolId)?.isMember);
       return {
         ...(removedFrom.length > 0 && { removedFrom }),
         ...(left.size > 0 && { leftPoolIds: [...left] }),
@@ -107,10 +109,10 @@ export function start(engine: FeatureContext, { values }: SignIn): DevicePluginO
           wasOwner = openPool.isOwner;
           if (wasMember === openPool.isMember) return;
           wasMember = openPool.isMember;
-          if (openPool.isMember) notes.dismiss(openPool.id);
+          if (openPool.isMember) notices.dismiss(openPool.id);
           else {
             invited.forget(openPool.id);
-            tellOfRemoval(engine, openPool, notes);
+            tellOfRemoval(engine, openPool, notices);
           }
         },
       };
@@ -180,10 +182,10 @@ function tellOfOwnership(engine: FeatureContext, openPool: OpenPool): void {
 }
 
 /** Tells the person if somebody else has removed them, because the pool disappears. */
-function tellOfRemoval(engine: FeatureContext, openPool: OpenPool, notes: RemovalNotes): void {
+function tellOfRemoval(engine: FeatureContext, openPool: OpenPool, notices: RemovalNotices): void {
   const end = changeByOther(engine, openPool);
   if (end === undefined) return;
   const { name, pool, seq, timeMs } = end;
   engine.notify('info', say('removed', { name, pool }));
-  notes.add({ poolId: openPool.id, pool, by: name, timeMs }, seq);
+  notices.add({ poolId: openPool.id, pool, by: name, timeMs }, seq);
 }

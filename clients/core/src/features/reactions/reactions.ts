@@ -1,8 +1,8 @@
 import { succeeded } from '../../base/result.ts';
 import type { Acted, DevicePluginOf } from '../../engine/feature.ts';
-import type { NotedMessage } from '../../pool/notes/marked-entry.ts';
-import { noteKind } from '../../pool/notes/notes.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
+import type { MessageWithRelations } from '../../pool/relations/marked-entry.ts';
+import { relationKind } from '../../pool/relations/relations.ts';
 import { withMessage } from '../../pool/write-message.ts';
 import type { Id, MessageMarks } from '../../view/entries.ts';
 import type { Reaction, reactions } from './api.ts';
@@ -15,7 +15,7 @@ type PoolForReactions = Pick<
   'userId' | 'message' | 'writeSecond' | 'rules' | 'authors' | 'isOwner'
 >;
 
-const REACTION = noteKind('reaction', {
+const REACTION = relationKind('reaction', {
   read: (body) => {
     const emoji = asEmoji(body.emoji);
     return emoji === undefined ? undefined : { emoji, isOn: body.on === 1 };
@@ -29,7 +29,7 @@ export function start(): DevicePluginOf<typeof reactions> {
   return {
     pool: (openPool) => ({
       marker: {
-        notes: [REACTION],
+        relations: [REACTION],
         fields: ['reactions', 'moreReactions'],
         mark: (message) => mark(openPool, message),
       },
@@ -53,10 +53,13 @@ function react(openPool: PoolForReactions, entryId: Id, typed: string, isOn: boo
   });
 }
 
-function mark({ rules, authors }: PoolForReactions, { notes }: NotedMessage): MessageMarks {
-  if (notes.length === 0) return {};
+function mark(
+  { rules, authors }: PoolForReactions,
+  { relations }: MessageWithRelations,
+): MessageMarks {
+  if (relations.length === 0) return {};
   const byEmoji = new Map<string, Set<string>>();
-  for (const { value, user, key } of notes.filter(REACTION.has)) {
+  for (const { value, user, key } of relations.filter(REACTION.has)) {
     const { emoji, isOn } = value;
     // [CON-13] Unlike under `writers`, a silenced member's reactions do not count.
     if (rules.at(key).silenced?.includes(user) && !authors.isOrWasOwner(user, key.ms)) continue;

@@ -4,9 +4,9 @@ import { succeeded } from '../../base/result.ts';
 import { Soon } from '../../base/soon.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
 import type { Acted, DevicePluginOf, PoolPluginOf } from '../../engine/feature.ts';
-import type { Marker, NotedMessage } from '../../pool/notes/marked-entry.ts';
-import { noteKind } from '../../pool/notes/notes.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
+import type { Marker, MessageWithRelations } from '../../pool/relations/marked-entry.ts';
+import { relationKind } from '../../pool/relations/relations.ts';
 import type { Lengths } from '../../pool/unread/read-marks.ts';
 import { withMessage } from '../../pool/write-message.ts';
 import type { StoredRecord } from '../../records/logs/device-log.ts';
@@ -17,7 +17,7 @@ import type { receipts } from './api.ts';
 import { SEEN_DELAY_MS, SEEN_MEMBERS_MAX } from './limits.ts';
 import { SeenLengths, seenBodies } from './seen.ts';
 
-const ACKNOWLEDGE = noteKind('acknowledge', { read: () => true });
+const ACKNOWLEDGE = relationKind('acknowledge', { read: () => true });
 
 export function start(_: FeatureContext, { values }: SignIn): DevicePluginOf<typeof receipts> {
   const sharesSeen = () => values.get('privacy', 'seen', oneOf(0, 1)) === 1;
@@ -34,7 +34,7 @@ export function start(_: FeatureContext, { values }: SignIn): DevicePluginOf<typ
 class Receipts implements PoolPluginOf<typeof receipts> {
   readonly readers = [{ add: (record: StoredRecord) => this.#add(record) }];
   readonly marker: Marker = {
-    notes: [ACKNOWLEDGE],
+    relations: [ACKNOWLEDGE],
     fields: ['seenBy'],
     mark: (message) => this.#mark(message),
   };
@@ -65,7 +65,7 @@ class Receipts implements PoolPluginOf<typeof receipts> {
   }
 
   /** [CON-3] */
-  #mark({ entry, origin, notes, lastEdit, marks }: NotedMessage): MessageMarks {
+  #mark({ entry, origin, relations, lastEdit, marks }: MessageWithRelations): MessageMarks {
     const isImportant = marks.importance !== undefined;
     if (entry.whisperTo !== undefined || !(entry.mine || isImportant)) return {};
     const { authors, keeping } = this.#openPool;
@@ -77,7 +77,7 @@ class Receipts implements PoolPluginOf<typeof receipts> {
     };
     // The length of a log does not say which text of a message somebody has seen.
     const readers = isImportant && lastEdit ? [] : this.#seen.usersOf(...recordPlace(entry.id));
-    const ofThisText = lastEdit ? notes.slice(notes.indexOf(lastEdit) + 1) : notes;
+    const ofThisText = lastEdit ? relations.slice(relations.indexOf(lastEdit) + 1) : relations;
     const acknowledging = ofThisText.filter(ACKNOWLEDGE.has).map(({ user }) => user);
     const seenBy = [...new Set([...readers.filter(hasText), ...acknowledging])]
       .filter((user) => user !== entry.author.userId)

@@ -44,7 +44,7 @@ export async function setRestorable(engine: FeatureContext, visits: Visits, isOn
   const { credential } = trial;
   if (secret && rings.openers(chain).some((it) => unwrapOpener(it, secret)))
     trials.forget(credential);
-  else trials.note(trial);
+  else trials.track(trial);
   await visits.takeOpeners(chain);
   await switchOwnPool(await openPool.current(), true);
   return secret

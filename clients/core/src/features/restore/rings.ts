@@ -129,7 +129,7 @@ export class Rings {
     return this.#engine.session.nowMs() > (this.#row.checkedMs ?? 0) + READ_BACK_INTERVAL_MS;
   }
 
-  noteCheck(): Promise<void> {
+  trackCheck(): Promise<void> {
     return this.#save({ ...this.#row, checkedMs: Math.floor(this.#engine.session.nowMs()) });
   }
 

@@ -67,7 +67,7 @@ export class Trials {
     this.#all = row?.trials ?? this.#all;
   }
 
-  note(trial: PasskeyTrial): void {
+  track(trial: PasskeyTrial): void {
     const noted = { ...trial, timeMs: Math.floor(this.#engine.session.nowMs()) };
     this.#save([...this.#without(trial.credential), noted].slice(-TRIALS_MAX));
   }

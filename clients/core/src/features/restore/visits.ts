@@ -114,7 +114,7 @@ export class Visits {
     const { personKeys, scope } = this.#signIn;
     this.#isNew = true;
     this.#secrets = secrets;
-    if (secrets.trial) this.trials.note(secrets.trial);
+    if (secrets.trial) this.trials.track(secrets.trial);
     personKeys.signedInMs = scope.nowMs();
     personKeys.fetched = inTime(
       scope,
@@ -254,7 +254,7 @@ export class Visits {
       ...(mayBeLocked ? await this.#pushes.write(visit, pair, openPools) : this.#pushes.all),
     );
     await box.dropStreams(unneeded);
-    if (visit.isThorough) await rings.noteCheck();
+    if (visit.isThorough) await rings.trackCheck();
     // Another device may have dropped this one's streams at the same time.
     if (unneeded.length > 0) this.#recheck.postpone(RECHECK_DELAY_MS);
     return true;

@@ -7,7 +7,7 @@ import { RING_MS } from './limits.ts';
 
 export type Step = SecondBodies['ring']['step'];
 
-interface Notes {
+interface Relations {
   readonly caller: Id;
   readonly steps: readonly { readonly user: Id; readonly value: Step }[];
 }
@@ -17,7 +17,7 @@ export function isRecent(timeMs: number, nowMs: number): boolean {
   return nowMs < timeMs + RING_MS && timeMs <= nowMs + RECORD_FUTURE_MAX_MS;
 }
 
-export function isCall({ caller, steps }: Notes): boolean {
+export function isCall({ caller, steps }: Relations): boolean {
   return steps.some(({ user, value }) => user === caller && value === 'started');
 }
 
@@ -30,7 +30,7 @@ interface Known {
 }
 
 /** [RING-1] */
-export function ringOf({ caller, steps }: Notes, { me, called, untilMs }: Known): Ring {
+export function ringOf({ caller, steps }: Relations, { me, called, untilMs }: Known): Ring {
   const by = (step: Step) => steps.filter(({ value }) => value === step).map(({ user }) => user);
   const acceptedBy = by('accepted');
   const declinedBy = by('declined').filter((user) => user !== caller && !acceptedBy.includes(user));
@@ -47,10 +47,10 @@ export function ringOf({ caller, steps }: Notes, { me, called, untilMs }: Known)
 /** [RING-5] Only the notes of people who have taken part count. */
 export function timeOf(
   { state, acceptedBy }: Ring,
-  notes: readonly { readonly user: Id; readonly value: number }[],
+  relations: readonly { readonly user: Id; readonly value: number }[],
   { me, caller }: { readonly me: Id; readonly caller: Id },
 ): Pick<Ring, 'seconds'> {
-  const times = notes.filter(({ user }) => user === caller || acceptedBy.includes(user));
+  const times = relations.filter(({ user }) => user === caller || acceptedBy.includes(user));
   if (state !== 'accepted' || times.length === 0) return {};
   const own = times.find(({ user }) => user === me);
   return { seconds: own?.value ?? Math.max(...times.map(({ value }) => value)) };

@@ -8,12 +8,16 @@ import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
 import { Soon } from '../../base/soon.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import type { Acted, DevicePluginOf } from '../../engine/feature.ts';
-import { isTextOrFile, type Message, type NotedMessage } from '../../pool/notes/marked-entry.ts';
-import { noteKind } from '../../pool/notes/notes.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
+import {
+  isTextOrFile,
+  type Message,
+  type MessageWithRelations,
+} from '../../pool/relations/marked-entry.ts';
+import { relationKind } from '../../pool/relations/relations.ts';
 import { prepareMessage, withMessage } from '../../pool/write-message.ts';
 import { recordPlace } from '../../records/logs/entry-id.ts';
-import { note } from '../../records/logs/record-batch.ts';
+import { relation } from '../../records/logs/record-batch.ts';
 import type { Id, MessageMarks } from '../../view/entries.ts';
 import type { PoolView } from '../../view/pool.ts';
 import { isQuietNow, levelOf } from '../notifications/news.ts';
@@ -25,14 +29,17 @@ import { withRing } from './ring-count.ts';
 /** What exports and programs show. */
 const CALL_TEXT = '📞 I am calling.';
 
-const RING = noteKind('ring', {
+const RING = relationKind('ring', {
   read: ({ step }) => step,
   kept: 4,
   subjectOf: (step) => step,
   countsUnconfirmed: true,
 });
 
-const RING_TIME = noteKind('ringTime', { read: ({ seconds }) => seconds, countsUnconfirmed: true });
+const RING_TIME = relationKind('ringTime', {
+  read: ({ seconds }) => seconds,
+  countsUnconfirmed: true,
+});
 
 /** A call that this device has heard of while it was recent. */
 interface Heard {
@@ -62,7 +69,7 @@ export function start(engine: FeatureContext): DevicePluginOf<typeof ringing> {
       const calls = new PoolRinging(engine, openPool, rung);
       return {
         marker: {
-          notes: [RING, RING_TIME],
+          relations: [RING, RING_TIME],
           fields: ['ring', 'isFixed'],
           mark: (it) => calls.mark(it),
         },
@@ -105,8 +112,8 @@ class PoolRinging {
     if (this.#heard.size > 0) this.#soon.request();
   }
 
-  mark({ entry, origin, notes }: NotedMessage): MessageMarks {
-    const call = { caller: entry.author.userId, steps: notes.filter(RING.has) };
+  mark({ entry, origin, relations }: MessageWithRelations): MessageMarks {
+    const call = { caller: entry.author.userId, steps: relations.filter(RING.has) };
     if (entry.kind !== 'text' || !isCall(call)) return {};
     const { members, userId, authors } = this.#openPool;
     // A newcomer has not missed the calls from before they joined. The time counts too, because first logs that releases up to
@@ -127,7 +134,7 @@ class PoolRinging {
     return {
       ring: {
         ...ring,
-        ...timeOf(ring, notes.filter(RING_TIME.has), { me: userId, caller: call.caller }),
+        ...timeOf(ring, relations.filter(RING_TIME.has), { me: userId, caller: call.caller }),
       },
       isFixed: true,
     };
@@ -147,7 +154,7 @@ class PoolRinging {
     const prepared = await prepareMessage(openPool, { whisperTo: undefined });
     if (!prepared.ok) return prepared;
     const sent = await prepared.value({ text: CALL_TEXT }, (of) => [
-      note('ring', { v: 1, of, step: 'started' }),
+      relation('ring', { v: 1, of, step: 'started' }),
     ]);
     return sent.ok ? succeeded() : sent;
   }

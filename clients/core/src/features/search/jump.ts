@@ -64,7 +64,7 @@ async function showAround(
   await window.earlier.show(span, async () => {
     await openPool.logs.reader.showAt(messages.map(({ logKey, seq }) => [logKey, seq]));
     const ids = messages.map(({ logKey, seq }) => entryId(logKey, seq));
-    await index.readNotes(ids.flatMap((id) => marks.idsWithUnreadNotes(id)));
+    await index.readRelations(ids.flatMap((id) => marks.idsWithUnreadRelations(id)));
   });
 }
 

@@ -17,8 +17,8 @@ interface Range {
 export class SearchIndex {
   readonly #logs: PoolLogs;
   readonly #ranges = new Map<string, Range>();
-  /** Summaries of notes, such as edits, that `readNotes` has not loaded yet. The key is their message's record id in hex. */
-  readonly #notes = new Map<string, Summary[]>();
+  /** Summaries of notes, such as edits, that `readRelations` has not loaded yet. The key is their message's record id in hex. */
+  readonly #relations = new Map<string, Summary[]>();
   #candidates: Summary[] = [];
   #isSorted = true;
   #filledBodies = 0;
@@ -51,11 +51,11 @@ export class SearchIndex {
   }
 
   /** Adds the notes about these record ids (hex) to those in memory. */
-  readonly readNotes = async (ids: readonly string[]): Promise<void> => {
-    const notes = ids.flatMap((id) => this.#notes.get(id) ?? []);
-    if (notes.length === 0) return;
-    await this.#logs.reader.showAt(notes.map(({ logKey, seq }) => [logKey, seq]));
-    for (const id of ids) this.#notes.delete(id);
+  readonly readRelations = async (ids: readonly string[]): Promise<void> => {
+    const relations = ids.flatMap((id) => this.#relations.get(id) ?? []);
+    if (relations.length === 0) return;
+    await this.#logs.reader.showAt(relations.map(({ logKey, seq }) => [logKey, seq]));
+    for (const id of ids) this.#relations.delete(id);
   };
 
   /**
@@ -71,7 +71,7 @@ export class SearchIndex {
     if (this.#filledBodies !== this.#logs.filledBodies) {
       this.#filledBodies = this.#logs.filledBodies;
       this.#ranges.clear();
-      this.#notes.clear();
+      this.#relations.clear();
       this.#candidates = [];
     }
     for (const { key, length } of [...this.#logs.logs()]) {
@@ -120,9 +120,9 @@ export class SearchIndex {
   #add(items: readonly Summary[]): void {
     for (const item of items) {
       const { about, folded } = item;
-      const others = about === '' ? undefined : this.#notes.get(about);
+      const others = about === '' ? undefined : this.#relations.get(about);
       if (others !== undefined) others.push(item);
-      else if (about !== '') this.#notes.set(about, [item]);
+      else if (about !== '') this.#relations.set(about, [item]);
       if (about !== '' && folded === '') continue;
       this.#candidates.push(item);
       this.#isSorted = false;

@@ -5,8 +5,8 @@ import { type ActionResult, succeeded } from '../../base/result.ts';
 import { foldText } from '../../base/text/fold-text.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import type { DevicePluginOf } from '../../engine/feature.ts';
-import { isTextOrFile, type Message } from '../../pool/notes/marked-entry.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
+import { isTextOrFile, type Message } from '../../pool/relations/marked-entry.ts';
 import { deviceOf } from '../../records/logs/device-log.ts';
 import { entryId, entryPrefix, recordPlace } from '../../records/logs/entry-id.ts';
 import type { Summary } from '../../records/logs/log-summaries.ts';
@@ -168,7 +168,7 @@ async function findIn(
   const { stored } = entries;
   if (filter.entryIds !== undefined) {
     const ids = filter.entryIds.filter((id) => id === entryId(...recordPlace(id)));
-    return (await stored.at(ids, stored.readNotes)).filter(isTextOrFile).filter(isHit);
+    return (await stored.at(ids, stored.readRelations)).filter(isTextOrFile).filter(isHit);
   }
   const found = new Map<string, Message>();
   for (const page of pagesOf(filter.kind === 'file' ? [] : index.candidates(), openPool, filter)) {
@@ -177,9 +177,9 @@ async function findIn(
     const read = await Promise.all([
       stored.at(
         texts.map(({ logKey, seq }) => entryId(logKey, seq)),
-        index.readNotes,
+        index.readRelations,
       ),
-      index.readNotes(edited).then(() => Promise.all(edited.map((id) => stored.withId(id)))),
+      index.readRelations(edited).then(() => Promise.all(edited.map((id) => stored.withId(id)))),
     ]);
     for (const entry of read.flat().filter(isTextOrFile).filter(isHit)) found.set(entry.id, entry);
     if (found.size > filter.limit) break;
@@ -189,8 +189,8 @@ async function findIn(
     .filter(isHit)
     .slice(-filter.limit - 1);
   const fileIds = files.map(({ id }) => id);
-  const withNotes = (await stored.at(fileIds, index.readNotes)).filter(isTextOrFile);
-  return [...found.values(), ...withNotes, ...entries.privateTexts().filter(isHit)];
+  const withRelations = (await stored.at(fileIds, index.readRelations)).filter(isTextOrFile);
+  return [...found.values(), ...withRelations, ...entries.privateTexts().filter(isHit)];
 }
 
 /** The records that may match, in pages of one more than the limit. Most searches need the first page only. */

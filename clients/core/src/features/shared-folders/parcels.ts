@@ -149,7 +149,7 @@ export class Parcels implements RecordReader {
     this.#known.set(toHex(record.id), parcel);
     if (this.isOwn(parcel)) this.#offer(parcel);
     const read = async () => {
-      for (const note of await this.#openPool.logs.notesOn(record.id)) this.#addReceipt(note);
+      for (const note of await this.#openPool.logs.relationsTo(record.id)) this.#addReceipt(note);
       if (this.#known.get(toHex(record.id)) === parcel) this.#ready.add(parcel);
       this.#changed();
     };

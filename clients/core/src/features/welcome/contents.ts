@@ -1,8 +1,8 @@
 // [WEL-2] [WEL-3] Which of this device's records belong into a welcome. They are read once, and again when they change.
 
 import { toHex } from '@rockpool/protocol';
-import { isTextOrFile, type Message } from '../../pool/notes/marked-entry.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
+import { isTextOrFile, type Message } from '../../pool/relations/marked-entry.ts';
 import {
   isStanding,
   recordToPassOn,
@@ -11,7 +11,7 @@ import {
 } from '../../pool/standing-records.ts';
 import { positionOf, type StoredRecord } from '../../records/logs/device-log.ts';
 import { recordPlace } from '../../records/logs/entry-id.ts';
-import { messageOf, monthOf } from '../../records/logs/expiring-notes.ts';
+import { messageOf, monthOf } from '../../records/logs/expiring-relations.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import { compareKeys, keyOf } from '../../records/timeline.ts';
 import type { Entry } from '../../view/entries.ts';
@@ -109,14 +109,14 @@ export class Contents {
     const { logs, keeping } = this.#openPool;
     const message = await recordToPassOn(this.#openPool, recordPlace(entry.id));
     if (message?.wire.body === undefined || keeping.isPrivate(message.header)) return [];
-    const counts = (note: StoredRecord) =>
-      toHex(messageOf(note) ?? note.id) === toHex(message.id) &&
-      !logs.isUnconfirmed(positionOf(note));
+    const counts = (relation: StoredRecord) =>
+      toHex(messageOf(relation) ?? relation.id) === toHex(message.id) &&
+      !logs.isUnconfirmed(positionOf(relation));
     // Loose notes are returned for every month.
-    const notes = [undefined, ...comingMonths(entry)].map(async (month) =>
-      (await logs.notesOn(message.id, month)).filter((it) => monthOf(it) === month),
+    const relations = [undefined, ...comingMonths(entry)].map(async (month) =>
+      (await logs.relationsTo(message.id, month)).filter((it) => monthOf(it) === month),
     );
-    return [...(await Promise.all(notes)).flat().filter(counts), message];
+    return [...(await Promise.all(relations)).flat().filter(counts), message];
   }
 }
 

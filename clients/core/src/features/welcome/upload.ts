@@ -9,7 +9,7 @@ import { FOR_ALL } from '../../mailbox/key-rules.ts';
 import type { Components } from '../../mailbox/mail/components.ts';
 import { lifeOf } from '../../mailbox/upload-records.ts';
 import { type StoredRecord, sizeOf } from '../../records/logs/device-log.ts';
-import { isPartOfMessage } from '../../records/logs/expiring-notes.ts';
+import { isPartOfMessage } from '../../records/logs/expiring-relations.ts';
 import type { Content, Contents } from './contents.ts';
 import { Listing, placeOf, SECRET_BYTES, secretInfo, welcomesIn } from './forms.ts';
 import { givesHistory, type Invite, invitesToFill, leaversSince } from './invites.ts';

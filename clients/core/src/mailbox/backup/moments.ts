@@ -16,7 +16,10 @@ export async function msSince(openPool: OpenPool, moment: Moment): Promise<numbe
   return row && Math.abs(openPool.deps.session.nowMs() - row.ms);
 }
 
-export function noteMoment(openPool: OpenPool, moment: Moment, isNoted = true): void {
+export function trackMoment(openPool: OpenPool, moment: Moment, isTracked = true): void {
   const row = { v: 1, ms: Math.floor(openPool.deps.session.nowMs()) };
-  openPool.deps.writer.putUnawaited(keyOf(openPool, moment), isNoted ? encodeCbor(row) : undefined);
+  openPool.deps.writer.putUnawaited(
+    keyOf(openPool, moment),
+    isTracked ? encodeCbor(row) : undefined,
+  );
 }

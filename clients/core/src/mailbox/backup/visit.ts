@@ -34,7 +34,7 @@ import {
   KEY_WAIT_MS,
   LOOK_PAUSES,
 } from './limits.ts';
-import { msSince, noteMoment } from './moments.ts';
+import { msSince, trackMoment } from './moments.ts';
 import { Rewriter } from './rewriter.ts';
 
 /** `own`: this device's records. `upkeep`: the switch, grants, deletions and the limit. `others`: other devices' records. `look`: the list of files. */
@@ -297,17 +297,17 @@ export class Visit implements BackupRoute {
       if (this.wasFilled && !isFilled && box.switch?.on !== 0)
         this.#emptiedMs = openPool.scope.nowMs();
       this.wasFilled = isFilled;
-      await this.#noteLacking(keys.lacking().length > 0);
+      await this.#trackLacking(keys.lacking().length > 0);
       return isSwitchRead;
     });
   }
 
   /** The key may be junk, or all who had it may be gone. So the wait has an end. */
-  async #noteLacking(isLacking: boolean): Promise<void> {
+  async #trackLacking(isLacking: boolean): Promise<void> {
     const { openPool } = this.#components;
-    const mayBeNoted = isLacking || this.waitsForKey || this.stage === 'unread';
-    const waitedMs = mayBeNoted ? await msSince(openPool, 'lackedKey') : undefined;
-    if (isLacking === (waitedMs === undefined)) noteMoment(openPool, 'lackedKey', isLacking);
+    const mayBeTracked = isLacking || this.waitsForKey || this.stage === 'unread';
+    const waitedMs = mayBeTracked ? await msSince(openPool, 'lackedKey') : undefined;
+    if (isLacking === (waitedMs === undefined)) trackMoment(openPool, 'lackedKey', isLacking);
     this.waitsForKey = isLacking;
     this.#isPatient = isLacking && (waitedMs ?? 0) < KEY_WAIT_MS;
   }
@@ -321,7 +321,7 @@ export class Visit implements BackupRoute {
       return this.#onFetched();
     }
     const isSwitchRead = await this.#list();
-    const store = this.#stored.noteListing();
+    const store = this.#stored.trackListing();
     // A lacking record may be the rule that hides the history from somebody, who would be granted its keys.
     if (this.stage === 'unread' && !fetcher.isBehind) this.stage = 'listed';
     if (setting.isOn) void this.tasks.own.run();
@@ -330,7 +330,7 @@ export class Visit implements BackupRoute {
     this.stage = 'fetched';
     this.#onFetched();
     if (!setting.wasChosen && box.streams.size === 0 && isSwitchRead)
-      return noteMoment(openPool, 'foundEmpty');
+      return trackMoment(openPool, 'foundEmpty');
     if (isFetched && !openPool.deps.platform.onlySends && fetcher.contradicting.size === 0)
       await store(async () => ({ keys: await this.#components.keys.stored() }));
     // Bodies may have come that were lacking.

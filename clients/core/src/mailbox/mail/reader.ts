@@ -60,7 +60,7 @@ export class Reader {
     if (!this.isUsable || this.isStale || box.cursor === undefined) return;
     const isSwitchRead = await this.#components.switch.read();
     for (const user of this.#components.users) await user.fetch();
-    const store = this.#stored.noteListing();
+    const store = this.#stored.trackListing();
     const reading = box.readAhead(this.#stored);
     // Its failure is thrown below.
     reading.catch(() => {});

@@ -234,7 +234,7 @@ export class DirectAttempts {
       this.pending = undefined;
       this.trouble = connection.trouble ?? this.trouble;
       this.hasFailed = this.active === undefined;
-      this.#noteFailure(connection.relayFault);
+      this.#trackFailure(connection.relayFault);
     } else if (this.active === connection) {
       this.active = undefined;
       this.trouble = undefined;
@@ -244,7 +244,7 @@ export class DirectAttempts {
   }
 
   /** [ADM-5] A phone may be locked right after it has answered, but then it does not answer a second time. */
-  #noteFailure(fault: RelayFault | undefined): void {
+  #trackFailure(fault: RelayFault | undefined): void {
     const isRepeated = fault !== undefined && fault === this.#lastRelayFault;
     this.#lastRelayFault = fault;
     if (isRepeated && this.hasFailed && !this.#deps.hasCircuit())

@@ -64,7 +64,7 @@ export class Negotiation {
   onLocalCandidate(candidate: string, mid: string): void {
     // The other side does not need the end-of-candidates marker.
     if (candidate === '') return;
-    this.localCandidates.note(candidate);
+    this.localCandidates.track(candidate);
     if (!this.#isSendingDescription && this.#isDescriptionSent)
       this.#deps.sendCandidate(candidate, mid);
     else if (this.#queuedLocal.length < CANDIDATES_QUEUED_MAX)
@@ -72,7 +72,7 @@ export class Negotiation {
   }
 
   onRemoteCandidate(candidate: string, mid: string): void {
-    this.remoteCandidates.note(candidate);
+    this.remoteCandidates.track(candidate);
     this.#enqueue(async () => {
       if (this.remoteFingerprint === undefined) {
         if (this.#queuedRemote.length < CANDIDATES_QUEUED_MAX)

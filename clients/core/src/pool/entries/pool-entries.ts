@@ -32,10 +32,10 @@ import { membershipItem } from '../members/membership-change.ts';
 import { type People, withNames } from '../members/people.ts';
 import { PoolNames } from '../members/pool-names.ts';
 import type { RecordAuthors } from '../members/record-authors.ts';
-import { EntryMarks } from '../notes/entry-marks.ts';
-import type { Origin } from '../notes/marked-entry.ts';
-import { isTextOrFile } from '../notes/marked-entry.ts';
-import { StoredMessages } from '../notes/stored-messages.ts';
+import { EntryMarks } from '../relations/entry-marks.ts';
+import type { Origin } from '../relations/marked-entry.ts';
+import { isTextOrFile } from '../relations/marked-entry.ts';
+import { StoredMessages } from '../relations/stored-messages.ts';
 import type { Keeping } from '../rules/keeping.ts';
 import type { Rules, Written } from '../rules/rules.ts';
 import { EntryWindow } from './entry-window.ts';
@@ -180,8 +180,8 @@ export class PoolEntries {
         if (entry === undefined || file !== undefined) return undefined;
         return this.marks.markOnce(entry, this.#originOf(record, entry), quote);
       },
-      idsWithUnreadNotes: (id) => this.marks.idsWithUnreadNotes(id),
-      addNotes: (records) => {
+      idsWithUnreadRelations: (id) => this.marks.idsWithUnreadRelations(id),
+      addRelations: (records) => {
         for (const record of records) this.marks.addRecord(record);
       },
     });

@@ -20,7 +20,7 @@ import type { RowWriter } from '../../base/store/row-writer.ts';
 import type { Session } from '../../net/session/session.ts';
 import { RECORD_LOGS_MAX } from '../../records/limits.ts';
 import { type StoredRecord, shownTime } from '../../records/logs/device-log.ts';
-import { isExpiringNote, wholeOf } from '../../records/logs/expiring-notes.ts';
+import { isExpiringRelation, wholeOf } from '../../records/logs/expiring-relations.ts';
 import type { PoolLogs } from '../../records/logs/pool-logs.ts';
 import {
   EXPIRY_BOX_PAUSES_MAX,
@@ -126,7 +126,7 @@ export class Keeping {
    */
   isExpired(record: StoredRecord): boolean {
     if (shownTime(record).ms >= this.#deletedBeforeMs) return false;
-    return hasContent(record) || isExpiringNote(record);
+    return hasContent(record) || isExpiringRelation(record);
   }
 
   /** [CON-4] Whether a device (hex) is not sent the body of this record. */

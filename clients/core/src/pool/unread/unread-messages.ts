@@ -135,10 +135,10 @@ export class UnreadMessages {
     if (this.#onScreen) this.#readUpTo(logKey, [seq, seq + 1]);
     if (!has(this.#marks.of(logKey), seq))
       this.#set(logKey, withRun(this.#byLog.get(logKey) ?? [], [seq, seq + 1]));
-    else if (!this.#onScreen) this.#noteReadElsewhere(logKey, [[seq, seq + 1]]);
+    else if (!this.#onScreen) this.#trackReadElsewhere(logKey, [[seq, seq + 1]]);
   }
 
-  #noteReadElsewhere(logKey: string, runs: Runs): void {
+  #trackReadElsewhere(logKey: string, runs: Runs): void {
     this.#readElsewhere.set(logKey, runs.reduce(withRun, this.#readElsewhere.get(logKey) ?? []));
   }
 
@@ -234,7 +234,7 @@ export class UnreadMessages {
     if (this.#marks.update()) this.#saveSoon();
     for (const [logKey, runs] of this.#byLog) {
       const read = within(runs, this.#marks.of(logKey));
-      if (read.length > 0) this.#noteReadElsewhere(logKey, read);
+      if (read.length > 0) this.#trackReadElsewhere(logKey, read);
       this.#set(logKey, read.reduce(withoutRun, runs));
     }
     this.judgeVacated();

@@ -3,7 +3,7 @@
 import { decodeAnyRecord, equalBytes, toHex, type WireRecord } from '@rockpool/protocol';
 import { RECORDS_PER_READ } from '../limits.ts';
 import { positionOf, type StoredRecord, shownTime } from './device-log.ts';
-import { isPartOfMessage, messageOf } from './expiring-notes.ts';
+import { isPartOfMessage, messageOf } from './expiring-relations.ts';
 import type { KeptBodies, KeptBodiesDeps } from './kept-bodies.ts';
 import type { PoolLog } from './pool-log.ts';
 
@@ -27,7 +27,7 @@ export class ExpiredBodies {
 
   /** Deletes the expired and withheld bodies of loose records. */
   async deleteLoose(): Promise<void> {
-    await this.deleteNotesOn(this.#first.loose.shown());
+    await this.deleteRelationsTo(this.#first.loose.shown());
     for (const log of [this.#first, this.#second]) {
       const positions = log.loose.shown().map(positionOf);
       await log.deleteBodies(positions, undefined, (it) => this.#bodies.isDeleted(it));
@@ -40,7 +40,7 @@ export class ExpiredBodies {
     const page = await log.read(logKey, from, from + RECORDS_PER_READ);
     const newer = page.findIndex((record) => shownTime(record).ms >= timeMs);
     const old = newer === -1 ? page : page.slice(0, newer);
-    if (log === this.#first) await this.deleteNotesOn(old);
+    if (log === this.#first) await this.deleteRelationsTo(old);
     await log.deleteBodies(old.map(positionOf), undefined, (it) => this.#bodies.dropIfDeleted(it));
     return from + old.length;
   }
@@ -49,33 +49,33 @@ export class ExpiredBodies {
    * When a message is withheld, only its edits and previews are withheld with it. Other devices cannot tell that a newcomer does not
    * want its other notes.
    */
-  #goesWith(message: StoredRecord | undefined, noteKind: string): boolean {
+  #goesWith(message: StoredRecord | undefined, relationKind: string): boolean {
     if (message === undefined) return false;
     return (
       this.#rules.isExpired(message) ||
-      (isPartOfMessage(noteKind) && this.#rules.isWithheld(message))
+      (isPartOfMessage(relationKind) && this.#rules.isWithheld(message))
     );
   }
 
   /** Deletes the notes on those of these messages that have expired or are withheld. */
-  async deleteNotesOn(records: readonly StoredRecord[]): Promise<void> {
+  async deleteRelationsTo(records: readonly StoredRecord[]): Promise<void> {
     const gone = records.filter((record) => this.#goesWith(record, 'edit'));
     if (gone.length === 0) return;
     const byId = new Map(gone.map((record) => [toHex(record.id), record]));
-    const notes = await this.#second.notesOn(
+    const relations = await this.#second.relationsTo(
       gone.map(({ id }) => id),
       'all',
     );
-    await this.#second.deleteBodies(notes, undefined, (note) => {
-      const id = messageOf(note);
-      return this.#goesWith(id && byId.get(toHex(id)), note.header.kind);
+    await this.#second.deleteBodies(relations, undefined, (relation) => {
+      const id = messageOf(relation);
+      return this.#goesWith(id && byId.get(toHex(id)), relation.header.kind);
     });
   }
 
   /** These records, without the bodies of notes whose messages have expired here or are withheld. */
   async withoutOrphans(wires: readonly WireRecord[]): Promise<readonly WireRecord[]> {
     if (!this.#rules.hasStart()) return wires;
-    const notes = await Promise.all(
+    const relations = await Promise.all(
       wires.map(async (wire) => {
         const signed = decodeAnyRecord(wire.record);
         const id = signed.ok && messageOf({ header: signed.value.header, wire });
@@ -84,8 +84,10 @@ export class ExpiredBodies {
       }),
     );
     return wires.map((wire, at) => {
-      const note = notes[at];
-      return note && this.#goesWith(note.message, note.kind) ? { record: wire.record } : wire;
+      const relation = relations[at];
+      return relation && this.#goesWith(relation.message, relation.kind)
+        ? { record: wire.record }
+        : wire;
     });
   }
 }

@@ -7,7 +7,7 @@ import type { StorePort } from '../../base/ports.ts';
 import { MISSING_BODIES_MAX } from '../limits.ts';
 import { BodyBudget } from './body-budget.ts';
 import { type Position, positionOf, type StoredRecord } from './device-log.ts';
-import { wholeOf } from './expiring-notes.ts';
+import { wholeOf } from './expiring-relations.ts';
 import { MissingBodies, type MissingBodiesDeps } from './missing-bodies.ts';
 import type { MovedRecords } from './moved-records.ts';
 import { Retractions } from './retractions.ts';

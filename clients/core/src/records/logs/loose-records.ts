@@ -23,7 +23,7 @@ import { logOf } from '../../base/log.ts';
 import { type LogKeys, logKeys } from '../../base/store/row-keys.ts';
 import { LOOSE_BYTES_MAX, LOOSE_BYTES_PER_AUTHOR_MAX } from '../limits.ts';
 import { logKeyOf, type Position, positionOf, type StoredRecord, sizeOf } from './device-log.ts';
-import { isPartOfMessage, messageOf } from './expiring-notes.ts';
+import { isPartOfMessage, messageOf } from './expiring-relations.ts';
 import type { PoolLogDeps } from './pool-log-deps.ts';
 import { validateInPool } from './validate-record.ts';
 
@@ -113,7 +113,7 @@ export class LooseRecords {
     );
   }
 
-  notesOn(ids: readonly Bytes[]): readonly Position[] {
+  relationsTo(ids: readonly Bytes[]): readonly Position[] {
     return this.#where(({ about }) => ids.some((id) => about && equalBytes(about, id)));
   }
 

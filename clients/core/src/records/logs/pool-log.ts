@@ -130,11 +130,11 @@ export class PoolLog {
   }
 
   /** The positions of the notes on these messages. An outdated index may yield other positions. */
-  notesOn(ids: readonly Bytes[], month?: string): Promise<readonly Position[]> {
+  relationsTo(ids: readonly Bytes[], month?: string): Promise<readonly Position[]> {
     const { index } = this.#stored;
     return this.#enqueue(async () => [
-      ...(await Promise.all(ids.map((id) => index.notesOn(id, month)))).flat(),
-      ...this.loose.notesOn(ids),
+      ...(await Promise.all(ids.map((id) => index.relationsTo(id, month)))).flat(),
+      ...this.loose.relationsTo(ids),
     ]);
   }
 

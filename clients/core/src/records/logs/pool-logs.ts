@@ -34,7 +34,7 @@ import {
 } from './device-log.ts';
 import { EarlyRecords, type EarlyRecordsDeps } from './early-records.ts';
 import { ExpiredBodies, type ExpiryRules } from './expired-bodies.ts';
-import { isExpiringNote, wholeOf } from './expiring-notes.ts';
+import { isExpiringRelation, wholeOf } from './expiring-relations.ts';
 import { HybridClock } from './hybrid-clock.ts';
 import { KeptBodies, type KeptBodiesDeps } from './kept-bodies.ts';
 import { type End, LogEnds, type LogEndsDeps } from './log-ends.ts';
@@ -43,7 +43,7 @@ import type { MissingBodies } from './missing-bodies.ts';
 import { MovedRecords, NO_LOG } from './moved-records.ts';
 import { PoolLog } from './pool-log.ts';
 import type { IsFromAuthor, PoolLogDeps, RecordSource, RecordsResult } from './pool-log-deps.ts';
-import { note, type RecordBatch, storeInBatch } from './record-batch.ts';
+import { type RecordBatch, relation, storeInBatch } from './record-batch.ts';
 import { UnconfirmedRecords } from './unconfirmed-records.ts';
 import type { RecordContext } from './validate-record.ts';
 
@@ -351,8 +351,8 @@ export class PoolLogs {
   }
 
   /** The stored notes about the message with this record id: those without a date, or those of a month. */
-  async notesOn(id: Bytes, month?: string): Promise<readonly StoredRecord[]> {
-    return this.reader.readAt(await this.#second.notesOn([id], month));
+  async relationsTo(id: Bytes, month?: string): Promise<readonly StoredRecord[]> {
+    return this.reader.readAt(await this.#second.relationsTo([id], month));
   }
 
   /** To be called when the pool's chain has grown. */
@@ -414,7 +414,7 @@ export class PoolLogs {
     for (const { key, length } of [...this.#second.logs()]) {
       if (!authors.has(author(key))) continue;
       const isDue = (record: StoredRecord) =>
-        isExpiringNote(record) || record.header.seq >= (changed.get(key) ?? Infinity);
+        isExpiringRelation(record) || record.header.seq >= (changed.get(key) ?? Infinity);
       for (let at = 0; at < length; at += RECORDS_PER_READ) {
         await this.#second.read(key, at, at + RECORDS_PER_READ, (page) => {
           this.reader.show(page.filter(isDue));
@@ -463,9 +463,9 @@ export class PoolLogs {
   write<K extends RecordKind>(kind: K, body: RecordBodies[K], batch: RecordBatch = {}) {
     const name = 'name' in body && kind !== 'file' ? body.name : '';
     const short = truncate(name, kind === 'profile' ? DISPLAY_NAME_BYTES_MAX : POOL_NAME_BYTES_MAX);
-    const notesOf = (of: Bytes) => [note('name', { v: 1, of, name })];
+    const relationsOf = (of: Bytes) => [relation('name', { v: 1, of, name })];
     const stored = short === name ? body : { ...body, name: short };
-    const store = storeInBatch(short === name ? batch : { notesOf }, this.#second, this.#deps);
+    const store = storeInBatch(short === name ? batch : { relationsOf }, this.#second, this.#deps);
     return this.#first.append({ kind, body: encodeCbor(stored) }, store);
   }
 
@@ -576,7 +576,7 @@ export class PoolLogs {
     );
     if (await this.unconfirmed.followBranches(wires)) this.#applyEnds();
     // Notes may have come before their messages.
-    await this.expired.deleteNotesOn([...first.stored, ...first.loose]);
+    await this.expired.deleteRelationsTo([...first.stored, ...first.loose]);
     const rolledBack = [...first.rolledBack, ...second.rolledBack];
     // The former keys have closed their logs without knowing all of them.
     const closing = rolledBack.map(({ key }) => this.ends.closingOf(deviceOf(key))).find(Boolean);

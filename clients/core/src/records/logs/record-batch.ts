@@ -10,26 +10,27 @@ import type { StoreRows } from './stored-logs.ts';
 /** What is stored in the batch of a record. */
 export interface RecordBatch {
   /** Records for the second log, given the id of one of the first. Other devices get them before it. */
-  readonly notesOf?: ((of: Bytes) => readonly RecordContent[]) | undefined;
+  readonly relationsOf?: ((of: Bytes) => readonly RecordContent[]) | undefined;
   readonly rowsOf?: ((entryId: string) => readonly Row[]) | undefined;
 }
 
-export function note<K extends SecondKind>(kind: K, body: SecondBodies[K]): RecordContent {
+export function relation<K extends SecondKind>(kind: K, body: SecondBodies[K]): RecordContent {
   return { kind, flags: 0, body: encodeCbor(body) };
 }
 
 /** The first log waits here for the second, so nothing in the queue of the second may wait for the first. */
 export function storeInBatch(
-  { notesOf, rowsOf }: RecordBatch,
+  { relationsOf, rowsOf }: RecordBatch,
   second: PoolLog,
   deps: { readonly writer: Pick<RowWriter, 'putAll'>; onWritten(logKey: string): void },
 ): StoreRows {
   return async (rows, records) => {
     const others = records.flatMap((it) => rowsOf?.(entryId(it.logKey, it.header.seq)) ?? []);
-    const notes = records.flatMap(({ id }) => notesOf?.(id) ?? []);
-    const store = (ofNotes: readonly Row[]) => deps.writer.putAll([...rows, ...others, ...ofNotes]);
-    if (notes.length === 0) return store([]);
-    await second.appendAll(notes, store);
+    const relations = records.flatMap(({ id }) => relationsOf?.(id) ?? []);
+    const store = (ofRelations: readonly Row[]) =>
+      deps.writer.putAll([...rows, ...others, ...ofRelations]);
+    if (relations.length === 0) return store([]);
+    await second.appendAll(relations, store);
     deps.onWritten(second.ownKey);
   };
 }

@@ -18,7 +18,7 @@ import type { StorePort } from '../../base/ports.ts';
 import { type LogKeys, positionIn } from '../../base/store/row-keys.ts';
 import type { Row } from '../../base/store/row-writer.ts';
 import { logKeyOf, type Position, positionOf, type StoredRecord } from './device-log.ts';
-import { isPartOfMessage, messageOf, monthOf } from './expiring-notes.ts';
+import { isPartOfMessage, messageOf, monthOf } from './expiring-relations.ts';
 import { KINDS_VERSION } from './second-body.ts';
 
 /**
@@ -116,7 +116,7 @@ export class RecordIndex {
     const rows: Row[] = [[this.#keys.byId(id), position]];
     const message = messageOf(record);
     if (message !== undefined)
-      rows.push([this.#keys.noteOn(message, id, monthOf(record)), position]);
+      rows.push([this.#keys.relationTo(message, id, monthOf(record)), position]);
     if (message !== undefined && isPartOfMessage(header.kind))
       rows.push([this.#keys.byId(message, id), position]);
     const mark = markOf(record);
@@ -171,9 +171,9 @@ export class RecordIndex {
   }
 
   /** The notes that expire with the message with this id: those without a date, those of a month, or `all`. */
-  notesOn(id: Bytes, month?: string): Promise<readonly Position[]> {
+  relationsTo(id: Bytes, month?: string): Promise<readonly Position[]> {
     return this.#positionsAt(
-      month === 'all' ? this.#keys.notesOn(id) : this.#keys.noteOn(id, undefined, month),
+      month === 'all' ? this.#keys.relationsTo(id) : this.#keys.relationTo(id, undefined, month),
     );
   }
 

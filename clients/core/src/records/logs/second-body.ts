@@ -18,7 +18,9 @@ export function secondBodyOf({
  * differs, because their writer may not have known all kinds.
  */
 export const KINDS_VERSION = versionOf(
-  [...SECOND_KINDS].map(([kind, { isNote, isState }]) => `${kind} ${isNote} ${isState}`).sort(),
+  [...SECOND_KINDS]
+    .map(([kind, { isRelation, isState }]) => `${kind} ${isRelation} ${isState}`)
+    .sort(),
 );
 
 /** The result is far above the version numbers that earlier releases used. */

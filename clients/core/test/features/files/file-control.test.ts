@@ -251,7 +251,7 @@ t.test('the history says who, how fast and where it was saved', async (t) => {
   const { world, a, b } = await twoInAPool();
   const entryId = await offer(a, FILM);
   await untilComplete(b, entryId);
-  await b.succeeds(b.rockpool.noteSaved(b.pool.id, entryId, 'Downloads/film.mkv'));
+  await b.succeeds(b.rockpool.trackSaved(b.pool.id, entryId, 'Downloads/film.mkv'));
   await world.time.pass(1_000);
   const [[sent], [received]] = [a.rockpool.transfers(), b.rockpool.transfers()];
   t.match(sent, { direction: 'sent', entryId, people: [b.view.me?.name] });

@@ -7,9 +7,9 @@ import t from 'tap';
 import { start as startPins } from '../../../src/features/pins/pins.ts';
 import { start as startReactions } from '../../../src/features/reactions/reactions.ts';
 import { asEmoji, foldText, mentionedIn } from '../../../src/index.ts';
-import type { MarkContext, Origin } from '../../../src/pool/notes/marked-entry.ts';
-import { MESSAGE_NOTES, markEntry } from '../../../src/pool/notes/marked-entry.ts';
-import { Notes } from '../../../src/pool/notes/notes.ts';
+import type { MarkContext, Origin } from '../../../src/pool/relations/marked-entry.ts';
+import { MESSAGE_RELATIONS, markEntry } from '../../../src/pool/relations/marked-entry.ts';
+import { Relations } from '../../../src/pool/relations/relations.ts';
 import type { StoredRecord } from '../../../src/records/logs/device-log.ts';
 import type { MessageMarks, TextEntry } from '../../../src/view/entries.ts';
 
@@ -20,18 +20,19 @@ const of = new Uint8Array(32);
 function judged(records: readonly StoredRecord[]): MessageMarks {
   const openPool = { rules: { at: () => ({ confirmations: 2 }) }, authors: { owners: 2 } } as never;
   const markers = [startReactions(), startPins()].flatMap((it) => it.pool(openPool).marker ?? []);
-  const notes = new Notes({
+  const relations = new Relations({
     isUnconfirmed: () => false,
     authorOf: ({ logKey }) => logKey,
     isByOwner: ({ logKey }) => logKey !== 'user0',
   });
-  for (const kind of [...MESSAGE_NOTES, ...markers.flatMap((it) => it.notes)]) notes.addKind(kind);
-  for (const record of records) notes.add(record);
+  for (const kind of [...MESSAGE_RELATIONS, ...markers.flatMap((it) => it.relations)])
+    relations.addKind(kind);
+  for (const record of records) relations.add(record);
   const entry = { kind: 'text', id: 'log/0', author: { userId: 'user0' }, text: 'first' };
   const origin = { id: '00'.repeat(32), text: 'first' } as Origin;
   const context: Partial<MarkContext> = {
     markers,
-    notesAbout: (id) => notes.about(id),
+    relationsAbout: (id) => relations.about(id),
     mayWrite: () => true,
     isUnconfirmed: () => false,
   };

@@ -44,7 +44,7 @@ export interface Message {
   readonly author: string;
   /** The people who can read a whisper or a note. Undefined if it is for the pool. */
   readonly readers: readonly string[] | undefined;
-  readonly isNote: boolean;
+  readonly isRelation: boolean;
   readonly isFile: boolean;
   readonly written: Act;
   readonly deletions: Act[];
@@ -170,7 +170,7 @@ export class Facts {
       label,
       author,
       readers: to === undefined ? undefined : [author, to],
-      isNote: to === author,
+      isRelation: to === author,
       isFile,
       written,
       deletions: [],
@@ -243,7 +243,7 @@ export class Facts {
     return `${name} ${this.device(name).restores}`;
   }
 
-  noteKeys(name: string, keys: string): void {
+  relationKeys(name: string, keys: string): void {
     const device = this.device(name);
     if (device.keys !== keys) device.mailedLimits.clear();
     device.keys = keys;

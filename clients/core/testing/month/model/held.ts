@@ -6,7 +6,9 @@ import { isContested, mayBeForked } from './limits.ts';
 
 /** These devices have met. Notes stay among the devices of their person. */
 export function shareActs(facts: Facts, devices: readonly string[]): void {
-  const notes = new Set([...facts.messages.values()].flatMap((it) => (it.isNote ? it.acts : [])));
+  const notes = new Set(
+    [...facts.messages.values()].flatMap((it) => (it.isRelation ? it.acts : [])),
+  );
   const held = new Set(devices.flatMap((it) => [...storedBy(facts, it)]));
   for (const act of actsOf(facts).filter(({ order }) => held.has(order))) {
     for (const device of devices) {

@@ -62,7 +62,7 @@ export function checkSame(facts: Facts, screens: Screens, how?: 'apart'): void {
     });
     const roomy = among.filter(([device]) => !facts.device(device).isShortOfRoom);
     if (hasSource) compare(`the content of ${label}`, roomy, (it) => find(it, label)?.hasContent);
-    if (message.isNote) continue;
+    if (message.isRelation) continue;
     for (const own of ofOnePerson(among)) {
       compare(`whether ${label} is unread`, own, (screen) => find(screen, label)?.isUnread);
     }

@@ -255,7 +255,7 @@ export const MUTANTS: readonly Mutant[] = [
     mistake:
       'a picture, pin or reaction does not return when the one that replaced it stops counting',
     edits: [
-      ['records/logs/pool-logs.ts', 'isExpiringNote(record) || record', 'record'],
+      ['records/logs/pool-logs.ts', 'isExpiringRelation(record) || record', 'record'],
       ['records/logs/pool-logs.ts', 'this.reader.show(await this.reader.readState());', ''],
     ],
     seed: 1,

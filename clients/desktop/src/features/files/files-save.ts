@@ -14,7 +14,7 @@ import { FileSaver } from './file-saver.ts';
 import type { ListedFile } from './file-types.ts';
 import { download, type FilesAction, type FilesTask, fileNamed } from './files-action.ts';
 import { listOf } from './requests.ts';
-import { noteSaved, withReceivedFile } from './save-received.ts';
+import { trackSaved, withReceivedFile } from './save-received.ts';
 
 export const saveAction: FilesAction = ([choice = '', ...more], { into, json }) => {
   const isPrinted = more.at(-1) === '-' || into === '-';
@@ -55,7 +55,7 @@ async function saveInside(task: FilesTask, file: ListedFile, inside: string, dir
     const ready = { pool, entry, name, size, from: from.name, ...(isWhisper && { isWhisper }) };
     await new FileSaver(task, line, directory, json).save(ready, async (options) => {
       const saved = await savePart(archive, part, options);
-      await noteSaved(agent, file, saved.path, { isOnlyNoted: true });
+      await trackSaved(agent, file, saved.path, { isOnlyNoted: true });
       return saved;
     });
   });

@@ -120,7 +120,7 @@ export const FILES = requestTable({
     async ({ pool, entry, path, isOnlyNoted }, { rockpool, saved }) => {
       if (!isOnlyNoted) await saved.markSaved(pool, entry);
       // The file is saved, even if the history cannot note that.
-      if (path) await rockpool.noteSaved(pool, entry, path);
+      if (path) await rockpool.trackSaved(pool, entry, path);
     },
   ),
   /** Begins a list. A connection has only one list at a time. */

@@ -32,11 +32,11 @@ export async function saveReceived(
     const isNameDecoded = ready.mediaType?.includes(NAME_BYTES_PARAMETER) === true;
     return { path: await saveFile(file, { ...options, attributes, isNameDecoded }), renamed: [] };
   });
-  await noteSaved(agent, ready, saved.path, options);
+  await trackSaved(agent, ready, saved.path, options);
   return saved;
 }
 
-export async function noteSaved(
+export async function trackSaved(
   agent: AgentConnection,
   { pool, entry }: Pick<CompleteFile, 'pool' | 'entry'>,
   savedAs: string,

@@ -42,7 +42,7 @@ export class DeviceRecords {
     return [...this.#records].sort(([, a], [, b]) => a.atMs - b.atMs);
   }
 
-  note(device: string, { files, bytes }: Lacked, atMs: number): void {
+  track(device: string, { files, bytes }: Lacked, atMs: number): void {
     const inStepMs = files === 0 ? atMs : this.#records.get(device)?.inStepMs;
     const generation = this.#ledger.generation.number;
     this.#records.set(device, { files, bytes, atMs, generation, inStepMs });

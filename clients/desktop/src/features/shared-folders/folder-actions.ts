@@ -17,11 +17,11 @@ import {
   firstPaths,
   hasSecondCopy,
   joinedRow,
-  noteToldBefore,
   offeredRow,
   pathsOf,
   poolWith,
   statusOf,
+  trackToldBefore,
 } from './folder-facts.ts';
 import { changesOf, giveUp, restoreFiles } from './folder-past.ts';
 import type { FolderRequest } from './folder-request.ts';
@@ -79,7 +79,7 @@ export async function rowsFor(
   try {
     if (action === 'move') return statusRows(await move(folders, folder, request.path ?? ''));
     const task = { folders, folder, gone };
-    if (action === 'resume' && request.how !== 'delete') noteToldBefore(folder);
+    if (action === 'resume' && request.how !== 'delete') trackToldBefore(folder);
     const inFolder = { ...request, path: inside(folder, request.path) };
     return (await act(task, inFolder)) ?? statusRows(folder);
   } catch (error) {

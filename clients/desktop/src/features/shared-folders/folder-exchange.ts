@@ -113,7 +113,7 @@ export class FolderExchange implements ComputerConnection {
   onTurnEnded(id: string): void {
     const following = this.following.get(id);
     following?.report();
-    following?.noteProgress();
+    following?.trackProgress();
     if (this.#wasPausedFor.has(id) && !this.#isPaused(id)) this.#tellOfPauseEnd(id);
   }
 
@@ -158,7 +158,7 @@ export class FolderExchange implements ComputerConnection {
   #onProgress(id: string, progress: Frame<'progress'>): void {
     const following = this.following.get(id);
     this.#progress.set(id, progress);
-    following?.noteProgress();
+    following?.trackProgress();
     following?.answer().catch(following.folder.context.fail);
   }
 

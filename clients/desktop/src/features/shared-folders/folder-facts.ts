@@ -205,7 +205,7 @@ export function devicesOf(folders: SharedFolders, folder: Folder): readonly Fold
 /** Resuming does not undo the losses that were sent before the pause, so the status goes on showing them. */
 const toldBeforePause = new WeakMap<Folder, FolderCounts['toldBefore']>();
 
-export function noteToldBefore(folder: Folder): void {
+export function trackToldBefore(folder: Folder): void {
   toldBeforePause.set(folder, toldBeforeOf(folder));
 }
 

@@ -115,7 +115,7 @@ export class Following implements Source {
   }
 
   close(): void {
-    this.noteProgress();
+    this.trackProgress();
     this.#isClosed = true;
     clearTimeout(this.#retry);
     const { context, devices } = this.folder;
@@ -124,10 +124,10 @@ export class Following implements Source {
     context.wake();
   }
 
-  noteProgress(): void {
+  trackProgress(): void {
     const { progress, folder } = this;
     if (progress === undefined || folder.halt !== undefined) return;
-    folder.devices.note(this.device, progress, Math.floor(folder.context.clock.nowMs()));
+    folder.devices.track(this.device, progress, Math.floor(folder.context.clock.nowMs()));
   }
 
   /**

@@ -71,7 +71,7 @@ export class Generation {
   }
 
   /** Called when what is known of the disk has changed. The next save then begins a new generation. */
-  noteChange(): void {
+  trackChange(): void {
     this.#step = Math.max(this.#step, 1);
   }
 
@@ -79,7 +79,7 @@ export class Generation {
    * Called when files are forgotten. An older copy of the store would take them for deleted. Advancing by two generations makes
    * such a store count as `doubtful` instead of `interrupted`.
    */
-  noteForgetting(): void {
+  trackForgetting(): void {
     this.#step = 2;
   }
 
@@ -103,7 +103,7 @@ export class Generation {
     else renameSync(first, tree.at(path));
     if (first === undefined || !this.#isLabelled) this.#isLabelled = label(tree, path);
     for (const other of others) unlinkSync(other);
-    tree.noteChange(path);
+    tree.trackChange(path);
     this.#mark = { writer, generation, identity: birthOf(tree.stat(path)) };
     this.#step = 0;
     this.#rows.putJson(ROW, { ...this.#mark, labels: this.#labels });

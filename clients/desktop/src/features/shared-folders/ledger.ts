@@ -181,14 +181,14 @@ export class Ledger {
     if (held !== undefined) this.former.delete(path);
     // The removal of a deleted parent folder may have been waiting for this path to go.
     else if (parentOf(path) !== '') this.touched.add(parentOf(path));
-    this.generation.noteChange();
+    this.generation.trackChange();
     if (before?.kind === 'file' && !isOld) this.onReleased(before.data);
   }
 
   /** Forgets a path whose absence from the disk must not count as a deletion. */
   forget(path: string): void {
     this.hold(path, undefined);
-    this.generation.noteForgetting();
+    this.generation.trackForgetting();
   }
 
   addBatch(

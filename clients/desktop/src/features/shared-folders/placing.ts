@@ -71,7 +71,7 @@ export function remove(context: FolderContext, path: string): void {
       throw new Problem('changing');
     }
   }
-  tree.noteChange(path);
+  tree.trackChange(path);
   ledger.hold(path, undefined);
 }
 
@@ -188,7 +188,7 @@ export function create(context: FolderContext, target: FolderChange): void {
   remove(context, target.path);
   if (target.kind === 'folder') mkdirSync(tree.at(target.path));
   else symlinkSync(Buffer.from(target.data, 'hex'), tree.at(target.path));
-  tree.noteChange(target.path);
+  tree.trackChange(target.path);
   hold(context, target);
   // The scan of this path starts a watcher if it is a folder.
   context.suspect(target.path);

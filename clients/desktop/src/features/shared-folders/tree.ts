@@ -86,7 +86,7 @@ export class Tree {
     if (ignoreRules !== '' && this.stat(IGNORE_PATH) === undefined)
       writeFileSync(this.at(IGNORE_PATH), ignoreRules, { flag: 'wx', flush: true });
     if (!this.hasMarker()) writeFileSync(this.at(this.#marker), '', { flag: 'wx' });
-    this.noteChange(this.#marker);
+    this.trackChange(this.#marker);
     await this.sync();
     await hide(this.at(FOLDER_OWN_NAME));
   }
@@ -123,7 +123,7 @@ export class Tree {
     for (const it of path === '' ? [] : [path, ...ancestorsOf(path)].reverse()) {
       if (this.stat(it)?.isDirectory()) continue;
       mkdirSync(this.at(it), mode);
-      this.noteChange(it);
+      this.trackChange(it);
     }
   }
 
@@ -147,15 +147,15 @@ export class Tree {
       return;
     }
     unlinkSync(this.at(from));
-    this.noteChange(to);
+    this.trackChange(to);
   }
 
   /** Moves whatever is at `from` at this moment. It does not wait for a file that is open, because the check would grow old. */
   move(from: string, to: string): void {
     if (this.stat(to) !== undefined) throw new Problem('blocked');
     renameSync(this.at(from), this.at(to));
-    this.noteChange(from);
-    this.noteChange(to);
+    this.trackChange(from);
+    this.trackChange(to);
   }
 
   /** Like `move`, for two names that the file system may take for the same. */
@@ -163,10 +163,10 @@ export class Tree {
     const other = this.stat(to);
     if (other !== undefined && other.ino !== this.stat(from)?.ino) throw new Problem('blocked');
     renameSync(this.at(from), this.at(to));
-    this.noteChange(to);
+    this.trackChange(to);
   }
 
-  noteChange(path: string): void {
+  trackChange(path: string): void {
     this.#changedFolders.add(parentOf(path));
   }
 
@@ -229,7 +229,7 @@ export class Tree {
     rmSync(unfinished, { force: true });
     writeFileSync(unfinished, text, { flag: 'wx', flush: true });
     renameSync(unfinished, this.at(IGNORE_PATH));
-    this.noteChange(IGNORE_PATH);
+    this.trackChange(IGNORE_PATH);
     await this.sync();
     rmSync(this.at(IGNORE_TEXT_PATH), { force: true });
   }

@@ -53,7 +53,7 @@ export async function openDeviceStore(
     await database.verify();
     const batch = await readLastBatch(database, storeFailure);
     last.requireNotBehind(batch, storeFailure);
-    await last.note(batch);
+    await last.track(batch);
     const store = new LevelDeviceStore(database, { batch, last, onFailed });
     if (await isNewerStore(store.rows(ROW_KIND.engine)))
       throw new AgentError('AGENT_STORE_VERSION', directory.store);
@@ -140,7 +140,7 @@ class LevelDeviceStore implements DeviceStore {
       lastBatch: batch,
       lazyMs: 0,
       failWith: storeFailure,
-      note: (number) => last.note(number),
+      track: (number) => last.track(number),
       onPoison: fail,
     });
     this.#eraser = new StoreEraser({

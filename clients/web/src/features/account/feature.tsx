@@ -10,10 +10,10 @@ import { fromEngine } from '../../platform/language/language.ts';
 import { rich } from '../../platform/language/rich.ts';
 import { texts } from '../../platform/language/texts.ts';
 import { useServices, useView } from '../../platform/services.ts';
+import { Banner } from '../../shell/banners/banner.tsx';
+import type { BannerTopic } from '../../shell/banners/ranked-banners.ts';
 import { notBorrowed } from '../../shell/dialogs.tsx';
 import type { DialogProps, Feature } from '../../shell/feature.ts';
-import { Note } from '../../shell/notes/note.tsx';
-import type { NoteTopic } from '../../shell/notes/ranked-notes.ts';
 import { Button } from '../../ui/button.tsx';
 import { dialogOnUse } from '../../ui/on-use.tsx';
 import { OperatorContact } from '../../ui/operator.tsx';
@@ -28,7 +28,7 @@ import {
 import type { DevicesStep } from './devices-dialog.tsx';
 import { HideAddress } from './hide-address.tsx';
 import { listedDevices } from './listed-devices.ts';
-import { LostDeviceNotes } from './lost-device-notes.tsx';
+import { LostDeviceBanners } from './lost-device-banners.tsx';
 import { markSeen, useSeenMs } from './seen-paper-key-use.ts';
 
 const t = texts('account-bars', english);
@@ -53,7 +53,7 @@ export const account: Feature = {
   ],
   advancedSettings: [HideAddress],
   pageBars: [AccountBars],
-  railNotes: [LostDeviceNotes],
+  railBanners: [LostDeviceBanners],
   pageParts: [DevicesFromLink],
 };
 
@@ -144,7 +144,7 @@ function AccountBars() {
 }
 
 function Bar(props: {
-  readonly topic: NoteTopic;
+  readonly topic: BannerTopic;
   readonly text: ReactNode;
   readonly isAlert?: boolean;
   readonly hasContact?: boolean;
@@ -155,7 +155,7 @@ function Bar(props: {
   const [isOpen, setOpen] = useState(false);
   return (
     <>
-      <Note topic={props.topic}>
+      <Banner topic={props.topic}>
         <div
           className={`device-note${props.isAlert ? ' device-note-long' : ''}`}
           role={props.isAlert ? 'alert' : 'status'}
@@ -170,7 +170,7 @@ function Bar(props: {
             </Button>
           )}
         </div>
-      </Note>
+      </Banner>
       {isOpen && props.dialog?.(() => setOpen(false))}
     </>
   );
@@ -189,7 +189,7 @@ function PaperKeyUsedBar({ usedMs }: { readonly usedMs: number }) {
   };
   return (
     <>
-      <Note topic="paperKeyUsed">
+      <Banner topic="paperKeyUsed">
         <div className="device-note device-note-long" role="alert">
           <p>
             {rich(t, 'paperKeyUsed', {
@@ -204,7 +204,7 @@ function PaperKeyUsedBar({ usedMs }: { readonly usedMs: number }) {
             {t('me')}
           </Button>
         </div>
-      </Note>
+      </Banner>
       {dialog === 'undo' && (
         <ShutOutDialog
           afterMs={seenMs}

@@ -8,7 +8,7 @@ import { Button } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { ProgressBar } from '../../ui/progress-bar.tsx';
 import { useAgent, useAgentWork } from '../window/agent-work.ts';
-import { Saved } from '../window/saved-note.tsx';
+import { Saved } from '../window/saved-banner.tsx';
 import { importInWords } from './import-in-words.ts';
 
 const t = texts('archive', english);

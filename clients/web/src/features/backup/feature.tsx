@@ -3,8 +3,8 @@
 import type { PoolView } from '@rockpool/client-core';
 import { Archive } from 'lucide-react';
 import { useView } from '../../platform/services.ts';
+import type { PoolBanner } from '../../shell/banners/ranked-banners.ts';
 import type { Feature } from '../../shell/feature.ts';
-import type { PoolNote } from '../../shell/notes/ranked-notes.ts';
 import { OperatorContact } from '../../ui/operator.tsx';
 import { useSettled } from '../../ui/use-settled.ts';
 import { RepairBackup } from './repair-backup.tsx';
@@ -12,11 +12,11 @@ import { needsOperator, t } from './texts.ts';
 
 export const backup: Feature = {
   poolTraits: [(pool) => (pool.backup?.isFetching ? { awaits: 'fetching' } : undefined)],
-  poolNotes: [useBackupNote],
+  poolBanners: [useBackupBanner],
   poolSettings: [RepairBackup],
 };
 
-function useBackupNote(pool: PoolView): PoolNote | undefined {
+function useBackupBanner(pool: PoolView): PoolBanner | undefined {
   const { server } = useView();
   // The page says elsewhere that no server answers.
   const state = server.status === 'online' ? pool.backup?.trouble : undefined;

@@ -5,7 +5,7 @@ import { CircleStop, Mic, MicOff, Volume2, VolumeX } from 'lucide-react';
 import { useEffect, useState } from 'react';
 import { isolated } from '../../platform/language/isolated.ts';
 import { useServices, useView } from '../../platform/services.ts';
-import { CaptureNotes } from '../../shell/live/capture/capture-notes.tsx';
+import { CaptureNotices } from '../../shell/live/capture/capture-notices.tsx';
 import { DevicesButton, FlipButton } from '../../shell/live/capture/device-fields.tsx';
 import { LivePanel, nameOf, POOL_GONE, usePool } from '../../shell/live/live-frames.tsx';
 import { isSilenced, mayWrite } from '../../shell/rights.ts';
@@ -110,7 +110,7 @@ function SendingPanel({ sent }: { readonly sent: Sending }) {
       {isBroken && (
         <Failure error={isGone ? POOL_GONE : pool && !mayWrite(pool) ? refusal : BROKEN} />
       )}
-      <CaptureNotes capture={capture} />
+      <CaptureNotices capture={capture} />
       <Note text={isBroken ? '' : isSuspended ? t('suspended.sending') : note} />
       {tracks.audio && !isBroken && <SentSound sent={sent} />}
       {tracks.video && !isBroken && <Picture canvas={canvas} label={t('ownPicture')} isSmall />}

@@ -19,7 +19,7 @@ import { poolName } from '../../ui/pool-name.ts';
 import { useLeaveGuard } from '../../ui/use-leave-guard.ts';
 import { useWakeLock } from '../../ui/use-wake-lock.ts';
 import { BriefControls, HangUpButton, MediaControls, usePushToTalk } from './call-controls.tsx';
-import { CallFacts, CallNotes } from './call-notes.tsx';
+import { CallFacts, CallNotices } from './call-notices.tsx';
 import { FloatButton, FloatingVideo, Voices } from './call-output.tsx';
 import { type CallProps, CallTiles } from './call-tiles.tsx';
 import { type Calling, calling } from './calling.ts';
@@ -98,7 +98,7 @@ function SmallCall({ call, pool, title, floatButton }: ViewProps) {
         </>
       }
     >
-      <CallNotes {...{ call, pool }} />
+      <CallNotices {...{ call, pool }} />
       {showsTiles && <CallTiles {...{ call, pool }} />}
     </LivePanel>
   );
@@ -131,7 +131,7 @@ function LargeCall({ call, pool, title, floatButton }: ViewProps) {
         </div>
         {floatButton}
       </header>
-      <CallNotes {...{ call, pool }} />
+      <CallNotices {...{ call, pool }} />
       <CallTiles {...{ call, pool }} />
       <div className="call-controls">
         <MediaControls media={call.media} />

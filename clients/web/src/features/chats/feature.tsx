@@ -18,6 +18,7 @@ import { texts } from '../../platform/language/texts.ts';
 import { pageFlag } from '../../platform/page-flag.ts';
 import { openDialog, openPool, places, usePlace } from '../../platform/place/use-place.ts';
 import { useServices, useView } from '../../platform/services.ts';
+import { Banner } from '../../shell/banners/banner.tsx';
 import { EarlyField } from '../../shell/composer/early-field.tsx';
 import { type EarlyText, earlyTarget, earlyTexts } from '../../shell/composer/early-texts.ts';
 import { earlyLabels } from '../../shell/composer/texts.ts';
@@ -34,7 +35,6 @@ import type {
 import { focusPane } from '../../shell/focus.ts';
 import { LiveBar } from '../../shell/live/live-frames.tsx';
 import { useMessageContext } from '../../shell/message/message-context.ts';
-import { Note } from '../../shell/notes/note.tsx';
 import { isFullDevice, maySend, whisperPartners } from '../../shell/rights.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
@@ -310,11 +310,11 @@ function Told(props: {
     focusPane('conversation');
   };
   return (
-    <Note topic={props.topic}>
+    <Banner topic={props.topic}>
       <LiveBar icon={props.icon} text={props.text}>
         <IconButton label={t('understood')} icon={<X />} onClick={dismiss} />
       </LiveBar>
-    </Note>
+    </Banner>
   );
 }
 

@@ -17,7 +17,7 @@ import { Button } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { ownError } from '../../ui/own-error.ts';
 import { ProgressBar } from '../../ui/progress-bar.tsx';
-import { TranslationNote } from '../../ui/translation-note.tsx';
+import { TranslationNotice } from '../../ui/translation-notice.tsx';
 import { useLeaveGuard } from '../../ui/use-leave-guard.ts';
 import { useWakeLock } from '../../ui/use-wake-lock.ts';
 import { WelcomeFrame } from '../../ui/welcome-frame.tsx';
@@ -110,7 +110,7 @@ function Offer({ file }: { readonly file: LinkedFile }) {
         </Button>
       )}
       <p className="soft small">{t('caution')}</p>
-      <TranslationNote />
+      <TranslationNotice />
     </WelcomeFrame>
   );
 }

@@ -64,7 +64,7 @@ export const files: Feature = {
     shared: inPool(SharedDialog),
   },
   panels: [PlayingPanel],
-  railNotes: [atEnd(Transfers)],
+  railBanners: [atEnd(Transfers)],
   composerButtons: [VoiceButton],
   messageBodies: [{ takes: (entry) => filesOf(entry).length > 0, Body: FileBody }],
   quoteParts: [QuotedPicture],

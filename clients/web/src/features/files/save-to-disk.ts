@@ -41,7 +41,7 @@ export async function saveToDisk(
   const options = { ...entry.transfer, bySheet: false };
   const saved = await saveContent(opened.value, () => fileOf(opened.value, blobs), options);
   if (!saved.ok) return saved;
-  if (saved.value !== undefined) void rockpool.noteSaved(poolId, entry.id, saved.value);
+  if (saved.value !== undefined) void rockpool.trackSaved(poolId, entry.id, saved.value);
   return { ok: true, value: undefined };
 }
 

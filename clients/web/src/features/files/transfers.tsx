@@ -1,6 +1,6 @@
 import type { FileEntry, PoolView } from '@rockpool/client-core';
-import { isMoving, isSending, KeepOpenNote } from '../../shell/composer/keep-open-note.tsx';
-import { Note } from '../../shell/notes/note.tsx';
+import { Banner } from '../../shell/banners/banner.tsx';
+import { isMoving, isSending, KeepOpenNotice } from '../../shell/composer/keep-open-notice.tsx';
 import { fileName } from '../../ui/file-name.ts';
 import { Phrases } from '../../ui/phrases.tsx';
 import { ProgressBar } from '../../ui/progress-bar.tsx';
@@ -50,9 +50,9 @@ function TransfersCard({ active }: { readonly active: readonly FileEntry[] }) {
         </li>
       </ul>
       {isTouchScreen() && (
-        <Note topic="filesMoveInList">
-          <KeepOpenNote reason="moving" />
-        </Note>
+        <Banner topic="filesMoveInList">
+          <KeepOpenNotice reason="moving" />
+        </Banner>
       )}
     </section>
   );

@@ -5,9 +5,9 @@ import { useState } from 'react';
 import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
 import { pageVersion } from '../../platform/adapters/page-build.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
+import { Banner } from '../../shell/banners/banner.tsx';
+import { VersionBanner } from '../../shell/banners/version-banner.tsx';
 import type { Feature } from '../../shell/feature.ts';
-import { Note } from '../../shell/notes/note.tsx';
-import { VersionNote } from '../../shell/notes/version-note.tsx';
 import { isFullDevice } from '../../shell/rights.ts';
 import { Button } from '../../ui/button.tsx';
 import { GetAppDialog, t, VersionDialog } from './dialogs.tsx';
@@ -29,11 +29,11 @@ export const getApp: Feature = {
 
 function RefusedBar() {
   return (
-    <VersionNote>
+    <VersionBanner>
       <Button look="quiet" onClick={() => openDialog('get-app')}>
         {t('howToUpdate')}
       </Button>
-    </VersionNote>
+    </VersionBanner>
   );
 }
 
@@ -42,7 +42,7 @@ function NewerBar() {
   const [dismissed, setDismissed] = useState<string>();
   if (version === undefined || version === dismissed) return null;
   return (
-    <Note topic="update">
+    <Banner topic="update">
       <div className="device-note device-note-long update-bar" role="status">
         <p>{t('newer', { version })}</p>
         <Button look="quiet" onClick={() => setDismissed(version)}>
@@ -52,6 +52,6 @@ function NewerBar() {
           {t('howToUpdate')}
         </Button>
       </div>
-    </Note>
+    </Banner>
   );
 }

@@ -14,7 +14,7 @@ const t = texts('help', english);
 export const help: Feature = {
   dialogs: { help: HelpDialog, introduction: IntroductionDialog },
   withoutPools: [FirstIntroduction],
-  railNotes: [OfferAfterInvite],
+  railBanners: [OfferAfterInvite],
   settings: [
     atEnd({ dialog: 'help', Icon: CircleHelp, label: () => t('tool'), hint: () => t('toolHint') }),
   ],

@@ -5,8 +5,8 @@ import { texts } from '../../platform/language/texts.ts';
 import { pageFlag } from '../../platform/page-flag.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
 import { useView } from '../../platform/services.ts';
+import { Banner } from '../../shell/banners/banner.tsx';
 import { focusPane } from '../../shell/focus.ts';
-import { Note } from '../../shell/notes/note.tsx';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
 import { Screens } from './introduction-screens.tsx';
@@ -42,7 +42,7 @@ export function IntroductionOffer() {
     next();
   };
   return (
-    <Note topic="introduction" onShown={() => seen.set(true)}>
+    <Banner topic="introduction" onShown={() => seen.set(true)}>
       <div className="introduction-offer">
         <Button
           look="quiet"
@@ -57,7 +57,7 @@ export function IntroductionOffer() {
           onClick={() => end(() => focusPane('pools'))}
         />
       </div>
-    </Note>
+    </Banner>
   );
 }
 

@@ -10,14 +10,14 @@ import { installWorker, watchBuild } from '../../platform/adapters/service-worke
 import { texts } from '../../platform/language/texts.ts';
 import { SHARE_DIALOG } from '../../platform/service-worker/build.ts';
 import { useView } from '../../platform/services.ts';
+import { Banner } from '../../shell/banners/banner.tsx';
+import { VersionBanner } from '../../shell/banners/version-banner.tsx';
 import { notBorrowed } from '../../shell/dialogs.tsx';
 import type { DialogProps, Feature } from '../../shell/feature.ts';
-import { Note } from '../../shell/notes/note.tsx';
-import { VersionNote } from '../../shell/notes/version-note.tsx';
 import { isFullDevice } from '../../shell/rights.ts';
 import { useSelfUpdate } from '../../shell/use-self-update.ts';
 import { Button } from '../../ui/button.tsx';
-import { WindowDialog } from '../window/window-notes.tsx';
+import { WindowDialog } from '../window/window-banners.tsx';
 import { InstallDialog } from './install-dialog.tsx';
 import { ShareDialog } from './share-dialog.tsx';
 import './install.css';
@@ -45,7 +45,7 @@ export const install: Feature = {
 function RefusedBar() {
   const canReload = useSelfUpdate();
   return (
-    <VersionNote>
+    <VersionBanner>
       {canReload ? (
         <Button look="quiet" onClick={() => location.reload()}>
           {t('reload')}
@@ -53,7 +53,7 @@ function RefusedBar() {
       ) : (
         <span className="small">{t('fetching')}</span>
       )}
-    </VersionNote>
+    </VersionBanner>
   );
 }
 
@@ -68,7 +68,7 @@ function UpdateBar() {
   }, [isOnline]);
   if (state !== 'ready') return null;
   return (
-    <Note topic="update">
+    <Banner topic="update">
       <div className="device-note device-note-long update-bar" role="status">
         <p>{t('updateReady')}</p>
         <Button look="quiet" onClick={() => setState('dismissed')}>
@@ -78,6 +78,6 @@ function UpdateBar() {
           {t('reload')}
         </Button>
       </div>
-    </Note>
+    </Banner>
   );
 }

@@ -1,13 +1,13 @@
 import type { Feature } from '../../shell/feature.ts';
 import { LeaveWarning } from './leave-warning.tsx';
-import { useMailboxNote } from './mailbox-bar.tsx';
+import { useMailboxBanner } from './mailbox-bar.tsx';
 import { ServerSection } from './server-choice.tsx';
 import { mailboxTraits } from './traits.ts';
 
 export const mailbox: Feature = {
   poolTraits: [mailboxTraits],
-  poolNotes: [useMailboxNote],
-  railNotes: [LeaveWarning],
+  poolBanners: [useMailboxBanner],
+  railBanners: [LeaveWarning],
   detailControls: [ServerSection],
   ownDetailSections: [ServerSection],
 };

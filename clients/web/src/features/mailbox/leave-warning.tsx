@@ -2,10 +2,10 @@ import { useEffect, useState } from 'react';
 import { logged } from '../../platform/log.ts';
 import { useServices } from '../../platform/services.ts';
 import { ENGINE_LOCK } from '../../platform/tabs/messages.ts';
-import { KeepOpenNote } from '../../shell/composer/keep-open-note.tsx';
+import { Banner } from '../../shell/banners/banner.tsx';
+import { KeepOpenNotice } from '../../shell/composer/keep-open-notice.tsx';
 import { useOnlyHere } from '../../shell/conversation/use-only-here.ts';
 import type { PoolsProps } from '../../shell/feature.ts';
-import { Note } from '../../shell/notes/note.tsx';
 import { isTouchScreen } from '../../ui/touch.ts';
 import { useLeaveGuard } from '../../ui/use-leave-guard.ts';
 import { useWakeLock } from '../../ui/use-wake-lock.ts';
@@ -24,9 +24,9 @@ export function LeaveWarning({ pools }: PoolsProps) {
   return (
     isLasting &&
     isTouchScreen() && (
-      <Note topic="onlyHereInList">
-        <KeepOpenNote reason="onlyHere" />
-      </Note>
+      <Banner topic="onlyHereInList">
+        <KeepOpenNotice reason="onlyHere" />
+      </Banner>
     )
   );
 }

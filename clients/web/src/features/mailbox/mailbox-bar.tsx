@@ -2,9 +2,9 @@ import { deliveryMark, type PoolView } from '@rockpool/client-core';
 import { Mailbox, X } from 'lucide-react';
 import { useState } from 'react';
 import { useServices, useView } from '../../platform/services.ts';
+import type { PoolBanner } from '../../shell/banners/ranked-banners.ts';
 import type { PoolProps } from '../../shell/feature.ts';
 import { focusPane } from '../../shell/focus.ts';
-import type { PoolNote } from '../../shell/notes/ranked-notes.ts';
 import { hasAllFeatures } from '../../shell/rights.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
@@ -16,7 +16,7 @@ import { t } from './texts.ts';
 import './mailbox.css';
 
 /** Names what is wrong with the mailbox, or offers it while a message waits. What passes in a moment is not shown. */
-export function useMailboxNote(pool: PoolView): PoolNote | undefined {
+export function useMailboxBanner(pool: PoolView): PoolBanner | undefined {
   const { me, server } = useView();
   const { isOn, trouble, waitsForKey } = pool.mailbox ?? {};
   // The page says elsewhere that no server answers.

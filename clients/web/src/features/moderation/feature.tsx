@@ -5,9 +5,9 @@ import { ShieldAlert } from 'lucide-react';
 import english from '../../../messages/en/reports.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
+import { Banner } from '../../shell/banners/banner.tsx';
 import { inPool } from '../../shell/dialogs.tsx';
 import type { Feature } from '../../shell/feature.ts';
-import { Note } from '../../shell/notes/note.tsx';
 import { Button } from '../../ui/button.tsx';
 import { dialogOnUse } from '../../ui/on-use.tsx';
 import { reportMessage } from './report-message.tsx';
@@ -32,7 +32,7 @@ function ReportsBar({ pool }: { readonly pool: PoolView }) {
   const count = new Set(pool.reports?.map(({ deviceId }) => deviceId)).size;
   if (count === 0) return null;
   return (
-    <Note topic="reported">
+    <Banner topic="reported">
       <div className="reports-bar">
         <ShieldAlert aria-hidden="true" />
         <p role="status">{t('bar', { count })}</p>
@@ -40,6 +40,6 @@ function ReportsBar({ pool }: { readonly pool: PoolView }) {
           {t('show')}
         </Button>
       </div>
-    </Note>
+    </Banner>
   );
 }

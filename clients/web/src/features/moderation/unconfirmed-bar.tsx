@@ -4,7 +4,7 @@ import english from '../../../messages/en/unconfirmed.json' with { type: 'json' 
 import { texts } from '../../platform/language/texts.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
 import { useView } from '../../platform/services.ts';
-import { Note } from '../../shell/notes/note.tsx';
+import { Banner } from '../../shell/banners/banner.tsx';
 import { Button } from '../../ui/button.tsx';
 import { shownName } from '../../ui/distinct-name.ts';
 import './reports-bar.css';
@@ -19,7 +19,7 @@ export function UnconfirmedBar({ pool }: { readonly pool: PoolView }) {
   const { isOfLostDevice, person, hasMailbox } = question;
   const isOwn = isOfLostDevice && person.userId === me?.userId;
   return (
-    <Note topic="unconfirmed">
+    <Banner topic="unconfirmed">
       <div className="reports-bar">
         <MessageCircleQuestion aria-hidden="true" />
         <p role="status">
@@ -30,6 +30,6 @@ export function UnconfirmedBar({ pool }: { readonly pool: PoolView }) {
           {t('review')}
         </Button>
       </div>
-    </Note>
+    </Banner>
   );
 }

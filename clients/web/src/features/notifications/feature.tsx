@@ -25,7 +25,7 @@ const t = texts('notifications', english);
 export const notifications: Feature = {
   dialogs: { notifications: notBorrowed<DialogProps>(NotificationsDialog) },
   pageParts: [Notifier],
-  railNotes: [OffersInList],
+  railBanners: [OffersInList],
   poolBars: [OfferInConversation],
   settings: [
     {

@@ -13,7 +13,7 @@ import {
 import { texts } from '../../platform/language/texts.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
 import { useView } from '../../platform/services.ts';
-import { Note } from '../../shell/notes/note.tsx';
+import { Banner } from '../../shell/banners/banner.tsx';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { isTouchScreen } from '../../ui/touch.ts';
 import { ONE_PANE, useMediaQuery } from '../../ui/use-screen.ts';
@@ -66,9 +66,9 @@ function NotificationsOffer({
     else if (!(await turnOn())) openDialog('notifications');
   };
   return (
-    <Note topic={topic}>
+    <Banner topic={topic}>
       <Offer isInList={isInList} kind={kind} onAnswer={answer} />
-    </Note>
+    </Banner>
   );
 }
 
@@ -87,9 +87,9 @@ function InstallOffer() {
     else openDialog('install');
   };
   return (
-    <Note topic="install" onShown={() => setSetting('install', 'asked')}>
+    <Banner topic="install" onShown={() => setSetting('install', 'asked')}>
       <Offer isInList kind="offer.app" onAnswer={answer} />
-    </Note>
+    </Banner>
   );
 }
 

@@ -3,13 +3,13 @@
 import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
 import { useServices, useView } from '../../platform/services.ts';
+import { Banner } from '../../shell/banners/banner.tsx';
 import { atEnd, type Feature } from '../../shell/feature.ts';
-import { Note } from '../../shell/notes/note.tsx';
 import { Button } from '../../ui/button.tsx';
 import { useSettled } from '../../ui/use-settled.ts';
 import { mayUnlock } from '../restore/passkey-states.ts';
 import { lockedInWords } from '../restore/texts.ts';
-import { InWebClient } from '../window/window-notes.tsx';
+import { InWebClient } from '../window/window-banners.tsx';
 import { CopiedText } from './copied-text.tsx';
 import { firstSyncInWords, poolsSentence } from './first-sync-words.ts';
 import { OwnPoolDetails } from './own-pool-details.tsx';
@@ -17,7 +17,7 @@ import { t } from './texts.ts';
 import './own-pool.css';
 
 export const ownDevices: Feature = {
-  pageBars: [atEnd(FirstSyncNote)],
+  pageBars: [atEnd(FirstSyncBanner)],
   messageBodies: [{ takes: (entry) => entry.clipboard !== undefined, Body: CopiedText }],
   // People copy passwords, and the list of pools is always in sight.
   messageTraits: [({ clipboard }) => clipboard && { words: t('clipboard.words') }],
@@ -25,7 +25,7 @@ export const ownDevices: Feature = {
 };
 
 /** Says what a device that is new in the account waits for, unless that is over in a moment. */
-function FirstSyncNote() {
+function FirstSyncBanner() {
   const { rockpool } = useServices();
   const { me, pools } = useView();
   const takesLong = useSettled(me?.firstSync !== undefined, false);
@@ -37,14 +37,14 @@ function FirstSyncNote() {
   return (
     <div role="status">
       {takesLong && me?.restore?.isFetching && (
-        <Note topic="newDevice">
+        <Banner topic="newDevice">
           <div className="first-sync">
             <p>{t('fetching')}</p>
           </div>
-        </Note>
+        </Banner>
       )}
       {takesLong && me?.firstSync !== undefined && !me.restore?.isFetching && (
-        <Note topic="newDevice">
+        <Banner topic="newDevice">
           <div className="first-sync">
             <p>
               <strong>{t('isNew')}</strong>{' '}
@@ -65,7 +65,7 @@ function FirstSyncNote() {
               {t('stopWaiting')}
             </Button>
           </div>
-        </Note>
+        </Banner>
       )}
     </div>
   );

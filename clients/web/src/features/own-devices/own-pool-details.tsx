@@ -9,7 +9,7 @@ import { Button } from '../../ui/button.tsx';
 import { DEVICE_KINDS, ownDeviceName } from '../../ui/device-words.ts';
 import { poolName } from '../../ui/pool-name.ts';
 import { bytesInWords, lastSeenInWords, listInWords, shortTimeInWords } from '../../ui/words.ts';
-import { SilenceMark } from '../account/lost-device-notes.tsx';
+import { SilenceMark } from '../account/lost-device-banners.tsx';
 import { LinkList, useFileLinks } from '../file-links/link-list.tsx';
 import { SharedButton } from '../files/shared/shared-button.tsx';
 import { KeptField } from '../pools/rules/kept-field.tsx';

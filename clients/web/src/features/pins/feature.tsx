@@ -43,7 +43,7 @@ export const pins: Feature = {
   ],
   dialogs: { marked: inPool(MarkedDialog) },
   poolBars: [MarkedBar],
-  messageParts: [ImportanceNote],
+  messageParts: [ImportanceNotice],
   messageActions: [
     marking('pin', Pin, ['pin', true], ({ isPinned }) => !isPinned),
     marking('unpin', PinOff, ['pin', false], ({ isPinned }) => isPinned === true),
@@ -108,7 +108,7 @@ function MarkedButton({ pool }: PoolProps) {
 }
 
 /** Who must still confirm a message as important; after that, who has seen it. */
-function ImportanceNote({ entry, tabIndex }: MessageProps) {
+function ImportanceNotice({ entry, tabIndex }: MessageProps) {
   const { importance } = entry;
   const { me, members, sharesSeen, allowed, run } = useMessageContext();
   if (importance === undefined) return null;

@@ -14,12 +14,12 @@ import { LeaveDialog, StepDownDialog } from './members/leave-dialog.tsx';
 import { MemberDialog } from './members/member-dialog.tsx';
 import { MemberList, MembershipButtons } from './members/member-list.tsx';
 import {
-  useDeletedMemberNote,
-  useNamesakeNote,
-  useSecondOwnerNote,
-  useStaleLinkNote,
-  useTimeLimitNote,
-} from './pool-notes.tsx';
+  useDeletedMemberBanner,
+  useNamesakeBanner,
+  useSecondOwnerBanner,
+  useStaleLinkBanner,
+  useTimeLimitBanner,
+} from './pool-banners.tsx';
 import { RenamePoolDialog } from './rename-pool-dialog.tsx';
 
 const AnewDialog = dialogOnUse(async () => (await import('./anew-dialog.tsx')).AnewDialog);
@@ -52,12 +52,12 @@ export const pools: Feature = {
     member: inSharedPool((props) => <MemberDialog key={props.id} {...props} />),
   },
   pageParts: [({ pool }) => pool && <Inviting key={pool.id} pool={pool} />, JoinInvitedPool],
-  poolNotes: [
-    useStaleLinkNote,
-    useDeletedMemberNote,
-    useSecondOwnerNote,
-    useNamesakeNote,
-    useTimeLimitNote,
+  poolBanners: [
+    useStaleLinkBanner,
+    useDeletedMemberBanner,
+    useSecondOwnerBanner,
+    useNamesakeBanner,
+    useTimeLimitBanner,
   ],
   withoutPools: [atEnd(NoPools)],
   detailControls: [MemberList],

@@ -4,7 +4,7 @@ import { Power } from 'lucide-react';
 import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
 import type { Feature } from '../../shell/feature.ts';
 import { dialogOnUse } from '../../ui/on-use.tsx';
-import { t } from '../window/window-notes.tsx';
+import { t } from '../window/window-banners.tsx';
 
 const QuitDialog = dialogOnUse(async () => (await import('./quit-dialog.tsx')).QuitDialog);
 

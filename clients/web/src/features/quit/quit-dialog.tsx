@@ -9,7 +9,7 @@ import { usePolled } from '../../ui/use-polled.ts';
 import { FolderList } from '../shared-folders/folder-list.tsx';
 import { t as ofFolders } from '../shared-folders/state-words.ts';
 import { useAgent } from '../window/agent-work.ts';
-import { quitting, t } from '../window/window-notes.tsx';
+import { quitting, t } from '../window/window-banners.tsx';
 
 const UNSENT_POLL_MS = 500;
 

@@ -7,9 +7,9 @@ import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
 import { keepIfPossible, pageStorage } from '../../platform/adapters/borrowed-computer.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
 import { useServices, useView } from '../../platform/services.ts';
+import { Banner } from '../../shell/banners/banner.tsx';
 import { notBorrowed } from '../../shell/dialogs.tsx';
 import type { DialogProps, Feature } from '../../shell/feature.ts';
-import { Note } from '../../shell/notes/note.tsx';
 import { isFullDevice } from '../../shell/rights.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
@@ -25,7 +25,7 @@ const ASKED_KEY = 'rockpool-restore-asked';
 export const restore: Feature = {
   dialogs: { restore: notBorrowed<DialogProps>(RestoreDialog) },
   awaitedRows: [awaitedRows],
-  railNotes: isAgentWindow ? [] : [Offer],
+  railBanners: isAgentWindow ? [] : [Offer],
   settings: [
     {
       dialog: 'restore',
@@ -58,7 +58,7 @@ function Offer() {
     if (done.ok || done.error.code === 'RESTORE_NO_SECRET') openDialog('restore');
   };
   return (
-    <Note topic="restoreOffer">
+    <Banner topic="restoreOffer">
       <section className="notifications-offer" aria-label={t('title')}>
         <p className="small">{t(offer.text)}</p>
         <IconButton label={t('notNow')} icon={<X />} onClick={end} />
@@ -75,7 +75,7 @@ function Offer() {
           )}
         </div>
       </section>
-    </Note>
+    </Banner>
   );
 }
 

@@ -11,7 +11,7 @@ import { Avatar } from '../../ui/avatar.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
 import { LanguageField } from '../../ui/language-field.tsx';
 import { OperatorLine } from '../../ui/operator.tsx';
-import { TranslationNote } from '../../ui/translation-note.tsx';
+import { TranslationNotice } from '../../ui/translation-notice.tsx';
 import './settings-screen.css';
 
 const t = texts('settings', english);
@@ -48,7 +48,7 @@ export function SettingsScreen({ onClose }: { readonly onClose: () => void }) {
           <LanguageField />
         </div>
       ) : (
-        <TranslationNote />
+        <TranslationNotice />
       )}
       <Advanced startsOpen={me.hidesAddress}>{drawAll(advancedSettings, {})}</Advanced>
       <p className="dialog-section soft small">{serversInWords(view.server)}</p>

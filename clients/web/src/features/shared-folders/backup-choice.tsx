@@ -48,7 +48,7 @@ function fitInWords({ bytes, roomBytes: spaceBytes }: NonNullable<Fit>): string 
   return t(bytes === 0 ? 'room' : bytes <= spaceBytes ? 'fits' : 'fitsNot', sizes);
 }
 
-function FitNote(props: Measured) {
+function FitNotice(props: Measured) {
   const fit = useFit(props);
   return (
     <div role="status" className="synced-status">
@@ -71,7 +71,7 @@ export function NewBackupSwitch(
       <Switch label={t('switch')} {...props}>
         {t(props.isOn ? 'switch.on' : 'switch.off')}
       </Switch>
-      {props.isOn && <FitNote {...props} />}
+      {props.isOn && <FitNotice {...props} />}
     </div>
   );
 }
@@ -87,7 +87,7 @@ export function BackupSwitch({ folder }: Pick<ScreenProps, 'folder'>) {
       <Switch label={t('switch')} isOn={isBackedUp} busy={busy} onChange={set}>
         {isBackedUp ? `${t('switch.on')} ${t('switch.ending')}` : t('switch.off')}
       </Switch>
-      {!isBackedUp && <FitNote poolId={poolId} folder={id} />}
+      {!isBackedUp && <FitNotice poolId={poolId} folder={id} />}
       {failure}
     </div>
   );

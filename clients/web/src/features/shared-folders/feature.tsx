@@ -2,7 +2,7 @@
 
 import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
 import type { Feature, PoolProps } from '../../shell/feature.ts';
-import { useGuestNote } from './guest-note.tsx';
+import { useGuestBanner } from './guest-banner.tsx';
 import * as inBrowser from './in-browser.tsx';
 import * as inWindow from './in-window.tsx';
 import { PostedFile, postedFileOf } from './posted-file.tsx';
@@ -16,7 +16,7 @@ export const sharedFolders: Feature = {
   dialogs: { 'shared-folders': isAgentWindow ? inWindow.FoldersDialog : inBrowser.FoldersDialog },
   pageBars: isAgentWindow ? [inWindow.QuestionBars] : [],
   railFoot: isAgentWindow ? [inWindow.RailButton] : [],
-  poolNotes: [useGuestNote],
+  poolBanners: [useGuestBanner],
   messageBodies: [{ takes: (entry) => postedFileOf(entry) !== undefined, Body: PostedFile }],
   messageTraits: [
     (entry) => {

@@ -2,8 +2,8 @@
 
 import { FolderSync, Plus } from 'lucide-react';
 import { openDialog } from '../../platform/place/use-place.ts';
+import { Banner } from '../../shell/banners/banner.tsx';
 import type { DialogProps, PoolProps } from '../../shell/feature.ts';
-import { Note } from '../../shell/notes/note.tsx';
 import { Button } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
 import { contentOnUse, dialogOnUse } from '../../ui/on-use.tsx';
@@ -25,12 +25,12 @@ export function QuestionBars() {
     ({ id, name, here }) =>
       (here?.question || here?.backupChoice === 'asked') && (
         // The question about the backup can wait, so it must not hide more urgent notes.
-        <Note topic={here.question ? 'folderQuestion' : 'folderChanges'} key={id}>
+        <Banner topic={here.question ? 'folderQuestion' : 'folderChanges'} key={id}>
           <div className="device-note device-note-long" role="alert">
             <p>{t(`bar.${here.question ?? 'backup'}`, { name })}</p>
             <Button onClick={() => open(id)}>{t('review')}</Button>
           </div>
-        </Note>
+        </Banner>
       ),
   );
 }

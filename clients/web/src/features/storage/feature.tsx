@@ -5,7 +5,7 @@ import english from '../../../messages/en/storage.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
 import type { Feature } from '../../shell/feature.ts';
 import { dialogOnUse } from '../../ui/on-use.tsx';
-import { StorageFullNote } from './last-copies.tsx';
+import { StorageFullBanner } from './last-copies.tsx';
 import { PoolLimit } from './pool-limit.tsx';
 
 const StorageDialog = dialogOnUse(async () => (await import('./storage-dialog.tsx')).StorageDialog);
@@ -14,7 +14,7 @@ const t = texts('storage', english);
 
 export const storage: Feature = {
   dialogs: { storage: StorageDialog },
-  railNotes: [StorageFullNote],
+  railBanners: [StorageFullBanner],
   settings: [
     { dialog: 'storage', Icon: HardDrive, label: () => t('tool'), hint: () => t('toolHint') },
   ],

@@ -7,7 +7,7 @@ import { texts } from '../../platform/language/texts.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
 import { useServices, useView } from '../../platform/services.ts';
 import { useAwake } from '../../platform/use-awake.ts';
-import { Note } from '../../shell/notes/note.tsx';
+import { Banner } from '../../shell/banners/banner.tsx';
 import { Button } from '../../ui/button.tsx';
 import { Caution } from '../../ui/caution.tsx';
 import { Failure } from '../../ui/failure.tsx';
@@ -24,18 +24,18 @@ import './storage.css';
 const t = texts('storage', english);
 
 /** Below the list of pools, until the person has made room or raised the limit. */
-export function StorageFullNote() {
+export function StorageFullBanner() {
   const { storageExcessBytes, isStorageFull } = useView().me ?? {};
   if (storageExcessBytes === undefined) return null;
   return (
-    <Note topic="storageFull">
+    <Banner topic="storageFull">
       <section className="storage-full" aria-label={t('title')}>
         <p className="small">{t(isStorageFull ? 'note.stopped' : 'note.over')}</p>
         <Button look="quiet" onClick={() => openDialog('storage')}>
           {t('note.action')}
         </Button>
       </section>
-    </Note>
+    </Banner>
   );
 }
 

@@ -4,14 +4,14 @@ import { Gauge, Wifi } from 'lucide-react';
 import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
 import type { Feature } from '../../shell/feature.ts';
 import { dialogOnUse } from '../../ui/on-use.tsx';
-import { SavedBar } from './saved-note.tsx';
-import { t, WindowNote } from './window-notes.tsx';
+import { SavedBar } from './saved-banner.tsx';
+import { t, WindowBanner } from './window-banners.tsx';
 
 const LimitsDialog = dialogOnUse(async () => (await import('./limits-dialog.tsx')).LimitsDialog);
 const NearbyDialog = dialogOnUse(async () => (await import('./nearby-dialog.tsx')).NearbyDialog);
 
 export const inWindow: Feature = {
-  railFoot: [WindowNote],
+  railFoot: [WindowBanner],
   pageBars: [SavedBar],
   dialogs: {
     limits: LimitsDialog,

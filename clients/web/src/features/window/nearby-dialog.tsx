@@ -19,7 +19,7 @@ import { useAction } from '../../ui/use-action.ts';
 import { usePolled } from '../../ui/use-polled.ts';
 import { bytesInWords } from '../../ui/words.ts';
 import { inOwnWords, t, useAgent, useAgentWork } from './agent-work.ts';
-import { Saved } from './saved-note.tsx';
+import { Saved } from './saved-banner.tsx';
 
 interface Asked extends NearbyQuestion {
   answer(isAgreed: boolean): void;

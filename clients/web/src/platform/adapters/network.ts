@@ -81,7 +81,7 @@ export const browserNetwork: NetworkPort = {
     ]);
     const servers = stunUrls.map((url, at) => serverMeasurement(url, alone[at]));
     const seen = new SeenCandidates();
-    for (const line of together.lines) seen.note(line);
+    for (const line of together.lines) seen.track(line);
     const answered = servers.filter((server) => server.answered).length;
     return {
       servers,

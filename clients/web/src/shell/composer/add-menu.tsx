@@ -12,7 +12,7 @@ import { ChoiceMenu } from '../../ui/choice-menu.tsx';
 import { isTouchScreen } from '../../ui/touch.ts';
 import { hasAllFeatures, mayWrite } from '../rights.ts';
 import { useSlots } from '../slots.ts';
-import { mayWhisper, WhisperPopup } from './composer-notes.tsx';
+import { mayWhisper, WhisperPopup } from './composer-notices.tsx';
 import type { Draft } from './draft.ts';
 import { keepsSize } from './photo-size.ts';
 import { t } from './texts.ts';

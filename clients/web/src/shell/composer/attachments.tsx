@@ -6,7 +6,7 @@ import { useObservable } from '../../ui/observable.ts';
 import { useShownImage } from '../../ui/shown-images.ts';
 import { bytesInWords } from '../../ui/words.ts';
 import { leavingButton } from '../focus.ts';
-import { LocationChoice } from '../location/location-notes.tsx';
+import { LocationChoice } from '../location/location-notices.tsx';
 import { described, isPhoto, previewKind } from '../pictures/preview-kind.ts';
 import type { ChosenFolder } from './chosen-folder.ts';
 import type { Draft } from './draft.ts';

@@ -22,7 +22,13 @@ import { mayWrite } from '../rights.ts';
 import { drawAll, useSlots } from '../slots.ts';
 import { AddMenu, CameraButton } from './add-menu.tsx';
 import { Attachments } from './attachments.tsx';
-import { EditNote, OnlyOwnersWrite, ReplyNote, thenWrite, WhisperNote } from './composer-notes.tsx';
+import {
+  EditNotice,
+  OnlyOwnersWrite,
+  ReplyNotice,
+  thenWrite,
+  WhisperNotice,
+} from './composer-notices.tsx';
 import type { Draft } from './draft.ts';
 import { isConfirmingWord, isSendKey, NOT_IN_BROWSER_FILES } from './message-field.ts';
 import type { Outbox } from './outbox.ts';
@@ -32,7 +38,7 @@ import { pastedFiles, type Transferred } from './transferred-files.ts';
 import { useTyped } from './use-drafts.ts';
 import { type Sending, sendOrphanedRecording, useSending } from './use-sending.ts';
 import { useTagList } from './use-tag-list.tsx';
-import { WhisperGuardNote } from './whisper-guard.tsx';
+import { WhisperGuardNotice } from './whisper-guard.tsx';
 import './composer.css';
 
 interface FieldProps {
@@ -104,10 +110,10 @@ function Box(props: FieldProps & { readonly sending: Sending; readonly outbox: O
   return (
     <div className="composer-box" data-whisper={isWhisper}>
       <div id={notesId}>
-        <WhisperGuardNote {...{ pool, draft }} />
-        {draft.edit && <EditNote draft={draft} />}
-        {isWhisper && <WhisperNote pool={pool} draft={draft} />}
-        {draft.replyTo && !draft.edit && <ReplyNote draft={draft} original={sending.original} />}
+        <WhisperGuardNotice {...{ pool, draft }} />
+        {draft.edit && <EditNotice draft={draft} />}
+        {isWhisper && <WhisperNotice pool={pool} draft={draft} />}
+        {draft.replyTo && !draft.edit && <ReplyNotice draft={draft} original={sending.original} />}
       </div>
       <div className="composer-row" data-empty={isEmpty}>
         <AddMenu {...{ pool, draft }} onChosen={disabled ? undefined : attach} />

@@ -3,7 +3,7 @@
 import type { Id } from '@rockpool/client-core';
 import { Observable } from '../../ui/observable.ts';
 import { PAGE_ID, takePlaceOf } from './ended-pages.ts';
-import { PageNotes } from './unsent-texts.ts';
+import { PageList } from './unsent-texts.ts';
 
 /** The stored form, as JSON. */
 export interface EarlyText {
@@ -23,12 +23,12 @@ export const earlyTexts = new Observable<readonly EarlyText[]>([]);
 /** The target whose early field is on the screen. Its unsent text stays there. */
 export const earlyTarget = new Observable<Id | undefined>(undefined);
 
-let notes: PageNotes<EarlyText> | undefined;
+let notes: PageList<EarlyText> | undefined;
 
 /** To be called once the page's storage encrypts. Until then the texts are only in memory. */
-export function storeEarlyTexts(): PageNotes<EarlyText> {
+export function storeEarlyTexts(): PageList<EarlyText> {
   if (notes !== undefined) return notes;
-  notes = new PageNotes('rockpool-early/', PAGE_ID);
+  notes = new PageList('rockpool-early/', PAGE_ID);
   void takePlaceOf(PAGE_ID);
   const store = () => notes?.store(earlyTexts.get());
   earlyTexts.subscribe(store);

@@ -7,7 +7,7 @@ import { keepsLocation } from '../location/photo-location.ts';
 import { recordedVoices } from '../pictures/preview-kind.ts';
 import { type Audience, optionsOf } from './audience.ts';
 import { keepsSize } from './photo-size.ts';
-import { PageNotes } from './unsent-texts.ts';
+import { PageList } from './unsent-texts.ts';
 
 /** A copy is held in memory for a moment. Larger files are only named, as are those beyond the limit of their message. */
 const KEPT_FILE_BYTES_MAX = 32 * 1024 * 1024;
@@ -89,12 +89,12 @@ export class KeptFiles {
   #attached: readonly KeptFile[] = [];
   /** The notes that the engine has not stored, by key. The page's storage has them at once, because a page may end right after Send. */
   readonly #pending = new Map<string, Row>();
-  readonly #pendingNotes: PageNotes<Row>;
+  readonly #pendingNotes: PageList<Row>;
 
   constructor(engine: FileKeeper, pageId: string, userId?: Id) {
     this.#engine = engine;
     this.#pageId = pageId;
-    this.#pendingNotes = new PageNotes(`rockpool-unsent-files/${userId}/`, pageId);
+    this.#pendingNotes = new PageList(`rockpool-unsent-files/${userId}/`, pageId);
   }
 
   newKey(sentMs: number): string {

@@ -28,7 +28,7 @@ import {
 } from './offer-attachment.ts';
 import { sentSince } from './sent-since.ts';
 import { t } from './texts.ts';
-import type { PageNotes, TextContent, UnsentText } from './unsent-texts.ts';
+import type { PageList, TextContent, UnsentText } from './unsent-texts.ts';
 
 /** With `FILE_CHANGED`, the list offers to choose the file again. */
 const LOST = {
@@ -138,7 +138,7 @@ export const unfinishedAlbums = new Observable<readonly Id[]>([]);
 export class SendQueue {
   readonly items = new Observable<readonly Outgoing[]>([]);
   readonly #rockpool: Engine;
-  readonly #texts: PageNotes<UnsentText> | undefined;
+  readonly #texts: PageList<UnsentText> | undefined;
   readonly #kept: KeptFiles | undefined;
   readonly #dropped = new Set<number>();
   /** Files are read one after another, so that the first ones are available early. They also wait for earlier texts. */
@@ -149,7 +149,7 @@ export class SendQueue {
   #lastOrphaned = Promise.resolve();
   #attachedChanges = 0;
 
-  constructor(rockpool: Engine, kept?: KeptFiles, texts?: PageNotes<UnsentText>) {
+  constructor(rockpool: Engine, kept?: KeptFiles, texts?: PageList<UnsentText>) {
     this.#texts = texts;
     this.#rockpool = rockpool;
     this.#kept = kept;

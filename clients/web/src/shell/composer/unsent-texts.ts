@@ -27,7 +27,7 @@ export interface UnsentText extends TextContent {
 }
 
 /** A list that each page of one person keeps in the page's storage, and that another page takes over. */
-export class PageNotes<Note> {
+export class PageList<Note> {
   readonly #prefix: string;
   readonly #pageId: string;
   #stored = '[]';
@@ -73,6 +73,6 @@ export class PageNotes<Note> {
   }
 }
 
-export function unsentTexts(userId: Id | undefined, pageId: string): PageNotes<UnsentText> {
-  return new PageNotes(`rockpool-unsent/${userId}/`, pageId);
+export function unsentTexts(userId: Id | undefined, pageId: string): PageList<UnsentText> {
+  return new PageList(`rockpool-unsent/${userId}/`, pageId);
 }

@@ -15,11 +15,11 @@ import {
   settledWhispers,
   settleWhisper,
 } from './choose-audience.ts';
-import { thenWrite } from './composer-notes.tsx';
+import { thenWrite } from './composer-notices.tsx';
 import type { Draft } from './draft.ts';
 import { t } from './texts.ts';
 
-export function WhisperGuardNote({
+export function WhisperGuardNotice({
   pool,
   draft,
 }: {

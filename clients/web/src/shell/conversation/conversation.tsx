@@ -14,17 +14,17 @@ import { isPresent } from '../../ui/presence.ts';
 import { useMediaQuery } from '../../ui/use-screen.ts';
 import { useSettled } from '../../ui/use-settled.ts';
 import { listInWords } from '../../ui/words.ts';
+import { Banner } from '../banners/banner.tsx';
 import { Composer } from '../composer/composer.tsx';
 import type { Draft } from '../composer/draft.ts';
 import { DropTarget } from '../composer/drop-target.tsx';
 import { type Outbox, unfinishedAlbums } from '../composer/outbox.ts';
-import { Note } from '../notes/note.tsx';
 import { drawAll, useSlots } from '../slots.ts';
 import { poolTraits } from '../traits.ts';
 import { EmptyConversation, EmptyOwnPool } from './empty-conversation.tsx';
 import { EntryList } from './entry-list.tsx';
 import { usesMailbox } from './only-here.ts';
-import { NoteOfPool } from './pool-note.tsx';
+import { BannerOfPool } from './pool-banner.tsx';
 import { rowFacts } from './row-facts.ts';
 import { t } from './texts.ts';
 import './conversation.css';
@@ -103,13 +103,13 @@ export function Conversation(props: {
         )}
       </header>
       {pool.alarm !== undefined && (
-        <Note topic="alarm">
+        <Banner topic="alarm">
           <AlarmBanner alarm={pool.alarm} />
-        </Note>
+        </Banner>
       )}
       {drawAll(poolBars, { pool })}
       {props.bars}
-      <NoteOfPool {...{ pool, awaitsHistory }} outbox={props.outbox} hasMessages={isWritten} />
+      <BannerOfPool {...{ pool, awaitsHistory }} outbox={props.outbox} hasMessages={isWritten} />
       {pool.isAsleep ? (
         <div className="entry-list-frame" aria-busy="true" />
       ) : isOwn && !isWritten && !pool.hasOlder ? (

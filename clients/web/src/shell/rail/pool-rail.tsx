@@ -48,7 +48,7 @@ export function PoolRail(props: {
 }) {
   const view = useView();
   const isOnlyPane = useMediaQuery(ONE_PANE);
-  const { awaitedRows, railRows, railNotes, railFoot } = useSlots();
+  const { awaitedRows, railRows, railBanners, railFoot } = useSlots();
   const isNameAwaited = view.me?.hasInventedName && view.me.firstSync !== undefined;
   const Pane = isOnlyPane ? 'main' : 'nav';
   const [showsArchived, setShowsArchived] = useState(false);
@@ -100,7 +100,7 @@ export function PoolRail(props: {
           </li>
         )}
         {showsArchived && archived.map(itemOf)}
-        <RemovalNotes />
+        <RemovalBanners />
       </ul>
       {isFullDevice(view) && (
         <button
@@ -113,7 +113,7 @@ export function PoolRail(props: {
         </button>
       )}
       {props.bars}
-      {drawAll(railNotes, { pools: props.pools })}
+      {drawAll(railBanners, { pools: props.pools })}
       <footer className="pool-rail-foot">
         {drawAll(railFoot, {})}
         <div className="pool-rail-me">
@@ -193,7 +193,7 @@ export function Unread({ count }: { readonly count: number }) {
 }
 
 /** Items of the list of pools that say why a pool is no longer in it. */
-function RemovalNotes() {
+function RemovalBanners() {
   const { rockpool } = useServices();
   return useView().me?.removedFrom?.map(({ poolId, pool, by, timeMs }) => (
     <li key={poolId} className="pool-rail-removed soft small">

@@ -196,7 +196,7 @@ export class BackupSender {
       throw cause;
     }
     const parcel = this.#stored.all().find(({ name }) => equalBytes(name, begun.upload.name));
-    if (parcel) await this.#stored.note(parcel, file.head);
+    if (parcel) await this.#stored.track(parcel, file.head);
     this.#end();
     this.#usualBytes = IN_BACKUP.usualBytes;
     return true;

@@ -123,7 +123,7 @@ export class StoredFolder {
     for (const parcel of this.#rows.size > 0 ? this.unread() : []) {
       const head = this.#rows.get(parcel.key);
       this.#rows.delete(parcel.key);
-      if (head) await this.note(parcel, head, true);
+      if (head) await this.track(parcel, head, true);
     }
     this.isLoaded = true;
     const known = new Set(this.all().map(({ key }) => key));
@@ -156,7 +156,7 @@ export class StoredFolder {
   }
 
   /** For a parcel whose batches the copy has. */
-  async note(parcel: BackupParcel, head: Bytes, isStored = false): Promise<void> {
+  async track(parcel: BackupParcel, head: Bytes, isStored = false): Promise<void> {
     const [{ batches, files, offsets }, { key }] = [await this.unpack(parcel, head), parcel];
     if (!this.#read.has(key)) {
       for (const [hash, size] of files)
@@ -247,7 +247,7 @@ export class StoredFolder {
       return copy.add(bytes, changes, Math.min(timeMs, Math.floor(session.nowMs())));
     });
     if (added.includes(false)) return false;
-    await this.note(parcel, head);
+    await this.track(parcel, head);
     return true;
   }
 }

@@ -67,7 +67,7 @@ export class ExtraConnections {
 
   /** Many blocks are to be fetched. May be called for each of them. */
   open(): void {
-    this.#noteRoundTrip(this.#peer.roundTripMs);
+    this.#trackRoundTrip(this.#peer.roundTripMs);
     if (this.#isLong && !this.#isClosed) this.#tls?.parallel?.open();
     const nowMs = this.#deps.platform.clock.nowMs();
     const isRecent = Math.abs(nowMs - this.#attemptMs) < EXTRA_RETRY_MS;
@@ -104,7 +104,7 @@ export class ExtraConnections {
     return this.#roundTripMs >= LONG_ROUND_TRIP_MS && Number.isFinite(this.#roundTripMs);
   }
 
-  #noteRoundTrip(ms: number | undefined): void {
+  #trackRoundTrip(ms: number | undefined): void {
     // A platform reports 0 before it has measured.
     if (ms) this.#roundTripMs = Math.min(this.#roundTripMs, ms);
   }
@@ -116,7 +116,7 @@ export class ExtraConnections {
     const run = async () => {
       this.#stepsWaiting--;
       const path = await this.#deps.first.stats();
-      for (const ms of [path.roundTripMs, this.#peer.roundTripMs]) this.#noteRoundTrip(ms);
+      for (const ms of [path.roundTripMs, this.#peer.roundTripMs]) this.#trackRoundTrip(ms);
       const isAllowed = path.relayed === false && this.#deps.paths()?.relayOnly === false;
       const isOpen = !this.#isClosed && this.#peer.bulkOpen;
       if (isAllowed && isOpen && !this.#tls?.hasMoved) step(path);

@@ -190,7 +190,7 @@ export class ParcelSender {
       // It is not in step with this device while it awaits the changes of a third one.
       const awaited = all.filter((it) => it.to?.includes(number) && !receiptOf(it));
       if (awaited.some((it) => !mail.parcels.isOwn(it))) continue;
-      folder.devices.note(device, receipt, Math.floor(clock.nowMs()));
+      folder.devices.track(device, receipt, Math.floor(clock.nowMs()));
       folder.devices.flush();
     }
   }

@@ -67,7 +67,7 @@ export async function saveAll(
   const saved = parent
     ? await intoFolder(parent, { name, members }, progress)
     : named(await saveZip(services, zipOf(name, entry.size, members), progress));
-  if (saved.ok && saved.value) void rockpool.noteSaved(poolId, entry.id, saved.value.name);
+  if (saved.ok && saved.value) void rockpool.trackSaved(poolId, entry.id, saved.value.name);
   return saved;
 }
 

@@ -13,7 +13,7 @@ import { Step } from '../../../ui/step.tsx';
 import { bytesInWords, listInWords } from '../../../ui/words.ts';
 import { folderDialog, linkInDialog } from '../file-link.ts';
 import { FileList, type Place, SearchField } from '../file-list.tsx';
-import { knownFolder } from '../guest-note.tsx';
+import { knownFolder } from '../guest-banner.tsx';
 import { Lead, Note, useRowCount } from '../parts.tsx';
 import { t as common } from '../texts.ts';
 import { useUnadded } from '../unadded-files.ts';

@@ -14,7 +14,7 @@ import { Step } from '../../../ui/step.tsx';
 import { Switch } from '../../../ui/switch.tsx';
 import { useAction } from '../../../ui/use-action.ts';
 import { keptOf } from '../../mailbox/kept-on-server.ts';
-import { knownFolder } from '../guest-note.tsx';
+import { knownFolder } from '../guest-banner.tsx';
 import { Lead } from '../parts.tsx';
 import { t as common } from '../texts.ts';
 import { type Guest, NameForm } from './guest-screens.tsx';

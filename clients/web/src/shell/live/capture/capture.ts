@@ -118,7 +118,7 @@ export class Capture {
     this.#requests.set(source, request);
     navigator.mediaDevices?.addEventListener('devicechange', this.#onDevicesChanged);
     const asked = source === 'screen' ? askForScreen() : askForSensor(source, wishes);
-    if (source === 'microphone') void this.#noteLongWait(request, asked);
+    if (source === 'microphone') void this.#trackLongWait(request, asked);
     const { stream, error } = await asked;
     if (this.#requests.get(source) !== request) return stream && void release(stream);
     void this.#listDevices();
@@ -132,7 +132,7 @@ export class Capture {
     return track;
   }
 
-  async #noteLongWait(request: object, asked: Promise<unknown>): Promise<void> {
+  async #trackLongWait(request: object, asked: Promise<unknown>): Promise<void> {
     const note = (awaitsMicrophone: boolean) =>
       this.#requests.get('microphone') === request && this.state.change({ awaitsMicrophone });
     const timer = setTimeout(note, PROMPT_AFTER_MS, true);

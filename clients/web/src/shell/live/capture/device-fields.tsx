@@ -7,7 +7,7 @@ import { Dialog } from '../../../ui/dialog.tsx';
 import { useObservable } from '../../../ui/observable.ts';
 import { SelectField } from '../../../ui/select-field.tsx';
 import type { Capture } from './capture.ts';
-import { CaptureNotes } from './capture-notes.tsx';
+import { CaptureNotices } from './capture-notices.tsx';
 import { connectedChoice, type DeviceKind, devicesOf } from './devices.ts';
 import { TrackVideo } from './playback.tsx';
 import { t } from './texts.ts';
@@ -30,7 +30,7 @@ export function DeviceFields({ capture, kinds }: Props) {
           <TrackVideo track={picture} isOwnCamera={picture === tracks.camera} />
         </div>
       )}
-      <CaptureNotes capture={capture} />
+      <CaptureNotices capture={capture} />
       {kinds.map((kind) => {
         const named = devicesOf(kind, devices)
           .filter(({ deviceId }) => deviceId !== 'default')

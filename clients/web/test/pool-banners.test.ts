@@ -1,13 +1,13 @@
 import type { Entry } from '@rockpool/client-core';
 import t from 'tap';
+import { firstBanner } from '../src/shell/banners/ranked-banners.ts';
 import { unansweredWhisper } from '../src/shell/composer/unanswered-whisper.ts';
-import { firstNote } from '../src/shell/notes/ranked-notes.ts';
 
 t.test('of several notes, the one that asks most of the person is shown', async (t) => {
   const topics = ['unheard', 'onlyHere', 'deliveryOffer', 'entriesMissing'] as const;
-  const notes = topics.map((topic) => ({ topic, content: topic }));
-  t.equal(firstNote([undefined, ...notes])?.topic, 'deliveryOffer');
-  t.equal(firstNote([undefined]), undefined);
+  const banners = topics.map((topic) => ({ topic, content: topic }));
+  t.equal(firstBanner([undefined, ...banners])?.topic, 'deliveryOffer');
+  t.equal(firstBanner([undefined]), undefined);
 });
 
 t.test(

@@ -7,13 +7,13 @@ import { type ReactNode, useReducer } from 'react';
 import { pageFlag } from '../../platform/page-flag.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
 import { useServices } from '../../platform/services.ts';
+import type { PoolBanner } from '../../shell/banners/ranked-banners.ts';
 import { focusPane } from '../../shell/focus.ts';
-import type { PoolNote } from '../../shell/notes/ranked-notes.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { shownName } from '../../ui/distinct-name.ts';
 import { t } from './members/texts.ts';
 
-export function useSecondOwnerNote({ id, asksForOwner }: PoolView): PoolNote | undefined {
+export function useSecondOwnerBanner({ id, asksForOwner }: PoolView): PoolBanner | undefined {
   const { rockpool } = useServices();
   if (!asksForOwner) return undefined;
   const content = (
@@ -29,7 +29,7 @@ export function useSecondOwnerNote({ id, asksForOwner }: PoolView): PoolNote | u
   return { topic: 'secondOwner', content };
 }
 
-export function useDeletedMemberNote({ id, members, chat }: PoolView): PoolNote | undefined {
+export function useDeletedMemberBanner({ id, members, chat }: PoolView): PoolBanner | undefined {
   const [, update] = useReducer((count: number) => count + 1, 0);
   const dismissed = (userId: string) => pageFlag(`rockpool-deleted-${userId}-${id}`);
   const member = members.find(
@@ -57,7 +57,7 @@ export function useDeletedMemberNote({ id, members, chat }: PoolView): PoolNote 
 }
 
 /** It ends once there is a current link for several people. */
-export function useStaleLinkNote(pool: PoolView): PoolNote | undefined {
+export function useStaleLinkBanner(pool: PoolView): PoolBanner | undefined {
   const [, update] = useReducer((count: number) => count + 1, 0);
   const newest = pool.invites.findLast(({ usesLeft }) => usesLeft > 1);
   if (newest === undefined || !pool.staleInviteIds?.includes(newest.id)) return undefined;
@@ -81,7 +81,7 @@ export function useStaleLinkNote(pool: PoolView): PoolNote | undefined {
 }
 
 /** Of namesakes, those who have joined later are asked. */
-export function useNamesakeNote({ id, members, chat }: PoolView): PoolNote | undefined {
+export function useNamesakeBanner({ id, members, chat }: PoolView): PoolBanner | undefined {
   const [, update] = useReducer((count: number) => count + 1, 0);
   const me = members.find(({ isMe }) => isMe);
   if (me?.distinctName === undefined || chat !== undefined) return undefined;
@@ -108,7 +108,7 @@ export function useNamesakeNote({ id, members, chat }: PoolView): PoolNote | und
 }
 
 /** An owner chooses the limit, but a member would find it only in the settings. */
-export function useTimeLimitNote({ id, role, rules }: PoolView): PoolNote | undefined {
+export function useTimeLimitBanner({ id, role, rules }: PoolView): PoolBanner | undefined {
   const [, update] = useReducer((count: number) => count + 1, 0);
   const count = rules?.keptDays ?? 0;
   const dismissed = pageFlag(`rockpool-time-limit-${count}-${id}`);

@@ -5,7 +5,7 @@ import { DAY_MS } from '../directory/account-rows.ts';
 import { type CommandContext, submitCommand } from './command-context.ts';
 
 /** Rejects with ClusterError. */
-export async function noteUse(context: CommandContext, user: Ref): Promise<void> {
+export async function trackUse(context: CommandContext, user: Ref): Promise<void> {
   const { usedDay = 0 } = await context.view.account(user);
   if (usedDay >= Math.floor(context.nowMs() / DAY_MS)) return;
   await submitCommand(context, user[0], { kind: 'useAccount', user });

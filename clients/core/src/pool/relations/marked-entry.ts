@@ -17,8 +17,8 @@ import type {
 } from '../../view/entries.ts';
 import { EDITS_KEPT_MAX, QUOTE_CHARACTERS_MAX } from '../limits.ts';
 import type { Written } from '../rules/rules.ts';
-import type { Note, NoteKind } from './notes.ts';
-import { noteKind } from './notes.ts';
+import type { Relation, RelationKind } from './relations.ts';
+import { relationKind } from './relations.ts';
 
 export type Message = TextEntry | FileEntry;
 
@@ -39,55 +39,55 @@ export interface Origin {
 }
 
 /** A message as a marker sees it. */
-export interface NotedMessage {
+export interface MessageWithRelations {
   readonly entry: Message;
   readonly origin: Origin;
   /** The notes of all kinds about the entry, the oldest first. A whisper has none. */
-  readonly notes: readonly Note[];
+  readonly relations: readonly Relation[];
   /** The newest edit by its author. */
-  readonly lastEdit: Note<string> | undefined;
+  readonly lastEdit: Relation<string> | undefined;
   /** The marks that the message has so far, including those from earlier markers. */
   readonly marks: MessageMarks;
   /** Whether the rules let the writer of a note write at its time. */
-  mayWrite(note: Note): boolean;
+  mayWrite(relation: Relation): boolean;
 }
 
 /** A feature's part in each text and file: the notes that it reads, and the marks that it makes of them. */
 export interface Marker {
-  readonly notes: readonly NoteKind[];
+  readonly relations: readonly RelationKind[];
   /** The fields that `mark` may return. */
   readonly fields: readonly (keyof MessageMarks)[];
   /**
    * Must not depend on the order in which the notes have arrived. It runs again when they change, and for a message with notes
    * also when the rules change.
    */
-  mark(message: NotedMessage): MessageMarks;
+  mark(message: MessageWithRelations): MessageMarks;
   /** Its marks have names or roles of members, so they are made again when those change. */
   readonly followsMembers?: true;
   /** Whether a message with these marks stays in memory, however old it is. */
   keeps?(marks: MessageMarks): boolean;
 }
 
-const REPLY = noteKind('reply', { read: ({ to }) => toHex(to), countsUnconfirmed: true });
-const EDIT = noteKind('edit', {
+const REPLY = relationKind('reply', { read: ({ to }) => toHex(to), countsUnconfirmed: true });
+const EDIT = relationKind('edit', {
   read: ({ text }) => (isBlank(text) ? undefined : text),
   kept: EDITS_KEPT_MAX,
   countsUnconfirmed: true,
 });
-const MENTION = noteKind('mention', {
+const MENTION = relationKind('mention', {
   read: ({ users }) => users.map(toHex),
   countsUnconfirmed: true,
 });
-export const RETRACT = noteKind('retract', { read: () => true, countsUnconfirmed: true });
+export const RETRACT = relationKind('retract', { read: () => true, countsUnconfirmed: true });
 
 /** The notes that decide what a message says. Quotes, deliveries and deletion depend on them. */
-export const MESSAGE_NOTES: readonly NoteKind[] = [REPLY, EDIT, MENTION, RETRACT];
+export const MESSAGE_RELATIONS: readonly RelationKind[] = [REPLY, EDIT, MENTION, RETRACT];
 
 export interface MarkContext {
   readonly markers: readonly Marker[];
   /** This person (hex). */
   readonly self: string;
-  notesAbout(id: string): readonly Note[];
+  relationsAbout(id: string): readonly Relation[];
   /** The message with this record id (hex), which the entry answers. */
   quote(id: string, entryId: string): Quote;
   /** Whether the rules let this user (hex) write at that time. */
@@ -134,20 +134,24 @@ export function isTextOrFile(entry: Entry | undefined): entry is Message {
 }
 
 /** [CON-1] By claiming a former id, a member must not get what others said about that message. */
-function notesOf({ id, formerId }: Origin, author: string, context: MarkContext): readonly Note[] {
-  if (formerId === undefined) return context.notesAbout(id);
-  const counts = ({ kind, user }: Note) => user === author || kind === 'retract';
-  const all = [...context.notesAbout(formerId).filter(counts), ...context.notesAbout(id)];
+function relationsOf(
+  { id, formerId }: Origin,
+  author: string,
+  context: MarkContext,
+): readonly Relation[] {
+  if (formerId === undefined) return context.relationsAbout(id);
+  const counts = ({ kind, user }: Relation) => user === author || kind === 'retract';
+  const all = [...context.relationsAbout(formerId).filter(counts), ...context.relationsAbout(id)];
   return all.sort((a, b) => compareKeys(a.key, b.key));
 }
 
 /** The newest edit of a message, which is the text that is shown. */
 export function editOf({ author }: Entry, origin: Origin, context: MarkContext) {
-  return newestEdit(notesOf(origin, author.userId, context), author.userId);
+  return newestEdit(relationsOf(origin, author.userId, context), author.userId);
 }
 
-function newestEdit(notes: readonly Note[], author: string): Note | undefined {
-  return notes.findLast(({ kind, user }) => kind === 'edit' && user === author);
+function newestEdit(relations: readonly Relation[], author: string): Relation | undefined {
+  return relations.findLast(({ kind, user }) => kind === 'edit' && user === author);
 }
 
 /** [CON-1] */
@@ -155,8 +159,8 @@ function messageMarks(entry: Message, origin: Origin, context: MarkContext) {
   const { id, author, whisperTo, timeMs } = entry;
   const { key, text } = origin;
   // [CON-6] A note by the recipient would tell everybody whom the whisper is for.
-  const notes = whisperTo === undefined ? notesOf(origin, author.userId, context) : [];
-  const own = notes.filter(({ user }) => user === author.userId);
+  const relations = whisperTo === undefined ? relationsOf(origin, author.userId, context) : [];
+  const own = relations.filter(({ user }) => user === author.userId);
   const edits = text === undefined ? [] : own.filter(EDIT.has).slice(-EDITS_KEPT_MAX);
   const lastEdit = edits.at(-1);
   const versions = edits.map((edit) => ({ text: edit.value, timeMs: edit.key.ms }));
@@ -165,7 +169,7 @@ function messageMarks(entry: Message, origin: Origin, context: MarkContext) {
   const isPermittedAt = (at: TimelineKey) =>
     [author, whisperTo].some((it) => it && context.mayWrite(it.userId, at));
   const isPermitted = isPermittedAt(key) && (!lastEdit || isPermittedAt(lastEdit.key));
-  const isUnconfirmed = [recordPlace(id), newestEdit(notes, author.userId)?.position].some(
+  const isUnconfirmed = [recordPlace(id), newestEdit(relations, author.userId)?.position].some(
     (it) => it && context.isUnconfirmed(it),
   );
   const marks = {
@@ -177,14 +181,14 @@ function messageMarks(entry: Message, origin: Origin, context: MarkContext) {
     ...(!isPermitted && { isUnpermitted: true as const }),
     ...(isUnconfirmed && { isUnconfirmed }),
   };
-  const mayWrite = (note: Note) => context.mayWrite(note.user, note.key);
-  const message = { entry, origin, notes, lastEdit, marks, mayWrite };
+  const mayWrite = (relation: Relation) => context.mayWrite(relation.user, relation.key);
+  const message = { entry, origin, relations, lastEdit, marks, mayWrite };
   for (const marker of context.markers) Object.assign(marks, marker.mark(message));
   return marks;
 }
 
 function retractionMarks({ author }: RetractedEntry, origin: Origin, context: MarkContext) {
-  const valid = notesOf(origin, author.userId, context).filter(
+  const valid = relationsOf(origin, author.userId, context).filter(
     (it) => it.kind === 'retract' && (it.isByOwner || it.user === author.userId),
   );
   const own = valid.find(({ user }) => user === context.self);

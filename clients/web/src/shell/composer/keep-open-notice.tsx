@@ -5,7 +5,11 @@ import { t } from './texts.ts';
 import './composer.css';
 
 /** Phones put a page to sleep as soon as it is not on the screen. */
-export function KeepOpenNote({ reason }: { readonly reason: 'moving' | 'prepared' | 'onlyHere' }) {
+export function KeepOpenNotice({
+  reason,
+}: {
+  readonly reason: 'moving' | 'prepared' | 'onlyHere';
+}) {
   if (!isTouchScreen()) return null;
   return (
     <p className="keep-open soft small" data-reason={reason}>

@@ -4,13 +4,13 @@
 import { FULL_NAME_BYTES_MAX, map, text, uint } from '@rockpool/protocol';
 import type { SharedValues } from '../../identity/values/shared-values.ts';
 import type { Id } from '../../view/entries.ts';
-import type { RemovalNote } from './api.ts';
+import type { RemovalNotice } from './api.ts';
 
 const SECTION = 'removed';
 const name = text(2 * FULL_NAME_BYTES_MAX);
-const noteShape = map({ pool: name, by: name, timeMs: uint() });
+const noticeShape = map({ pool: name, by: name, timeMs: uint() });
 
-export class RemovalNotes {
+export class RemovalNotices {
   readonly #values: SharedValues;
   readonly #onStoreFailed: (cause: unknown) => void;
 
@@ -19,20 +19,20 @@ export class RemovalNotes {
     this.#onStoreFailed = onStoreFailed;
   }
 
-  all(): readonly RemovalNote[] {
+  all(): readonly RemovalNotice[] {
     return this.#values.keys(SECTION).flatMap((poolId) => {
-      const note = this.#values.get(SECTION, poolId, noteShape);
-      return note === undefined ? [] : { poolId, ...note };
+      const notice = this.#values.get(SECTION, poolId, noticeShape);
+      return notice === undefined ? [] : { poolId, ...notice };
     });
   }
 
   /** The version comes from `seq`, the removal's place in the chain: a device that learns of it later repeats no dismissed note. */
-  add({ poolId, ...note }: RemovalNote, seq: number): void {
-    this.#values.raise(SECTION, poolId, 2 * seq, note).catch(this.#onStoreFailed);
+  add({ poolId, ...notice }: RemovalNotice, seq: number): void {
+    this.#values.raise(SECTION, poolId, 2 * seq, notice).catch(this.#onStoreFailed);
   }
 
   dismiss(poolId: Id): void {
-    if (this.#values.get(SECTION, poolId, noteShape) === undefined) return;
+    if (this.#values.get(SECTION, poolId, noticeShape) === undefined) return;
     this.#values
       .raise(SECTION, poolId, this.#values.version(SECTION, poolId) + 1)
       .catch(this.#onStoreFailed);

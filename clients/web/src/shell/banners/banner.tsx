@@ -9,29 +9,29 @@ import {
 import { usePlace } from '../../platform/place/use-place.ts';
 import { Observable } from '../../ui/observable.ts';
 import { ONE_PANE, useMediaQuery } from '../../ui/use-screen.ts';
-import { firstNote, NOTE_PANES, type NoteTopic } from './ranked-notes.ts';
+import { BANNER_PANES, type BannerTopic, firstBanner } from './ranked-banners.ts';
 
 /** The notes in the panes that are on the screen. */
-const due = new Observable<readonly { readonly topic: NoteTopic }[]>([]);
+const due = new Observable<readonly { readonly topic: BannerTopic }[]>([]);
 
 /**
  * Shows its children while no other note ranks higher. Render a note's dialog outside of it, because the dialog would otherwise
  * close when the note is hidden.
  */
-export function Note(props: {
-  readonly topic: NoteTopic;
+export function Banner(props: {
+  readonly topic: BannerTopic;
   readonly onShown?: () => void;
   readonly children: ReactNode;
 }) {
   const { topic } = props;
-  const note = useMemo(() => ({ topic }), [topic]);
-  const isDue = useIsOnScreen(NOTE_PANES[topic]);
+  const banner = useMemo(() => ({ topic }), [topic]);
+  const isDue = useIsOnScreen(BANNER_PANES[topic]);
   useLayoutEffect(() => {
     if (!isDue) return;
-    due.set([...due.get(), note]);
-    return () => due.set(due.get().filter((it) => it !== note));
-  }, [note, isDue]);
-  const isShown = useSyncExternalStore(due.subscribe, () => firstNote(due.get()) === note);
+    due.set([...due.get(), banner]);
+    return () => due.set(due.get().filter((it) => it !== banner));
+  }, [banner, isDue]);
+  const isShown = useSyncExternalStore(due.subscribe, () => firstBanner(due.get()) === banner);
   const onShown = useEffectEvent(() => props.onShown?.());
   useEffect(() => {
     if (isShown) onShown();
@@ -39,7 +39,7 @@ export function Note(props: {
   return isShown && <div data-note={topic}>{props.children}</div>;
 }
 
-function useIsOnScreen(pane: (typeof NOTE_PANES)[NoteTopic]): boolean {
+function useIsOnScreen(pane: (typeof BANNER_PANES)[BannerTopic]): boolean {
   const isOnePane = useMediaQuery(ONE_PANE);
   const shown = usePlace().pane;
   if (pane === 'page') return true;

@@ -2,14 +2,14 @@ import type { ReactNode } from 'react';
 import { fromEngine } from '../../platform/language/language.ts';
 import { useView } from '../../platform/services.ts';
 import { OperatorContact } from '../../ui/operator.tsx';
-import { Note } from './note.tsx';
+import { Banner } from './banner.tsx';
 
 /** Stays while the servers speak another version. `children`: the button that updates this device. */
-export function VersionNote({ children }: { readonly children: ReactNode }) {
+export function VersionBanner({ children }: { readonly children: ReactNode }) {
   const error = useView().server.versionError;
   if (error === undefined) return null;
   return (
-    <Note topic="refused">
+    <Banner topic="refused">
       <div className="device-note device-note-long" role="alert">
         <p>
           {fromEngine(error, 'message')} {fromEngine(error, 'remedy')}
@@ -17,6 +17,6 @@ export function VersionNote({ children }: { readonly children: ReactNode }) {
         </p>
         {error.code === 'CLIENT_OUTDATED' && children}
       </div>
-    </Note>
+    </Banner>
   );
 }

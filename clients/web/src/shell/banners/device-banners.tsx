@@ -8,11 +8,11 @@ import { texts } from '../../platform/language/texts.ts';
 import { useServices, useView } from '../../platform/services.ts';
 import { Button } from '../../ui/button.tsx';
 import { noticesFor } from '../../ui/notices.tsx';
-import { Note } from './note.tsx';
+import { Banner } from './banner.tsx';
 
 const t = texts('shell', english);
 
-export function DeviceNotes() {
+export function DeviceBanners() {
   const { storageWarnings } = useServices();
   const view = useView();
   const notices = noticesFor(view.notices, view.server.isAdmin);
@@ -20,7 +20,7 @@ export function DeviceNotes() {
     <>
       <div role="status">
         {notices.length > 0 && (
-          <Note topic="notice">
+          <Banner topic="notice">
             <div
               className="device-note device-notices"
               data-trouble={notices.some(({ tone }) => tone === 'bad')}
@@ -29,7 +29,7 @@ export function DeviceNotes() {
                 <p key={notice.id}>{fromEngine(notice, 'text')}</p>
               ))}
             </div>
-          </Note>
+          </Banner>
         )}
       </div>
       {storageWarnings && <StorageWarning warnings={storageWarnings} />}
@@ -41,13 +41,13 @@ function StorageWarning({ warnings }: { readonly warnings: StorageWarnings }) {
   const warning = useSyncExternalStore(warnings.subscribe, warnings.current);
   if (warning === undefined) return null;
   return (
-    <Note topic={warning === 'full' ? 'deviceFull' : 'forgetful'}>
+    <Banner topic={warning === 'full' ? 'deviceFull' : 'forgetful'}>
       <div className="device-note" role="status">
         <p>{t(`storage.${warning}`)}</p>
         <Button look="quiet" onClick={warnings.dismiss}>
           {t('ok')}
         </Button>
       </div>
-    </Note>
+    </Banner>
   );
 }

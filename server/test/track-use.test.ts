@@ -1,7 +1,7 @@
 import { createTestPerson } from '@rockpool/protocol/testing';
 import t from 'tap';
 import type { CommandContext } from '../src/commands/command-context.ts';
-import { noteUse } from '../src/commands/note-use.ts';
+import { trackUse } from '../src/commands/track-use.ts';
 import { account } from '../src/directory/queries.ts';
 import { MemoryCluster } from './directory/memory-cluster.ts';
 
@@ -21,8 +21,8 @@ t.test(
     } as unknown as CommandContext;
     const before = cluster.log.length;
     for (let hours = 0; hours < 24; hours += 6) {
-      await noteUse(node, user);
-      await noteUse({ ...node }, user);
+      await trackUse(node, user);
+      await trackUse({ ...node }, user);
       cluster.timeMs += 6 * 3600 * 1000;
     }
     t.equal(cluster.log.length - before, 2, 'the day ends within these 24 hours');

@@ -1,4 +1,4 @@
-// A scene `note-TOPIC` for each note of the page. A topic without one fails the check of types, and e2e/test/notes.test.ts
+// A scene `note-TOPIC` for each note of the page. A topic without one fails the check of types, and e2e/test/banners.test.ts
 // looks at each.
 
 import {
@@ -10,20 +10,20 @@ import {
 } from '@rockpool/client-core';
 import { QuestionBars } from '../src/features/shared-folders/in-window.tsx';
 import { lastSaved } from '../src/features/window/agent-work.ts';
-import { SavedBar } from '../src/features/window/saved-note.tsx';
+import { SavedBar } from '../src/features/window/saved-banner.tsx';
 import { keepInstallOffer } from '../src/platform/adapters/install-offer.ts';
 import { StorageWarnings } from '../src/platform/adapters/storage-warnings.ts';
 import { pageFlag } from '../src/platform/page-flag.ts';
 import { hashOf } from '../src/platform/place/place.ts';
 import type { AppServices } from '../src/platform/services.ts';
-import { NOTE_PANES, type NoteTopic } from '../src/shell/notes/ranked-notes.ts';
+import { BANNER_PANES, type BannerTopic } from '../src/shell/banners/ranked-banners.ts';
 import { ada, leo } from './example-members.ts';
 import { DAY_MS, me, NOW_MS } from './own-devices.ts';
 
 type Scenes = Readonly<Record<string, ClientView>>;
 
 /** Only an agent's window has these. */
-export const NOTE_PAGES = Object.fromEntries(
+export const BANNER_PAGES = Object.fromEntries(
   Object.entries({ saved: SavedBar, folderQuestion: QuestionBars }).map(([topic, Bar]) => [
     `note-${topic}`,
     () => (
@@ -95,7 +95,7 @@ function changedMembers(members: PoolView['members']) {
   return { namesakes, withDeleted };
 }
 
-export function noteScenes(others: Scenes): Scenes {
+export function bannerScenes(others: Scenes): Scenes {
   const like = calmScenes(others);
   const plain = like('conversation');
   const unsent = others['mailbox-offer']?.pools[0]?.entries ?? [];
@@ -162,16 +162,16 @@ export function noteScenes(others: Scenes): Scenes {
     install: plain,
     introduction: plain,
     secondWay: like('conversation', { me: { passkeys: me.passkeys.slice(0, 1) } }),
-  } satisfies Record<NoteTopic, ClientView>;
+  } satisfies Record<BannerTopic, ClientView>;
   return Object.fromEntries(Object.entries(scenes).map(([topic, view]) => [`note-${topic}`, view]));
 }
 
 /** Some notes depend on the browser, and not on the view. Returns the services that they need. */
-export function pretendNote(
+export function pretendBanner(
   scene: string,
   written: (text: string) => string,
 ): Partial<AppServices> {
-  const topic = (Object.keys(NOTE_PANES) as NoteTopic[]).find((it) => scene === `note-${it}`);
+  const topic = (Object.keys(BANNER_PANES) as BannerTopic[]).find((it) => scene === `note-${it}`);
   // A reload shows what the page has remembered.
   const isFresh = !performance
     .getEntriesByType('navigation')
@@ -179,7 +179,7 @@ export function pretendNote(
   if (isFresh)
     pageFlag('rockpool-introduction-seen').set(topic !== 'introduction' && scene !== 'no-pools');
   if (topic === undefined) return {};
-  if (NOTE_PANES[topic] === 'list') location.hash = hashOf({ pane: 'pools' });
+  if (BANNER_PANES[topic] === 'list') location.hash = hashOf({ pane: 'pools' });
   if (topic === 'install') {
     if (isFresh) localStorage.removeItem('rockpool.notifications.install');
     keepInstallOffer();
@@ -192,7 +192,7 @@ export function pretendNote(
   }
   if (topic === 'saved')
     lastSaved.set({ id: 's1', name: 'tides.pdf', path: written(`/home/${me.userId}/tides.pdf`) });
-  return scene in NOTE_PAGES ? { askAgent: agentWithFolder(written('Minutes')) as never } : {};
+  return scene in BANNER_PAGES ? { askAgent: agentWithFolder(written('Minutes')) as never } : {};
 }
 
 /** Like an agent, it answers a second time only when something has changed. */

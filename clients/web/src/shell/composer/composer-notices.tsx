@@ -16,7 +16,7 @@ import { beginningOf } from '../message/quote.tsx';
 import { isSilenced, whisperPartners } from '../rights.ts';
 import type { Draft } from './draft.ts';
 import { t } from './texts.ts';
-import './composer-notes.css';
+import './composer-notices.css';
 
 interface NoteProps {
   readonly pool: PoolView;
@@ -44,7 +44,7 @@ function Note(props: {
   );
 }
 
-export function EditNote({ draft }: { readonly draft: Draft }) {
+export function EditNotice({ draft }: { readonly draft: Draft }) {
   return (
     <Note
       icon={<Pencil aria-hidden="true" />}
@@ -57,7 +57,10 @@ export function EditNote({ draft }: { readonly draft: Draft }) {
 }
 
 /** `original` is undefined if it is older than the view. */
-export function ReplyNote(props: { readonly draft: Draft; readonly original: Entry | undefined }) {
+export function ReplyNotice(props: {
+  readonly draft: Draft;
+  readonly original: Entry | undefined;
+}) {
   const { draft, original } = props;
   return (
     <Note
@@ -77,7 +80,7 @@ export function ReplyNote(props: { readonly draft: Draft; readonly original: Ent
 }
 
 /** Only its button ends whispering: neither sending nor Escape does. */
-export function WhisperNote({ pool, draft }: NoteProps) {
+export function WhisperNotice({ pool, draft }: NoteProps) {
   const member = whisperPartners(pool).find(({ userId }) => userId === draft.whisperTo);
   return (
     <div className="composer-note composer-whisper small">

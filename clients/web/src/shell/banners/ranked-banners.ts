@@ -3,7 +3,7 @@
 import type { ReactNode } from 'react';
 
 /** Each topic with the pane in which it stands. `page` is whichever pane is shown. */
-export const NOTE_PANES = {
+export const BANNER_PANES = {
   // It is gone after some seconds.
   notice: 'page',
   // Security: somebody may be locked out, or a stranger may be reading.
@@ -56,17 +56,17 @@ export const NOTE_PANES = {
   introduction: 'list',
 } as const;
 
-export type NoteTopic = keyof typeof NOTE_PANES;
+export type BannerTopic = keyof typeof BANNER_PANES;
 
-const TOPICS = Object.keys(NOTE_PANES);
+const TOPICS = Object.keys(BANNER_PANES);
 
-export interface PoolNote {
-  readonly topic: NoteTopic;
+export interface PoolBanner {
+  readonly topic: BannerTopic;
   readonly content: ReactNode;
 }
 
-export function firstNote<Note extends { readonly topic: NoteTopic }>(
-  notes: readonly (Note | undefined)[],
-): Note | undefined {
-  return TOPICS.map((topic) => notes.find((note) => note?.topic === topic)).find(Boolean);
+export function firstBanner<Banner extends { readonly topic: BannerTopic }>(
+  banners: readonly (Banner | undefined)[],
+): Banner | undefined {
+  return TOPICS.map((topic) => banners.find((banner) => banner?.topic === topic)).find(Boolean);
 }

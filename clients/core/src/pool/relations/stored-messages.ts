@@ -13,8 +13,8 @@ export interface StoredMessagesDeps {
   find(entryId: string): Entry | undefined;
   /** The entry of a record that is no file and no whisper. `quote` gets the record id (hex) that it answers. */
   entryOf(record: StoredRecord, quote: (id: string) => Quote): Entry | undefined;
-  idsWithUnreadNotes(entryId: string): readonly string[];
-  addNotes(records: readonly StoredRecord[]): void;
+  idsWithUnreadRelations(entryId: string): readonly string[];
+  addRelations(records: readonly StoredRecord[]): void;
 }
 
 export class StoredMessages {
@@ -24,17 +24,17 @@ export class StoredMessages {
     this.#deps = deps;
   }
 
-  /** Returns the messages that exist, in any order. `readNotes` adds the notes about record ids (hex) to those in memory. */
+  /** Returns the messages that exist, in any order. `readRelations` adds the notes about record ids (hex) to those in memory. */
   async at(
     entryIds: readonly string[],
-    readNotes: (ids: readonly string[]) => Promise<void>,
+    readRelations: (ids: readonly string[]) => Promise<void>,
   ): Promise<readonly Entry[]> {
-    const { find, logs, idsWithUnreadNotes } = this.#deps;
+    const { find, logs, idsWithUnreadRelations } = this.#deps;
     const before = entryIds.flatMap((id) => find(id) ?? []);
     const others = entryIds.filter((id) => find(id) === undefined).map(recordPlace);
     const records = await logs().reader.readAt(others);
-    await readNotes([
-      ...before.flatMap(({ id }) => idsWithUnreadNotes(id)),
+    await readRelations([
+      ...before.flatMap(({ id }) => idsWithUnreadRelations(id)),
       ...records.flatMap((record) => [toHex(record.id), logs().formerId(record) ?? []].flat()),
     ]);
     const shown = before.map((entry) => find(entry.id) ?? entry);
@@ -52,29 +52,29 @@ export class StoredMessages {
   }
 
   /** Like `withId`, but reads all notes of the message first. */
-  async withNotes(id: string): Promise<Entry | undefined> {
-    await this.readNotes([id]);
+  async withRelations(id: string): Promise<Entry | undefined> {
+    await this.readRelations([id]);
     return this.withId(id);
   }
 
   /** Adds the notes about these record ids (hex) to those in memory. */
-  readonly readNotes = async (ids: readonly string[]): Promise<void> => {
-    const { logs, addNotes } = this.#deps;
-    for (const id of ids) addNotes(await logs().notesOn(fromHex(id) ?? new Uint8Array(0)));
+  readonly readRelations = async (ids: readonly string[]): Promise<void> => {
+    const { logs, addRelations } = this.#deps;
+    for (const id of ids) addRelations(await logs().relationsTo(fromHex(id) ?? new Uint8Array(0)));
   };
 
   /** Adds the message and all its notes to those in memory. It stays there if a marker keeps it. */
   async show(id: string): Promise<Entry | undefined> {
-    await this.readNotes([id]);
+    await this.readRelations([id]);
     const record = await this.#find(id);
     if (record !== undefined) await this.#deps.logs().reader.showAt([positionOf(record)]);
     return record && this.#withoutQuote(record);
   }
 
   async #find(id: string): Promise<StoredRecord | undefined> {
-    const { logs, addNotes } = this.#deps;
+    const { logs, addRelations } = this.#deps;
     const [record, ...edits] = await logs().findWithEdits(fromHex(id) ?? new Uint8Array(0));
-    addNotes(edits);
+    addRelations(edits);
     if (record !== undefined) await this.#showOffer(record);
     return record;
   }

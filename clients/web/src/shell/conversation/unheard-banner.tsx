@@ -7,9 +7,9 @@ import { DEVICE_KINDS } from '../../ui/device-words.ts';
 import { shownName } from '../../ui/distinct-name.ts';
 import { useSettled } from '../../ui/use-settled.ts';
 import { listInWords } from '../../ui/words.ts';
-import type { PoolNote } from '../notes/ranked-notes.ts';
+import type { PoolBanner } from '../banners/ranked-banners.ts';
 import { t } from './texts.ts';
-import './unheard-note.css';
+import './unheard-banner.css';
 
 /** With more devices, their names are folded. */
 const NAMED_MAX = 2;
@@ -18,7 +18,7 @@ const NAMED_MAX = 2;
 const closedIn = new Set<Id>();
 
 /** Says which devices may have messages that this one could not get. */
-export function useUnheardNote(pool: PoolView): PoolNote | undefined {
+export function useUnheardBanner(pool: PoolView): PoolBanner | undefined {
   const { server } = useView();
   const [isClosed, setClosed] = useState(closedIn.has(pool.id));
   const { members, unheard } = pool;

@@ -12,7 +12,7 @@ const NOTES = {
   'former-name': 'a former host name gets no certificate',
 };
 
-export interface CertificateNote {
+export interface CertificateStatus {
   readonly kind: keyof typeof NOTES;
   readonly words: string;
 }
@@ -20,7 +20,7 @@ export interface CertificateNote {
 const pathOf = (dataDir: string, kind: string) => join(dataDir, 'certificate', `${kind}.txt`);
 
 /** Without a note, nothing is wrong. */
-export function noteCertificate(dataDir: string, note?: CertificateNote): void {
+export function writeCertificateStatus(dataDir: string, note?: CertificateStatus): void {
   try {
     for (const kind of Object.keys(NOTES))
       if (kind !== note?.kind) rmSync(pathOf(dataDir, kind), { force: true });

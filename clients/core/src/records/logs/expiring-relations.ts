@@ -6,13 +6,13 @@ import type { StoredRecord } from './device-log.ts';
 import { secondBodyOf } from './second-body.ts';
 
 /** A retraction does not expire, because a device that keeps messages longer may still have the retracted message. */
-export function isExpiringNote({ header }: Pick<StoredRecord, 'header'>): boolean {
-  return SECOND_KINDS.get(header.kind)?.isNote === true;
+export function isExpiringRelation({ header }: Pick<StoredRecord, 'header'>): boolean {
+  return SECOND_KINDS.get(header.kind)?.isRelation === true;
 }
 
 /** The id of the message with which a record expires. Undefined for other kinds, and without a body. */
 export function messageOf(record: Pick<StoredRecord, 'header' | 'wire'>): Bytes | undefined {
-  const body = isExpiringNote(record) ? secondBodyOf(record) : undefined;
+  const body = isExpiringRelation(record) ? secondBodyOf(record) : undefined;
   return body !== undefined && 'of' in body && typeof body.of !== 'string' ? body.of : undefined;
 }
 
@@ -24,8 +24,8 @@ export function monthOf(record: Pick<StoredRecord, 'header' | 'wire'>): string |
 
 /** Whether notes of this kind have content of their message, as edits and previews do. They are deleted and withheld with it. */
 export function isPartOfMessage(kind: string): boolean {
-  const { isNote, isContent } = SECOND_KINDS.get(kind) ?? {};
-  return isNote === true && isContent === true;
+  const { isRelation, isContent } = SECOND_KINDS.get(kind) ?? {};
+  return isRelation === true && isContent === true;
 }
 
 /** The id of the message of which a record is such a part. */

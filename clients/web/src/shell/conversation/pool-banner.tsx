@@ -4,20 +4,20 @@ import type { PoolView } from '@rockpool/client-core';
 import { useView } from '../../platform/services.ts';
 import { isTouchScreen } from '../../ui/touch.ts';
 import { useSettled } from '../../ui/use-settled.ts';
-import { isMoving, KeepOpenNote } from '../composer/keep-open-note.tsx';
+import { Banner } from '../banners/banner.tsx';
+import { firstBanner, type PoolBanner } from '../banners/ranked-banners.ts';
+import { isMoving, KeepOpenNotice } from '../composer/keep-open-notice.tsx';
 import { isBeingPrepared, type Outbox } from '../composer/outbox.ts';
 import type { Slots } from '../feature.ts';
-import { Note } from '../notes/note.tsx';
-import { firstNote, type PoolNote } from '../notes/ranked-notes.ts';
 import { useSlots } from '../slots.ts';
 import { poolTraits } from '../traits.ts';
 import { historyInWords } from './empty-conversation.tsx';
 import { usesMailbox } from './only-here.ts';
 import { t } from './texts.ts';
-import { useUnheardNote } from './unheard-note.tsx';
+import { useUnheardBanner } from './unheard-banner.tsx';
 import { useOnlyHere } from './use-only-here.ts';
 
-export function NoteOfPool(props: {
+export function BannerOfPool(props: {
   readonly pool: PoolView;
   readonly outbox: Outbox;
   readonly awaitsHistory: boolean;
@@ -25,48 +25,50 @@ export function NoteOfPool(props: {
   readonly hasMessages: boolean;
 }) {
   const { pool, awaitsHistory } = props;
-  const unheard = useUnheardNote(pool);
-  const notes = [
-    useKeepOpenNote(pool, props.outbox),
-    useHistoryNote(pool, awaitsHistory && props.hasMessages),
+  const unheard = useUnheardBanner(pool);
+  const banners = [
+    useKeepOpenBanner(pool, props.outbox),
+    useHistoryBanner(pool, awaitsHistory && props.hasMessages),
     awaitsHistory || usesMailbox(pool) ? undefined : unheard,
   ];
   return (
     <div className="pool-note" role="status">
-      <FirstNote pool={pool} notes={notes} hooks={useSlots().poolNotes} />
+      <FirstBanner pool={pool} banners={banners} hooks={useSlots().poolBanners} />
     </div>
   );
 }
 
-const useNoNote: Slots['poolNotes'][number] = () => undefined;
+const useNoBanner: Slots['poolBanners'][number] = () => undefined;
 
 /** Shows the first of `notes` and of those from the features' hooks. Each hook gets a component, because none may run in a loop. */
-function FirstNote(props: {
+function FirstBanner(props: {
   readonly pool: PoolView;
-  readonly notes: readonly (PoolNote | undefined)[];
-  readonly hooks: Slots['poolNotes'];
+  readonly banners: readonly (PoolBanner | undefined)[];
+  readonly hooks: Slots['poolBanners'];
 }) {
-  const [useNote = useNoNote, ...hooks] = props.hooks;
-  const notes = [...props.notes, useNote(props.pool)];
-  if (hooks.length > 0) return <FirstNote pool={props.pool} notes={notes} hooks={hooks} />;
-  const note = firstNote(notes);
-  return note && <Note topic={note.topic}>{note.content}</Note>;
+  const [useBanner = useNoBanner, ...hooks] = props.hooks;
+  const banners = [...props.banners, useBanner(props.pool)];
+  if (hooks.length > 0) return <FirstBanner pool={props.pool} banners={banners} hooks={hooks} />;
+  const banner = firstBanner(banners);
+  return banner && <Banner topic={banner.topic}>{banner.content}</Banner>;
 }
 
-function useKeepOpenNote(pool: PoolView, outbox: Outbox): PoolNote | undefined {
+function useKeepOpenBanner(pool: PoolView, outbox: Outbox): PoolBanner | undefined {
   const { isLasting } = useOnlyHere([pool]);
   if (!isTouchScreen()) return undefined;
   const isPrepared = outbox.items.some(isBeingPrepared);
   if (isPrepared || pool.files.some(isMoving)) {
     return {
       topic: 'filesMove',
-      content: <KeepOpenNote reason={isPrepared ? 'prepared' : 'moving'} />,
+      content: <KeepOpenNotice reason={isPrepared ? 'prepared' : 'moving'} />,
     };
   }
-  return isLasting ? { topic: 'onlyHere', content: <KeepOpenNote reason="onlyHere" /> } : undefined;
+  return isLasting
+    ? { topic: 'onlyHere', content: <KeepOpenNotice reason="onlyHere" /> }
+    : undefined;
 }
 
-function useHistoryNote(pool: PoolView, lacksAll: boolean): PoolNote | undefined {
+function useHistoryBanner(pool: PoolView, lacksAll: boolean): PoolBanner | undefined {
   const { missing } = pool;
   // On a new device, a bar above all panes says what it waits for.
   const isNewDevice = useView().me?.firstSync !== undefined;

@@ -4,7 +4,7 @@ import type { PoolView } from '@rockpool/client-core';
 import { useEffect, useState } from 'react';
 import { fromEngine } from '../../platform/language/language.ts';
 import { useSendApart } from '../../shell/composer/use-outbox.ts';
-import { CaptureNotes, LiveNote } from '../../shell/live/capture/capture-notes.tsx';
+import { CaptureNotices, LiveNotice } from '../../shell/live/capture/capture-notices.tsx';
 import { nameOf } from '../../shell/live/live-frames.tsx';
 import { drawAll, useSlots } from '../../shell/slots.ts';
 import { Button } from '../../ui/button.tsx';
@@ -43,7 +43,7 @@ function Duration({ sinceMs }: { readonly sinceMs: number }) {
   return <span className="call-duration">{` · ${countdownInWords(nowMs - sinceMs)}`}</span>;
 }
 
-export function CallNotes({ call, pool }: CallProps) {
+export function CallNotices({ call, pool }: CallProps) {
   const { partners, isPreview, unplayed, isSpeakerRefused } = useObservable(call.state);
   const { callLines } = useSlots();
   const unreached = pool?.awaitedInCall?.filter(({ trouble }) => trouble) ?? [];
@@ -54,7 +54,7 @@ export function CallNotes({ call, pool }: CallProps) {
     const values = { names: listInWords(names), count: names.length };
     return (
       names.length > 0 && (
-        <LiveNote
+        <LiveNotice
           text={
             <>
               {t(trouble, values)}
@@ -72,14 +72,14 @@ export function CallNotes({ call, pool }: CallProps) {
       {pool && !isPreview && !pool.ownCall && !pool.awaitedInCall && partners.length === 0 && (
         <Invitation pool={pool} />
       )}
-      <CaptureNotes capture={call.media.capture} canDismiss />
+      <CaptureNotices capture={call.media.capture} canDismiss />
       {unplayed.length > 0 && (
-        <LiveNote text={t('unplayed')}>
+        <LiveNotice text={t('unplayed')}>
           {/* Any click starts the sound, so this button needs no handler. */}
           <Button look="primary">{t('play')}</Button>
-        </LiveNote>
+        </LiveNotice>
       )}
-      {isSpeakerRefused && <LiveNote text={t('speakerRefused')} />}
+      {isSpeakerRefused && <LiveNotice text={t('speakerRefused')} />}
       {note('gone', partners.filter(isGone))}
       {note('noPath', [
         ...partners.filter((it) => it.phase === 'noPath' && !isGone(it)),

@@ -14,7 +14,7 @@ import './window.css';
 
 export const t = texts('window', english);
 
-export function WindowNote() {
+export function WindowBanner() {
   return (
     <Button
       look="quiet"

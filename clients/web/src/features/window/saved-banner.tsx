@@ -1,6 +1,6 @@
 import type { Chosen } from '@rockpool/client-core/window';
 import { FolderOpen, X } from 'lucide-react';
-import { Note } from '../../shell/notes/note.tsx';
+import { Banner } from '../../shell/banners/banner.tsx';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { useObservable } from '../../ui/observable.ts';
@@ -13,7 +13,7 @@ export function SavedBar() {
   return (
     <div role="status">
       {saved && (
-        <Note topic="saved">
+        <Banner topic="saved">
           <div className="device-note saved-note">
             <Saved saved={saved} />
             <IconButton
@@ -22,7 +22,7 @@ export function SavedBar() {
               onClick={() => lastSaved.set(undefined)}
             />
           </div>
-        </Note>
+        </Banner>
       )}
     </div>
   );

@@ -11,7 +11,10 @@ import { t } from './texts.ts';
 import './capture.css';
 
 /** A failure may be dismissed only where other buttons can turn the device on again. */
-export function CaptureNotes(props: { readonly capture: Capture; readonly canDismiss?: boolean }) {
+export function CaptureNotices(props: {
+  readonly capture: Capture;
+  readonly canDismiss?: boolean;
+}) {
   const { capture, canDismiss } = props;
   const { failures, paused, takenOverBy, awaitsMicrophone } = useObservable(capture.state);
   const retry = (source: Source) => (
@@ -26,7 +29,7 @@ export function CaptureNotes(props: { readonly capture: Capture; readonly canDis
         const error = failures[source];
         return (
           error && (
-            <LiveNote
+            <LiveNotice
               key={source}
               text={
                 <>
@@ -36,27 +39,27 @@ export function CaptureNotes(props: { readonly capture: Capture; readonly canDis
             >
               {retry(source)}
               {canDismiss && dismiss(source)}
-            </LiveNote>
+            </LiveNotice>
           )
         );
       })}
-      {awaitsMicrophone && <LiveNote text={t('awaitsMicrophone')} />}
+      {awaitsMicrophone && <LiveNotice text={t('awaitsMicrophone')} />}
       {paused.map((sensor) => (
-        <LiveNote key={sensor} text={t(`paused.${sensor}`)}>
+        <LiveNotice key={sensor} text={t(`paused.${sensor}`)}>
           {retry(sensor)}
-        </LiveNote>
+        </LiveNotice>
       ))}
       {takenOverBy !== undefined && (
-        <LiveNote text={t('takenOver', { name: isolated(takenOverBy) })}>
+        <LiveNotice text={t('takenOver', { name: isolated(takenOverBy) })}>
           {dismiss('microphone')}
-        </LiveNote>
+        </LiveNotice>
       )}
     </>
   );
 }
 
 /** Something that has happened to sound or pictures. The children are its buttons. */
-export function LiveNote(props: { readonly text: ReactNode; readonly children?: ReactNode }) {
+export function LiveNotice(props: { readonly text: ReactNode; readonly children?: ReactNode }) {
   return (
     <div className="live-note small">
       <p role="alert">{props.text}</p>

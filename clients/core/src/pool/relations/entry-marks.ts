@@ -13,17 +13,17 @@ import {
   editOf,
   isTextOrFile,
   type MarkContext,
-  MESSAGE_NOTES,
+  MESSAGE_RELATIONS,
   type Message,
   markEntry,
   type Origin,
   quoteOf,
   RETRACT,
 } from './marked-entry.ts';
-import { type Note, Notes, type NotesDeps } from './notes.ts';
+import { type Relation, Relations, type RelationsDeps } from './relations.ts';
 
 export interface EntryMarksDeps
-  extends NotesDeps,
+  extends RelationsDeps,
     Omit<MarkContext, 'markers' | 'notesAbout' | 'quote'> {
   readonly window: {
     readonly timeline: Pick<Timeline, 'find'>;
@@ -49,7 +49,7 @@ interface Answered {
 
 export class EntryMarks {
   readonly #deps: EntryMarksDeps;
-  readonly #notes: Notes;
+  readonly #relations: Relations;
   readonly #markers: Marker[] = [];
   readonly #context: MarkContext;
   /** By entry id. */
@@ -75,12 +75,12 @@ export class EntryMarks {
 
   constructor(deps: EntryMarksDeps) {
     this.#deps = deps;
-    this.#notes = new Notes(deps);
-    for (const kind of MESSAGE_NOTES) this.#notes.addKind(kind);
+    this.#relations = new Relations(deps);
+    for (const kind of MESSAGE_RELATIONS) this.#relations.addKind(kind);
     this.#context = {
       ...deps,
       markers: this.#markers,
-      notesAbout: (id) => this.#notes.about(id),
+      relationsAbout: (id) => this.#relations.about(id),
       quote: (id, by) => this.#quote(id, by),
     };
   }
@@ -88,33 +88,33 @@ export class EntryMarks {
   /** Must be called before the first record is read. */
   addMarker(marker: Marker): void {
     this.#markers.push(marker);
-    for (const kind of marker.notes) this.#notes.addKind(kind);
+    for (const kind of marker.relations) this.#relations.addKind(kind);
   }
 
   /** Reads a record of any kind. */
   addRecord(record: StoredRecord): void {
-    const added = record.header.flags === undefined ? undefined : this.#notes.add(record);
+    const added = record.header.flags === undefined ? undefined : this.#relations.add(record);
     if (added === undefined) return;
-    const [id, note, kind] = added;
-    const isShown = this.#onNoted(id);
+    const [id, relation, kind] = added;
+    const isShown = this.#onRelation(id);
     // A message that came without its body has no entry yet.
-    const isLacking = !isShown && (RETRACT.has(note) || this.#answered.has(id));
-    if (isLacking || kind.fetchesMessage?.(note)) this.#want(id);
+    const isLacking = !isShown && (RETRACT.has(relation) || this.#answered.has(id));
+    if (isLacking || kind.fetchesMessage?.(relation)) this.#want(id);
   }
 
   removeRecord(record: StoredRecord, id: string): void {
-    const noted = this.#notes.remove(record);
-    if (noted !== undefined) this.#onNoted(noted);
+    const noted = this.#relations.remove(record);
+    if (noted !== undefined) this.#onRelation(noted);
     this.#setQuote(id, {});
   }
 
   /** The records of a log from seq `length` on do not count any more. */
   cut(logKey: string, length: number): void {
-    for (const id of this.#notes.cut(logKey, length)) this.#onNoted(id);
+    for (const id of this.#relations.cut(logKey, length)) this.#onRelation(id);
   }
 
   /** False if the message is not in memory. */
-  #onNoted(id: string): boolean {
+  #onRelation(id: string): boolean {
     const shown = this.#entryIds.get(id);
     for (const it of [shown, this.#copies.get(id)]) if (it !== undefined) this.#outdated.add(it);
     return shown !== undefined;
@@ -147,7 +147,7 @@ export class EntryMarks {
   }
 
   /** The record ids (hex) of an entry in memory, if it is so old that not all notes about it may have been read. */
-  idsWithUnreadNotes(entryId: string): readonly string[] {
+  idsWithUnreadRelations(entryId: string): readonly string[] {
     const origin = this.#origins.get(entryId);
     if (origin === undefined || this.#deps.window.covers(origin.key)) return [];
     return origin.formerId === undefined ? [origin.id] : [origin.id, origin.formerId];
@@ -196,8 +196,8 @@ export class EntryMarks {
   /** The marks of a message without notes depend only on the rules of its own time. */
   onRulesChanged(sinceMs: number): void {
     for (const [entry, { id, formerId, key }] of this.#origins) {
-      const mayHaveNotes = formerId !== undefined || this.#notes.about(id).length > 0;
-      if (key.ms >= sinceMs || mayHaveNotes) this.#outdated.add(entry);
+      const mayHaveRelations = formerId !== undefined || this.#relations.about(id).length > 0;
+      if (key.ms >= sinceMs || mayHaveRelations) this.#outdated.add(entry);
     }
   }
 
@@ -233,8 +233,8 @@ export class EntryMarks {
   }
 
   /** The notes in memory about a record id (hex), oldest first. */
-  notesAbout(id: string): readonly Note[] {
-    return this.#notes.about(id);
+  relationsAbout(id: string): readonly Relation[] {
+    return this.#relations.about(id);
   }
 
   /** The entries that are kept in memory, all or those of one marker, oldest first. Returns the same array until they change. */

@@ -6,10 +6,10 @@ import { toHex } from '@rockpool/protocol';
 import { type Position, positionOf, type StoredRecord } from '../../records/logs/device-log.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import { compareKeys, keyOf, type TimelineKey } from '../../records/timeline.ts';
-import { NOTES_PER_PERSON_MAX } from '../limits.ts';
+import { RELATIONS_PER_PERSON_MAX } from '../limits.ts';
 
 /** A note keeps no bytes of its record, because they would keep a whole frame in memory. */
-export interface Note<Value = unknown> {
+export interface Relation<Value = unknown> {
   readonly kind: string;
   /** The author (hex). */
   readonly user: string;
@@ -19,7 +19,7 @@ export interface Note<Value = unknown> {
   readonly value: Value;
 }
 
-interface NoteRules<Body, Value> {
+interface RelationRules<Body, Value> {
   /** What the note says. Undefined if it does not count. */
   read(body: Body): Value | undefined;
   /** How many of the newest notes of one person about one message are kept. One by default. */
@@ -29,64 +29,66 @@ interface NoteRules<Body, Value> {
   /** [REC-15] What an author says about an own message counts also while it is unconfirmed. */
   readonly countsUnconfirmed?: true;
   /** Whether the message must be fetched from the store for this note, however old it is. */
-  fetchesMessage?(note: Note<Value>): boolean;
+  fetchesMessage?(relation: Relation<Value>): boolean;
 }
 
-export interface NoteKind<Value = unknown> extends NoteRules<unknown, Value> {
+export interface RelationKind<Value = unknown> extends RelationRules<unknown, Value> {
   readonly kind: SecondKind;
-  has(note: Note): note is Note<Value>;
+  has(relation: Relation): relation is Relation<Value>;
 }
 
-type KindOfNote = {
+type KindOfRelation = {
   [K in SecondKind]: SecondBodies[K] extends { of: Bytes } ? K : never;
 }[SecondKind];
 
 /** Declares how the records of a kind are read as notes. */
-export function noteKind<Kind extends KindOfNote, Value>(
+export function relationKind<Kind extends KindOfRelation, Value>(
   kind: Kind,
-  rules: NoteRules<SecondBodies[Kind], Value>,
-): NoteKind<Value> {
-  return { ...rules, kind, has: (note): note is Note<Value> => note.kind === kind };
+  rules: RelationRules<SecondBodies[Kind], Value>,
+): RelationKind<Value> {
+  return { ...rules, kind, has: (relation): relation is Relation<Value> => relation.kind === kind };
 }
 
-export interface NotesDeps {
+export interface RelationsDeps {
   /** The member (hex) who wrote the record. */
   authorOf(record: StoredRecord): string | undefined;
   isByOwner(record: StoredRecord): boolean;
   isUnconfirmed(position: Position): boolean;
 }
 
-export class Notes {
-  readonly #deps: NotesDeps;
-  readonly #kinds = new Map<string, NoteKind>();
+export class Relations {
+  readonly #deps: RelationsDeps;
+  readonly #kinds = new Map<string, RelationKind>();
   /** By the record id of the message (hex), then by author. */
-  readonly #notes = new Map<string, Map<string, readonly Note[]>>();
+  readonly #relations = new Map<string, Map<string, readonly Relation[]>>();
   readonly #countOf = new Map<string, number>();
 
-  constructor(deps: NotesDeps) {
+  constructor(deps: RelationsDeps) {
     this.#deps = deps;
   }
 
-  addKind(kind: NoteKind): void {
+  addKind(kind: RelationKind): void {
     if (this.#kinds.has(kind.kind)) throw new Error(`two parts read the notes ${kind.kind}`);
     this.#kinds.set(kind.kind, kind);
   }
 
   /** The notes about a record id (hex), oldest first. */
-  about(id: string): readonly Note[] {
-    const kept = this.#notes.get(id);
+  about(id: string): readonly Relation[] {
+    const kept = this.#relations.get(id);
     if (kept === undefined) return [];
     return [...kept.values()].flat().sort((a, b) => compareKeys(a.key, b.key));
   }
 
   /** Reads a record of any kind. If it changes the notes, returns the new one, its kind, and the id of its message. */
-  add(record: StoredRecord): readonly [id: string, note: Note, kind: NoteKind] | undefined {
+  add(
+    record: StoredRecord,
+  ): readonly [id: string, relation: Relation, kind: RelationKind] | undefined {
     const { kind, body, id } = this.#parse(record) ?? {};
     const user = body && this.#deps.authorOf(record);
     const value = body && kind?.read(body);
     if (!kind || id === undefined || user === undefined || value === undefined) return undefined;
     if (!kind.countsUnconfirmed && this.#deps.isUnconfirmed(positionOf(record))) return undefined;
-    const note: Note = {
+    const relation: Relation = {
       kind: kind.kind,
       user,
       isByOwner: this.#deps.isByOwner(record),
@@ -94,12 +96,12 @@ export class Notes {
       position: positionOf(record),
       value,
     };
-    const before = this.#notes.get(id)?.get(user) ?? [];
-    const after = withNote(before, note, kind);
-    const isFull = (this.#countOf.get(user) ?? 0) >= NOTES_PER_PERSON_MAX;
-    if (!after.includes(note) || (isFull && after.length > before.length)) return undefined;
+    const before = this.#relations.get(id)?.get(user) ?? [];
+    const after = withRelation(before, relation, kind);
+    const isFull = (this.#countOf.get(user) ?? 0) >= RELATIONS_PER_PERSON_MAX;
+    if (!after.includes(relation) || (isFull && after.length > before.length)) return undefined;
     this.#set(id, user, after);
-    return [id, note, kind];
+    return [id, relation, kind];
   }
 
   /** `id` is that of the message (hex). */
@@ -120,28 +122,28 @@ export class Notes {
   /** Removes the notes of a log from seq `length` on. Returns the ids of their messages. */
   cut(logKey: string, length: number): readonly string[] {
     const counts = ([key, seq]: Position) => key !== logKey || seq < length;
-    return [...this.#notes.keys()].filter((id) => this.#keep(id, counts));
+    return [...this.#relations.keys()].filter((id) => this.#keep(id, counts));
   }
 
   /** False if all notes of the message stay. */
   #keep(id: string, stays: (position: Position) => boolean): boolean {
     let isChanged = false;
-    for (const [user, notes] of this.#notes.get(id) ?? []) {
-      const kept = notes.filter(({ position }) => stays(position));
-      if (kept.length < notes.length) this.#set(id, user, kept);
-      isChanged ||= kept.length < notes.length;
+    for (const [user, relations] of this.#relations.get(id) ?? []) {
+      const kept = relations.filter(({ position }) => stays(position));
+      if (kept.length < relations.length) this.#set(id, user, kept);
+      isChanged ||= kept.length < relations.length;
     }
     return isChanged;
   }
 
-  #set(id: string, user: string, notes: readonly Note[]): void {
-    const byUser = this.#notes.get(id) ?? new Map<string, readonly Note[]>();
-    const added = notes.length - (byUser.get(user)?.length ?? 0);
+  #set(id: string, user: string, relations: readonly Relation[]): void {
+    const byUser = this.#relations.get(id) ?? new Map<string, readonly Relation[]>();
+    const added = relations.length - (byUser.get(user)?.length ?? 0);
     this.#countOf.set(user, (this.#countOf.get(user) ?? 0) + added);
-    if (notes.length > 0) byUser.set(user, notes);
+    if (relations.length > 0) byUser.set(user, relations);
     else byUser.delete(user);
-    if (byUser.size > 0) this.#notes.set(id, byUser);
-    else this.#notes.delete(id);
+    if (byUser.size > 0) this.#relations.set(id, byUser);
+    else this.#relations.delete(id);
   }
 }
 
@@ -149,12 +151,17 @@ export class Notes {
  * Adds a note to those of one person about one message, and drops the ones that it replaces. Ignores duplicates. The
  * result does not depend on the order in which notes arrive.
  */
-function withNote(notes: readonly Note[], added: Note, kind: NoteKind): readonly Note[] {
-  if (notes.some(({ key }) => compareKeys(key, added.key) === 0)) return notes;
-  const alike = [...notes.filter(kind.has), added].sort((a, b) => compareKeys(b.key, a.key));
+function withRelation(
+  relations: readonly Relation[],
+  added: Relation,
+  kind: RelationKind,
+): readonly Relation[] {
+  if (relations.some(({ key }) => compareKeys(key, added.key) === 0)) return relations;
+  const alike = [...relations.filter(kind.has), added].sort((a, b) => compareKeys(b.key, a.key));
   const subject = kind.subjectOf?.(added.value);
-  const isRival = ({ value }: Note) => subject !== undefined && kind.subjectOf?.(value) === subject;
+  const isRival = ({ value }: Relation) =>
+    subject !== undefined && kind.subjectOf?.(value) === subject;
   const newest = alike.find(isRival);
   const kept = alike.filter((it) => it === newest || !isRival(it)).slice(0, kind.kept ?? 1);
-  return [...notes.filter((it) => it.kind !== kind.kind), ...kept];
+  return [...relations.filter((it) => it.kind !== kind.kind), ...kept];
 }

@@ -5,14 +5,17 @@ import { FolderSync, X } from 'lucide-react';
 import { useReducer } from 'react';
 import { pageFlag } from '../../platform/page-flag.ts';
 import { openDialog, usePlace } from '../../platform/place/use-place.ts';
-import type { PoolNote } from '../../shell/notes/ranked-notes.ts';
+import type { PoolBanner } from '../../shell/banners/ranked-banners.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { t } from './texts.ts';
 import { useUnadded } from './unadded-files.ts';
 
 export const knownFolder = (id: Id) => pageFlag(`rockpool.folder.${id.slice(0, 16)}`);
 
-export function useGuestNote({ id: poolId, guestFolders = [] }: PoolView): PoolNote | undefined {
+export function useGuestBanner({
+  id: poolId,
+  guestFolders = [],
+}: PoolView): PoolBanner | undefined {
   const isCovered = usePlace().dialog !== undefined;
   // The folder's dialog may end what the note says, so that is read again when it closes.
   const { files } = useUnadded(poolId, guestFolders.length > 0 && !isCovered);

@@ -9,18 +9,18 @@ import { isAtPhoneAddress } from '../../platform/address-kind.ts';
 import { texts } from '../../platform/language/texts.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
 import { useView } from '../../platform/services.ts';
-import { Note } from '../../shell/notes/note.tsx';
+import { Banner } from '../../shell/banners/banner.tsx';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { ownDeviceName } from '../../ui/device-words.ts';
 import { dateInWords } from '../../ui/words.ts';
 import { listedDevices } from './listed-devices.ts';
 import { lacksSecondWay, lostQuestion, newlySilent, silentSinceMs } from './lost-devices.ts';
 import '../notifications/notifications.css';
-import './lost-device-notes.css';
+import './lost-device-banners.css';
 
 const t = texts('account-bars', english);
 
-export function LostDeviceNotes() {
+export function LostDeviceBanners() {
   const { me } = useView();
   // Passkeys do not work at the address for phones, so nothing that the notes offer would.
   if (me === undefined || me.temporaryUntilMs !== undefined || isAtPhoneAddress()) return null;
@@ -60,7 +60,7 @@ function LostQuestion({ me }: { readonly me: Me }) {
   const name = ownDeviceName(device, listedDevices(me)).full;
   const day = (timeMs = 0) => dateInWords(timeMs, 'dayAndYear');
   return (
-    <Note topic="lostDevice">
+    <Banner topic="lostDevice">
       <section className="notifications-offer" aria-label={t('lost.label')}>
         <p className="small lost-device-question">
           {reason === 'replaced'
@@ -83,7 +83,7 @@ function LostQuestion({ me }: { readonly me: Me }) {
           </Button>
         </div>
       </section>
-    </Note>
+    </Banner>
   );
 }
 
@@ -96,7 +96,7 @@ function SecondWayOffer({ me }: { readonly me: Me }) {
   if (!lacksSecondWay(me) || addedMs.length < 2 || newestMs <= Number(answers.getItem(key)))
     return null;
   return (
-    <Note topic="secondWay">
+    <Banner topic="secondWay">
       <section className="notifications-offer" aria-label={t('secondWay.label')}>
         <p className="small">{t('secondWay.state')}</p>
         <IconButton
@@ -113,7 +113,7 @@ function SecondWayOffer({ me }: { readonly me: Me }) {
           </Button>
         </div>
       </section>
-    </Note>
+    </Banner>
   );
 }
 
