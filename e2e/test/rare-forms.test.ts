@@ -28,7 +28,7 @@ import { Owed } from '../../clients/desktop/src/features/shared-folders/parcels/
 import { Rows } from '../../clients/desktop/src/features/shared-folders/rows.ts';
 import { InPlaceOriginals } from '../../clients/desktop/src/platform/adapters/in-place-originals.ts';
 import { openMasterKey } from '../../clients/desktop/src/platform/adapters/master-key.ts';
-import { isCopiedBack } from '../../clients/desktop/src/platform/adapters/store-mark.ts';
+import { isCopiedBack } from '../../clients/desktop/src/platform/adapters/store-marker.ts';
 import { decodeOriginal, stampOf } from '../../clients/desktop/src/platform/originals/original.ts';
 import { OwnMedia } from '../../clients/web/src/features/calls/own-media.ts';
 import { chosenLanguage } from '../../clients/web/src/platform/language/choice.ts';

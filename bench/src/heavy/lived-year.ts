@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import {
   createDeviceKeys,
-  deliveryMark,
+  deliveryStatus,
   type Platform,
   type PoolView,
 } from '@rockpool/client-core';
@@ -178,7 +178,7 @@ export async function uploadNews(device: Device, lastPool: string, text: string)
   await untilIn(device, pool.id, 'the text is in the mailbox', (it) =>
     it.entries.some(
       (entry) =>
-        entry.kind === 'text' && entry.id === entryId && deliveryMark(entry, it)?.isUploaded,
+        entry.kind === 'text' && entry.id === entryId && deliveryStatus(entry, it)?.isUploaded,
     ),
   );
   await device.stop();

@@ -3,7 +3,7 @@ import {
   type ActionResult,
   type ClientView,
   createRockpool,
-  deliveryMark,
+  deliveryStatus,
   type Platform,
   type PoolView,
   type Rockpool,
@@ -69,8 +69,8 @@ export class EngineDevice {
   untilUploaded(): Promise<void> {
     return this.untilPool('all is in the mailbox', (pool) => {
       const messages = pool.entries.filter((it) => it.kind === 'text' || it.kind === 'file');
-      const marks = messages.map((it) => deliveryMark(it, pool));
-      return marks.at(-1)?.isUploaded === true && marks.every((it) => it?.state !== 'here');
+      const statuses = messages.map((it) => deliveryStatus(it, pool));
+      return statuses.at(-1)?.isUploaded === true && statuses.every((it) => it?.state !== 'here');
     });
   }
 

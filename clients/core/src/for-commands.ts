@@ -5,7 +5,7 @@ export { bytesInWords, countInWords, secondsInWords } from './base/text/words.ts
 export { FOLDER_ENTRIES_MAX } from './blocks/limits.ts';
 export { importInWords } from './features/archive/import-in-words.ts';
 export { mayLackOwnMessages, unsentIn } from './features/messages/unsent.ts';
-export { deliveryMark } from './pool/delivery/delivery-mark.ts';
+export { deliveryStatus } from './pool/delivery/delivery-status.ts';
 export { settingInWords } from './view/change-in-words.ts';
 export { DEFAULT_RULES } from './view/default-rules.ts';
 export { deliveryInWords } from './view/delivery-in-words.ts';

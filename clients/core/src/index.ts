@@ -192,7 +192,11 @@ export { loadAccount } from './identity/account.ts';
 export { percentDecoded, possibleSecrets } from './identity/link-secrets.ts';
 export { isNewerStore } from './identity/store-version.ts';
 export { Sender } from './net/sender.ts';
-export { type DeliveryMark, deliveryMark, markIfHere } from './pool/delivery/delivery-mark.ts';
+export {
+  type DeliveryStatus,
+  deliveryStatus,
+  statusIfHere,
+} from './pool/delivery/delivery-status.ts';
 export { CONFIRMATIONS_MAX, KEPT_DAYS_MAX } from './pool/limits.ts';
 export type { LivePeer } from './pool/live/topic.ts';
 export { screenInSummary } from './pool/sleep/summary.ts';
@@ -224,13 +228,13 @@ export {
   type MemberDevice,
 } from './view/device-in-words.ts';
 export type {
+  Aggregations,
   Entry,
   FileEntry,
   FolderTurn,
   Id,
   JoinEntry,
   MembershipEntry,
-  MessageMarks,
   PersonView,
   Quote,
   RenameEntry,

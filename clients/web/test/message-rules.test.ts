@@ -38,34 +38,34 @@ t.test('in scripts without spaces, a word may follow the name directly', async (
 });
 
 /** The words of the mark of an own message, if Ann and Ann Lee have so many records of its log. */
-function markWords(lengths: readonly number[], more: object = {}, mailbox?: object) {
+function statusWords(lengths: readonly number[], more: object = {}, mailbox?: object) {
   const entry = message(me, { id: 'd-i-0', timeMs: 1, heldByOthers: 0, ...more });
   const delivery = ['ann2', 'lee'].map((id, at) => ({ id, lengths: { 'd/i': lengths[at] } }));
   const people = members.map((it) => ({ ...it, devices: [{}, {}] }));
   const pool = { members: people, entries: [entry], delivery, mailbox } as unknown as PoolView;
-  return rowFacts(pool).newestMark;
+  return rowFacts(pool).newestStatus;
 }
 
 t.test('the mark of a message names who has it, and for whom it waits where', async (t) => {
   const mailbox = { uploaded: { 'd/i': [[0, 1]] }, files: {} };
-  t.equal(markWords([0, 0]), 'Only on this device · waits for ann ANN2 and Ann Lee');
-  t.match(markWords([0, 0], { heldByOthers: 1 }), /^Only on your devices · waits/);
-  t.equal(markWords([0, 0], {}, mailbox), 'Left in the mailbox for ann ANN2 and Ann Lee');
-  t.equal(markWords([0, 1]), 'Delivered to Ann Lee · waits for ann ANN2');
+  t.equal(statusWords([0, 0]), 'Only on this device · waits for ann ANN2 and Ann Lee');
+  t.match(statusWords([0, 0], { heldByOthers: 1 }), /^Only on your devices · waits/);
+  t.equal(statusWords([0, 0], {}, mailbox), 'Left in the mailbox for ann ANN2 and Ann Lee');
+  t.equal(statusWords([0, 1]), 'Delivered to Ann Lee · waits for ann ANN2');
   t.equal(
-    markWords([0, 1], {}, mailbox),
+    statusWords([0, 1], {}, mailbox),
     'Delivered to Ann Lee · left in the mailbox for ann ANN2',
   );
-  t.equal(markWords([1, 1], { seenBy: ['lee'] }), 'Seen by Ann Lee');
-  t.equal(markWords([1, 1], { whisperTo: ann }), 'Not delivered yet · waits for Ann ANN');
-  t.equal(markWords([1, 1], { versions: [] }), 'Only on this device', 'nobody has the edit');
+  t.equal(statusWords([1, 1], { seenBy: ['lee'] }), 'Seen by Ann Lee');
+  t.equal(statusWords([1, 1], { whisperTo: ann }), 'Not delivered yet · waits for Ann ANN');
+  t.equal(statusWords([1, 1], { versions: [] }), 'Only on this device', 'nobody has the edit');
 });
 
 t.test('the mark of a file says how much of it the mailbox has', async (t) => {
   setTraitSources({ poolTraits: [mailboxTraits], messageTraits: [] });
   const mailbox = { uploaded: {}, files: { 'd-i-0': { state: 'uploading', bytes: 300 } } };
   const file = { kind: 'file', size: 900, transfer: { state: 'complete' }, holders: [] };
-  t.match(markWords([0, 0], file, mailbox), /300.*900/);
+  t.match(statusWords([0, 0], file, mailbox), /300.*900/);
 });
 
 t.test('[PUSH-15] a message keeps the clock while somebody is not notified', async (t) => {
@@ -77,8 +77,8 @@ t.test('[PUSH-15] a message keeps the clock while somebody is not notified', asy
     const pool = { members: people, entries: [entry], delivery, mailbox, unpushed: [entry.id] };
     return rowFacts(pool as unknown as PoolView).of(entry);
   };
-  t.match(factsOf(0, 0), { mark: 'here', markWords: 'Notifying the others' });
-  t.match(factsOf(0, 1), { mark: 'here', markWords: /^Delivered to Ann Lee.* is notified yet$/ });
+  t.match(factsOf(0, 0), { mark: 'here', statusWords: 'Notifying the others' });
+  t.match(factsOf(0, 1), { mark: 'here', statusWords: /^Delivered to Ann Lee.* is notified yet$/ });
   t.match(factsOf(1, 1), { mark: 'withAll' });
 });
 

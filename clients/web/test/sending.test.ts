@@ -153,7 +153,7 @@ t.test('a caption is not called delivered while one of its photos is not sent', 
   const delivery = [{ id: 'ann', lengths: { 'd/i': 1 } }];
   const people = members.map((it) => ({ ...it, devices: [] }));
   const shown = { members: people, entries: [caption], delivery } as unknown as PoolView;
-  const words = () => rowFacts(shown, [], unfinishedAlbums.get()).newestMark;
+  const words = () => rowFacts(shown, [], unfinishedAlbums.get()).newestStatus;
   const photo = new File(['tide'], 'seal.png', { type: 'image/png' });
   outbox().sendFiles(ALL, [photo], { caption: Promise.resolve(caption.id) });
   await changed();

@@ -10,7 +10,7 @@ type Declared = Omit<SecondKindRules, 'body'>;
 const FIRST_KINDS = new Map<string, Declared>(
   Object.entries({
     text: { ...MESSAGE, isContent: true },
-    file: { ...MESSAGE, isContent: true, mark: 'file' },
+    file: { ...MESSAGE, isContent: true, tag: 'file' },
     profile: { ...INTRODUCTION, isState: true, standingRank: 4 },
     pool: { ...CHANGE, counted: 'never', isState: true, standingRank: 2 },
   } satisfies Record<(typeof RECORD_KINDS)[number], Declared>),

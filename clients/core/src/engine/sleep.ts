@@ -5,7 +5,7 @@ import { type Bytes, type Ref, toHex } from '@rockpool/protocol';
 import type { Scope } from '../base/scope.ts';
 import { Soon } from '../base/soon.ts';
 import type { PoolInstance } from '../pool/pool-instance.ts';
-import { isTextOrFile } from '../pool/relations/marked-entry.ts';
+import { isTextOrFile } from '../pool/relations/aggregate-entry.ts';
 import { SleepingPool } from '../pool/sleep/sleeping-pool.ts';
 import { summarize } from '../pool/sleep/summarize.ts';
 import { basisOf, type Summary, unopenedSummary } from '../pool/sleep/summary.ts';

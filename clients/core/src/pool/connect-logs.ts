@@ -130,7 +130,7 @@ function onEndsChanged(openPool: OpenPool, isShownChanged: boolean): void {
   openPool.review.update();
   openPool.deps.followUpRemovalsSoon();
   if (isShownChanged) {
-    openPool.entries.marks.outdateAll();
+    openPool.entries.aggregations.outdateAll();
     openPool.deps.mesh.updateConnections(openPool.ref);
   }
   openPool.changed();

@@ -196,7 +196,7 @@ export class PoolInstance {
     this.plugins.set(feature, plugin);
     this.scope.own(plugin);
     this.#readers.push(...(plugin.readers ?? []));
-    if (plugin.marker !== undefined) this.entries.marks.addMarker(plugin.marker);
+    if (plugin.aggregator !== undefined) this.entries.aggregations.addAggregator(plugin.aggregator);
     if (plugin.privateMessages === undefined) return;
     if (this.privateMessages !== undefined) throw new Error('two features have private messages');
     this.privateMessages = plugin.privateMessages;
@@ -415,7 +415,7 @@ export class PoolInstance {
     this.entries.addChainEntries(chain, this.#state === 'loading');
     // Who may write and confirm depends on the roles.
     if (this.rules.current !== DEFAULT_RULES && !this.authors.hasSameOwnersSince(before))
-      this.entries.marks.outdateAll();
+      this.entries.aggregations.outdateAll();
     this.logs.chainChanged();
     this.#membersChanged(members);
   }
@@ -529,7 +529,7 @@ export class PoolInstance {
       this.files.setAutomatic(files, !ignored.isBlocked(user));
     }
     this.unread.dropBlocked();
-    this.unread.onMarksChanged();
+    this.unread.onAggregationsChanged();
     this.topics.onMembersChanged();
     this.changed();
   }

@@ -7,14 +7,14 @@ import type { RecordReader } from '../records/readers.ts';
 import type { Id } from '../view/entries.ts';
 import type { MemberView, PoolView } from '../view/pool.ts';
 import type { PrivateMessages } from './entries/pool-entries.ts';
-import type { Marker, Message } from './relations/marked-entry.ts';
+import type { Aggregator, Message } from './relations/aggregate-entry.ts';
 import type { PluginSummary } from './sleep/summary.ts';
-import type { Lengths } from './unread/read-marks.ts';
+import type { Lengths } from './unread/read-markers.ts';
 
 export interface PoolPlugin {
   /** They get each record after the rules, and before it becomes an entry. */
   readonly readers?: readonly RecordReader[];
-  readonly marker?: Marker;
+  readonly aggregator?: Aggregator;
   /** At most one feature has these. */
   readonly privateMessages?: PrivateMessages;
   /** Further fields of the pool's view. Each must keep its identity while it does not change. */

@@ -27,7 +27,7 @@ const bitShape = oneOf(0, 1);
 /** This many runs of read messages fit into a shared value. Further ones stay unread on the other devices. */
 const READ_RUNS_MAX = 300;
 /** [OWN-13] The rest of a section is for the marks that other devices add at the same time. */
-const MARKS_PER_SECTION = 0.9 * SHARED_SECTION_VALUES_MAX;
+const READ_MARKERS_PER_SECTION = 0.9 * SHARED_SECTION_VALUES_MAX;
 const readRunsShape = array(tuple(text(128), uint(), uint()), READ_RUNS_MAX);
 
 type ReadRuns = readonly (readonly [logKey: string, from: number, to: number])[];
@@ -139,20 +139,20 @@ export class PoolValues {
 
   /** How many records of a log the person has read. The mark is the version of its value, so it cannot go back. */
   readLength(logKey: string): number {
-    const key = markKey(logKey);
-    return Math.max(...this.#markSections().map((name) => this.shared.version(name, key)));
+    const key = readMarkerKey(logKey);
+    return Math.max(...this.#readMarkerSections().map((name) => this.shared.version(name, key)));
   }
 
   markRead(logKey: string, length: number): Promise<void> {
-    const [{ shared }, names, key] = [this, this.#markSections(), markKey(logKey)];
+    const [{ shared }, names, key] = [this, this.#readMarkerSections(), readMarkerKey(logKey)];
     const name =
       names.find((it) => shared.version(it, key) > 0) ??
-      names.find((it) => (shared.sections.get(it)?.values.size ?? 0) < MARKS_PER_SECTION);
+      names.find((it) => (shared.sections.get(it)?.values.size ?? 0) < READ_MARKERS_PER_SECTION);
     return shared.raise(name ?? this.#marks, key, length);
   }
 
   /** [OWN-13] Each renewal of a member's device takes one more mark. The last section is one that does not exist yet. */
-  #markSections(): readonly string[] {
+  #readMarkerSections(): readonly string[] {
     const names = [this.#marks];
     while (this.shared.sections.has(names.at(-1) ?? ''))
       names.push(`${this.#marks}.${names.length}`);
@@ -173,7 +173,7 @@ export class PoolValues {
 }
 
 /** The key includes the device id, because a member could choose the same incarnation as the log of another member. */
-function markKey(logKey: string): string {
+function readMarkerKey(logKey: string): string {
   return logKey
     .split('/')
     .map((id) => id.slice(0, SHORT_ID_DIGITS))

@@ -148,7 +148,7 @@ export class PoolViewBuilder {
     } = this.#openPool;
     const people = this.members.list();
     if (people !== this.#last?.members || entries.holders.isOutdated) entries.devicesChanged();
-    entries.marks.refresh();
+    entries.aggregations.refresh();
     const mine = this.members.own;
     const alarm =
       this.#openPool.alarm.current() ?? reuseIfEqual(this.#last?.alarm, wearAlarm(this.#openPool));

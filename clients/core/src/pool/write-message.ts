@@ -13,8 +13,8 @@ import { letsWrite } from '../view/default-rules.ts';
 import type { Id } from '../view/entries.ts';
 import { mentionedIn } from '../view/mentions.ts';
 import type { OpenPool } from './open-pool.ts';
-import type { Message } from './relations/marked-entry.ts';
-import { isTextOrFile } from './relations/marked-entry.ts';
+import type { Message } from './relations/aggregate-entry.ts';
+import { isTextOrFile } from './relations/aggregate-entry.ts';
 
 type Writing = 'write' | 'writeSecond' | 'privateMessages' | 'parts';
 export type PoolForSending = Pick<

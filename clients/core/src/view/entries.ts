@@ -43,7 +43,7 @@ export interface Quote {
 }
 
 /** What a text and a file can have. */
-export interface MessageMarks {
+export interface Aggregations {
   readonly replyTo?: Quote;
   /**
    * The members whom the author has tagged. Texts that were stored without tags mention people only by `@` and the name in the
@@ -67,7 +67,7 @@ export interface TextVersion {
   readonly timeMs: number;
 }
 
-export interface TextEntry extends EntryBase, MessageMarks {
+export interface TextEntry extends EntryBase, Aggregations {
   readonly kind: 'text';
   /** The newest version. */
   readonly text: string;
@@ -88,7 +88,7 @@ export interface RetractedEntry extends EntryBase {
 
 export type TransferState = 'waiting' | 'receiving' | 'complete' | 'failed';
 
-export interface FileEntry extends EntryBase, MessageMarks {
+export interface FileEntry extends EntryBase, Aggregations {
   readonly kind: 'file';
   readonly name: string;
   readonly size: number;

@@ -4,7 +4,7 @@ import { createTestSubscription } from '@rockpool/protocol/testing';
 import t from 'tap';
 import type { PoolRules } from '../../src/index.ts';
 import { decoded, grantsShape } from '../../src/mailbox/forms.ts';
-import { deliveryMark } from '../../src/pool/delivery/delivery-mark.ts';
+import { deliveryStatus } from '../../src/pool/delivery/delivery-status.ts';
 import { DAY_MS, joinApart, textsAt, threeApart, visit } from '../../testing/apart.ts';
 import { withoutDefaults } from '../../testing/defaults.ts';
 import type { FakeMailbox } from '../../testing/fake-mailbox.ts';
@@ -445,7 +445,7 @@ t.test('a backed-up message does not count as unsent when its mail has ended', a
   const id = await visit(a, say('the first week'));
   const markOf = (it: TestClient) => {
     const entry = it.pool.entries.find((entry) => entry.id === id);
-    return entry?.kind === 'text' ? deliveryMark(entry, it.pool)?.state : 'missing';
+    return entry?.kind === 'text' ? deliveryStatus(entry, it.pool)?.state : 'missing';
   };
   t.equal(await visit(a, async (it) => markOf(it)), 'left');
   world.time.jump(35 * DAY_MS);

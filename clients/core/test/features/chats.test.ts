@@ -3,7 +3,7 @@ import t from 'tap';
 import { inviteText } from '../../src/features/chats/invites.ts';
 import { NewsWatcher } from '../../src/features/notifications/news.ts';
 import { signInvite } from '../../src/features/pools/create.ts';
-import { deliveryMark, type Id } from '../../src/index.ts';
+import { deliveryStatus, type Id } from '../../src/index.ts';
 import { DAY_MS, visit } from '../../testing/apart.ts';
 import {
   chatOf,
@@ -63,7 +63,7 @@ t.test(
     await ben.succeeds(ben.rockpool.sendText(id, 'Hello'));
     await ben.succeeds(ben.rockpool.offerFile(id, fileOf('map.txt', new Uint8Array(9))));
     await world.time.pass(2_000);
-    t.same([deliveryMark(lastOf(ben), chatOf(ben))?.state, tracesAt(ben)], ['left', 0]);
+    t.same([deliveryStatus(lastOf(ben), chatOf(ben))?.state, tracesAt(ben)], ['left', 0]);
     await ben.stop();
     t.match(toCy()[0]?.message, { pool: id, poolName: 'Ben', text: 'Hello' });
 
@@ -87,7 +87,7 @@ t.test('[CHAT-8] a backup does not make a first message look sent', async (t) =>
     await begin(ben, userC, 'Hello');
     await world.time.pass(2_000);
     t.ok(chatOf(ben).backup?.saved, 'it is in the backup');
-    t.equal(deliveryMark(lastOf(ben), chatOf(ben))?.isBackedUp, undefined);
+    t.equal(deliveryStatus(lastOf(ben), chatOf(ben))?.isBackedUp, undefined);
   });
 });
 
@@ -117,7 +117,7 @@ t.test(
       await open(it, userC);
       pretend(openPoolOf(it, groupOf(it).id).privateMessages!, 'write', async () => undefined);
       await write(it, 'Hello');
-      t.equal(deliveryMark(lastOf(it), chatOf(it))?.state, 'here');
+      t.equal(deliveryStatus(lastOf(it), chatOf(it))?.state, 'here');
       t.ok(openPoolOf(it, chatOf(it).id).plugins.get('chats')?.hasUnsent?.());
     });
     await visit(b);
@@ -324,7 +324,7 @@ t.test('an open page is told of the first message', async (t) => {
   t.match(watcher.next(c.view, world.time.nowMs()).messages, [
     { pool: { name: 'Ben' }, entry: { text: 'Hello' } },
   ]);
-  t.equal(deliveryMark(lastOf(b), chatOf(b))?.state, 'delivered');
+  t.equal(deliveryStatus(lastOf(b), chatOf(b))?.state, 'delivered');
   await stopAll(a, b, c);
 });
 

@@ -71,7 +71,7 @@ t.test('[CON-19] each date has its answers, also behind the newest messages', as
   t.notOk(again.pool.entries.some((it) => it.id === id));
   t.equal(again.pool.marked, undefined);
   const of = Buffer.from((await again.openPool.record(id))?.id ?? []).toString('hex');
-  const inMemory = again.openPool.entries.marks.relationsAbout(of).map(({ kind }) => kind);
+  const inMemory = again.openPool.entries.aggregations.relationsAbout(of).map(({ kind }) => kind);
   t.same(inMemory, ['poll', 'event', 'vote'], 'the later answers are not read at the start');
   const dates = await datesAt(again);
   t.equal(dates.length, 11);

@@ -2,7 +2,7 @@
 
 import { utf8 } from '@rockpool/protocol';
 import t from 'tap';
-import { deliveryMark } from '../../src/index.ts';
+import { deliveryStatus } from '../../src/index.ts';
 import { join } from '../../testing/conversation.ts';
 import { fileOf, TestClient, type TestDevice, twoInAPool } from '../../testing/index.ts';
 import { createPoint } from '../../testing/mesh/cheap-crypto.ts';
@@ -39,9 +39,9 @@ async function twoPhones() {
   return { world, time, cluster, pushes, ada, ben, placeA, placeB, open, subscribe };
 }
 
-function newestMark({ pool }: TestClient) {
+function newestStatus({ pool }: TestClient) {
   const entry = pool.entries.filter((it) => it.kind === 'text').at(-1);
-  return entry && deliveryMark(entry, pool);
+  return entry && deliveryStatus(entry, pool);
 }
 
 t.test('[LIVE-4] a hidden page is pushed to at once, until it is back', async (t) => {
@@ -117,9 +117,9 @@ t.test('[PUSH-15] a delivered message is not done until a node has its pushes', 
   cluster.keepOut(ada.page);
   await ada.sendText('At six');
   await time.pass(SETTLED_MS);
-  t.match(newestMark(ada), { state: 'delivered', isUnpushed: true });
+  t.match(newestStatus(ada), { state: 'delivered', isUnpushed: true });
   cluster.letThrough(ada.page);
-  await ada.until('the mark is final', () => !newestMark(ada)?.isUnpushed);
+  await ada.until('the mark is final', () => !newestStatus(ada)?.isUnpushed);
   ada.page.stop('killed');
   await time.pass(SETTLED_MS);
   t.equal(pushes.length, 1);

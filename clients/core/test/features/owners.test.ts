@@ -2,7 +2,7 @@
 
 import t from 'tap';
 import { SECOND_OWNER_FROM_MEMBERS } from '../../src/features/pools/limits.ts';
-import { deliveryMark, type Id } from '../../src/index.ts';
+import { deliveryStatus, type Id } from '../../src/index.ts';
 import { DAY_MS, threeApart, visit } from '../../testing/apart.ts';
 import { poolAt, textsIn } from '../../testing/chats.ts';
 import { act, join, restart, userOf } from '../../testing/conversation.ts';
@@ -201,7 +201,9 @@ t.test('[CHAT-16] all are asked although the phone is locked two seconds later',
 t.test('the message of somebody who is alone in a pool says when the backup has it', async (t) => {
   const world = new TestWorld();
   const isBackedUp = ({ pool }: TestClient) =>
-    pool.entries.flatMap((it) => (it.kind === 'text' ? !!deliveryMark(it, pool)?.isBackedUp : []));
+    pool.entries.flatMap((it) =>
+      it.kind === 'text' ? !!deliveryStatus(it, pool)?.isBackedUp : [],
+    );
   const write = async (ada: TestClient) => {
     await ada.createAccount();
     await ada.createPool('Harbour');

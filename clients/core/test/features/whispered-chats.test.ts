@@ -9,7 +9,7 @@ import type {
   ProgramTopic,
   ProgramTopicDeps,
 } from '../../src/features/program-topics/api.ts';
-import { createRockpool, deliveryMark, type Id } from '../../src/index.ts';
+import { createRockpool, deliveryStatus, type Id } from '../../src/index.ts';
 import { chatSalt, SALT_RANDOM_BYTES } from '../../src/pool/members/chat-chain.ts';
 import { DAY_MS, threeApart, visit } from '../../testing/apart.ts';
 import {
@@ -65,7 +65,7 @@ t.test(
     await world.time.pass(3_000);
     t.same([textsIn(chatOf(b)), textsIn(groupOf(b)), invitesIn(groupOf(b))], [['Hello'], [], []]);
     t.equal(lastOf(b).replyTo, undefined, 'the invite is not quoted');
-    t.equal(deliveryMark(lastOf(b), chatOf(b))?.state, 'delivered');
+    t.equal(deliveryStatus(lastOf(b), chatOf(b))?.state, 'delivered');
     t.same([textsIn(groupOf(c)), invitesIn(groupOf(c)).length], [['Hello'], 1]);
     t.match(groupOf(c).chatRequests, [{ messages: [{ text: 'Hello' }, { name: 'map.txt' }] }]);
     t.equal(groupOf(c).unread, 2, 'the invite is not counted beside its messages');

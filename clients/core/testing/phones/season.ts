@@ -2,8 +2,8 @@
 
 import { BLOCK_BYTES, type Bytes, DEVICE_EXTENSION_MAX_MS, toHex } from '@rockpool/protocol';
 import { decodePush } from '@rockpool/protocol/push';
-import { type ActionResult, deliveryMark, type Entry, type PoolView } from '../../src/index.ts';
-import { isTextOrFile } from '../../src/pool/relations/marked-entry.ts';
+import { type ActionResult, deliveryStatus, type Entry, type PoolView } from '../../src/index.ts';
+import { isTextOrFile } from '../../src/pool/relations/aggregate-entry.ts';
 import { createPoint } from '../mesh/cheap-crypto.ts';
 import type { Dice } from '../mesh/dice.ts';
 import { openAllPools } from '../open-all-pools.ts';
@@ -250,9 +250,9 @@ export class Season {
       sent.shown = texts.filter((text) => entryOf(pool, text));
       sent.marked = texts.filter((text) => {
         const entry = entryOf(pool, text);
-        const mark = entry && deliveryMark(entry, pool);
+        const status = entry && deliveryStatus(entry, pool);
         // Clients show the clock for both.
-        return mark && mark.state !== 'here' && !mark.isUnpushed;
+        return status && status.state !== 'here' && !status.isUnpushed;
       });
       if (stopsAtMark && sent.marked.length === texts.length) page.stop(how);
     });

@@ -15,7 +15,7 @@ import { noPasskeys } from './adapters/passkeys.ts';
 import { nativePeers } from './adapters/peer-connections.ts';
 import { nodeSockets } from './adapters/sockets.ts';
 import { openDeviceStore, ROW_KIND } from './adapters/store.ts';
-import { advanceMark, isCopiedBack } from './adapters/store-mark.ts';
+import { advanceMarker, isCopiedBack } from './adapters/store-marker.ts';
 import { tlsPort } from './adapters/tls-port.ts';
 import type { AgentError } from './agent-errors.ts';
 import { openDataDirectory } from './data-directory.ts';
@@ -54,7 +54,7 @@ export async function openDesktopPlatform(
     // Decrypt every key now: a damaged key should fail the start, not a later signature.
     for (const [name] of await keyRows.list('')) await keys.get(name);
     if (isCopiedBack(directory.store)) await prepareRestoredStore(store.rows(ROW_KIND.engine));
-    advanceMark(directory.store);
+    advanceMarker(directory.store);
     const blobs = fileBlobs(directory.blobs);
     const peers = nativePeers();
     const port = options.directPort ?? 0;
@@ -87,7 +87,7 @@ export async function openDesktopPlatform(
         peers.close();
         await blobs.close();
         try {
-          if (existsSync(directory.store)) advanceMark(directory.store);
+          if (existsSync(directory.store)) advanceMarker(directory.store);
         } finally {
           await store.close();
         }

@@ -148,7 +148,7 @@ function messageOf(
   facts: RowFacts & { readonly startsGroup: boolean; readonly time: string },
 ): ScreenMessage {
   const { author, mine, replyTo, reactions } = entry;
-  const { startsGroup, time, markWords } = facts;
+  const { startsGroup, time, statusWords } = facts;
   const device = startsGroup && facts.changesDevice ? deviceOf(entry, members) : undefined;
   return {
     ...{ mine, startsGroup, time },
@@ -161,7 +161,7 @@ function messageOf(
       ] as const,
     }),
     ...(entry.kind === 'text' && entry.versions && { edited: ofMessages('edited') }),
-    ...(facts.mark && { mark: (facts.isMarkSpelled && markWords) || '' }),
+    ...(facts.mark && { mark: (facts.isStatusSpelled && statusWords) || '' }),
     ...(reactions && { reactions: reactions.map((it) => [it.emoji, it.userIds.length] as const) }),
   };
 }

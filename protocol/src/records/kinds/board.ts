@@ -10,7 +10,7 @@ export const BOARD_KINDS = {
   board: {
     ...CHANGE,
     counted: 'always',
-    mark: 'board',
+    tag: 'board',
     body: map({ v, update: bytesUpTo(BOARD_UPDATE_BYTES_MAX, 1) }),
     isContent: true,
   },

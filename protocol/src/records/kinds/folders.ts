@@ -37,7 +37,7 @@ export const FOLDERS_KINDS = {
    */
   parcel: {
     ...CHANGE,
-    mark: 'file',
+    tag: 'file',
     body: map(
       {
         v,
@@ -61,7 +61,7 @@ export const FOLDERS_KINDS = {
    */
   backupParcel: {
     ...CHANGE,
-    mark: 'file',
+    tag: 'file',
     body: map({
       ...{ v, folder: id, name: id, secret: id, hash: id },
       head: uint(FILE_BYTES_MAX),

@@ -29,7 +29,7 @@ export interface Meaning {
   /** A newcomer gets the newest of its kind before the logs, the lowest rank first. */
   readonly standingRank?: number;
   /** How the index of records finds it, if not as state. Changing that of an existing kind needs a new version of the index. */
-  readonly mark?: 'file' | 'open' | 'board' | 'poll';
+  readonly tag?: 'file' | 'open' | 'board' | 'poll';
 }
 
 /** Nothing is assumed about a kind of a newer version. */

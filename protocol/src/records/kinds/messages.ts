@@ -29,7 +29,7 @@ export const MESSAGES_KINDS = {
     ...REVISION,
     isLasting: true,
     isNeededForWhispers: true,
-    mark: 'open',
+    tag: 'open',
     body: map({ v, of: id }),
   },
 } as const;

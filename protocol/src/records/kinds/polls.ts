@@ -9,7 +9,7 @@ const CHOICES_MAX = 64;
 
 export const POLLS_KINDS = {
   /** The text `of` is a poll: a question in its first line, and an option in each further one. */
-  poll: { ...DETAIL, body: map({ v, of: id, multiple: on }), isRelation: true, mark: 'poll' },
+  poll: { ...DETAIL, body: map({ v, of: id, multiple: on }), isRelation: true, tag: 'poll' },
   /** The options that the person chooses, from 0. None takes the vote back. */
   vote: {
     ...RESPONSE,

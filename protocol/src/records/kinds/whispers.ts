@@ -14,19 +14,19 @@ const forOneMember = map({
 
 export const WHISPERS_KINDS = {
   /** A text or file for one member. */
-  whisper: { ...MESSAGE, mark: 'file', body: forOneMember, isContent: true },
+  whisper: { ...MESSAGE, tag: 'file', body: forOneMember, isContent: true },
   /** The keys of earlier whispers, for devices that one member has added since. */
   grant: {
     ...BOOKKEEPING,
     isNeededForWhispers: true,
-    mark: 'file',
+    tag: 'file',
     body: forOneMember,
     isContent: true,
   },
   /** The key of one whisper, for the person's key of its recipient. */
   personGrant: {
     ...BOOKKEEPING,
-    mark: 'file',
+    tag: 'file',
     body: map({ v, tag: bytes(16), slot: bytes(WHISPER_SLOT_BYTES) }),
     isContent: true,
   },

@@ -37,8 +37,8 @@ export interface LogKeys {
   relationsTo(message: Bytes): string;
   /** Key of the row that has the position of a note on a message. Without `note`, it lists those of `month`, or the undated ones. */
   relationTo(message: Bytes, relation?: Bytes, month?: string): string;
-  marks(mark: string): string;
-  mark(mark: string, logKey: string, seq: number): string;
+  tags(tag: string): string;
+  tag(tag: string, logKey: string, seq: number): string;
   summary(logKey: string, page: number): string;
 }
 
@@ -47,7 +47,7 @@ export function logKeys(pool: Bytes, log: 'first' | 'second'): LogKeys {
   const named = (name: string) => `${name}${log === 'first' ? '' : '2'}/${toHex(pool)}`;
   const [records, arrivals, ids] = [`${named('record')}/`, `${named('arrival')}/`, named('id')];
   const [relations, summaries] = [named('note'), named('summary')];
-  const marks = (mark: string) => `${named('mark')}/${mark}/`;
+  const tags = (tag: string) => `${named('mark')}/${tag}/`;
   const short = (id: Bytes) => toHex(id.subarray(0, ID_BYTES));
   return {
     records,
@@ -66,8 +66,8 @@ export function logKeys(pool: Bytes, log: 'first' | 'second'): LogKeys {
     relationsTo: (message) => `${relations}/${short(message)}`,
     relationTo: (message, relation, month) =>
       `${relations}/${short(message)}${month === undefined ? '' : `@${month}`}/${relation === undefined ? '' : short(relation)}`,
-    marks,
-    mark: (mark, logKey, seq) => `${marks(mark)}${logKey}/${digits(seq)}`,
+    tags,
+    tag: (tag, logKey, seq) => `${tags(tag)}${logKey}/${digits(seq)}`,
     summary: (logKey, page) => `${summaries}/${logKey}/${digits(page)}`,
   };
 }

@@ -1,7 +1,7 @@
 // A pool's conversation as files for people and programs: `messages.html` and `messages.json`. Both are made piece by
 // piece, because a long history would not fit into one string.
 
-import type { Message } from '../../pool/relations/marked-entry.ts';
+import type { Message } from '../../pool/relations/aggregate-entry.ts';
 import { changeInWords } from '../../view/change-in-words.ts';
 import type { Entry, FileEntry, PersonView, TextEntry } from '../../view/entries.ts';
 

@@ -3,7 +3,7 @@
 import { failuresOf } from '../../base/result.ts';
 import type { Acted } from '../../engine/feature.ts';
 import { inPool } from '../../engine/feature.ts';
-import type { Message } from '../../pool/relations/marked-entry.ts';
+import type { Message } from '../../pool/relations/aggregate-entry.ts';
 import type { Id, PersonView } from '../../view/entries.ts';
 
 export interface ChatView {
@@ -49,7 +49,7 @@ declare module '../../view/pool.ts' {
 }
 
 declare module '../../view/entries.ts' {
-  interface MessageMarks {
+  interface Aggregations {
     /** The whisper invites its recipient to a private chat. `startChat` with its author accepts. */
     readonly isChatInvite?: true;
     /** The whisper adds its recipient to this pool, or with `isRequest` asks them. `name` is empty if the pool has none. */

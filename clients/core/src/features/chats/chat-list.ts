@@ -4,7 +4,7 @@ import { toHex } from '@rockpool/protocol';
 import type { FeatureContext } from '../../engine/context.ts';
 import { chatIn } from '../../pool/members/chat-chain.ts';
 import type { ListedPool, OpenPool } from '../../pool/open-pool.ts';
-import { isTextOrFile } from '../../pool/relations/marked-entry.ts';
+import { isTextOrFile } from '../../pool/relations/aggregate-entry.ts';
 import type { Id } from '../../view/entries.ts';
 import type { PoolView } from '../../view/pool.ts';
 import type { ChatView } from './api.ts';

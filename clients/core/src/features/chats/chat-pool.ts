@@ -1,7 +1,7 @@
 // What the list of chats needs to know of a pool, whether it is open or asleep.
 
 import type { ListedPool } from '../../pool/open-pool.ts';
-import type { Message } from '../../pool/relations/marked-entry.ts';
+import type { Message } from '../../pool/relations/aggregate-entry.ts';
 import { letsWrite } from '../../view/default-rules.ts';
 import type { Id, PersonView } from '../../view/entries.ts';
 import type { Copy } from './by-whisper/copies.ts';

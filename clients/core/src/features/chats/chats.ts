@@ -96,7 +96,7 @@ function poolPlugin(
   const { openPool } = plugin;
   let wasChatUntil: PersonView | undefined;
   return {
-    marker: plugin.marker,
+    aggregator: plugin.aggregator,
     summary: (view) => plugin.summary(view),
     // An open chat shows all entries of a pool that it has replaced, and its row counts the unread ones.
     hasWork: () => {

@@ -2,7 +2,7 @@
 
 import { decodeInviteLink, type InviteLink, toHex } from '@rockpool/protocol';
 import { INVITE_LIFE_DEFAULT_MS, PERSONAL_INVITE_LIFE_MAX_MS } from '@rockpool/protocol/limits';
-import type { Message } from '../../pool/relations/marked-entry.ts';
+import type { Message } from '../../pool/relations/aggregate-entry.ts';
 import type { Id } from '../../view/entries.ts';
 
 /** These texts mark the invites in signed whispers. They are part of the protocol, and never translated. */

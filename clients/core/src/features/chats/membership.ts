@@ -16,7 +16,7 @@ import { deviceEndings } from '../../identity/chains/ended-devices.ts';
 import { readBoxes } from '../../mailbox/pool-boxes.ts';
 import { chatIn, chatSalt, SALT_RANDOM_BYTES } from '../../pool/members/chat-chain.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
-import { isTextOrFile } from '../../pool/relations/marked-entry.ts';
+import { isTextOrFile } from '../../pool/relations/aggregate-entry.ts';
 import { prepareMessage } from '../../pool/write-message.ts';
 import type { Id } from '../../view/entries.ts';
 import type { PoolView } from '../../view/pool.ts';

@@ -2,7 +2,11 @@
 
 import { toHex } from '@rockpool/protocol';
 import type { OpenPool } from '../../pool/open-pool.ts';
-import { isTextOrFile, type Marker, type Message } from '../../pool/relations/marked-entry.ts';
+import {
+  type Aggregator,
+  isTextOrFile,
+  type Message,
+} from '../../pool/relations/aggregate-entry.ts';
 import { MAILBOX_SETTING } from '../../pool/rules/rules.ts';
 import type { PluginSummary } from '../../pool/sleep/summary.ts';
 import { deviceOf } from '../../records/logs/device-log.ts';
@@ -22,10 +26,10 @@ export const PARTNER_KEY = 'chatWith';
 
 export class PoolChats implements ChatPool {
   readonly openPool: OpenPool;
-  readonly marker: Marker = {
+  readonly aggregator: Aggregator = {
     relations: [],
     fields: ['isChatInvite', 'addsTo'],
-    mark: ({ entry, origin }) => {
+    aggregate: ({ entry, origin }) => {
       const invite = inviteIn(this.openPool.id, entry);
       if (invite || origin.answers !== undefined) this.#mayHaveThreads = true;
       if (invite === undefined) return {};

@@ -2,8 +2,8 @@
 // are stored. The pools through which some of them have travelled do not show them.
 
 import { reuseIfEqual, reuseIfSameFields } from '../../base/reuse-if-equal.ts';
-import { deliveryMark } from '../../pool/delivery/delivery-mark.ts';
-import { isTextOrFile } from '../../pool/relations/marked-entry.ts';
+import { deliveryStatus } from '../../pool/delivery/delivery-status.ts';
+import { isTextOrFile } from '../../pool/relations/aggregate-entry.ts';
 import { isUnread } from '../../pool/unread/is-unread.ts';
 import type { Entry, Id } from '../../view/entries.ts';
 import type { MemberView, PoolView } from '../../view/pool.ts';
@@ -177,7 +177,7 @@ export class ShownChats {
       picture: _picture,
       hasInventedName: _isInvented,
       ...merged
-    } = withGuests(withSureMarks(pool, facts, pools), guests);
+    } = withGuests(withSureStatuses(pool, facts, pools), guests);
     const awaitsFirst =
       state === 'starting' &&
       facts.invites.some((it) => it.kind === 'chat' && !it.whisper.mine) &&
@@ -216,11 +216,11 @@ function withRequests(pool: PoolView, all: readonly Invite[]): PoolView {
 }
 
 /** [CHAT-8] What is in the mailbox is of no use to the partner while its invite is only here. */
-function withSureMarks(pool: PoolView, facts: ChatFacts, pools: ReadonlyMap<Id, PoolView>) {
+function withSureStatuses(pool: PoolView, facts: ChatFacts, pools: ReadonlyMap<Id, PoolView>) {
   if (facts.hasPartner || pool.mailbox === undefined) return pool;
   const invite = facts.invites.findLast(({ poolId }) => poolId === pool.id);
   const shared = invite && pools.get(invite.sharedId);
-  const isSent = shared && deliveryMark(invite.whisper, shared)?.state !== 'here';
+  const isSent = shared && deliveryStatus(invite.whisper, shared)?.state !== 'here';
   return isSent ? pool : { ...pool, mailbox: { ...pool.mailbox, uploaded: {} } };
 }
 

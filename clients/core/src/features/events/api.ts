@@ -97,7 +97,7 @@ export interface Attendance {
 }
 
 declare module '../../view/entries.ts' {
-  interface MessageMarks {
+  interface Aggregations {
     /** Only a poll has one. */
     readonly event?: PlannedEvent;
   }

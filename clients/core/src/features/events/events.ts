@@ -52,7 +52,7 @@ export function start(): DevicePluginOf<typeof events> {
           ),
         );
       return {
-        marker: pool.events.marker,
+        aggregator: pool.events.aggregator,
         view() {
           const events = pool.events.coming();
           return events.length > 0 ? { events } : {};

@@ -3,11 +3,15 @@
 import { fromHex, toHex } from '@rockpool/protocol';
 import { logOf } from '../../base/log.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
-import type { Marker, MessageWithRelations, Origin } from '../../pool/relations/marked-entry.ts';
+import type {
+  Aggregator,
+  MessageWithRelations,
+  Origin,
+} from '../../pool/relations/aggregate-entry.ts';
 import type { Relation } from '../../pool/relations/relations.ts';
 import { relationKind } from '../../pool/relations/relations.ts';
 import { messageOf } from '../../records/logs/expiring-relations.ts';
-import type { Id, MessageMarks, TextEntry } from '../../view/entries.ts';
+import type { Aggregations, Id, TextEntry } from '../../view/entries.ts';
 import type { Poll } from '../polls/api.ts';
 import type { DateChange, EventAnswer, EventDate, EventPlan, PlannedEvent } from './api.ts';
 import { ANSWERS, type Schedule } from './api.ts';
@@ -56,23 +60,23 @@ export class PoolEvents {
     return this.#openPool.deps.session.nowMs();
   }
 
-  readonly #isKept = ({ event, isUnpermitted }: MessageMarks) =>
+  readonly #isKept = ({ event, isUnpermitted }: Aggregations) =>
     event !== undefined && !isUnpermitted && event.overMs > this.nowMs;
 
-  get marker(): Marker {
+  get aggregator(): Aggregator {
     return {
       relations: Object.values(this.#kinds),
       fields: ['event', 'shortText'],
       followsMembers: true,
-      mark: (message) => this.#mark(message),
+      aggregate: (message) => this.#aggregate(message),
       keeps: this.#isKept,
     };
   }
 
   /** The events that are not over. Returns the same array until they change. */
   coming(): readonly EventEntry[] {
-    this.#openPool.entries.marks.refresh();
-    const coming = this.#openPool.entries.marks.kept(this.#isKept) as readonly EventEntry[];
+    this.#openPool.entries.aggregations.refresh();
+    const coming = this.#openPool.entries.aggregations.kept(this.#isKept) as readonly EventEntry[];
     if (coming !== this.#checked) this.#awaitEnd(coming);
     return coming;
   }
@@ -86,19 +90,19 @@ export class PoolEvents {
     const endMs = Math.min(...coming.map(({ event }) => overMsOf(event.next, event.plan.zone)));
     this.#cancelCheck = scope.after(Math.min(endMs - this.nowMs, END_CHECK_MS), () => {
       if (endMs > this.nowMs) return this.#awaitEnd(coming);
-      entries.marks.outdateAll();
+      entries.aggregations.outdateAll();
       changed();
     });
   }
 
   /** [CON-17] */
-  #mark({
+  #aggregate({
     entry,
     origin,
     relations,
-    marks: { poll },
+    aggregations: { poll },
     mayWrite,
-  }: MessageWithRelations): MessageMarks {
+  }: MessageWithRelations): Aggregations {
     const asked = poll && planInPoll(poll);
     if (asked === undefined || poll === undefined) return {};
     const byOrganizers = relations.filter((it) => it.isByOwner || it.user === entry.author.userId);
@@ -208,7 +212,7 @@ export class PoolEvents {
     const id = toHex(of);
     const later = slots.filter(({ date }) => date !== event.firstDay);
     await Promise.all(later.map(({ date }) => this.#read(id, date)));
-    return this.#answersIn(this.#openPool.entries.marks.relationsAbout(id), poll, event);
+    return this.#answersIn(this.#openPool.entries.aggregations.relationsAbout(id), poll, event);
   }
 
   #readSoon(id: string, date: string): void {
@@ -225,7 +229,7 @@ export class PoolEvents {
       const { logs, entries, scope, changed } = this.#openPool;
       if (scope.isClosed) return;
       const records = await logs.relationsTo(fromHex(id) ?? new Uint8Array(0), monthOf(date));
-      for (const record of records) entries.marks.addRecord(record);
+      for (const record of records) entries.aggregations.addRecord(record);
       if (records.length > 0) changed();
     };
     const reading =

@@ -79,7 +79,7 @@ export interface AlbumPlace {
 }
 
 declare module '../../view/entries.ts' {
-  interface MessageMarks {
+  interface Aggregations {
     /** Only of a file. `readPreview` has the image. */
     readonly preview?: Omit<FilePreview, 'image'>;
     /** Only of a file. */

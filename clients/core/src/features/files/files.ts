@@ -9,7 +9,7 @@ import { failed } from './api.ts';
 import { FileCache } from './file-cache.ts';
 import { offerFile, openFile } from './offer-file.ts';
 import { outgoingFiles } from './outgoing-files.ts';
-import { previewMarker, readPreview } from './previews.ts';
+import { previewAggregator, readPreview } from './previews.ts';
 import { OwnTransfers } from './transfer-history.ts';
 
 export function start(
@@ -78,7 +78,7 @@ function poolPlugin(
   }
   let backedUp: readonly Id[] | undefined;
   return {
-    marker: previewMarker,
+    aggregator: previewAggregator,
     summary: () => ({
       memos: {
         files: { hasOffers: openPool.history.hasSettled || [...openPool.files.all()].length > 0 },

@@ -4,7 +4,7 @@
 import { fromHex, toHex } from '@rockpool/protocol';
 import type { Preview } from '@rockpool/protocol/conversation';
 import type { OpenPool } from '../../pool/open-pool.ts';
-import type { Marker, MessageWithRelations } from '../../pool/relations/marked-entry.ts';
+import type { Aggregator, MessageWithRelations } from '../../pool/relations/aggregate-entry.ts';
 import { relationKind } from '../../pool/relations/relations.ts';
 import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
@@ -31,10 +31,10 @@ function plain({ size, ms, wave, album, caption }: Preview) {
 
 const PREVIEW = relationKind('preview', { read: plain, countsUnconfirmed: true });
 
-export const previewMarker: Marker = {
+export const previewAggregator: Aggregator = {
   relations: [PREVIEW],
   fields: ['preview', 'album'],
-  mark(message) {
+  aggregate(message) {
     const { facts, place, caption } = previewIn(message) ?? {};
     // In a log that was written again, the seq would name another message.
     const hasCaption = caption !== undefined && message.origin.formerId === undefined;

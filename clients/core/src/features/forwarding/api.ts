@@ -7,7 +7,7 @@ import type { SendOptions } from '../../pool/write-message.ts';
 import type { Id } from '../../view/entries.ts';
 
 declare module '../../view/entries.ts' {
-  interface MessageMarks {
+  interface Aggregations {
     /** Its author passes on what somebody else has sent. It does not say who that was, or where. */
     readonly isForwarded?: true;
   }

@@ -9,10 +9,10 @@ const FORWARDED = relationKind('forwarded', { read: () => true, countsUnconfirme
 export function start(engine: FeatureContext): DevicePluginOf<typeof forwarding> {
   return {
     pool: (openPool) => ({
-      marker: {
+      aggregator: {
         relations: [FORWARDED],
         fields: ['isForwarded'],
-        mark: ({ entry, relations }) =>
+        aggregate: ({ entry, relations }) =>
           relations.some(
             (relation) => FORWARDED.has(relation) && relation.user === entry.author.userId,
           )

@@ -9,7 +9,7 @@ import { foldersDeletedWith, isImported } from '../../blocks/folders/imported.ts
 import type { FeatureContext } from '../../engine/context.ts';
 import type { Acted, DevicePluginOf } from '../../engine/feature.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
-import { isTextOrFile, type Message } from '../../pool/relations/marked-entry.ts';
+import { isTextOrFile, type Message } from '../../pool/relations/aggregate-entry.ts';
 import { isUnread } from '../../pool/unread/is-unread.ts';
 import type { SendOptions } from '../../pool/write-message.ts';
 import {
@@ -91,7 +91,7 @@ function skipUnread(
   // A whisper may belong to a private chat, so only the view tells in which conversation it is.
   const { entries = [], earlier } = [ownPool, ...pools].find((it) => it?.id === openPool.id) ?? {};
   const listed = [...(earlier?.entries ?? []), ...entries].map(({ id }) => id);
-  const important = openPool.entries.marks
+  const important = openPool.entries.aggregations
     .kept()
     .filter(({ importance, seenBy }) => importance && !seenBy?.includes(openPool.userId));
   const spared = new Set(important.map(({ id }) => id));

@@ -1,7 +1,7 @@
 // What a client warns of before the person closes it, signs out or leaves a pool.
 
-import { markIfHere } from '../../pool/delivery/delivery-mark.ts';
-import type { Message } from '../../pool/relations/marked-entry.ts';
+import { statusIfHere } from '../../pool/delivery/delivery-status.ts';
+import type { Message } from '../../pool/relations/aggregate-entry.ts';
 import { has } from '../../pool/unread/runs.ts';
 import { recordPlace } from '../../records/logs/entry-id.ts';
 import type { FileEntry } from '../../view/entries.ts';
@@ -45,10 +45,10 @@ export function unsentIn(
 
 export function unsentMessages(pool: PoolView, without: 'device' | 'person'): readonly Message[] {
   return [...pool.entries.filter((it) => it.kind === 'text'), ...pool.files].filter((entry) => {
-    const mark = markIfHere(entry, pool);
-    if (mark === undefined) return false;
+    const status = statusIfHere(entry, pool);
+    if (status === undefined) return false;
     if (entry.kind === 'file' && entry.transfer.isUnsent) return true;
-    return entry.heldByOthers === 0 || (without === 'person' && mark.awaited.length > 0);
+    return entry.heldByOthers === 0 || (without === 'person' && status.awaited.length > 0);
   });
 }
 

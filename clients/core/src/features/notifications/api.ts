@@ -24,7 +24,7 @@ declare module '../../view/account.ts' {
 }
 
 declare module '../../view/entries.ts' {
-  interface MessageMarks {
+  interface Aggregations {
     /** [PUSH-19] A command or program has sent it to "My devices". */
     readonly notifiesMe?: true;
   }

@@ -8,7 +8,7 @@ import {
   type PushSubject,
 } from '@rockpool/protocol/push';
 import type { OpenPool } from '../../pool/open-pool.ts';
-import { isTextOrFile } from '../../pool/relations/marked-entry.ts';
+import { isTextOrFile } from '../../pool/relations/aggregate-entry.ts';
 import { deviceOf, positionOf, type StoredRecord } from '../../records/logs/device-log.ts';
 import type { FileEntry, TextEntry } from '../../view/entries.ts';
 import {

@@ -4,7 +4,7 @@ import { failed, succeeded } from '../../base/result.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
 import type { Acted, DevicePluginOf, PoolPluginOf } from '../../engine/feature.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
-import type { Marker } from '../../pool/relations/marked-entry.ts';
+import type { Aggregator } from '../../pool/relations/aggregate-entry.ts';
 import { relationKind } from '../../pool/relations/relations.ts';
 import type { BrowserSubscription, notifications } from './api.ts';
 import { borrowTargets } from './borrowed-targets.ts';
@@ -23,10 +23,10 @@ const WISHES = ['notify', 'quiet', 'ignored'];
 
 const NOTIFY = relationKind('notify', { read: () => true, countsUnconfirmed: true });
 /** [PUSH-19] */
-const OWN_POOL_MARKER: Marker = {
+const OWN_POOL_MARKER: Aggregator = {
   relations: [NOTIFY],
   fields: ['notifiesMe'],
-  mark: ({ relations }) => (relations.some(NOTIFY.has) ? { notifiesMe: true } : {}),
+  aggregate: ({ relations }) => (relations.some(NOTIFY.has) ? { notifiesMe: true } : {}),
 };
 
 declare module '../../pool/sleep/summary.ts' {
@@ -136,7 +136,7 @@ function poolPlugin(
   const joinPush = new JoinPush(client, pool);
   let silenced = '';
   return {
-    ...(openPool.isOwn && { marker: OWN_POOL_MARKER }),
+    ...(openPool.isOwn && { aggregator: OWN_POOL_MARKER }),
     actions: {
       setNotifyLevel: async (level) => {
         if (level !== undefined && notifyLevelShape(level)) return failed('PROTOCOL_MALFORMED');

@@ -12,7 +12,7 @@ import { logOf } from '../../base/log.ts';
 import { truncate } from '../../base/text/clean-text.ts';
 import { chatIn } from '../../pool/members/chat-chain.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
-import type { Message } from '../../pool/relations/marked-entry.ts';
+import type { Message } from '../../pool/relations/aggregate-entry.ts';
 import { fingerprint } from '../../view/shared-names.ts';
 import type { CarriedRecords } from './carried-records.ts';
 import { sayingOf, summaryOf } from './news.ts';

@@ -15,7 +15,7 @@ import { OwnScope } from '../../base/scope.ts';
 import type { Turns } from '../../base/turns.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import { hasUnreadBox } from '../../mailbox/pool-boxes.ts';
-import { isTextOrFile, type Message } from '../../pool/relations/marked-entry.ts';
+import { isTextOrFile, type Message } from '../../pool/relations/aggregate-entry.ts';
 import { recordPlace } from '../../records/logs/entry-id.ts';
 import type { Entry, Id } from '../../view/entries.ts';
 import { type Borrowed, type Targets, unheardPartner } from './borrowed-targets.ts';

@@ -38,7 +38,7 @@ declare module '../../view/pool.ts' {
 }
 
 declare module '../../view/entries.ts' {
-  interface MessageMarks {
+  interface Aggregations {
     /** [OWN-14] The text is a copy for the person's other devices. `crlf`: its lines ended in CR LF. */
     readonly clipboard?: 'lf' | 'crlf';
   }

@@ -9,7 +9,7 @@ import type { FeatureContext } from '../../engine/context.ts';
 import type { Acted } from '../../engine/feature.ts';
 import { catchUp, hasUnreadBox } from '../../mailbox/pool-boxes.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
-import type { Marker } from '../../pool/relations/marked-entry.ts';
+import type { Aggregator } from '../../pool/relations/aggregate-entry.ts';
 import { relationKind } from '../../pool/relations/relations.ts';
 import { prepareMessage } from '../../pool/write-message.ts';
 import type { StoredRecord } from '../../records/logs/device-log.ts';
@@ -27,10 +27,10 @@ const CLIPBOARD = relationKind('clipboard', {
 });
 
 /** An edit would lose the white space around the text, and would stay a version of it. */
-export const CLIPBOARD_MARKER: Marker = {
+export const CLIPBOARD_MARKER: Aggregator = {
   relations: [CLIPBOARD],
   fields: ['clipboard', 'isFixed'],
-  mark({ entry, relations: notes }) {
+  aggregate({ entry, relations: notes }) {
     const clipboard = notes.findLast(CLIPBOARD.has)?.value;
     return clipboard && entry.kind === 'text' ? { clipboard, isFixed: true } : {};
   },

@@ -93,7 +93,7 @@ class OwnDevices implements DevicePluginOf<typeof ownDevices> {
     /** Each change of any pool publishes all pools, mostly with the same entries. */
     let marked: PoolView['entries'] | undefined;
     return {
-      ...(clipboard && { marker: CLIPBOARD_MARKER }),
+      ...(clipboard && { aggregator: CLIPBOARD_MARKER }),
       actions: {
         copyText: async (text) => (await clipboard?.copy(text)) ?? failed('CHAIN_UNKNOWN'),
         readClipboard: async () => (await clipboard?.read()) ?? failed('CHAIN_UNKNOWN'),

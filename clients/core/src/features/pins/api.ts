@@ -13,7 +13,7 @@ export interface Importance {
 }
 
 declare module '../../view/entries.ts' {
-  interface MessageMarks {
+  interface Aggregations {
     readonly isPinned?: true;
     readonly importance?: Importance;
   }

@@ -1,12 +1,12 @@
 import { failed, succeeded } from '../../base/result.ts';
 import type { DevicePluginOf } from '../../engine/feature.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
-import type { MessageWithRelations } from '../../pool/relations/marked-entry.ts';
+import type { MessageWithRelations } from '../../pool/relations/aggregate-entry.ts';
 import type { Relation } from '../../pool/relations/relations.ts';
 import { relationKind } from '../../pool/relations/relations.ts';
 import { withMessage } from '../../pool/write-message.ts';
 import { compareKeys } from '../../records/timeline.ts';
-import type { MessageMarks } from '../../view/entries.ts';
+import type { Aggregations } from '../../view/entries.ts';
 import type { Importance, pins } from './api.ts';
 
 type PoolForPins = Pick<
@@ -21,20 +21,20 @@ const PIN = relationKind('pin', { read, fetchesMessage });
 const IMPORTANT = relationKind('important', { read, fetchesMessage });
 const CONFIRM = relationKind('confirm', { read });
 
-const keeps = ({ isPinned, importance }: MessageMarks) =>
+const keeps = ({ isPinned, importance }: Aggregations) =>
   isPinned === true || importance !== undefined;
 
 export function start(): DevicePluginOf<typeof pins> {
   return {
     pool: (openPool) => ({
-      marker: {
+      aggregator: {
         relations: [PIN, IMPORTANT, CONFIRM],
         fields: ['isPinned', 'importance'],
-        mark: (message) => mark(openPool, message),
+        aggregate: (message) => aggregate(openPool, message),
         keeps,
       },
       view: () => {
-        const marked = openPool.entries.marks.kept(keeps);
+        const marked = openPool.entries.aggregations.kept(keeps);
         return marked.length > 0 ? { marked } : {};
       },
       summary: () => ({ shorten: ({ marked: _, ...view }) => view }),
@@ -50,7 +50,7 @@ export function start(): DevicePluginOf<typeof pins> {
   };
 }
 
-function mark(openPool: PoolForPins, message: MessageWithRelations): MessageMarks {
+function aggregate(openPool: PoolForPins, message: MessageWithRelations): Aggregations {
   const byOwners = message.relations.filter(({ isByOwner }) => isByOwner);
   if (byOwners.length === 0) return {};
   const importance = importanceOf(openPool, byOwners, message);

@@ -41,7 +41,7 @@ export interface Poll {
 }
 
 declare module '../../view/entries.ts' {
-  interface MessageMarks {
+  interface Aggregations {
     /** Only a text has one. Its `text` has the question and the numbered options, which is all that versions without polls show. */
     readonly poll?: Poll;
   }

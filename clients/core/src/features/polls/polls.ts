@@ -1,13 +1,13 @@
 import { succeeded } from '../../base/result.ts';
 import type { Acted, DevicePluginOf } from '../../engine/feature.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
-import type { MessageWithRelations } from '../../pool/relations/marked-entry.ts';
+import type { MessageWithRelations } from '../../pool/relations/aggregate-entry.ts';
 import type { Relation } from '../../pool/relations/relations.ts';
 import { relationKind } from '../../pool/relations/relations.ts';
 import type { PoolForSending } from '../../pool/write-message.ts';
 import { prepareMessage, withMessage } from '../../pool/write-message.ts';
 import { relation } from '../../records/logs/record-batch.ts';
-import type { Id, MessageMarks } from '../../view/entries.ts';
+import type { Aggregations, Id } from '../../view/entries.ts';
 import type { NewPoll, PollOptions, polls } from './api.ts';
 import { failed } from './api.ts';
 import { VOTES_KEPT } from './limits.ts';
@@ -28,11 +28,11 @@ const END = relationKind('pollEnd', { read: () => true });
 export function start(): DevicePluginOf<typeof polls> {
   return {
     pool: (openPool) => ({
-      marker: {
+      aggregator: {
         relations: [POLL, VOTE, END],
         fields: ['poll', 'isFixed'],
         followsMembers: true,
-        mark: (message) => mark(openPool, message),
+        aggregate: (message) => aggregate(openPool, message),
       },
       actions: {
         createPoll: (poll) => createPoll(openPool, poll),
@@ -45,10 +45,10 @@ export function start(): DevicePluginOf<typeof polls> {
 }
 
 /** [CON-9] The options come from the text as it was first written, so that no edit can change what somebody has voted for. */
-function mark(
+function aggregate(
   openPool: PoolForPolls,
   { entry, origin, relations, lastEdit }: MessageWithRelations,
-): MessageMarks {
+): Aggregations {
   const isByAuthor = ({ user }: Relation) => user === entry.author.userId;
   const isMultiple = relations.filter(POLL.has).find(isByAuthor)?.value;
   const asked = isMultiple === undefined ? undefined : pollInText(origin.text ?? '');

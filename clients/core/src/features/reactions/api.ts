@@ -11,7 +11,7 @@ export interface Reaction {
 }
 
 declare module '../../view/entries.ts' {
-  interface MessageMarks {
+  interface Aggregations {
     /** In the order of their first use. At most REACTIONS_SHOWN_MAX, the most frequent ones. */
     readonly reactions?: readonly Reaction[];
     /** The number of reactions that are left out. */

@@ -1,10 +1,10 @@
 import { succeeded } from '../../base/result.ts';
 import type { Acted, DevicePluginOf } from '../../engine/feature.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
-import type { MessageWithRelations } from '../../pool/relations/marked-entry.ts';
+import type { MessageWithRelations } from '../../pool/relations/aggregate-entry.ts';
 import { relationKind } from '../../pool/relations/relations.ts';
 import { withMessage } from '../../pool/write-message.ts';
-import type { Id, MessageMarks } from '../../view/entries.ts';
+import type { Aggregations, Id } from '../../view/entries.ts';
 import type { Reaction, reactions } from './api.ts';
 import { failed } from './api.ts';
 import { asEmoji } from './emoji.ts';
@@ -28,10 +28,10 @@ const REACTION = relationKind('reaction', {
 export function start(): DevicePluginOf<typeof reactions> {
   return {
     pool: (openPool) => ({
-      marker: {
+      aggregator: {
         relations: [REACTION],
         fields: ['reactions', 'moreReactions'],
-        mark: (message) => mark(openPool, message),
+        aggregate: (message) => aggregate(openPool, message),
       },
       actions: { react: (entryId, emoji, isOn) => react(openPool, entryId, emoji, isOn) },
     }),
@@ -53,10 +53,10 @@ function react(openPool: PoolForReactions, entryId: Id, typed: string, isOn: boo
   });
 }
 
-function mark(
+function aggregate(
   { rules, authors }: PoolForReactions,
   { relations }: MessageWithRelations,
-): MessageMarks {
+): Aggregations {
   if (relations.length === 0) return {};
   const byEmoji = new Map<string, Set<string>>();
   for (const { value, user, key } of relations.filter(REACTION.has)) {

@@ -5,7 +5,7 @@ import { inPool, onDevice } from '../../engine/feature.ts';
 import type { Id } from '../../view/entries.ts';
 
 declare module '../../view/entries.ts' {
-  interface MessageMarks {
+  interface Aggregations {
     /** The other members who say that they have seen it. Only for this person's messages, and those with `importance`. */
     readonly seenBy?: readonly Id[];
   }

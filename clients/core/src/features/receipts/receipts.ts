@@ -5,14 +5,14 @@ import { Soon } from '../../base/soon.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
 import type { Acted, DevicePluginOf, PoolPluginOf } from '../../engine/feature.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
-import type { Marker, MessageWithRelations } from '../../pool/relations/marked-entry.ts';
+import type { Aggregator, MessageWithRelations } from '../../pool/relations/aggregate-entry.ts';
 import { relationKind } from '../../pool/relations/relations.ts';
-import type { Lengths } from '../../pool/unread/read-marks.ts';
+import type { Lengths } from '../../pool/unread/read-markers.ts';
 import { withMessage } from '../../pool/write-message.ts';
 import type { StoredRecord } from '../../records/logs/device-log.ts';
 import { deviceOf } from '../../records/logs/device-log.ts';
 import { recordPlace } from '../../records/logs/entry-id.ts';
-import type { Id, MessageMarks } from '../../view/entries.ts';
+import type { Aggregations, Id } from '../../view/entries.ts';
 import type { receipts } from './api.ts';
 import { SEEN_DELAY_MS, SEEN_MEMBERS_MAX } from './limits.ts';
 import { SeenLengths, seenBodies } from './seen.ts';
@@ -33,10 +33,10 @@ export function start(_: FeatureContext, { values }: SignIn): DevicePluginOf<typ
 
 class Receipts implements PoolPluginOf<typeof receipts> {
   readonly readers = [{ add: (record: StoredRecord) => this.#add(record) }];
-  readonly marker: Marker = {
+  readonly aggregator: Aggregator = {
     relations: [ACKNOWLEDGE],
     fields: ['seenBy'],
-    mark: (message) => this.#mark(message),
+    aggregate: (message) => this.#aggregate(message),
   };
   readonly actions = { markSeen: (entryId: Id) => this.#acknowledge(entryId) };
   readonly #openPool: OpenPool;
@@ -60,13 +60,19 @@ class Receipts implements PoolPluginOf<typeof receipts> {
     const { authors, entries, userId } = this.#openPool;
     this.#seen.add(record, authors.authorOf, (logKey, from, to) => {
       const isOwn = authors.userOf(deviceOf(logKey)) === userId;
-      entries.marks.outdateRange(logKey, [from, to], isOwn ? 'all' : 'kept');
+      entries.aggregations.outdateRange(logKey, [from, to], isOwn ? 'all' : 'kept');
     });
   }
 
   /** [CON-3] */
-  #mark({ entry, origin, relations, lastEdit, marks }: MessageWithRelations): MessageMarks {
-    const isImportant = marks.importance !== undefined;
+  #aggregate({
+    entry,
+    origin,
+    relations,
+    lastEdit,
+    aggregations,
+  }: MessageWithRelations): Aggregations {
+    const isImportant = aggregations.importance !== undefined;
     if (entry.whisperTo !== undefined || !(entry.mine || isImportant)) return {};
     const { authors, keeping } = this.#openPool;
     // History counts as read without having been on a screen.
@@ -106,11 +112,11 @@ class Receipts implements PoolPluginOf<typeof receipts> {
     const author = authors.userOf(deviceOf(logKey)) ?? userId;
     if (author === userId || ignored.isBlocked(author) || logs.isSecond(logKey)) return false;
     if (members.all().size <= SEEN_MEMBERS_MAX) return true;
-    return entries.marks.kept().some((entry) => {
+    return entries.aggregations.kept().some((entry) => {
       const { id, importance, seenBy = [] } = entry;
       const isEdited = entry.kind === 'text' && entry.versions !== undefined;
       if (!importance || isEdited || recordPlace(id)[0] !== logKey) return false;
-      const written = entries.marks.writtenOf(id);
+      const written = entries.aggregations.writtenOf(id);
       return !seenBy.includes(userId) && !(written && keeping.isHistoryFor(deviceId, written));
     });
   }

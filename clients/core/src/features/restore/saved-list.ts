@@ -16,7 +16,7 @@ import { hasUnreadBox } from '../../mailbox/pool-boxes.ts';
 import { NotNow } from '../../mailbox/task.ts';
 import type { ListedPool, OpenPool } from '../../pool/open-pool.ts';
 import { listedPools, ORDER_SECTION, orderKey, PoolValues } from '../../pool/pool-values.ts';
-import { isTextOrFile } from '../../pool/relations/marked-entry.ts';
+import { isTextOrFile } from '../../pool/relations/aggregate-entry.ts';
 import type { Id } from '../../view/entries.ts';
 import { isMinorChange } from '../../view/is-minor-change.ts';
 import type { PoolView } from '../../view/pool.ts';

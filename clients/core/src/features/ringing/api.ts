@@ -17,7 +17,7 @@ export interface Ring {
 }
 
 declare module '../../view/entries.ts' {
-  interface MessageMarks {
+  interface Aggregations {
     /** The text stands for a call. Versions without ringing show only that text. */
     readonly ring?: Ring;
   }

@@ -13,12 +13,12 @@ import {
   isTextOrFile,
   type Message,
   type MessageWithRelations,
-} from '../../pool/relations/marked-entry.ts';
+} from '../../pool/relations/aggregate-entry.ts';
 import { relationKind } from '../../pool/relations/relations.ts';
 import { prepareMessage, withMessage } from '../../pool/write-message.ts';
 import { recordPlace } from '../../records/logs/entry-id.ts';
 import { relation } from '../../records/logs/record-batch.ts';
-import type { Id, MessageMarks } from '../../view/entries.ts';
+import type { Aggregations, Id } from '../../view/entries.ts';
 import type { PoolView } from '../../view/pool.ts';
 import { isQuietNow, levelOf } from '../notifications/news.ts';
 import type { Ring, ringing } from './api.ts';
@@ -68,10 +68,10 @@ export function start(engine: FeatureContext): DevicePluginOf<typeof ringing> {
     pool: (openPool) => {
       const calls = new PoolRinging(engine, openPool, rung);
       return {
-        marker: {
+        aggregator: {
           relations: [RING, RING_TIME],
           fields: ['ring', 'isFixed'],
-          mark: (it) => calls.mark(it),
+          aggregate: (it) => calls.aggregate(it),
         },
         view: () => calls.shown,
         isBusy: () => calls.shown.incomingCall !== undefined,
@@ -86,7 +86,7 @@ export function start(engine: FeatureContext): DevicePluginOf<typeof ringing> {
     onOnline: () => {
       for (const openPool of engine.openPools.values())
         for (const { id, timeMs } of openPool.entries.newest())
-          if (isRecent(timeMs, engine.session.nowMs())) markAgain(openPool, id);
+          if (isRecent(timeMs, engine.session.nowMs())) aggregateAgain(openPool, id);
     },
   };
 }
@@ -112,7 +112,7 @@ class PoolRinging {
     if (this.#heard.size > 0) this.#soon.request();
   }
 
-  mark({ entry, origin, relations }: MessageWithRelations): MessageMarks {
+  aggregate({ entry, origin, relations }: MessageWithRelations): Aggregations {
     const call = { caller: entry.author.userId, steps: relations.filter(RING.has) };
     if (entry.kind !== 'text' || !isCall(call)) return {};
     const { members, userId, authors } = this.#openPool;
@@ -175,7 +175,7 @@ class PoolRinging {
     const heardMs = this.#engine.platform.clock.nowMs();
     const heard: Heard = { entryId, timeMs, heardMs, caller: 'unknown', written: new Set() };
     this.#heard.set(author.userId, heard);
-    if (before !== undefined) markAgain(this.#openPool, before.entryId);
+    if (before !== undefined) aggregateAgain(this.#openPool, before.entryId);
     this.#soon.request();
   }
 
@@ -205,7 +205,7 @@ class PoolRinging {
         if (heard.caller === 'there' || entry.deviceId === openPool.deviceId) heard.caller = 'gone';
       } else if (heard.caller === 'unknown') heard.caller = 'there';
       if (ring.untilMs !== undefined && this.#untilMs(entry) === undefined)
-        markAgain(openPool, entry.id);
+        aggregateAgain(openPool, entry.id);
     }
     const calls = this.#calls();
     for (const { heard, ring } of calls) this.#time(heard, ring);
@@ -337,8 +337,8 @@ function write(openPool: OpenPool, entryId: Id, step: Step): Acted {
 }
 
 /** The mark of a call depends on the time and on who is in the call, and no note says that those have changed. */
-function markAgain(openPool: OpenPool, entryId: Id): void {
+function aggregateAgain(openPool: OpenPool, entryId: Id): void {
   const [logKey, seq] = recordPlace(entryId);
-  openPool.entries.marks.outdateRange(logKey, [seq, seq + 1], 'all');
+  openPool.entries.aggregations.outdateRange(logKey, [seq, seq + 1], 'all');
   openPool.changed();
 }

@@ -55,7 +55,7 @@ async function showAround(
   timeMs: number,
 ): Promise<void> {
   const { entries, keeping } = openPool;
-  const { window, marks } = entries;
+  const { window, aggregations } = entries;
   do await index.read(1, keeping.deletedBeforeMs);
   while (index.progress.read < index.progress.stored && !window.isClosed);
   const { startMs } = keeping;
@@ -64,7 +64,7 @@ async function showAround(
   await window.earlier.show(span, async () => {
     await openPool.logs.reader.showAt(messages.map(({ logKey, seq }) => [logKey, seq]));
     const ids = messages.map(({ logKey, seq }) => entryId(logKey, seq));
-    await index.readRelations(ids.flatMap((id) => marks.idsWithUnreadRelations(id)));
+    await index.readRelations(ids.flatMap((id) => aggregations.idsWithUnreadRelations(id)));
   });
 }
 

@@ -6,7 +6,7 @@ import { foldText } from '../../base/text/fold-text.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import type { DevicePluginOf } from '../../engine/feature.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
-import { isTextOrFile, type Message } from '../../pool/relations/marked-entry.ts';
+import { isTextOrFile, type Message } from '../../pool/relations/aggregate-entry.ts';
 import { deviceOf } from '../../records/logs/device-log.ts';
 import { entryId, entryPrefix, recordPlace } from '../../records/logs/entry-id.ts';
 import type { Summary } from '../../records/logs/log-summaries.ts';

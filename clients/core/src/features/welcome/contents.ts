@@ -2,7 +2,7 @@
 
 import { toHex } from '@rockpool/protocol';
 import type { OpenPool } from '../../pool/open-pool.ts';
-import { isTextOrFile, type Message } from '../../pool/relations/marked-entry.ts';
+import { isTextOrFile, type Message } from '../../pool/relations/aggregate-entry.ts';
 import {
   isStanding,
   recordToPassOn,
@@ -65,10 +65,10 @@ export class Contents {
   /** The most important first: old pins and running events, the messages from the newest on, and then answers. */
   async recent(): Promise<readonly Content[]> {
     const { entries } = this.#openPool;
-    entries.marks.refresh();
+    entries.aggregations.refresh();
     const newest = newestForAll(entries.newest());
     const older = newestForAll(
-      entries.marks.kept().filter(({ id }) => !newest.some((it) => it.id === id)),
+      entries.aggregations.kept().filter(({ id }) => !newest.some((it) => it.id === id)),
     );
     const [before, noted] = [this.#messages, this.#noted];
     [this.#messages, this.#noted] = [new Map(), new Set()];

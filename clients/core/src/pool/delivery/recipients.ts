@@ -12,7 +12,7 @@ import type { Entry } from '../../view/entries.ts';
 import type { Delivery, MemberView } from '../../view/pool.ts';
 import { DELIVERY_ENTRIES_MAX } from '../limits.ts';
 import type { Members } from '../members/members.ts';
-import { isTextOrFile } from '../relations/marked-entry.ts';
+import { isTextOrFile } from '../relations/aggregate-entry.ts';
 import type { Deliveries } from './deliveries.ts';
 
 export class Recipients {

@@ -32,9 +32,9 @@ import { membershipItem } from '../members/membership-change.ts';
 import { type People, withNames } from '../members/people.ts';
 import { PoolNames } from '../members/pool-names.ts';
 import type { RecordAuthors } from '../members/record-authors.ts';
-import { EntryMarks } from '../relations/entry-marks.ts';
-import type { Origin } from '../relations/marked-entry.ts';
-import { isTextOrFile } from '../relations/marked-entry.ts';
+import type { Origin } from '../relations/aggregate-entry.ts';
+import { isTextOrFile } from '../relations/aggregate-entry.ts';
+import { EntryAggregations } from '../relations/entry-aggregations.ts';
 import { StoredMessages } from '../relations/stored-messages.ts';
 import type { Keeping } from '../rules/keeping.ts';
 import type { Rules, Written } from '../rules/rules.ts';
@@ -101,7 +101,7 @@ export interface PoolEntriesDeps {
 export class PoolEntries {
   readonly files: PoolFiles;
   readonly window: EntryWindow;
-  readonly marks: EntryMarks;
+  readonly aggregations: EntryAggregations;
   readonly stored: StoredMessages;
   /** Which records the other devices store. */
   readonly holders: RecordHolders;
@@ -132,7 +132,7 @@ export class PoolEntries {
       startMs: () => deps.keeping.startMs,
       // The window could not read a loose message again.
       isKept: (entry) =>
-        this.marks.isKept(entry) || logs().looseAt(recordPlace(entry.id)) !== undefined,
+        this.aggregations.isKept(entry) || logs().looseAt(recordPlace(entry.id)) !== undefined,
       onDropped: (id) => this.#forget(id),
       changed: deps.changed,
       failed: deps.failed,
@@ -171,18 +171,18 @@ export class PoolEntries {
     this.#renameLines = new RenameLines(lines);
     this.settingLines = new SettingLines({ ...lines, naming }, deps);
     this.files = this.#createFiles();
-    this.marks = this.#createMarks();
+    this.aggregations = this.#createAggregations();
     this.stored = new StoredMessages({
       logs,
       find: (id) => this.find(id),
       entryOf: (record, quote) => {
         const { entry, file } = bareEntry(this.#records, record) ?? {};
         if (entry === undefined || file !== undefined) return undefined;
-        return this.marks.markOnce(entry, this.#originOf(record, entry), quote);
+        return this.aggregations.aggregateOnce(entry, this.#originOf(record, entry), quote);
       },
-      idsWithUnreadRelations: (id) => this.marks.idsWithUnreadRelations(id),
+      idsWithUnreadRelations: (id) => this.aggregations.idsWithUnreadRelations(id),
       addRelations: (records) => {
-        for (const record of records) this.marks.addRecord(record);
+        for (const record of records) this.aggregations.addRecord(record);
       },
     });
   }
@@ -211,10 +211,10 @@ export class PoolEntries {
     });
   }
 
-  #createMarks(): EntryMarks {
+  #createAggregations(): EntryAggregations {
     const { platform, members, authors, rules, nowMs, changed } = this.#deps;
     const notRead = logOf(platform, 'pool').warning('An older message could not be read.');
-    return new EntryMarks({
+    return new EntryAggregations({
       ...authors,
       // Of an owner's unconfirmed notes only deletions are read, and their lines must still say who has deleted.
       isByOwner: (record) => authors.citesOwnership(record),
@@ -254,7 +254,7 @@ export class PoolEntries {
 
   /** Finds texts only while they are among the newest. */
   find(id: string): Entry | undefined {
-    this.marks.refresh();
+    this.aggregations.refresh();
     return this.#timeline.find(id);
   }
 
@@ -267,7 +267,7 @@ export class PoolEntries {
 
   /** Adds a record that is not stored yet. A name or a private message in it counts only once the record is stored. */
   addEarly(record: StoredRecord, isNew = true): Entry | undefined {
-    this.marks.addRecord(record);
+    this.aggregations.addRecord(record);
     const item = this.isShown(record) ? undefined : this.#publicItem(record);
     this.#insert(item === undefined ? [] : [item]);
     if (item !== undefined && isNew) this.window.onArrived(item);
@@ -277,7 +277,7 @@ export class PoolEntries {
   /** Adds records from the store, unless their entries are here. */
   addStored(records: readonly StoredRecord[]): void {
     this.#addNames(records, true);
-    for (const record of records) this.marks.addRecord(record);
+    for (const record of records) this.aggregations.addRecord(record);
     const byId = new Map(records.map((it) => [entryId(it.logKey, it.header.seq), it]));
     const unknown = [...byId.values()].filter((record) => !this.isShown(record));
     this.#insert(unknown.flatMap((record) => this.#publicItem(record) ?? []).map(markStored));
@@ -322,7 +322,7 @@ export class PoolEntries {
     if (bare === undefined) return undefined;
     const origin = this.#originOf(record, bare.entry, whisper);
     if (bare.file === undefined)
-      return { key: origin.key, entry: this.marks.add(bare.entry, origin) };
+      return { key: origin.key, entry: this.aggregations.add(bare.entry, origin) };
     const { id, author } = bare.entry;
     const transfer = this.files.add(id, {
       ...bare.file,
@@ -331,7 +331,10 @@ export class PoolEntries {
       isAutomatic: !this.#deps.ignored.isBlocked(author.userId),
       whispered: whisper && { from: author.userId, to: toHex(whisper.to) },
     });
-    return { key: origin.key, entry: this.marks.add<Entry>({ ...bare.entry, transfer }, origin) };
+    return {
+      key: origin.key,
+      entry: this.aggregations.add<Entry>({ ...bare.entry, transfer }, origin),
+    };
   }
 
   #originOf(record: StoredRecord, entry: BareEntry['entry'], whisper?: WhisperContent): Origin {
@@ -353,7 +356,7 @@ export class PoolEntries {
     if (body?.kind !== 'moved') return;
     const logKey = logKeyOf(record.header.device, body.to[0]);
     for (const [at, id] of body.from.entries()) {
-      this.marks.onMoved(entryId(logKey, body.to[1] + at), toHex(id));
+      this.aggregations.onMoved(entryId(logKey, body.to[1] + at), toHex(id));
     }
   }
 
@@ -367,7 +370,7 @@ export class PoolEntries {
   remove(record: StoredRecord): void {
     this.#names.remove(record);
     this.#showNewNames();
-    this.marks.removeRecord(record, toHex(record.id));
+    this.aggregations.removeRecord(record, toHex(record.id));
     this.#remove([entryId(record.logKey, record.header.seq)]);
   }
 
@@ -389,7 +392,7 @@ export class PoolEntries {
   cut(logKey: string, length: number): void {
     this.#names.cut(logKey, length);
     this.#showNewNames();
-    this.marks.cut(logKey, length);
+    this.aggregations.cut(logKey, length);
     const ids = this.#timeline.items().map(({ entry }) => entry.id);
     this.#remove(
       ids.filter((id) => {
@@ -408,7 +411,7 @@ export class PoolEntries {
     const expired = old.filter((entry) => isTextOrFile(entry) || entry.kind === 'retracted');
     if (expired.length === 0) return [];
     // A new rule outdates marks, and an entry that leaves with outdated marks is read again.
-    this.marks.refresh();
+    this.aggregations.refresh();
     const ids = expired.map(({ id }) => id);
     this.#remove(ids);
     return ids;
@@ -418,7 +421,7 @@ export class PoolEntries {
   removeWithheldLines(): void {
     const { keeping, self } = this.#deps;
     const isWithheld = ({ kind, mine, id }: Entry) => {
-      const written = kind === 'retracted' && !mine ? this.marks.writtenOf(id) : undefined;
+      const written = kind === 'retracted' && !mine ? this.aggregations.writtenOf(id) : undefined;
       return written !== undefined && keeping.isHiddenFrom(toHex(self.device), written);
     };
     this.#remove(
@@ -440,7 +443,7 @@ export class PoolEntries {
   }
 
   #forget(id: string): void {
-    this.marks.remove(id);
+    this.aggregations.remove(id);
     this.#deps.privateMessages()?.onRemoved(id);
   }
 
@@ -471,7 +474,7 @@ export class PoolEntries {
     });
     if (remainingSteps < 0) this.#recountAll();
     if (!isSecondStored) return;
-    this.marks.outdateUnreached();
+    this.aggregations.outdateUnreached();
     this.#deps.privateMessages()?.onStored();
   }
 
@@ -481,14 +484,14 @@ export class PoolEntries {
 
   forgetHolder(device: string): void {
     this.holders.forget(device);
-    this.marks.outdateAll();
+    this.aggregations.outdateAll();
     this.#recountAll();
     this.#deps.changed();
   }
 
   /** Counts the copies of the entries again if a device has renewed its keys or is not in use any more. */
   devicesChanged(): void {
-    this.marks.outdateUnreached();
+    this.aggregations.outdateUnreached();
     if (this.holders.devicesChanged()) this.#recountAll();
     else this.recountPrivate();
   }
@@ -496,7 +499,7 @@ export class PoolEntries {
   onRulesChanged(sinceMs: number): void {
     this.#renameLines.onRulesChanged();
     this.settingLines.update();
-    this.marks.onRulesChanged(sinceMs);
+    this.aggregations.onRulesChanged(sinceMs);
     this.#recountAll();
   }
 
@@ -524,9 +527,9 @@ export class PoolEntries {
     const position = recordPlace(entry.id);
     const to = entry.mine && isTextOrFile(entry) ? entry.whisperTo?.userId : undefined;
     if (to !== undefined) return this.#deps.privateMessages()?.copiesOf(position, to) ?? 0;
-    const written = this.marks.writtenOf(entry.id);
+    const written = this.aggregations.writtenOf(entry.id);
     // A device that lacks the newest edit shows another text.
-    const edit = this.marks.editOf(entry.id);
+    const edit = this.aggregations.editOf(entry.id);
     const places = edit === undefined ? [position] : [position, edit];
     return Math.min(...places.map((place) => this.#copiesWithBody(place, written)));
   }
@@ -569,7 +572,7 @@ export class PoolEntries {
   onMembersChanged(users: readonly string[]): void {
     this.#names.onMembersChanged(users);
     this.#showNewNames();
-    this.marks.onMembersChanged();
+    this.aggregations.onMembersChanged();
   }
 
   /** Shows the new names of these users in all entries. */
@@ -577,7 +580,7 @@ export class PoolEntries {
     const rename = <E extends Entry>(entry: E): E => withNames(entry, users, this.people);
     this.#timeline.updateAll(rename);
     this.#fileEntries.updateAll(rename);
-    this.marks.onRenamed();
+    this.aggregations.onRenamed();
     this.files.showSources();
   }
 

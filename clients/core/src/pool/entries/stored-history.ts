@@ -4,7 +4,7 @@ import type { Bytes } from '@rockpool/protocol';
 import type { Scope } from '../../base/scope.ts';
 import type { Swarm } from '../../blocks/files/swarm.ts';
 import type { PoolLogs } from '../../records/logs/pool-logs.ts';
-import { markOfRoot, type PlacedOffer } from '../../records/logs/record-index.ts';
+import { type PlacedOffer, tagOfRoot } from '../../records/logs/record-index.ts';
 import type { EntryWindow } from './entry-window.ts';
 
 export interface StoredHistoryDeps {
@@ -64,7 +64,7 @@ export class StoredHistory {
   async readOffersOf(root: Bytes): Promise<void> {
     await this.read;
     const { reader } = this.#deps.logs;
-    if (this.hasUnreadFiles) await reader.showAt(await reader.positionsOf(markOfRoot(root)));
+    if (this.hasUnreadFiles) await reader.showAt(await reader.positionsOf(tagOfRoot(root)));
   }
 
   /** A download must go on at the next start, however old its offer is. */
@@ -88,7 +88,7 @@ export class StoredHistory {
 
   async #readSettled(): Promise<void> {
     this.#settled = 'reading';
-    await this.#readPages(this.#deps.logs.reader.showMarked('settled'));
+    await this.#readPages(this.#deps.logs.reader.showTagged('settled'));
     this.#settled = 'read';
     this.#deps.onEnd();
   }

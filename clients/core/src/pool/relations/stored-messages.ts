@@ -5,7 +5,7 @@ import { positionOf, type StoredRecord } from '../../records/logs/device-log.ts'
 import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
 import type { PoolLogs } from '../../records/logs/pool-logs.ts';
 import type { Entry, Quote } from '../../view/entries.ts';
-import { quoteOf } from './marked-entry.ts';
+import { quoteOf } from './aggregate-entry.ts';
 
 export interface StoredMessagesDeps {
   logs(): PoolLogs;

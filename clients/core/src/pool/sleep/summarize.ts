@@ -6,7 +6,7 @@ import { isMinorChange } from '../../view/is-minor-change.ts';
 import type { PoolView } from '../../view/pool.ts';
 import { EXPIRY_ASLEEP_MS, EXPIRY_CHECK_MS, SLEEP_MAX_MS } from '../limits.ts';
 import type { PoolInstance } from '../pool-instance.ts';
-import { isTextOrFile } from '../relations/marked-entry.ts';
+import { isTextOrFile } from '../relations/aggregate-entry.ts';
 import { DAY_MS } from '../rules/rules.ts';
 import { isUnread } from '../unread/is-unread.ts';
 import { hasAllRecords } from './exchange-needs.ts';

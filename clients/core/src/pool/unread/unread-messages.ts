@@ -12,7 +12,7 @@ import type { PoolLogs } from '../../records/logs/pool-logs.ts';
 import type { Entry } from '../../view/entries.ts';
 import type { PoolView } from '../../view/pool.ts';
 import { AbsentMessages } from './absent-messages.ts';
-import { type Lengths, type MarkValues, ReadMarks } from './read-marks.ts';
+import { type Lengths, type MarkerValues, ReadMarkers } from './read-markers.ts';
 import { has, type Run, type Runs, sizeOf, within, withoutRun, withRun } from './runs.ts';
 import {
   absentRow,
@@ -28,7 +28,7 @@ export interface UnreadMessagesDeps {
   readonly platform: Platform;
   readonly writer: RowWriter;
   readonly pool: Ref;
-  readonly values: MarkValues;
+  readonly values: MarkerValues;
   logs(): PoolLogs;
   /** Whether an entry counts as unread until it is shown. */
   isNews(entry: Entry | undefined): entry is Entry;
@@ -42,7 +42,7 @@ type UnreadView = Pick<PoolView, 'unread' | 'unreadRuns'>;
 
 export class UnreadMessages {
   readonly #deps: UnreadMessagesDeps;
-  readonly #marks: ReadMarks;
+  readonly #markers: ReadMarkers;
   readonly #byLog = new Map<string, Runs>();
   /** By log key: the messages that have come to count as read since the start, by the marks of other devices. */
   readonly #readElsewhere = new Map<string, Runs>();
@@ -60,7 +60,7 @@ export class UnreadMessages {
   constructor(deps: UnreadMessagesDeps) {
     this.#deps = deps;
     this.#saveNews = new Soon(deps.platform.clock, 0, () => this.save());
-    this.#marks = new ReadMarks(deps.values);
+    this.#markers = new ReadMarkers(deps.values);
   }
 
   /** Returns the same object until something changes. */
@@ -75,15 +75,15 @@ export class UnreadMessages {
   async load(): Promise<void> {
     const { platform, pool } = this.#deps;
     const { logs, readHere, reused, absent, former } = await loadUnread(platform.store, pool[1]);
-    for (const [logKey, runs] of readHere) this.#marks.readHere.set(logKey, runs);
+    for (const [logKey, runs] of readHere) this.#markers.readHere.set(logKey, runs);
     for (const [logKey, runs] of reused)
-      for (const run of runs) this.#marks.addVacated(logKey, run);
+      for (const run of runs) this.#markers.addVacated(logKey, run);
     for (const [logKey, runs] of logs) this.#byLog.set(logKey, runs);
     for (const [logKey, runs] of absent) this.#absent.byLog.set(logKey, runs);
     this.#former = former;
     this.#hasFormerRows = former !== undefined;
     this.#view = undefined;
-    this.onMarksChanged();
+    this.onAggregationsChanged();
   }
 
   get needsMigration(): boolean {
@@ -113,7 +113,7 @@ export class UnreadMessages {
 
   /** A record of somebody else has arrived that is a message, but cannot be shown, or not yet. */
   addAbsent([logKey, seq]: Position): void {
-    if (has(this.#marks.of(logKey), seq)) return;
+    if (has(this.#markers.of(logKey), seq)) return;
     this.#absent.add(logKey, [seq, seq + 1]);
     this.#onAbsentChanged();
   }
@@ -133,7 +133,7 @@ export class UnreadMessages {
   #add(id: string): void {
     const [logKey, seq] = recordPlace(id);
     if (this.#onScreen) this.#readUpTo(logKey, [seq, seq + 1]);
-    if (!has(this.#marks.of(logKey), seq))
+    if (!has(this.#markers.of(logKey), seq))
       this.#set(logKey, withRun(this.#byLog.get(logKey) ?? [], [seq, seq + 1]));
     else if (!this.#onScreen) this.#trackReadElsewhere(logKey, [[seq, seq + 1]]);
   }
@@ -151,7 +151,7 @@ export class UnreadMessages {
 
   /** A restored device has moved a record. If it was read here, so are its copies, but not the record that takes its place. */
   onReplaced([logKey, seq]: Position, copies: readonly Position[]): void {
-    if (!this.#marks.vacate(logKey, seq)) return;
+    if (!this.#markers.vacate(logKey, seq)) return;
     for (const [key, at] of copies) this.#read(key, [at, at + 1]);
     this.#saveSoon();
   }
@@ -162,17 +162,17 @@ export class UnreadMessages {
    */
   judgeVacated(): void {
     const logs = this.#deps.logs();
-    for (const logKey of this.#marks.logsWithVacated) {
+    for (const logKey of this.#markers.logsWithVacated) {
       const { newest, length = 0 } = logs.log(logKey) ?? {};
       // Until then, this device may have the moved records there.
       if (newest === undefined || !logs.hasMoved(logKey) || logs.isMoved(logKey, newest.id))
         continue;
-      const vacated = within(this.#marks.vacated(logKey), [[0, length]]);
+      const vacated = within(this.#markers.vacated(logKey), [[0, length]]);
       const doubted = within(vacated, this.#readElsewhere.get(logKey) ?? []);
       const unread = doubted.reduce(withRun, this.#byLog.get(logKey) ?? []);
       if (doubted.length > 0) this.#set(logKey, unread);
       for (const run of [...unread, ...this.#absent.of(logKey)].reduce(withoutRun, vacated)) {
-        this.#marks.addReadAgain(logKey, run);
+        this.#markers.addReadAgain(logKey, run);
         this.#saveSoon();
       }
     }
@@ -230,16 +230,16 @@ export class UnreadMessages {
   }
 
   /** Subtracts what the person has read on other devices. */
-  onMarksChanged(): void {
-    if (this.#marks.update()) this.#saveSoon();
+  onAggregationsChanged(): void {
+    if (this.#markers.update()) this.#saveSoon();
     for (const [logKey, runs] of this.#byLog) {
-      const read = within(runs, this.#marks.of(logKey));
+      const read = within(runs, this.#markers.of(logKey));
       if (read.length > 0) this.#trackReadElsewhere(logKey, read);
       this.#set(logKey, read.reduce(withoutRun, runs));
     }
     this.judgeVacated();
     for (const logKey of [...this.#absent.byLog.keys()]) {
-      for (const run of this.#marks.of(logKey))
+      for (const run of this.#markers.of(logKey))
         if (this.#absent.remove(logKey, run)) this.#onAbsentChanged();
     }
   }
@@ -262,7 +262,7 @@ export class UnreadMessages {
 
   #read(logKey: string, run: Run): void {
     for (const shown of this.#absent.of(logKey).reduce(withoutRun, [run]))
-      if (this.#marks.add(logKey, shown)) this.#saveSoon();
+      if (this.#markers.add(logKey, shown)) this.#saveSoon();
     this.remove(logKey, run);
   }
 
@@ -298,7 +298,7 @@ export class UnreadMessages {
     const stored = [...this.#byLog].map(
       ([key, runs]) => [key, withoutRun(runs, [logs().reachOf(key), Infinity])] as const,
     );
-    const row = unreadRow(stored, [...this.#marks.readHere]);
+    const row = unreadRow(stored, [...this.#markers.readHere]);
     const writes = [writer.put(rowKeys.unreadRuns(pool), row)];
     if (!this.#isAbsentSaved) {
       this.#isAbsentSaved = true;
@@ -326,6 +326,6 @@ export class UnreadMessages {
       const [absent, first] = [this.#absent.of(key), logs().missingBodies.first(key)];
       return has(absent, first) ? absent : withRun(absent, [first, Infinity]);
     };
-    onRead(this.#marks.share(withoutNews, absentIn));
+    onRead(this.#markers.share(withoutNews, absentIn));
   }
 }

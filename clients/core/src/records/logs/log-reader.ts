@@ -7,7 +7,7 @@ import type { Position, StoredRecord } from './device-log.ts';
 import type { KeptBodies } from './kept-bodies.ts';
 import type { Summaries } from './log-summaries.ts';
 import type { PoolLog } from './pool-log.ts';
-import { type Mark, markOf, type PlacedOffer } from './record-index.ts';
+import { type PlacedOffer, type Tag, tagOf } from './record-index.ts';
 import { secondBodyOf } from './second-body.ts';
 
 export interface LogReaderDeps {
@@ -77,7 +77,7 @@ export class LogReader {
   /** The records that have a name or a picture, or say how to read others. */
   async readState(): Promise<readonly StoredRecord[]> {
     const pages: (readonly StoredRecord[])[] = [];
-    for await (const [log, page] of this.#marked('state')) pages.push(await log.readAt(page));
+    for await (const [log, page] of this.#tagged('state')) pages.push(await log.readAt(page));
     return pages.flat();
   }
 
@@ -88,14 +88,14 @@ export class LogReader {
   }
 
   /** The positions of the records with a mark, log by log, in the order of their seq. */
-  async positionsOf(mark: Mark): Promise<readonly Position[]> {
-    return (await Promise.all(this.#deps.logs.map((log) => log.marked(mark)))).flat();
+  async positionsOf(tag: Tag): Promise<readonly Position[]> {
+    return (await Promise.all(this.#deps.logs.map((log) => log.tagged(tag)))).flat();
   }
 
   /** The positions of the records with a mark, a page at a time. */
-  async *#marked(mark: Mark): AsyncIterable<readonly [PoolLog, readonly Position[]]> {
+  async *#tagged(tag: Tag): AsyncIterable<readonly [PoolLog, readonly Position[]]> {
     for (const log of this.#deps.logs) {
-      const positions = await log.marked(mark);
+      const positions = await log.tagged(tag);
       for (let to = positions.length; to > 0; to -= RECORDS_PER_READ) {
         yield [log, positions.slice(Math.max(0, to - RECORDS_PER_READ), to)];
       }
@@ -103,8 +103,8 @@ export class LogReader {
   }
 
   /** Shows the records with a mark, and pauses after each page. */
-  async *showMarked(mark: Mark): AsyncIterable<void> {
-    for await (const [log, page] of this.#marked(mark)) {
+  async *showTagged(tag: Tag): AsyncIterable<void> {
+    for await (const [log, page] of this.#tagged(tag)) {
       await log.readAt(page, this.show);
       yield;
     }
@@ -112,7 +112,7 @@ export class LogReader {
 
   /** [FILE-26] Deleting or moving an offer removes this mark. */
   async isSettled(position: Position): Promise<boolean> {
-    return (await this.#logOf(position[0])?.isMarked('settled', position)) === true;
+    return (await this.#logOf(position[0])?.isTagged('settled', position)) === true;
   }
 
   /** Like `PoolLog.settle`. */
@@ -126,8 +126,8 @@ export class LogReader {
    */
   async *readRest(): AsyncIterable<void> {
     const { logs, bodies } = this.#deps;
-    yield* this.showMarked('file');
-    for await (const [log, page] of this.#marked('open')) {
+    yield* this.showTagged('file');
+    for await (const [log, page] of this.#tagged('open')) {
       const records = await log.readAt(page, this.show);
       for (const body of records.map(secondBodyOf)) {
         if (body?.kind === 'retract') bodies.carryOut(body.of);
@@ -135,12 +135,12 @@ export class LogReader {
       await Promise.all(logs.map((each) => each.settled()));
       const done = records.filter((record) => !bodies.isMissing(record));
       // The store logs its failure, and the marks are removed at the next start.
-      await log.removeMarks('open', done).catch(() => {});
+      await log.removeTags('open', done).catch(() => {});
       yield;
     }
     for (const log of logs) {
       while (!log.isIndexed) {
-        await log.indexPage((records) => this.show(records, (it) => markOf(it) !== undefined));
+        await log.indexPage((records) => this.show(records, (it) => tagOf(it) !== undefined));
         yield;
       }
     }

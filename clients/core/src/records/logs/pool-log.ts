@@ -16,7 +16,7 @@ import { LooseRecords } from './loose-records.ts';
 import { OwnLog } from './own-log.ts';
 import type { IsFromAuthor, PoolLogDeps, RecordSource, RecordsResult } from './pool-log-deps.ts';
 import { ReceivedRecords } from './received-records.ts';
-import { type Mark, markOf, type PlacedOffer } from './record-index.ts';
+import { type PlacedOffer, type Tag, tagOf } from './record-index.ts';
 import { StoredLogs, type StoreRows } from './stored-logs.ts';
 import { VouchedRecords } from './vouched-records.ts';
 
@@ -92,14 +92,14 @@ export class PoolLog {
    * Like `read`, but skips records with the mark, and may reach further back to return as many unmarked ones. The first record of
    * the result shows how far back it has read, and may have the mark.
    */
-  readWithout(mark: Mark, logKey: string, from: number, to: number, use: Use) {
+  readWithout(tag: Tag, logKey: string, from: number, to: number, use: Use) {
     return this.#reading(async () => {
       const log = this.log(logKey);
       if (log === undefined || to <= from) return [];
       const start = Math.floor((to - 1) / 1000) * 1000;
-      const marked = await this.#stored.index.markedFrom(mark, logKey, start);
+      const tagged = await this.#stored.index.taggedFrom(tag, logKey, start);
       const wanted = positionsIn(logKey, start, to)
-        .filter(([, seq]) => seq === start || !marked.has(seq))
+        .filter(([, seq]) => seq === start || !tagged.has(seq))
         .slice(from - to);
       const records = await this.#at(wanted);
       // `read` mends a log whose rows are damaged.
@@ -138,31 +138,29 @@ export class PoolLog {
     ]);
   }
 
-  marked(mark: Mark): Promise<readonly Position[]> {
+  tagged(tag: Tag): Promise<readonly Position[]> {
     return this.#enqueue(async () => {
       const { index } = this.#stored;
-      const lacksNames = mark === 'state' && !this.isIndexed;
+      const lacksNames = tag === 'state' && !this.isIndexed;
       return [
-        ...(await index.marked(mark)),
+        ...(await index.tagged(tag)),
         ...(lacksNames ? await index.firstReleaseNames() : []),
         ...this.loose
           .shown()
-          .filter((it) => markOf(it) === mark)
+          .filter((it) => tagOf(it) === tag)
           .map(positionOf),
       ];
     });
   }
 
   /** These records need not be read at the next start. */
-  removeMarks(mark: Mark, records: readonly StoredRecord[]): Promise<void> {
-    const rows = records.map((record) =>
-      this.#stored.index.removalOfMark(mark, positionOf(record)),
-    );
+  removeTags(tag: Tag, records: readonly StoredRecord[]): Promise<void> {
+    const rows = records.map((record) => this.#stored.index.removalOfTag(tag, positionOf(record)));
     return this.#enqueue(() => this.#stored.write(rows));
   }
 
-  isMarked(mark: Mark, position: Position): Promise<boolean> {
-    return this.#enqueue(() => this.#stored.index.isMarked(mark, position));
+  isTagged(tag: Tag, position: Position): Promise<boolean> {
+    return this.#enqueue(() => this.#stored.index.isTagged(tag, position));
   }
 
   /** [FILE-26] Says whether these offers are left out at the next start. */

@@ -31,7 +31,7 @@ import { KINDS_VERSION } from './second-body.ts';
  * - `hasSettled`: stands at seq 0 of a log in which offers were settled, so that a start need not list them.
  * - `open`: its body is missing, or it is a retraction that may not have been carried out.
  */
-export type Mark =
+export type Tag =
   | 'state'
   | 'file'
   | 'settled'
@@ -47,10 +47,10 @@ export interface PlacedOffer {
 }
 
 /** A collision only costs the read of a further offer. */
-const ROOT_BYTES_MARKED = 4;
+const ROOT_BYTES_TAGGED = 4;
 
-export function markOfRoot(root: Bytes): Mark {
-  return `root-${toHex(root.subarray(0, ROOT_BYTES_MARKED))}`;
+export function tagOfRoot(root: Bytes): Tag {
+  return `root-${toHex(root.subarray(0, ROOT_BYTES_TAGGED))}`;
 }
 
 /** A change of an existing kind's mark needs a higher number, so that the index is built again. */
@@ -59,15 +59,15 @@ const SECOND_VERSION_OF_020 = 7;
 /** 9, and the version of that release's kinds. */
 const SECOND_VERSION_OF_030 = 26_581_013;
 const lengthShape = map({ v: uint(), length: uint() });
-const MARK_ROW = encodeCbor({ v: 1 });
+const TAG_ROW = encodeCbor({ v: 1 });
 const ROW_BYTES_MAX = 128;
 const firstReleaseNamesShape = array(vectorEntryShape, 2_000);
 const FIRST_RELEASE_NAMES_BYTES_MAX = 256 * 1024;
 
-export function markOf({ header, wire }: StoredRecord): Mark | undefined {
+export function tagOf({ header, wire }: StoredRecord): Tag | undefined {
   if (wire.body === undefined) return 'open';
-  const { mark, isState } = meaningOf(header);
-  return mark ?? (isState && 'state');
+  const { tag, isState } = meaningOf(header);
+  return tag ?? (isState && 'state');
 }
 
 /** Whether a release up to 0.3.0 was the last to open pools with this store. Later ones index a record of their own in each. */
@@ -119,8 +119,8 @@ export class RecordIndex {
       rows.push([this.#keys.relationTo(message, id, monthOf(record)), position]);
     if (message !== undefined && isPartOfMessage(header.kind))
       rows.push([this.#keys.byId(message, id), position]);
-    const mark = markOf(record);
-    if (mark !== undefined) rows.push([this.#keys.mark(mark, ...positionOf(record)), MARK_ROW]);
+    const tag = tagOf(record);
+    if (tag !== undefined) rows.push([this.#keys.tag(tag, ...positionOf(record)), TAG_ROW]);
     return rows;
   }
 
@@ -133,35 +133,35 @@ export class RecordIndex {
     const { header, wire } = record;
     if (header.kind !== 'file') return [];
     const body = wire.body && decodeRecordBody('file', wire.body);
-    const marks: Mark[] = body?.ok ? ['settled', markOfRoot(body.value.root)] : ['settled'];
-    return marks.map((mark) => this.removalOfMark(mark, positionOf(record)));
+    const tags: Tag[] = body?.ok ? ['settled', tagOfRoot(body.value.root)] : ['settled'];
+    return tags.map((tag) => this.removalOfTag(tag, positionOf(record)));
   }
 
   /** The rows that exchange an offer's mark `file` for `settled`, or the other way round. */
   settling({ position: [logKey, seq], root }: PlacedOffer, isSettled: boolean): readonly Row[] {
     const rows: Row[] = [
-      [this.#keys.mark('file', logKey, seq), isSettled ? undefined : MARK_ROW],
-      [this.#keys.mark('settled', logKey, seq), isSettled ? MARK_ROW : undefined],
-      [this.#keys.mark(markOfRoot(root), logKey, seq), isSettled ? MARK_ROW : undefined],
+      [this.#keys.tag('file', logKey, seq), isSettled ? undefined : TAG_ROW],
+      [this.#keys.tag('settled', logKey, seq), isSettled ? TAG_ROW : undefined],
+      [this.#keys.tag(tagOfRoot(root), logKey, seq), isSettled ? TAG_ROW : undefined],
     ];
-    return isSettled ? [...rows, [this.#keys.mark('hasSettled', logKey, 0), MARK_ROW]] : rows;
+    return isSettled ? [...rows, [this.#keys.tag('hasSettled', logKey, 0), TAG_ROW]] : rows;
   }
 
-  removalOfMark(mark: Mark, position: Position): Row {
-    return [this.#keys.mark(mark, ...position), undefined];
+  removalOfTag(tag: Tag, position: Position): Row {
+    return [this.#keys.tag(tag, ...position), undefined];
   }
 
-  async isMarked(mark: Mark, position: Position): Promise<boolean> {
-    return (await this.#store.get(this.#keys.mark(mark, ...position))) !== undefined;
+  async isTagged(tag: Tag, position: Position): Promise<boolean> {
+    return (await this.#store.get(this.#keys.tag(tag, ...position))) !== undefined;
   }
 
-  async marked(mark: Mark): Promise<readonly Position[]> {
-    return (await this.#store.list(this.#keys.marks(mark))).map(([key]) => positionIn(key));
+  async tagged(tag: Tag): Promise<readonly Position[]> {
+    return (await this.#store.list(this.#keys.tags(tag))).map(([key]) => positionIn(key));
   }
 
   /** The seqs with a mark in one log, among the thousand that begin at `from`, a multiple of 1000. */
-  async markedFrom(mark: Mark, logKey: string, from: number): Promise<ReadonlySet<number>> {
-    const rows = await this.#store.list(this.#keys.mark(mark, logKey, from).slice(0, -3));
+  async taggedFrom(tag: Tag, logKey: string, from: number): Promise<ReadonlySet<number>> {
+    const rows = await this.#store.list(this.#keys.tag(tag, logKey, from).slice(0, -3));
     return new Set(rows.map(([key]) => positionIn(key)[1]));
   }
 

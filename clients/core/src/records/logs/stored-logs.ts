@@ -20,7 +20,7 @@ import { isFarAhead } from './hybrid-clock.ts';
 import type { End } from './log-ends.ts';
 import { LogSummaries, pageStart, type Summaries, summariesOf } from './log-summaries.ts';
 import type { PoolLogDeps } from './pool-log-deps.ts';
-import { markOf, RecordIndex } from './record-index.ts';
+import { RecordIndex, tagOf } from './record-index.ts';
 import { StoredRecords } from './stored-records.ts';
 
 /** Stores the rows of new records, so that the caller can put others into their batch. */
@@ -263,12 +263,12 @@ export class StoredLogs {
     change: { readonly wire?: WireRecord; readonly arrivedMs?: number },
   ): Promise<void> {
     const record = { ...before, ...change };
-    const mark = markOf(before);
+    const tag = tagOf(before);
     const unmarked =
-      mark === undefined
+      tag === undefined
         ? []
         : [
-            this.index.removalOfMark(mark, positionOf(before)),
+            this.index.removalOfTag(tag, positionOf(before)),
             ...this.index.removalOfSettled(before),
           ];
     const rows = [...this.rows.rowsOf(record), this.#summaries.removalOf(positionOf(record))];

@@ -3,7 +3,7 @@ import t from 'tap';
 import type { Id } from '../../../src/index.ts';
 import { STATUS_FILES_MAX } from '../../../src/mailbox/limits.ts';
 import { boxesOf } from '../../../src/mailbox/pool-boxes.ts';
-import { deliveryMark } from '../../../src/pool/delivery/delivery-mark.ts';
+import { deliveryStatus } from '../../../src/pool/delivery/delivery-status.ts';
 import { DAY_MS, joinApart, threeApart, visit } from '../../../testing/apart.ts';
 import type { FakeMailbox } from '../../../testing/fake-mailbox.ts';
 import { contentHash, hashOf, offer, transferOf } from '../../../testing/files.ts';
@@ -22,7 +22,7 @@ const uploadsTo = ({ requests }: FakeMailbox) =>
 const stateAt = (place: TestDevice, id: Id) => visit(place, (it) => transferOf(it, id)?.state);
 const markOf = ({ pool }: TestClient, id: Id) => {
   const entry = pool.files.find((it) => it.id === id);
-  return entry && deliveryMark(entry, pool)?.state;
+  return entry && deliveryStatus(entry, pool)?.state;
 };
 
 t.test('[BOX-24] [BKP-12] a photo is uploaded once, and comes unasked', async (t) => {

@@ -7,36 +7,38 @@ import t from 'tap';
 import { start as startPins } from '../../../src/features/pins/pins.ts';
 import { start as startReactions } from '../../../src/features/reactions/reactions.ts';
 import { asEmoji, foldText, mentionedIn } from '../../../src/index.ts';
-import type { MarkContext, Origin } from '../../../src/pool/relations/marked-entry.ts';
-import { MESSAGE_RELATIONS, markEntry } from '../../../src/pool/relations/marked-entry.ts';
+import type { AggregationContext, Origin } from '../../../src/pool/relations/aggregate-entry.ts';
+import { aggregateEntry, MESSAGE_RELATIONS } from '../../../src/pool/relations/aggregate-entry.ts';
 import { Relations } from '../../../src/pool/relations/relations.ts';
 import type { StoredRecord } from '../../../src/records/logs/device-log.ts';
-import type { MessageMarks, TextEntry } from '../../../src/view/entries.ts';
+import type { Aggregations, TextEntry } from '../../../src/view/entries.ts';
 
 const SEED = 22;
 const of = new Uint8Array(32);
 
 /** The marks of a text by user0, who alone is no owner. */
-function judged(records: readonly StoredRecord[]): MessageMarks {
+function judged(records: readonly StoredRecord[]): Aggregations {
   const openPool = { rules: { at: () => ({ confirmations: 2 }) }, authors: { owners: 2 } } as never;
-  const markers = [startReactions(), startPins()].flatMap((it) => it.pool(openPool).marker ?? []);
+  const aggregators = [startReactions(), startPins()].flatMap(
+    (it) => it.pool(openPool).aggregator ?? [],
+  );
   const relations = new Relations({
     isUnconfirmed: () => false,
     authorOf: ({ logKey }) => logKey,
     isByOwner: ({ logKey }) => logKey !== 'user0',
   });
-  for (const kind of [...MESSAGE_RELATIONS, ...markers.flatMap((it) => it.relations)])
+  for (const kind of [...MESSAGE_RELATIONS, ...aggregators.flatMap((it) => it.relations)])
     relations.addKind(kind);
   for (const record of records) relations.add(record);
   const entry = { kind: 'text', id: 'log/0', author: { userId: 'user0' }, text: 'first' };
   const origin = { id: '00'.repeat(32), text: 'first' } as Origin;
-  const context: Partial<MarkContext> = {
-    markers,
+  const context: Partial<AggregationContext> = {
+    aggregators,
     relationsAbout: (id) => relations.about(id),
     mayWrite: () => true,
     isUnconfirmed: () => false,
   };
-  return markEntry(entry as TextEntry, origin, context as MarkContext);
+  return aggregateEntry(entry as TextEntry, origin, context as AggregationContext);
 }
 
 function noteOf(user: number, seq: number, kind: keyof SecondBodies, fields: object): StoredRecord {

@@ -2,7 +2,7 @@
 
 import { decodeCbor, encodeCbor, map, uint } from '@rockpool/protocol';
 import t from 'tap';
-import { deliveryMark, isStoreBefore040 } from '../../../src/index.ts';
+import { deliveryStatus, isStoreBefore040 } from '../../../src/index.ts';
 import { messageAt, say, userOf } from '../../../testing/conversation.ts';
 import { withoutDefaults } from '../../../testing/defaults.ts';
 import {
@@ -47,7 +47,7 @@ t.test('[CON-8] a whisper that 0.3.0 has marked as delivered stays so', async (t
   await b.stop();
   const id = await say(a, 'a secret', { whisperTo: userOf(b) });
   await world.time.pass(1_000);
-  const markAt = (client: TestClient) => deliveryMark(messageAt(client, id), client.pool)?.state;
+  const markAt = (client: TestClient) => deliveryStatus(messageAt(client, id), client.pool)?.state;
   t.not(markAt(agents[0]), 'delivered', 'it doubts the slot of so new a device');
   await stopAll(a, ...agents);
   await indexAs030(desk);

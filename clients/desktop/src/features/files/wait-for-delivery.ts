@@ -1,7 +1,7 @@
 // Waits until recipients have the files that a command has offered, and watches their originals meanwhile.
 
 import type { FileEntry, Id, PoolView } from '@rockpool/client-core';
-import { deliveryMark } from '@rockpool/client-core/for-commands';
+import { deliveryStatus } from '@rockpool/client-core/for-commands';
 import type { AgentProgress } from '../../agent/control-messages.ts';
 import { allPools, fileEntries, recipients } from '../../agent/pool-facts.ts';
 import type { RequestContext } from '../../agent/request.ts';
@@ -66,7 +66,7 @@ export async function waitForDelivery(
 
 /** While no recipient is online, the bytes are those that the mailbox has. */
 function inMailbox(entry: FileEntry, pool: PoolView, online: number): Partial<AgentProgress> {
-  if (deliveryMark(entry, pool)?.isUploaded) return { mailbox: 'left' };
+  if (deliveryStatus(entry, pool)?.isUploaded) return { mailbox: 'left' };
   const file = pool.mailbox?.files[entry.id];
   if (file?.state === 'tooLarge' || file?.state === 'noRoom') return { mailbox: file.state };
   const isAlone = pool.members.flatMap(({ devices }) => devices).length === 1;

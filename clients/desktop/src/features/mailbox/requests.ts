@@ -1,7 +1,7 @@
 // The requests that show a pool's mailbox, and wait until a text is in it.
 
 import type { ClientView, Id, PoolView } from '@rockpool/client-core';
-import { deliveryMark } from '@rockpool/client-core/for-commands';
+import { deliveryStatus } from '@rockpool/client-core/for-commands';
 import { map } from '@rockpool/protocol/shape';
 import { allPools } from '../../agent/pool-facts.ts';
 import { anyId, request, requestTable } from '../../agent/request.ts';
@@ -31,10 +31,10 @@ export const MAILBOX = requestTable({
   textUploaded: request(map({ pool: anyId, entry: anyId }), async (text, context) => {
     const isUploaded = await waitForViewUpTo(UPLOAD_WAIT_MS, context, context.gone, (view) => {
       const pool = poolIn(view, text.pool);
-      const mark = markOf(pool, text.entry);
-      if (mark?.isUploaded) return true;
+      const status = statusOf(pool, text.entry);
+      if (status?.isUploaded) return true;
       const isInVain = isRefusing(pool) || view.server.versionError !== undefined;
-      return mark === undefined || mark.isWithAll || isInVain ? false : undefined;
+      return status === undefined || status.isWithAll || isInVain ? false : undefined;
     });
     return isUploaded ?? false;
   }),
@@ -44,16 +44,16 @@ export const MAILBOX = requestTable({
       rockpool,
       gone,
       unlessRefused((view) => {
-        const mark = markOf(poolIn(view, text.pool), text.entry);
-        return mark === undefined || mark.state === 'here' ? undefined : null;
+        const status = statusOf(poolIn(view, text.pool), text.entry);
+        return status === undefined || status.state === 'here' ? undefined : null;
       }),
     ),
   ),
 });
 
-function markOf(pool: PoolView, entryId: Id) {
+function statusOf(pool: PoolView, entryId: Id) {
   const entry = pool.entries.findLast(({ id }) => id === entryId);
-  return entry?.kind === 'text' ? deliveryMark(entry, pool) : undefined;
+  return entry?.kind === 'text' ? deliveryStatus(entry, pool) : undefined;
 }
 
 /** Whether there is no point in waiting for the mailbox. */

@@ -1,7 +1,7 @@
 // The requests of `rockpool copy` and `paste`.
 
 import type { ClientView } from '@rockpool/client-core';
-import { deliveryMark } from '@rockpool/client-core/for-commands';
+import { deliveryStatus } from '@rockpool/client-core/for-commands';
 import { MESSAGE_TEXT_BYTES_MAX } from '@rockpool/protocol/limits';
 import { map } from '@rockpool/protocol/shape';
 import { anyId, noInput, request, requestTable, typedText, unwrap } from '../../agent/request.ts';
@@ -29,7 +29,7 @@ export const CLIPBOARD = requestTable({
       // A newer copy has replaced it.
       if (entry?.kind === 'retracted') return true;
       if (entry?.kind !== 'text') return undefined;
-      if (deliveryMark(entry, pool)?.state !== 'here') return true;
+      if (deliveryStatus(entry, pool)?.state !== 'here') return true;
       return view.me?.devices.some(({ isThis, online }) => online && !isThis) ? undefined : false;
     });
     return isOut ?? false;

@@ -8,48 +8,48 @@ import { FOLDER_OWN_NAME } from '@rockpool/protocol/live';
 import { renameSync } from '@rockpool/system/files';
 import { birthOf } from '../../platform/birth.ts';
 import { sha256 } from './blocks.ts';
-import { type Continuity, continuityOf, type Mark } from './folder-index/continuity.ts';
+import { type Continuity, continuityOf, type Marker } from './folder-index/continuity.ts';
 import { drawWriter } from './folder-settings.ts';
 import { DAY_MS } from './limits.ts';
 import { reasonOf } from './problem.ts';
-import { markShape } from './row-shapes.ts';
+import { markerShape } from './row-shapes.ts';
 import type { Rows } from './rows.ts';
 import type { Tree } from './tree.ts';
 
 const ROW = 'generation';
-const MARK_NAME = /^state-(\d{1,10})-(\d{1,15})$/;
+const MARKER_NAME = /^state-(\d{1,10})-(\d{1,15})$/;
 const LABELS_MAX = 32;
 
-type Stored = Mark & { readonly labels?: readonly string[] };
+type Stored = Marker & { readonly labels?: readonly string[] };
 
 export class Generation {
   readonly #tree: Tree;
   readonly #rows: Rows;
-  #mark: Mark;
+  #marker: Marker;
   #step = 0;
   #isLabelled = false;
   /** The former ones too, since a backup may be from before the directory moved or the computer was renamed. */
   readonly #labels: readonly string[];
 
-  private constructor(tree: Tree, rows: Rows, { labels = [], ...mark }: Stored) {
+  private constructor(tree: Tree, rows: Rows, { labels = [], ...marker }: Stored) {
     this.#tree = tree;
     this.#rows = rows;
-    this.#mark = mark;
+    this.#marker = marker;
     this.#labels = [...new Set([labelOf(tree), ...labels])].slice(0, LABELS_MAX);
   }
 
   static async load(tree: Tree, rows: Rows, firstWriter: number): Promise<Generation> {
-    const [stored] = await rows.listJson(ROW, markShape);
+    const [stored] = await rows.listJson(ROW, markerShape);
     const first = { writer: firstWriter, generation: 0, identity: '' };
     return new Generation(tree, rows, stored?.[1] ?? first);
   }
 
   get writer(): number {
-    return this.#mark.writer;
+    return this.#marker.writer;
   }
 
   get number(): number {
-    return this.#mark.generation;
+    return this.#marker.generation;
   }
 
   /** Whether nothing has changed since this generation, stored or not. */
@@ -58,15 +58,15 @@ export class Generation {
   }
 
   continuity(): Continuity {
-    return continuityOf(this.#mark, this.#ownMarks());
+    return continuityOf(this.#marker, this.#ownMarkers());
   }
 
   /** Whether the mark of another device has arrived in the last day, and after the join. */
   hasOtherTool(): boolean {
     const tree = this.#tree;
     const sinceMs = Math.max(tree.markedMs, Date.now() - DAY_MS);
-    return marksIn(tree).some((mark) => {
-      return this.#isForeign(mark) && (tree.stat(pathOf(mark))?.ctimeMs ?? 0) > sinceMs;
+    return markersIn(tree).some((marker) => {
+      return this.#isForeign(marker) && (tree.stat(pathOf(marker))?.ctimeMs ?? 0) > sinceMs;
     });
   }
 
@@ -91,40 +91,40 @@ export class Generation {
 
   /** Accepts the directory as it is. With a new writer, no later version can be taken for one that was forgotten. */
   beginAnew(): void {
-    const numbers = this.#ownMarks().map(({ generation }) => generation);
+    const numbers = this.#ownMarkers().map(({ generation }) => generation);
     this.#moveTo(drawWriter(), Math.max(this.number, ...numbers) + 1);
   }
 
   #moveTo(writer: number, generation: number): void {
     const tree = this.#tree;
     const path = pathOf({ writer, generation });
-    const [first, ...others] = this.#ownMarks().map((it) => tree.at(pathOf(it)));
+    const [first, ...others] = this.#ownMarkers().map((it) => tree.at(pathOf(it)));
     if (first === undefined) writeFileSync(tree.at(path), '');
     else renameSync(first, tree.at(path));
     if (first === undefined || !this.#isLabelled) this.#isLabelled = label(tree, path);
     for (const other of others) unlinkSync(other);
     tree.trackChange(path);
-    this.#mark = { writer, generation, identity: birthOf(tree.stat(path)) };
+    this.#marker = { writer, generation, identity: birthOf(tree.stat(path)) };
     this.#step = 0;
-    this.#rows.putJson(ROW, { ...this.#mark, labels: this.#labels });
+    this.#rows.putJson(ROW, { ...this.#marker, labels: this.#labels });
   }
 
-  #ownMarks(): readonly Mark[] {
-    return marksIn(this.#tree).filter((mark) => !this.#isForeign(mark));
+  #ownMarkers(): readonly Marker[] {
+    return markersIn(this.#tree).filter((marker) => !this.#isForeign(marker));
   }
 
-  #isForeign(mark: Mark): boolean {
-    return mark.writer !== this.writer && hasOtherLabel(this.#tree, mark, this.#labels);
+  #isForeign(marker: Marker): boolean {
+    return marker.writer !== this.writer && hasOtherLabel(this.#tree, marker, this.#labels);
   }
 }
 
 /** Removes old marks from a directory that joins a folder. */
-export function removeMarks(tree: Tree): void {
-  for (const mark of marksIn(tree))
-    if (!hasOtherLabel(tree, mark, [labelOf(tree)])) unlinkSync(tree.at(pathOf(mark)));
+export function removeMarkers(tree: Tree): void {
+  for (const marker of markersIn(tree))
+    if (!hasOtherLabel(tree, marker, [labelOf(tree)])) unlinkSync(tree.at(pathOf(marker)));
 }
 
-function pathOf({ writer, generation }: Omit<Mark, 'identity'>): string {
+function pathOf({ writer, generation }: Omit<Marker, 'identity'>): string {
   return `${FOLDER_OWN_NAME}/state-${writer}-${generation}`;
 }
 
@@ -144,11 +144,11 @@ function label(tree: Tree, path: string): boolean {
 }
 
 /** Releases up to 0.3.0 stored empty marks. */
-function hasOtherLabel(tree: Tree, mark: Mark, own: readonly string[]): boolean {
+function hasOtherLabel(tree: Tree, marker: Marker, own: readonly string[]): boolean {
   const found = Buffer.alloc(2 * HASH_BYTES);
   try {
     using files = new DisposableStack();
-    const length = readSync(files.adopt(tree.open(pathOf(mark)), closeSync), found);
+    const length = readSync(files.adopt(tree.open(pathOf(marker)), closeSync), found);
     return length === found.length && !own.includes(found.toString());
   } catch (error) {
     // The other tool may have renamed it just now.
@@ -156,9 +156,9 @@ function hasOtherLabel(tree: Tree, mark: Mark, own: readonly string[]): boolean 
   }
 }
 
-function marksIn(tree: Tree): readonly Mark[] {
+function markersIn(tree: Tree): readonly Marker[] {
   return readdirSync(tree.at(FOLDER_OWN_NAME)).flatMap((name) => {
-    const [, writer, generation] = MARK_NAME.exec(name) ?? [];
+    const [, writer, generation] = MARKER_NAME.exec(name) ?? [];
     if (writer === undefined) return [];
     const identity = birthOf(tree.stat(`${FOLDER_OWN_NAME}/${name}`));
     return { writer: Number(writer), generation: Number(generation), identity };

@@ -107,7 +107,7 @@ export const timesShape = fields(
   { replacedMs: number, size: number, author: text },
 );
 export const formerShape = tuple(text, text);
-export const markShape = fields(
+export const markerShape = fields(
   { writer: number, generation: number, identity: text },
   { labels: array(text, Infinity) },
 );

@@ -26,7 +26,7 @@ import {
 } from './folder-settings.ts';
 import { FolderTopic } from './folder-topic.ts';
 import type { Following } from './following.ts';
-import { removeMarks } from './generation.ts';
+import { removeMarkers } from './generation.ts';
 import { FOLDER_TIMING, type Timing } from './limits.ts';
 import type { ParcelExchange } from './parcels/parcel-exchange.ts';
 import { reasonOf } from './problem.ts';
@@ -209,7 +209,7 @@ export class SharedFolders {
       const tree = this.#treeOf(settings);
       try {
         await tree.writeMarker(writer);
-        removeMarks(tree);
+        removeMarkers(tree);
       } catch (error) {
         throw new AgentError('SHARED_FOLDER_UNUSABLE', `${root}: ${reasonOf(error)}`);
       }

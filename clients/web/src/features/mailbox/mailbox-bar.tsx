@@ -1,4 +1,4 @@
-import { deliveryMark, type PoolView } from '@rockpool/client-core';
+import { deliveryStatus, type PoolView } from '@rockpool/client-core';
 import { Mailbox, X } from 'lucide-react';
 import { useState } from 'react';
 import { useServices, useView } from '../../platform/services.ts';
@@ -58,10 +58,11 @@ function isWaiting(pool: PoolView): boolean {
   const online = pool.members.flatMap(({ userId, devices }) =>
     devices.flatMap(({ deviceId, path }) => (path === 'offline' ? [] : [userId, deviceId])),
   );
-  const mark = deliveryMark(newest, pool);
+  const status = deliveryStatus(newest, pool);
   // A pool of over 100 people does not say who is awaited.
-  if (pool.members.length > 1 && mark?.state === 'here' && mark.awaited.length === 0) return true;
-  return mark?.awaited.some((id) => !online.includes(id)) === true;
+  if (pool.members.length > 1 && status?.state === 'here' && status.awaited.length === 0)
+    return true;
+  return status?.awaited.some((id) => !online.includes(id)) === true;
 }
 
 function Offer({ pool, onDeclined }: PoolProps & { readonly onDeclined: () => void }) {

@@ -98,20 +98,22 @@ function DeliveryFacts({ entry }: { readonly entry: Message }) {
   const pool = [ownPool, ...pools].find((it) => it?.id === poolId);
   if (pool === undefined) return null;
   const { namesOf } = rowFacts(pool, pool === ownPool ? me?.devices : undefined);
-  const mark = slowestPart(entry, pool, unfinished)?.mark;
-  const { reached = [], awaited = [], copies = entry.heldByOthers } = mark ?? {};
+  const status = slowestPart(entry, pool, unfinished)?.status;
+  const { reached = [], awaited = [], copies = entry.heldByOthers } = status ?? {};
   return (
     <>
-      {mark && (
+      {status && (
         <Fact name={t('details.state')}>
-          {t(`details.state.${mark.isUnpushed && mark.state !== 'here' ? 'unpushed' : mark.state}`)}
+          {t(
+            `details.state.${status.isUnpushed && status.state !== 'here' ? 'unpushed' : status.state}`,
+          )}
         </Fact>
       )}
       {reached.length > 0 && (
         <Fact name={t('details.reached')}>{namesOf(reached, reached.length)}</Fact>
       )}
       {awaited.length > 0 && (
-        <Fact name={t(mark?.isUploaded ? 'details.leftFor' : 'details.awaited')}>
+        <Fact name={t(status?.isUploaded ? 'details.leftFor' : 'details.awaited')}>
           {namesOf(awaited, awaited.length)}
         </Fact>
       )}

@@ -54,7 +54,7 @@ export function Conversation(props: {
     () => rowFacts(pool, ownDevices, unfinished),
     [pool, ownDevices, unfinished],
   );
-  const announced = useSettled(facts.newestMark, facts.newestMark);
+  const announced = useSettled(facts.newestStatus, facts.newestStatus);
   const isNarrow = useMediaQuery(NARROW_PHONE);
   const placeholder =
     isNarrow || pool.hasInventedName

@@ -1,6 +1,6 @@
 // The person's messages that would stay behind if the page were closed now.
 
-import { markIfHere, type PoolView, unsentDeletionsIn } from '@rockpool/client-core';
+import { type PoolView, statusIfHere, unsentDeletionsIn } from '@rockpool/client-core';
 import type { Message } from '../rights.ts';
 import { poolTraits } from '../traits.ts';
 
@@ -25,7 +25,7 @@ export function hasOnlyHere(pool: PoolView, nowMs: number): boolean {
     if (!entry.mine || (entry.kind === 'text' && entry.whisperTo && isConnected)) return false;
     const { timeMs } = (entry.kind === 'text' && entry.versions?.at(-1)) || entry;
     if (nowMs - timeMs > WARNED_MS && !isUploading?.(entry.id)) return false;
-    return markIfHere(entry, pool)?.copies === 0;
+    return statusIfHere(entry, pool)?.copies === 0;
   };
   return (
     pool.entries.some((it) => it.kind === 'text' && isOnlyHere(it)) || pool.files.some(isOnlyHere)

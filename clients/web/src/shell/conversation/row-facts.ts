@@ -1,6 +1,6 @@
 import {
-  type DeliveryMark,
-  deliveryMark,
+  type DeliveryStatus,
+  deliveryStatus,
   type Entry,
   type Id,
   type OwnDeviceView,
@@ -9,8 +9,8 @@ import {
 import { ownDeviceName } from '../../ui/device-words.ts';
 import { listInWords } from '../../ui/words.ts';
 import { hasPart, partsOf } from '../message/albums.ts';
-import { markInWords } from '../message/mark-in-words.ts';
 import { namesInWords } from '../message/people-in-words.ts';
+import { statusInWords } from '../message/status-in-words.ts';
 import type { Message } from '../rights.ts';
 import { poolTraits } from '../traits.ts';
 import { usesMailbox } from './only-here.ts';
@@ -26,10 +26,10 @@ export interface RowFacts {
   /** The author's message before it came from another of their devices. */
   readonly changesDevice: boolean;
   /** How far the person's own message has come. `withAll`: it is delivered to every recipient. */
-  readonly mark?: DeliveryMark['state'] | 'withAll';
-  readonly markWords?: string;
+  readonly mark?: DeliveryStatus['state'] | 'withAll';
+  readonly statusWords?: string;
   /** The words are shown, and not only the icon. */
-  readonly isMarkSpelled?: boolean;
+  readonly isStatusSpelled?: boolean;
 }
 
 /** `ownDevices` is given only for "My devices". `unfinished` is the value of `unfinishedAlbums`. */
@@ -52,17 +52,17 @@ export function rowFacts(
     devices.every((it) => it.isThis || it.path === 'offline'),
   );
   const waitsLong = isAlone && !usesMailbox(pool);
-  const markOf = (row: Entry | undefined): Partial<RowFacts> => {
+  const statusOf = (row: Entry | undefined): Partial<RowFacts> => {
     if (row === undefined || !isMessage(row)) return {};
-    const { entry, mark } = slowestPart(row, pool, unfinished) ?? {};
-    if (entry === undefined || mark === undefined) return {};
+    const { entry, status } = slowestPart(row, pool, unfinished) ?? {};
+    if (entry === undefined || status === undefined) return {};
     const upload = entry.kind === 'file' ? poolTraits(pool).uploadInWords?.(entry) : undefined;
     return {
-      mark: mark.state === 'delivered' && mark.isWithAll ? 'withAll' : shownState(mark),
-      markWords: markInWords(entry, mark, upload, namesOf),
+      mark: status.state === 'delivered' && status.isWithAll ? 'withAll' : shownState(status),
+      statusWords: statusInWords(entry, status, upload, namesOf),
       // Words that came and went with each message would move the conversation, so only a wait has them.
-      isMarkSpelled:
-        mark.state === 'here' &&
+      isStatusSpelled:
+        status.state === 'here' &&
         (upload !== undefined || (waitsLong && hasPart(row, newestOwn?.id))),
     };
   };
@@ -73,13 +73,13 @@ export function rowFacts(
     deviceName: names.size === 0 ? undefined : deviceName(entry.deviceId),
     isInPair,
     changesDevice: changes.has(entry),
-    ...markOf(entry),
+    ...statusOf(entry),
   });
   // Each step of scrolling asks for all visible rows again, and an album has a mark for each of its photos.
   const known = new WeakMap<Entry, RowFacts>();
   return {
     /** The mark of the person's newest message, for screen readers. */
-    newestMark: markOf(newestOwn).markWords,
+    newestStatus: statusOf(newestOwn).statusWords,
     namesOf,
     of(entry: Entry): RowFacts {
       const facts = known.get(entry) ?? factsOf(entry);
@@ -103,15 +103,15 @@ function deviceChanges({ entries, members }: PoolView): ReadonlySet<Entry> {
   return changes;
 }
 
-const STATES: readonly DeliveryMark['state'][] = ['here', 'left', 'delivered', 'seen'];
+const STATES: readonly DeliveryStatus['state'][] = ['here', 'left', 'delivered', 'seen'];
 
 /** People lock their phones as soon as the clock has gone. */
-function shownState({ state, isUnpushed, isBackedUp }: DeliveryMark): DeliveryMark['state'] {
+function shownState({ state, isUnpushed, isBackedUp }: DeliveryStatus): DeliveryStatus['state'] {
   if (state === 'here' && isBackedUp) return 'left';
   return isUnpushed ? 'here' : state;
 }
 
-const NOT_SENT: DeliveryMark = {
+const NOT_SENT: DeliveryStatus = {
   state: 'here',
   reached: [],
   awaited: [],
@@ -123,12 +123,16 @@ const NOT_SENT: DeliveryMark = {
 /** An album has come only as far as the last of its parts. Undefined if none has a mark. */
 export function slowestPart(row: Message, pool: PoolView, unfinished: readonly Id[]) {
   if (row.mine && unfinished.includes(row.album?.id ?? row.id))
-    return { entry: row, mark: NOT_SENT };
+    return { entry: row, status: NOT_SENT };
   const marked = partsOf(row).flatMap((entry) => {
-    const mark = deliveryMark(entry, pool);
-    return mark === undefined ? [] : [{ entry, mark, rank: STATES.indexOf(shownState(mark)) }];
+    const status = deliveryStatus(entry, pool);
+    return status === undefined
+      ? []
+      : [{ entry, status, rank: STATES.indexOf(shownState(status)) }];
   });
-  return marked.sort((a, b) => a.rank - b.rank || a.mark.reached.length - b.mark.reached.length)[0];
+  return marked.sort(
+    (a, b) => a.rank - b.rank || a.status.reached.length - b.status.reached.length,
+  )[0];
 }
 
 function isMessage(entry: Entry): entry is Message {

@@ -44,7 +44,7 @@ export interface RowState extends RowFacts {
 type MessageRowProps = RowState & { readonly entry: Message; readonly startsGroup: boolean };
 
 export function MessageRow(props: MessageRowProps) {
-  const { entry, startsGroup, isTabStop, isPointed, mark, markWords } = props;
+  const { entry, startsGroup, isTabStop, isPointed, mark, statusWords } = props;
   const { me } = useMessageContext();
   const { messageParts } = useSlots();
   const { author } = entry;
@@ -76,8 +76,8 @@ export function MessageRow(props: MessageRowProps) {
           <Content {...props} />
         </div>
         {drawAll(messageParts, { entry, tabIndex })}
-        {mark !== undefined && props.isMarkSpelled && (
-          <p className="entry-delivery-words soft small">{markWords}</p>
+        {mark !== undefined && props.isStatusSpelled && (
+          <p className="entry-delivery-words soft small">{statusWords}</p>
         )}
       </div>
       <span className="entry-bar-place">
@@ -176,7 +176,7 @@ function WhisperTo({ person }: { readonly person: PersonView }) {
   return <span>{rich(t, 'whisperTo', { name: <PersonName person={person} /> })}</span>;
 }
 
-const MARK_ICONS = {
+const STATUS_ICONS = {
   here: Clock3,
   left: Check,
   delivered: Check,
@@ -185,11 +185,11 @@ const MARK_ICONS = {
 };
 
 /** The time, and how far an own message has come. The mark opens the details, which the keyboard reaches in the menu. */
-function Stamp({ entry, isTabStop, mark, markWords, isMarkSpelled }: MessageRowProps) {
+function Stamp({ entry, isTabStop, mark, statusWords, isStatusSpelled }: MessageRowProps) {
   const { run } = useMessageContext();
   const showDetails = ({ currentTarget }: MouseEvent<HTMLElement>) =>
     run('details', entry, currentTarget);
-  const Icon = mark && MARK_ICONS[mark];
+  const Icon = mark && STATUS_ICONS[mark];
   return (
     <span className="entry-stamp">
       {entry.kind === 'text' && entry.versions && (
@@ -210,11 +210,11 @@ function Stamp({ entry, isTabStop, mark, markWords, isMarkSpelled }: MessageRowP
           className="entry-delivery"
           data-mark={mark}
           tabIndex={-1}
-          title={markWords}
+          title={statusWords}
           onClick={showDetails}
         >
           <Icon aria-hidden="true" />
-          {!isMarkSpelled && <span className="visually-hidden">{markWords}</span>}
+          {!isStatusSpelled && <span className="visually-hidden">{statusWords}</span>}
         </button>
       )}
     </span>

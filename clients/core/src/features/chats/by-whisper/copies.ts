@@ -1,7 +1,7 @@
 // The records that say which messages of a chat stand for whispers.
 
 import type { OpenPool } from '../../../pool/open-pool.ts';
-import type { Message } from '../../../pool/relations/marked-entry.ts';
+import type { Message } from '../../../pool/relations/aggregate-entry.ts';
 import type { NewestRecords } from '../../../records/readers.ts';
 import type { Id } from '../../../view/entries.ts';
 import { settingIn } from '../setting-in.ts';

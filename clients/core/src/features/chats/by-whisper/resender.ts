@@ -4,7 +4,7 @@
 import { logOf } from '../../../base/log.ts';
 import { Turns } from '../../../base/turns.ts';
 import type { FeatureContext } from '../../../engine/context.ts';
-import type { Message } from '../../../pool/relations/marked-entry.ts';
+import type { Message } from '../../../pool/relations/aggregate-entry.ts';
 import type { Id } from '../../../view/entries.ts';
 import { forward } from '../../forwarding/forward.ts';
 import type { Chat, ChatList, OpenChat } from '../chat-list.ts';

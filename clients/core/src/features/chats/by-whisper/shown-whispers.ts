@@ -1,6 +1,6 @@
 // Makes the whispers of a chat, and their copies, look like its other messages.
 
-import { isTextOrFile, type Message } from '../../../pool/relations/marked-entry.ts';
+import { isTextOrFile, type Message } from '../../../pool/relations/aggregate-entry.ts';
 import type { Entry } from '../../../view/entries.ts';
 import type { Copy } from './copies.ts';
 import type { Thread } from './threads.ts';

@@ -1,6 +1,6 @@
 // [CHAT-2] The whispers that belong to a private chat: its invites, and all that answer one, directly or through other answers.
 
-import type { Message } from '../../../pool/relations/marked-entry.ts';
+import type { Message } from '../../../pool/relations/aggregate-entry.ts';
 import type { Id, TextEntry } from '../../../view/entries.ts';
 
 /** The whispers of a private chat in one pool, each list oldest first. */

@@ -4,7 +4,7 @@
 import { succeeded } from '../../../base/result.ts';
 import type { FeatureContext } from '../../../engine/context.ts';
 import type { Acted } from '../../../engine/feature.ts';
-import type { Message } from '../../../pool/relations/marked-entry.ts';
+import type { Message } from '../../../pool/relations/aggregate-entry.ts';
 import type { SendOptions } from '../../../pool/write-message.ts';
 import { recordPlace } from '../../../records/logs/entry-id.ts';
 import type { Id } from '../../../view/entries.ts';

@@ -1,7 +1,7 @@
 // [FOLD-12] Tells whether a folder's directory and the agent's store still belong together. Each saving renames a mark in the
 // directory and stores its name, so an earlier copy of either one shows.
 
-export interface Mark {
+export interface Marker {
   /** This device's number in version vectors. It changes whenever its counters may have been forgotten. */
   readonly writer: number;
   readonly generation: number;
@@ -16,7 +16,7 @@ export interface Mark {
  */
 export type Continuity = 'unbroken' | 'unmarked' | 'interrupted' | 'doubtful' | 'setBack';
 
-export function continuityOf(stored: Mark, onDisk: readonly Mark[]): Continuity {
+export function continuityOf(stored: Marker, onDisk: readonly Marker[]): Continuity {
   const [found, another] = onDisk;
   if (found === undefined) return stored.generation === 0 ? 'unmarked' : 'setBack';
   const lead = found.generation - stored.generation;

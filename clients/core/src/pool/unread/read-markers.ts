@@ -14,10 +14,10 @@ const [VACATED, READ_AGAIN] = ['!', '*'];
 
 export type Lengths = readonly (readonly [logKey: string, length: number])[];
 
-export type MarkValues = Pick<PoolValues, 'readLength' | 'markRead' | 'readRuns' | 'setReadRuns'>;
+export type MarkerValues = Pick<PoolValues, 'readLength' | 'markRead' | 'readRuns' | 'setReadRuns'>;
 
-export class ReadMarks {
-  readonly #values: MarkValues;
+export class ReadMarkers {
+  readonly #values: MarkerValues;
   /** By log key: positions that were read. Those below the log's read mark may be missing here. */
   readonly #runs = new Map<string, Runs>();
   /** Those of them that the shared values had at the last update. */
@@ -28,7 +28,7 @@ export class ReadMarks {
   /** By log key: the newest positions that were read on this device. After a restore, others may hold other records there. */
   readonly readHere = new Map<string, Runs>();
 
-  constructor(values: MarkValues) {
+  constructor(values: MarkerValues) {
     this.#values = values;
   }
 

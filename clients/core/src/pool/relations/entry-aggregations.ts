@@ -8,23 +8,23 @@ import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
 import type { Timeline, TimelineKey } from '../../records/timeline.ts';
 import type { Entry, Quote } from '../../view/entries.ts';
 import type { Written } from '../rules/rules.ts';
-import type { Marker } from './marked-entry.ts';
+import type { Aggregator } from './aggregate-entry.ts';
 import {
+  type AggregationContext,
+  aggregateEntry,
   editOf,
   isTextOrFile,
-  type MarkContext,
   MESSAGE_RELATIONS,
   type Message,
-  markEntry,
   type Origin,
   quoteOf,
   RETRACT,
-} from './marked-entry.ts';
+} from './aggregate-entry.ts';
 import { type Relation, Relations, type RelationsDeps } from './relations.ts';
 
-export interface EntryMarksDeps
+export interface EntryAggregationsDeps
   extends RelationsDeps,
-    Omit<MarkContext, 'markers' | 'notesAbout' | 'quote'> {
+    Omit<AggregationContext, 'markers' | 'notesAbout' | 'quote'> {
   readonly window: {
     readonly timeline: Pick<Timeline, 'find'>;
     /** Resolves once no history is being read. */
@@ -47,11 +47,11 @@ interface Answered {
   readonly by: Set<string>;
 }
 
-export class EntryMarks {
-  readonly #deps: EntryMarksDeps;
+export class EntryAggregations {
+  readonly #deps: EntryAggregationsDeps;
   readonly #relations: Relations;
-  readonly #markers: Marker[] = [];
-  readonly #context: MarkContext;
+  readonly #aggregators: Aggregator[] = [];
+  readonly #context: AggregationContext;
   /** By entry id. */
   readonly #origins = new Map<string, Origin>();
   /** Entry ids by record id (hex). */
@@ -71,24 +71,24 @@ export class EntryMarks {
   readonly #unreached = new Set<string>();
   /** By entry id of an edited text of this person: where its newest edit is. */
   readonly #edits = new Map<string, Position>();
-  readonly #keptEntries = new Map<Marker['keeps'], readonly Message[]>();
+  readonly #keptEntries = new Map<Aggregator['keeps'], readonly Message[]>();
 
-  constructor(deps: EntryMarksDeps) {
+  constructor(deps: EntryAggregationsDeps) {
     this.#deps = deps;
     this.#relations = new Relations(deps);
     for (const kind of MESSAGE_RELATIONS) this.#relations.addKind(kind);
     this.#context = {
       ...deps,
-      markers: this.#markers,
+      aggregators: this.#aggregators,
       relationsAbout: (id) => this.#relations.about(id),
       quote: (id, by) => this.#quote(id, by),
     };
   }
 
   /** Must be called before the first record is read. */
-  addMarker(marker: Marker): void {
-    this.#markers.push(marker);
-    for (const kind of marker.relations) this.#relations.addKind(kind);
+  addAggregator(aggregator: Aggregator): void {
+    this.#aggregators.push(aggregator);
+    for (const kind of aggregator.relations) this.#relations.addKind(kind);
   }
 
   /** Reads a record of any kind. */
@@ -138,12 +138,12 @@ export class EntryMarks {
     this.#origins.set(entry.id, origin);
     this.#entryIds.set(origin.id, entry.id);
     if (origin.formerId !== undefined) this.#copies.set(origin.formerId, entry.id);
-    return this.#mark(entry, origin);
+    return this.#aggregate(entry, origin);
   }
 
   /** Marks an entry that is not kept. Reading the message that it answers is left to the caller. */
-  markOnce<E extends Entry>(entry: E, origin: Origin, quote: (id: string) => Quote): E {
-    return markEntry(entry, origin, { ...this.#context, quote });
+  aggregateOnce<E extends Entry>(entry: E, origin: Origin, quote: (id: string) => Quote): E {
+    return aggregateEntry(entry, origin, { ...this.#context, quote });
   }
 
   /** The record ids (hex) of an entry in memory, if it is so old that not all notes about it may have been read. */
@@ -223,13 +223,13 @@ export class EntryMarks {
     for (const id of this.#outdated) {
       this.#outdated.delete(id);
       const origin = this.#origins.get(id);
-      if (origin !== undefined) this.#deps.update(id, (entry) => this.#mark(entry, origin));
+      if (origin !== undefined) this.#deps.update(id, (entry) => this.#aggregate(entry, origin));
     }
   }
 
   /** Whether an entry stays in memory, however old it is. */
   isKept(entry: Entry): boolean {
-    return isTextOrFile(entry) && this.#markers.some((marker) => marker.keeps?.(entry));
+    return isTextOrFile(entry) && this.#aggregators.some((aggregator) => aggregator.keeps?.(entry));
   }
 
   /** The notes in memory about a record id (hex), oldest first. */
@@ -238,7 +238,7 @@ export class EntryMarks {
   }
 
   /** The entries that are kept in memory, all or those of one marker, oldest first. Returns the same array until they change. */
-  kept(keeps?: Marker['keeps']): readonly Message[] {
+  kept(keeps?: Aggregator['keeps']): readonly Message[] {
     const entries = [...this.#kept]
       .map((id) => this.#deps.window.timeline.find(id))
       .filter(isTextOrFile)
@@ -250,13 +250,13 @@ export class EntryMarks {
     return isSame ? before : entries;
   }
 
-  #mark<E extends Entry>(before: E, origin: Origin): E {
-    const marked = markEntry(before, origin, this.#context);
+  #aggregate<E extends Entry>(before: E, origin: Origin): E {
+    const marked = aggregateEntry(before, origin, this.#context);
     const entry: Entry = marked;
-    const follows = ({ followsMembers, fields }: Marker) =>
+    const follows = ({ followsMembers, fields }: Aggregator) =>
       followsMembers && fields.some((name) => name in entry);
     setMember(this.#kept, entry.id, this.isKept(entry));
-    setMember(this.#followingMembers, entry.id, this.#markers.some(follows));
+    setMember(this.#followingMembers, entry.id, this.#aggregators.some(follows));
     setMember(this.#unreached, entry.id, entry.kind === 'retracted' && (entry.unreached ?? 0) > 0);
     if (this.#answered.has(origin.id)) this.#setQuote(origin.id, quoteOf(entry));
     const isOwnEdit = entry.mine && entry.kind === 'text' && entry.versions !== undefined;

@@ -6,7 +6,7 @@ import type { PoolMailbox } from '../../view/mailbox.ts';
 import type { PoolView } from '../../view/pool.ts';
 import { has } from '../unread/runs.ts';
 
-export interface DeliveryMark {
+export interface DeliveryStatus {
   /**
    * - `here`: no recipient is known to have it, and it is not in the mailbox.
    * - `left`: it is left in the mailbox.
@@ -35,14 +35,14 @@ type Pool = Pick<
   PoolView,
   'id' | 'members' | 'delivery' | 'mailbox' | 'unpushed' | 'backup' | 'mailEndedMs'
 >;
-type Reach = Pick<DeliveryMark, 'reached' | 'awaited' | 'copies'> & {
+type Reach = Pick<DeliveryStatus, 'reached' | 'awaited' | 'copies'> & {
   readonly isDelivered: boolean;
   /** The number of recipients. */
   readonly all: number;
 };
 
 /** Undefined for the messages of others, and for one of which only the device that has sent it knows more. */
-export function deliveryMark(entry: Message, pool: Pool): DeliveryMark | undefined {
+export function deliveryStatus(entry: Message, pool: Pool): DeliveryStatus | undefined {
   if (!entry.mine) return undefined;
   const ofRecord = recordReach(entry, pool);
   const { isDelivered, all, ...reach } =
@@ -62,9 +62,9 @@ export function deliveryMark(entry: Message, pool: Pool): DeliveryMark | undefin
 }
 
 /** The mark, if its state is `here`. It is for passes over all messages, and leaves the recipients of mailed ones uncounted. */
-export function markIfHere(entry: Message, pool: Pool): DeliveryMark | undefined {
-  const mark = entry.mine && !isInMailbox(entry, pool) ? deliveryMark(entry, pool) : undefined;
-  return mark?.state === 'here' ? mark : undefined;
+export function statusIfHere(entry: Message, pool: Pool): DeliveryStatus | undefined {
+  const status = entry.mine && !isInMailbox(entry, pool) ? deliveryStatus(entry, pool) : undefined;
+  return status?.state === 'here' ? status : undefined;
 }
 
 /** Only the device that has written a message knows who has got it, and that may be lost, or may have missed the receipts. */

@@ -7,19 +7,19 @@ import { renameSync } from '@rockpool/system/files';
 import { birthOf } from '../birth.ts';
 import { isDiskFull } from '../disk-full.ts';
 
-const MARK_NAME = /^state-(\d{1,15})$/;
+const MARKER_NAME = /^state-(\d{1,15})$/;
 
 /** False for a store without a mark, as releases up to 0.5.0 have left it. */
 export function isCopiedBack(store: string): boolean {
-  const [path, another] = marksIn(store).map((number) => pathOf(store, number));
+  const [path, another] = markersIn(store).map((number) => pathOf(store, number));
   if (path === undefined || another !== undefined) return another !== undefined;
   // A full disk has room for a mark without content.
   return ![birthOf(statSync(path)), ''].includes(readFileSync(path, 'utf8'));
 }
 
 /** Accepts the store as it is. The rename is atomic, so a crash never looks like a restore. */
-export function advanceMark(store: string): void {
-  const numbers = marksIn(store);
+export function advanceMarker(store: string): void {
+  const numbers = markersIn(store);
   const [first, ...others] = numbers.map((number) => pathOf(store, number));
   const path = pathOf(store, Math.max(0, ...numbers) + 1);
   try {
@@ -38,6 +38,6 @@ function pathOf(store: string, number: number): string {
   return join(store, `state-${number}`);
 }
 
-function marksIn(store: string): readonly number[] {
-  return readdirSync(store).flatMap((name) => MARK_NAME.exec(name)?.slice(1).map(Number) ?? []);
+function markersIn(store: string): readonly number[] {
+  return readdirSync(store).flatMap((name) => MARKER_NAME.exec(name)?.slice(1).map(Number) ?? []);
 }

@@ -7,9 +7,9 @@ import type { Position } from '../../records/logs/device-log.ts';
 import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
 import { compareKeys, type TimelineKey } from '../../records/timeline.ts';
 import type {
+  Aggregations,
   Entry,
   FileEntry,
-  MessageMarks,
   PersonView,
   Quote,
   RetractedEntry,
@@ -47,25 +47,25 @@ export interface MessageWithRelations {
   /** The newest edit by its author. */
   readonly lastEdit: Relation<string> | undefined;
   /** The marks that the message has so far, including those from earlier markers. */
-  readonly marks: MessageMarks;
+  readonly aggregations: Aggregations;
   /** Whether the rules let the writer of a note write at its time. */
   mayWrite(relation: Relation): boolean;
 }
 
 /** A feature's part in each text and file: the notes that it reads, and the marks that it makes of them. */
-export interface Marker {
+export interface Aggregator {
   readonly relations: readonly RelationKind[];
   /** The fields that `mark` may return. */
-  readonly fields: readonly (keyof MessageMarks)[];
+  readonly fields: readonly (keyof Aggregations)[];
   /**
    * Must not depend on the order in which the notes have arrived. It runs again when they change, and for a message with notes
    * also when the rules change.
    */
-  mark(message: MessageWithRelations): MessageMarks;
+  aggregate(message: MessageWithRelations): Aggregations;
   /** Its marks have names or roles of members, so they are made again when those change. */
   readonly followsMembers?: true;
   /** Whether a message with these marks stays in memory, however old it is. */
-  keeps?(marks: MessageMarks): boolean;
+  keeps?(aggregations: Aggregations): boolean;
 }
 
 const REPLY = relationKind('reply', { read: ({ to }) => toHex(to), countsUnconfirmed: true });
@@ -83,8 +83,8 @@ export const RETRACT = relationKind('retract', { read: () => true, countsUnconfi
 /** The notes that decide what a message says. Quotes, deliveries and deletion depend on them. */
 export const MESSAGE_RELATIONS: readonly RelationKind[] = [REPLY, EDIT, MENTION, RETRACT];
 
-export interface MarkContext {
-  readonly markers: readonly Marker[];
+export interface AggregationContext {
+  readonly aggregators: readonly Aggregator[];
   /** This person (hex). */
   readonly self: string;
   relationsAbout(id: string): readonly Relation[];
@@ -111,22 +111,27 @@ const MARKS = [
 ];
 
 /** Returns the entry itself if nothing changes. */
-export function markEntry<E extends Entry>(entry: E, origin: Origin, context: MarkContext): E {
+export function aggregateEntry<E extends Entry>(
+  entry: E,
+  origin: Origin,
+  context: AggregationContext,
+): E {
   const message: Entry = entry;
   if (message.kind !== 'retracted' && !isTextOrFile(message)) return entry;
-  const marks: Record<string, unknown> =
+  const aggregations: Record<string, unknown> =
     message.kind === 'retracted'
-      ? retractionMarks(message, origin, context)
-      : messageMarks(message, origin, context);
+      ? retractionAggregations(message, origin, context)
+      : messageAggregations(message, origin, context);
   const before: Record<string, unknown> = { ...message };
   const isSame = (name: string) =>
-    before[name] === marks[name] || JSON.stringify(before[name]) === JSON.stringify(marks[name]);
-  if (MARKS.every(isSame) && context.markers.every(({ fields }) => fields.every(isSame)))
+    before[name] === aggregations[name] ||
+    JSON.stringify(before[name]) === JSON.stringify(aggregations[name]);
+  if (MARKS.every(isSame) && context.aggregators.every(({ fields }) => fields.every(isSame)))
     return entry;
   const next = { ...entry };
-  const names = [...MARKS, ...context.markers.flatMap(({ fields }) => fields)];
+  const names = [...MARKS, ...context.aggregators.flatMap(({ fields }) => fields)];
   for (const name of names) Reflect.deleteProperty(next, name);
-  return { ...next, ...marks };
+  return { ...next, ...aggregations };
 }
 
 export function isTextOrFile(entry: Entry | undefined): entry is Message {
@@ -137,7 +142,7 @@ export function isTextOrFile(entry: Entry | undefined): entry is Message {
 function relationsOf(
   { id, formerId }: Origin,
   author: string,
-  context: MarkContext,
+  context: AggregationContext,
 ): readonly Relation[] {
   if (formerId === undefined) return context.relationsAbout(id);
   const counts = ({ kind, user }: Relation) => user === author || kind === 'retract';
@@ -146,7 +151,7 @@ function relationsOf(
 }
 
 /** The newest edit of a message, which is the text that is shown. */
-export function editOf({ author }: Entry, origin: Origin, context: MarkContext) {
+export function editOf({ author }: Entry, origin: Origin, context: AggregationContext) {
   return newestEdit(relationsOf(origin, author.userId, context), author.userId);
 }
 
@@ -155,7 +160,7 @@ function newestEdit(relations: readonly Relation[], author: string): Relation | 
 }
 
 /** [CON-1] */
-function messageMarks(entry: Message, origin: Origin, context: MarkContext) {
+function messageAggregations(entry: Message, origin: Origin, context: AggregationContext) {
   const { id, author, whisperTo, timeMs } = entry;
   const { key, text } = origin;
   // [CON-6] A note by the recipient would tell everybody whom the whisper is for.
@@ -172,7 +177,7 @@ function messageMarks(entry: Message, origin: Origin, context: MarkContext) {
   const isUnconfirmed = [recordPlace(id), newestEdit(relations, author.userId)?.position].some(
     (it) => it && context.isUnconfirmed(it),
   );
-  const marks = {
+  const aggregations = {
     ...(text !== undefined && { text: lastEdit?.value ?? text }),
     ...(lastEdit && { versions: [{ text, timeMs }, ...versions] }),
     ...(lastEdit && entry.mine && { editId: entryId(...lastEdit.position) }),
@@ -182,12 +187,17 @@ function messageMarks(entry: Message, origin: Origin, context: MarkContext) {
     ...(isUnconfirmed && { isUnconfirmed }),
   };
   const mayWrite = (relation: Relation) => context.mayWrite(relation.user, relation.key);
-  const message = { entry, origin, relations, lastEdit, marks, mayWrite };
-  for (const marker of context.markers) Object.assign(marks, marker.mark(message));
-  return marks;
+  const message = { entry, origin, relations, lastEdit, aggregations, mayWrite };
+  for (const aggregator of context.aggregators)
+    Object.assign(aggregations, aggregator.aggregate(message));
+  return aggregations;
 }
 
-function retractionMarks({ author }: RetractedEntry, origin: Origin, context: MarkContext) {
+function retractionAggregations(
+  { author }: RetractedEntry,
+  origin: Origin,
+  context: AggregationContext,
+) {
   const valid = relationsOf(origin, author.userId, context).filter(
     (it) => it.kind === 'retract' && (it.isByOwner || it.user === author.userId),
   );

@@ -1,5 +1,5 @@
 import t from 'tap';
-import { deliveryMark, type Id, type PoolView } from '../../src/index.ts';
+import { deliveryStatus, type Id, type PoolView } from '../../src/index.ts';
 import { recordPlace } from '../../src/records/logs/entry-id.ts';
 import { messageAt, say, userOf } from '../../testing/conversation.ts';
 import {
@@ -11,7 +11,7 @@ import {
 } from '../../testing/index.ts';
 
 const markOf = (client: TestClient, id: Id, changes: Partial<PoolView> = {}) =>
-  deliveryMark(messageAt(client, id), { ...client.pool, ...changes });
+  deliveryStatus(messageAt(client, id), { ...client.pool, ...changes });
 
 /** A mailbox that has the record with this id. */
 function mailboxWith(id: Id, files: NonNullable<PoolView['mailbox']>['files'] = {}) {
@@ -96,7 +96,7 @@ t.test('a whisper is for its recipient, and a note for the other devices', async
   await a.succeeds(a.rockpool.sendText(a.ownPool.id, 'door code'));
   const noteState = () => {
     const note = a.ownPool.entries.at(-1);
-    return note?.kind === 'text' && deliveryMark(note, a.ownPool)?.state;
+    return note?.kind === 'text' && deliveryStatus(note, a.ownPool)?.state;
   };
   t.equal(noteState(), 'here');
   const { client: phone } = await furtherDevice(placeA);

@@ -1,35 +1,35 @@
-import type { DeliveryMark, Id } from '@rockpool/client-core';
+import type { DeliveryStatus, Id } from '@rockpool/client-core';
 import type { Message } from '../rights.ts';
 import { t } from './texts.ts';
 
 /** For example "Delivered to Ada · left in the mailbox for Ben". `upload` says what the mailbox has of a file. */
-export function markInWords(
+export function statusInWords(
   entry: Message,
-  mark: DeliveryMark,
+  status: DeliveryStatus,
   upload: string | undefined,
   namesOf: (ids: readonly Id[]) => string,
 ): string {
-  const { state, reached, awaited, isUploaded } = mark;
-  if (mark.isUnpushed && state === 'left') return t('mark.notifying');
+  const { state, reached, awaited, isUploaded } = status;
+  if (status.isUnpushed && state === 'left') return t('mark.notifying');
   const names = namesOf(awaited);
   if (state === 'left') return awaited.length > 0 ? t('mark.leftFor', { names }) : t('mark.left');
   const rest = awaited.length > 0 && t(isUploaded ? 'mark.restLeft' : 'mark.restWaits', { names });
   const first =
     state === 'here'
-      ? hereInWords(entry, mark)
+      ? hereInWords(entry, status)
       : state === 'seen'
         ? t('seenBy', { names: namesOf(entry.seenBy ?? []) })
         : reached.length > 0
           ? t('mark.deliveredTo', { names: namesOf(reached) })
           : t('mark.delivered');
   const hasAll = state !== 'here' && awaited.length === 0;
-  const notifying = state !== 'here' && mark.isUnpushed && t('mark.restUnpushed');
+  const notifying = state !== 'here' && status.isUnpushed && t('mark.restUnpushed');
   return [first, rest, notifying, !hasAll && upload].filter(Boolean).join(' · ');
 }
 
 function hereInWords(
   { whisperTo }: Message,
-  { copies, awaited, isBackedUp }: DeliveryMark,
+  { copies, awaited, isBackedUp }: DeliveryStatus,
 ): string {
   // Other devices may carry a whisper, but only those of its recipient are counted.
   if (whisperTo !== undefined) return t('mark.notDelivered');
