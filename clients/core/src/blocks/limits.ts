@@ -13,15 +13,15 @@ export const PHONE_CACHE_BYTES = 2_000_000_000;
 /** A file up to this size comes by itself even if the files that are awaited would fill the cache. */
 export const SMALL_FILE_BYTES_MAX = 20_000_000;
 /** The blocks of a file of this size or more, and those of a stream, are sent while it is hashed. */
-export const DRAFT_BYTES_MIN = 32 * 1024 * 1024;
+export const PREFETCH_BYTES_MIN = 32 * 1024 * 1024;
 /** Blocks that a device takes before the offer has arrived: 4 GiB. */
-export const DRAFT_BLOCKS_MAX = 16_384;
+export const PREFETCH_BLOCKS_MAX = 16_384;
 /** A draft is announced when it has doubled, or has grown by this many blocks. */
-export const DRAFT_STEP_BLOCKS_MAX = 32;
+export const PREFETCH_STEP_BLOCKS_MAX = 32;
 /** A draft that has grown less is announced after this time. */
-export const DRAFT_ANNOUNCE_MS = 200;
+export const PREFETCH_ANNOUNCE_MS = 200;
 /** A finished draft is deleted if its offer does not arrive within this time. */
-export const DRAFT_WAIT_MS = 60_000;
+export const PREFETCH_WAIT_MS = 60_000;
 /** Sample blocks that are fetched of a file that is here already from another pool. At most 8. */
 export const SAMPLE_BLOCKS = 4;
 /** For a file with at least this many blocks, the files that are here are searched for blocks to reuse. */
@@ -32,7 +32,7 @@ export const REUSE_INDEX_BLOCKS_MAX = 262_144;
 export const REUSE_INDEX_KEPT_MS = 60_000;
 export const REUSE_PARALLEL_BLOCKS = 4;
 /** A draft is stopped once one in this many of its blocks is here already. */
-export const DRAFT_BLOCKS_PER_KNOWN_MIN = 16;
+export const PREFETCH_BLOCKS_PER_KNOWN_MIN = 16;
 /** Requests of one device for leaves that are answered at once; more are refused. */
 export const LEAF_REQUESTS_SERVED_MAX = 16;
 /** A block that could not be read from the disk is offered again after this time. */

@@ -10,8 +10,8 @@ import {
 import t from 'tap';
 import { provenLeaves } from '../../src/blocks/files/leaf-requests.ts';
 import {
-  DRAFT_BYTES_MIN,
   FOLDER_ALIGNED_BYTES,
+  PREFETCH_BYTES_MIN,
   SOURCE_SILENCE_MS,
 } from '../../src/blocks/limits.ts';
 import { type FileSource, packFolder } from '../../src/index.ts';
@@ -215,7 +215,7 @@ t.test('[FILE-17] a draft stops if its blocks are here, and goes on if not', asy
     const end = Promise.withResolvers<void>();
     let isWaiting = false;
     const read = async (offset: number, length: number) => {
-      isWaiting = offset >= DRAFT_BYTES_MIN;
+      isWaiting = offset >= PREFETCH_BYTES_MIN;
       if (isWaiting) await end.promise;
       return source.read(offset, length);
     };
@@ -223,15 +223,15 @@ t.test('[FILE-17] a draft stops if its blocks are here, and goes on if not', asy
     const offering = a.rockpool.offerFile(a.pool.id, { ...source, read });
     await a.until('most is read', () => isWaiting);
     await world.time.pass(5_000);
-    const inDraft = requests.length - before;
+    const inPrefetch = requests.length - before;
     end.resolve();
     const { entryId } = await a.succeeds(offering);
     await untilComplete(b, entryId);
     t.equal(await contentHash(b, entryId), hashOf(content));
-    return { inDraft, all: requests.length - before };
+    return { inDraft: inPrefetch, all: requests.length - before };
   };
   await send(FIRST);
-  const content = randomBytes(DRAFT_BYTES_MIN + 1_000);
+  const content = randomBytes(PREFETCH_BYTES_MIN + 1_000);
   t.equal((await sendSlowly(content)).inDraft, 128);
   const { all } = await sendSlowly(concatBytes(content, utf8('more')));
   t.ok(all <= 1 + 2 * EARLY_BLOCKS_MAX, `${all} requests`);

@@ -6,8 +6,8 @@ import { freeBuffer } from '../../base/free-buffer.ts';
 import type { Platform } from '../../base/ports.ts';
 import type { Peer } from '../../net/mesh/peer.ts';
 import {
-  DRAFT_BLOCKS_MAX,
-  DRAFT_BLOCKS_PER_KNOWN_MIN,
+  PREFETCH_BLOCKS_MAX,
+  PREFETCH_BLOCKS_PER_KNOWN_MIN,
   REUSE_BLOCKS_MIN,
   REUSE_PARALLEL_BLOCKS,
 } from '../limits.ts';
@@ -74,16 +74,16 @@ export class BlockReuse {
   }
 
   /** [FILE-17] The leaves of a draft cannot be verified, so they are only counted. */
-  watchDraft(peer: Peer, size: number): (leaves: Bytes) => Promise<boolean> {
+  watchPrefetch(peer: Peer, size: number): (leaves: Bytes) => Promise<boolean> {
     const searching = this.#search(peer, audiencesOf(peer), size);
     let [seen, known] = [0, 0];
     return async (bytes) => {
       const leaves = splitLeaves(bytes);
-      if (leaves.length === 0 || seen >= DRAFT_BLOCKS_MAX) return false;
+      if (leaves.length === 0 || seen >= PREFETCH_BLOCKS_MAX) return false;
       seen += leaves.length;
       const find = await searching;
       known += leaves.filter((leaf) => find?.(leaf) !== undefined).length;
-      return known * DRAFT_BLOCKS_PER_KNOWN_MIN >= seen;
+      return known * PREFETCH_BLOCKS_PER_KNOWN_MIN >= seen;
     };
   }
 

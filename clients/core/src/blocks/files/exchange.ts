@@ -26,19 +26,19 @@ import {
 import type { KnownCopies } from './known-copies.ts';
 import { setNoSpace, tellIfNoSpace } from './missing-space.ts';
 import { PausedFiles } from './paused-files.ts';
-import { ReceivedDrafts, type ReceivedDraftsDeps } from './received-drafts.ts';
+import { ReceivedPrefetches, type ReceivedPrefetchesDeps } from './received-prefetches.ts';
 import { reportProgress } from './report-progress.ts';
 import { BlockRequests } from './requests.ts';
 import { sampleOf } from './sample-blocks.ts';
 import { FileSeeker } from './seeker.ts';
-import { SentDrafts } from './sent-drafts.ts';
+import { SentPrefetches } from './sent-prefetches.ts';
 import { type ServingDeps, servedBlock } from './served-block.ts';
 import type { SharedFile } from './shared-file.ts';
 import { Speed } from './speed.ts';
 import { Upload } from './upload.ts';
 
 export interface ExchangeDeps
-  extends Pick<ReceivedDraftsDeps, 'accepts' | 'newBlobName'>,
+  extends Pick<ReceivedPrefetchesDeps, 'accepts' | 'newBlobName'>,
     ReuseDeps {
   readonly copies: KnownCopies;
   save(file: SharedFile): void;
@@ -64,8 +64,8 @@ interface PeerState {
 }
 
 export class BlockExchange {
-  readonly sentDrafts: SentDrafts;
-  readonly receivedDrafts: ReceivedDrafts;
+  readonly sentPrefetches: SentPrefetches;
+  readonly receivedPrefetches: ReceivedPrefetches;
   readonly #deps: ExchangeDeps;
   readonly #registry: FileRegistry;
   readonly #downloads = new DownloadQueue();
@@ -101,14 +101,14 @@ export class BlockExchange {
       request: (peer, block) => this.#peers.get(peer)?.requests.send(block),
       cancel: (peer, transfer) => this.#peers.get(peer)?.requests.cancel(transfer),
     };
-    this.sentDrafts = new SentDrafts(platform, () => this.#peers.keys());
+    this.sentPrefetches = new SentPrefetches(platform, () => this.#peers.keys());
     this.#reuse = new BlockReuse(deps);
-    const watchDraft = (peer: Peer, size: number) => this.#reuse.watchDraft(peer, size);
-    this.receivedDrafts = new ReceivedDrafts({
+    const watchPrefetch = (peer: Peer, size: number) => this.#reuse.watchPrefetch(peer, size);
+    this.receivedPrefetches = new ReceivedPrefetches({
       ...this.#requests,
       accepts,
       newBlobName,
-      watchDraft,
+      watchPrefetch,
     });
   }
 
@@ -117,7 +117,7 @@ export class BlockExchange {
     this.#activity.stop();
     this.#reuse.stop();
     this.#paused.stop();
-    this.receivedDrafts.stop();
+    this.receivedPrefetches.stop();
     for (const download of this.#downloads.all()) download.stop();
   }
 
@@ -133,7 +133,7 @@ export class BlockExchange {
   removePeer(peer: Peer): void {
     this.#peers.delete(peer);
     this.#reuse.leafRequests.removePeer(peer);
-    this.receivedDrafts.discard(peer);
+    this.receivedPrefetches.discard(peer);
     setNoSpace(this.#registry.sharedWith(peer), peer, false, this.#deps);
     for (const fileState of this.#registry.sharedWith(peer)) {
       fileState.partlyOn.delete(peer.device);
@@ -152,7 +152,7 @@ export class BlockExchange {
 
   onBulkReady(peer: Peer): void {
     this.onDrained(peer);
-    this.receivedDrafts.pump(peer);
+    this.receivedPrefetches.pump(peer);
     this.#downloads.pumpSoon();
   }
 
@@ -196,10 +196,10 @@ export class BlockExchange {
         state.requests.onProof(frame);
         break;
       case 'draft':
-        this.receivedDrafts.onDraft(peer, frame);
+        this.receivedPrefetches.onPrefetch(peer, frame);
         break;
       case 'draftEnd':
-        this.receivedDrafts.onDraftEnd(peer, frame);
+        this.receivedPrefetches.onPrefetchEnd(peer, frame);
         break;
       default:
         this.#reuse.leafRequests.onFrame(peer, frame);
@@ -256,9 +256,9 @@ export class BlockExchange {
       return;
     if (download?.failure || otherWay?.failure) return;
     const isServed = download?.receiving || download?.isQueued;
-    if (isServed && (!this.#activity.arePeersSlow || file.draft !== undefined)) return;
+    if (isServed && (!this.#activity.arePeersSlow || file.prefetch !== undefined)) return;
     // No other block is written before the blocks of a draft are proven.
-    if (file.draft !== undefined) return yield file.draft.leaves.length;
+    if (file.prefetch !== undefined) return yield file.prefetch.leaves.length;
     for (const block of reads.blocks()) if (!file.stored.has(block)) yield block;
     if (onlyForReads) return;
     if (isServed) return yield* download.blocksToShare();
@@ -388,7 +388,7 @@ export class BlockExchange {
       transfer,
       fileState
         ? servedBlock(this.#serving, peer, fileState, block)
-        : this.sentDrafts.toServe(peer, root, block),
+        : this.sentPrefetches.toServe(peer, root, block),
     );
   }
 
@@ -456,8 +456,9 @@ export class BlockExchange {
     };
     return this.#startDownload(fileState, file, start, {
       // No other block is written before the blocks of a draft are proven.
-      urgentBlocks: () => (file.draft === undefined ? reads.blocks() : [file.draft.leaves.length]),
-      wantsAll: () => file.wanted && file.draft === undefined,
+      urgentBlocks: () =>
+        file.prefetch === undefined ? reads.blocks() : [file.prefetch.leaves.length],
+      wantsAll: () => file.wanted && file.prefetch === undefined,
       hasOthers: () => this.#peers.size > 1,
       onBlock: (from, bytes) => {
         serveIfOffered(fileState, fileState.audiencesOfSources.get(from) ?? []);

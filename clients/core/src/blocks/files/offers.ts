@@ -9,7 +9,7 @@ import type { FileRegistry } from './file-registry.ts';
 import type { StoredFileSettings } from './file-settings.ts';
 import type { FileState } from './file-state.ts';
 import { trackOffer } from './file-use.ts';
-import type { DraftGrowth, ReceivedDrafts } from './received-drafts.ts';
+import type { PrefetchGrowth, ReceivedPrefetches } from './received-prefetches.ts';
 import { type FileStores, fileId, SharedFile } from './shared-file.ts';
 import type { StoredFiles } from './stored-files.ts';
 
@@ -29,7 +29,7 @@ export interface OffersDeps {
   readonly stores: FileStores;
   readonly registry: FileRegistry;
   readonly settings: StoredFileSettings;
-  readonly drafts: ReceivedDrafts;
+  readonly prefetches: ReceivedPrefetches;
   readonly stored: StoredFiles;
   /** Resolves when the stored files with these roots are known. */
   load(roots: readonly Bytes[]): Promise<void>;
@@ -82,15 +82,18 @@ export class Offers {
   }
 
   #newFile(root: Bytes, size: number): SharedFile {
-    const { stores, drafts } = this.#deps;
-    const draft = drafts.take(fileId(root, size));
-    const file = new SharedFile(root, size, draft?.blob ?? this.newBlobName(), stores);
-    file.draft = draft;
+    const { stores, prefetches } = this.#deps;
+    const prefetch = prefetches.take(fileId(root, size));
+    const file = new SharedFile(root, size, prefetch?.blob ?? this.newBlobName(), stores);
+    file.prefetch = prefetch;
     return file;
   }
 
   /** Refuses a draft if a file of the same size is known here. It is most likely the same file, which need not come again. */
-  async acceptsDraft(pool: string, { size, addedBytes, isStream }: DraftGrowth): Promise<boolean> {
+  async acceptsPrefetch(
+    pool: string,
+    { size, addedBytes, isStream }: PrefetchGrowth,
+  ): Promise<boolean> {
     const { platform, registry, settings } = this.#deps;
     if (platform.fetchesOnRequest || !settings.comesByItself(pool, size)) return false;
     if (!this.#fitsCache(pool, size) || this.#isFull(pool)) return false;
@@ -161,8 +164,8 @@ export class Offers {
   async #remainingFreeBytes(): Promise<number> {
     // The blobs log their failure. It counts like a platform that does not report its space.
     const freeBytes = await this.#deps.platform.blobs.freeBytes().catch(() => undefined);
-    const { registry, drafts } = this.#deps;
-    const pending = registry.awaited.bytes + drafts.bytes;
+    const { registry, prefetches } = this.#deps;
+    const pending = registry.awaited.bytes + prefetches.bytes;
     return (freeBytes ?? Number.POSITIVE_INFINITY) - FREE_BYTES_RESERVED - pending;
   }
 }

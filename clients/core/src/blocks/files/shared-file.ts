@@ -24,12 +24,12 @@ import type { BlobPort, StorePort } from '../../base/ports.ts';
 import { rowKeys } from '../../base/store/row-keys.ts';
 import type { RowWriter } from '../../base/store/row-writer.ts';
 import { Bitfield } from './bitfield.ts';
-import { type DraftBlocks, draftProofs } from './draft-blocks.ts';
 import type { FileTotals, Totals } from './file-totals.ts';
 import { decodeFileUse, encodeFileUse, newFileUse } from './file-use.ts';
 import { readFirstVersionHashes } from './first-version-hashes.ts';
 import type { HashPages } from './hash-pages.ts';
 import { HashTree } from './hash-tree.ts';
+import { type PrefetchBlocks, prefetchProofs } from './prefetch-blocks.ts';
 import { type ProofVerifier, proofVerifier } from './proof-verifier.ts';
 
 const USERS_STORED_MAX = 32;
@@ -77,7 +77,7 @@ export class SharedFile {
   wanted = false;
   use = newFileUse();
   /** Blocks that are written but not proven. The block after them proves them. */
-  draft: DraftBlocks | undefined;
+  prefetch: PrefetchBlocks | undefined;
   bytesThroughServer = 0;
   /** Users (hex) whose devices sent the file here, or received it if it was offered here. */
   readonly users = new Set<string>();
@@ -125,7 +125,7 @@ export class SharedFile {
   /** The space that the file takes in this device's store. */
   get bytesStored(): number {
     if (this.use.isInPlace) return 0;
-    return Math.max(this.bytesHeld, (this.draft?.leaves.length ?? 0) * BLOCK_BYTES);
+    return Math.max(this.bytesHeld, (this.prefetch?.leaves.length ?? 0) * BLOCK_BYTES);
   }
 
   /** What its row adds to the totals. */
@@ -152,18 +152,22 @@ export class SharedFile {
     if (!this.#verify(leaf, block, proof)) return false;
     await this.#migrateHashes();
     await this.#hashes.addProof(block, leaf, proof);
-    if (block === this.draft?.leaves.length) await this.#proveDraft(this.draft, { leaf, proof });
+    if (block === this.prefetch?.leaves.length)
+      await this.#provePrefetch(this.prefetch, { leaf, proof });
     return true;
   }
 
   /** [FILE-10] Blocks of the draft that have no valid proof stay missing, and are downloaded again. */
-  async #proveDraft(draft: DraftBlocks, next: Parameters<typeof draftProofs>[2]): Promise<void> {
-    await draft.written;
-    const proofOf = draftProofs(draft.leaves, this.blocks, next);
-    for (const [block, leaf] of draft.leaves.entries()) {
+  async #provePrefetch(
+    prefetch: PrefetchBlocks,
+    next: Parameters<typeof prefetchProofs>[2],
+  ): Promise<void> {
+    await prefetch.written;
+    const proofOf = prefetchProofs(prefetch.leaves, this.blocks, next);
+    for (const [block, leaf] of prefetch.leaves.entries()) {
       if (await this.verifyLeaf(block, leaf, proofOf(block))) this.stored.set(block);
     }
-    this.draft = undefined;
+    this.prefetch = undefined;
   }
 
   write(block: number, data: Bytes): Promise<void> {

@@ -2,7 +2,7 @@
 
 import { BLOCK_BYTES, type Bytes, fromHex } from '@rockpool/protocol';
 import { logOf } from '../../base/log.ts';
-import { DRAFT_BYTES_MIN } from '../limits.ts';
+import { PREFETCH_BYTES_MIN } from '../limits.ts';
 import { BlockExchange } from './exchange.ts';
 import { FileRegistry } from './file-registry.ts';
 import { type FileSettingsDeps, StoredFileSettings } from './file-settings.ts';
@@ -61,7 +61,7 @@ export class Swarm {
       onChanged,
       onDownloaded,
       newBlobName: () => this.#offers.newBlobName(),
-      accepts: (peer, growth) => this.#offers.acceptsDraft(peer.pool, growth),
+      accepts: (peer, growth) => this.#offers.acceptsPrefetch(peer.pool, growth),
       save: (file) => {
         if (!this.#stopped) this.#save(file);
       },
@@ -73,7 +73,7 @@ export class Swarm {
       stores: this.#stores,
       registry,
       settings: this.settings,
-      drafts: this.exchange.receivedDrafts,
+      prefetches: this.exchange.receivedPrefetches,
       stored: this.stored,
       load: (roots) => this.#loadRoots(roots),
       onOffered: (pool, files) => this.exchange.seek(pool, files),
@@ -141,15 +141,17 @@ export class Swarm {
       return source.read(offset, length);
     };
     const blob = this.#offers.newBlobName();
-    const isLarge = source.size === undefined || source.size >= DRAFT_BYTES_MIN;
-    const draft = isLarge ? this.exchange.sentDrafts.begin(pools, blob, source.size) : undefined;
-    const target = { blob, stores: this.#stores, onStored: draft?.onStored };
+    const isLarge = source.size === undefined || source.size >= PREFETCH_BYTES_MIN;
+    const prefetch = isLarge
+      ? this.exchange.sentPrefetches.begin(pools, blob, source.size)
+      : undefined;
+    const target = { blob, stores: this.#stores, onStored: prefetch?.onStored };
     let file: SharedFile | undefined;
     try {
       file = await this.#trackWrite(importFile(this.#deps.platform, { ...source, read }, target));
       return file;
     } finally {
-      draft?.end(file);
+      prefetch?.end(file);
     }
   }
 

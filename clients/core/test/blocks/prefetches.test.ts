@@ -1,14 +1,14 @@
 import { BLOCK_BYTES, merkleTree, verifyMerkleProof } from '@rockpool/protocol';
 import t from 'tap';
-import { draftProofs } from '../../src/blocks/files/draft-blocks.ts';
-import { DRAFT_BYTES_MIN } from '../../src/blocks/limits.ts';
+import { prefetchProofs } from '../../src/blocks/files/prefetch-blocks.ts';
+import { PREFETCH_BYTES_MIN } from '../../src/blocks/limits.ts';
 import { threeInAPool, userOf } from '../../testing/conversation.ts';
 import { contentHash, hashOf, requestsTo, untilComplete } from '../../testing/files.ts';
 import { fileOf, stopAll, type TestClient, twoInAPool } from '../../testing/index.ts';
 import { randomBytes } from '../../testing/test-seed.ts';
 
-const CONTENT = randomBytes(DRAFT_BYTES_MIN + 1234);
-const BLOCKS = DRAFT_BYTES_MIN / BLOCK_BYTES + 1;
+const CONTENT = randomBytes(PREFETCH_BYTES_MIN + 1234);
+const BLOCKS = PREFETCH_BYTES_MIN / BLOCK_BYTES + 1;
 
 /** Offers CONTENT, but reads only its first half until `goOn` is called. */
 async function halfRead(a: TestClient, options = {}) {
@@ -34,7 +34,7 @@ t.test('the proof of one block proves all blocks before it, in trees of any size
     const tree = merkleTree(leaves);
     for (const [next, leaf] of leaves.entries()) {
       const first = leaves.slice(0, next);
-      const proofOf = draftProofs(first, blocks, { leaf, proof: tree.proof(next) });
+      const proofOf = prefetchProofs(first, blocks, { leaf, proof: tree.proof(next) });
       const isProven = (it: Uint8Array, at: number) =>
         verifyMerkleProof(it, at, blocks, proofOf(at), tree.root);
       if (!first.every(isProven)) wrong.push(`${next} of ${blocks}`);

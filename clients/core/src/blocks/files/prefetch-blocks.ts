@@ -3,7 +3,7 @@
 
 import { type Bytes, nodeHash } from '@rockpool/protocol';
 
-export interface DraftBlocks {
+export interface PrefetchBlocks {
   /** The content, which becomes that of the file. */
   readonly blob: string;
   /** The leaf hashes of the first blocks, in order. At least the file's last block is not among them. */
@@ -17,7 +17,7 @@ export interface DraftBlocks {
  * earlier block. The earlier blocks form subtrees, one for each left sibling in `proof`. One wrong block makes the proofs of
  * its whole subtree invalid, and no others.
  */
-export function draftProofs(
+export function prefetchProofs(
   leaves: readonly Bytes[],
   blocks: number,
   { leaf, proof }: { readonly leaf: Bytes; readonly proof: readonly Bytes[] },

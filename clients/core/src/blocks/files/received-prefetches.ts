@@ -11,15 +11,15 @@ import {
 import { logOf } from '../../base/log.ts';
 import type { Platform } from '../../base/ports.ts';
 import type { Peer } from '../../net/mesh/peer.ts';
-import { DRAFT_BLOCKS_MAX, DRAFT_BYTES_MIN, DRAFT_WAIT_MS } from '../limits.ts';
+import { PREFETCH_BLOCKS_MAX, PREFETCH_BYTES_MIN, PREFETCH_WAIT_MS } from '../limits.ts';
 import { Bitfield } from './bitfield.ts';
 import { Download, type DownloadDeps } from './download.ts';
-import type { DraftBlocks } from './draft-blocks.ts';
+import type { PrefetchBlocks } from './prefetch-blocks.ts';
 import { fileId } from './shared-file.ts';
 
 type Frame<T> = Extract<ChannelFrame, { type: T }>;
 
-export interface DraftGrowth {
+export interface PrefetchGrowth {
   /** The size of the file, or of what was read of a stream so far. */
   readonly size: number;
   /** The part of `size` that was not accepted before. */
@@ -27,16 +27,16 @@ export interface DraftGrowth {
   readonly isStream: boolean;
 }
 
-export interface ReceivedDraftsDeps extends Pick<DownloadDeps, 'request' | 'cancel'> {
+export interface ReceivedPrefetchesDeps extends Pick<DownloadDeps, 'request' | 'cancel'> {
   readonly platform: Platform;
   newBlobName(): string;
   /** Whether a file of this size from this device would come without a request. */
-  accepts(peer: Peer, growth: DraftGrowth): Promise<boolean>;
+  accepts(peer: Peer, growth: PrefetchGrowth): Promise<boolean>;
   /** Returns a function that takes the leaves of a new draft, and says whether enough of its blocks are here already. */
-  watchDraft(peer: Peer, size: number): (leaves: Bytes) => Promise<boolean>;
+  watchPrefetch(peer: Peer, size: number): (leaves: Bytes) => Promise<boolean>;
 }
 
-interface Draft {
+interface Prefetch {
   readonly id: Bytes;
   /** Undefined for a stream. */
   readonly size: number | undefined;
@@ -55,96 +55,102 @@ interface Draft {
   ended?: { readonly file: string; readonly blocks: number; cancelTimer(): void };
 }
 
-export class ReceivedDrafts {
-  readonly #deps: ReceivedDraftsDeps;
+export class ReceivedPrefetches {
+  readonly #deps: ReceivedPrefetchesDeps;
   /** A device has one draft at most. */
-  readonly #drafts = new Map<Peer, Draft>();
+  readonly #prefetches = new Map<Peer, Prefetch>();
 
-  constructor(deps: ReceivedDraftsDeps) {
+  constructor(deps: ReceivedPrefetchesDeps) {
     this.#deps = deps;
   }
 
   /** What the drafts that are being downloaded may still add to the store. */
   get bytes(): number {
     let bytes = 0;
-    for (const { download, ended, acceptedBytes } of this.#drafts.values())
+    for (const { download, ended, acceptedBytes } of this.#prefetches.values())
       if (download && !ended) bytes += acceptedBytes - download.file.stored.count * BLOCK_BYTES;
     return bytes;
   }
 
-  onDraft(peer: Peer, { id, size, blocks, leaves }: Frame<'draft'>): void {
-    if (this.#drafts.get(peer)?.ended !== undefined) this.discard(peer);
-    let draft = this.#drafts.get(peer);
-    if (draft === undefined) {
+  onPrefetch(peer: Peer, { id, size, blocks, leaves }: Frame<'draft'>): void {
+    if (this.#prefetches.get(peer)?.ended !== undefined) this.discard(peer);
+    let prefetch = this.#prefetches.get(peer);
+    if (prefetch === undefined) {
       const blob = this.#deps.newBlobName();
-      draft = { id, size, blob, leaves: [], readyBlocks: 0, acceptedBytes: 0, state: 'open' };
-      this.#drafts.set(peer, draft);
+      prefetch = { id, size, blob, leaves: [], readyBlocks: 0, acceptedBytes: 0, state: 'open' };
+      this.#prefetches.set(peer, prefetch);
     }
-    if (!equalBytes(draft.id, id)) return;
-    draft.readyBlocks = Math.max(draft.readyBlocks, blocks);
-    void this.#acceptGrowth(peer, draft);
-    if (leaves !== undefined) void this.#stopIfKnown(peer, draft, leaves);
+    if (!equalBytes(prefetch.id, id)) return;
+    prefetch.readyBlocks = Math.max(prefetch.readyBlocks, blocks);
+    void this.#acceptGrowth(peer, prefetch);
+    if (leaves !== undefined) void this.#stopIfKnown(peer, prefetch, leaves);
     this.pump(peer);
   }
 
   /** [FILE-17] Stops a draft if enough of its blocks are here in other files. After the offer, they can be proven and copied. */
-  async #stopIfKnown(peer: Peer, draft: Draft, leaves: Bytes): Promise<void> {
-    draft.isKnown ??= this.#deps.watchDraft(peer, draft.size ?? DRAFT_BYTES_MIN);
-    if (await draft.isKnown(leaves)) draft.download?.stop();
+  async #stopIfKnown(peer: Peer, prefetch: Prefetch, leaves: Bytes): Promise<void> {
+    prefetch.isKnown ??= this.#deps.watchPrefetch(peer, prefetch.size ?? PREFETCH_BYTES_MIN);
+    if (await prefetch.isKnown(leaves)) prefetch.download?.stop();
   }
 
-  onDraftEnd(peer: Peer, { id, file }: Frame<'draftEnd'>): void {
-    const draft = this.#drafts.get(peer);
-    if (draft === undefined || draft.ended !== undefined || !equalBytes(draft.id, id)) return;
+  onPrefetchEnd(peer: Peer, { id, file }: Frame<'draftEnd'>): void {
+    const prefetch = this.#prefetches.get(peer);
+    if (prefetch === undefined || prefetch.ended !== undefined || !equalBytes(prefetch.id, id))
+      return;
     // The content of a smaller file would end with bytes that nothing proves.
-    if (file === undefined || draft.download === undefined || file.size < draft.acceptedBytes) {
+    if (
+      file === undefined ||
+      prefetch.download === undefined ||
+      file.size < prefetch.acceptedBytes
+    ) {
       this.discard(peer);
       return;
     }
-    draft.download.stop();
+    prefetch.download.stop();
     // The file's last block is left out and fetched with its proof, so that there is always a proof for the draft's blocks.
     let blocks = 0;
-    while (draft.download.file.stored.has(blocks) && blocks < blockCount(file.size) - 1) blocks++;
-    const cancelTimer = this.#deps.platform.clock.after(DRAFT_WAIT_MS, () => this.discard(peer));
-    draft.ended = { file: fileId(file.root, file.size), blocks, cancelTimer };
+    while (prefetch.download.file.stored.has(blocks) && blocks < blockCount(file.size) - 1)
+      blocks++;
+    const cancelTimer = this.#deps.platform.clock.after(PREFETCH_WAIT_MS, () => this.discard(peer));
+    prefetch.ended = { file: fileId(file.root, file.size), blocks, cancelTimer };
   }
 
   /** Hands over the draft of the file with this id. The caller owns its content from then on. */
-  take(file: string): DraftBlocks | undefined {
-    for (const [peer, { ended, download, blob, leaves }] of this.#drafts) {
+  take(file: string): PrefetchBlocks | undefined {
+    for (const [peer, { ended, download, blob, leaves }] of this.#prefetches) {
       if (ended?.file !== file || download === undefined) continue;
       ended.cancelTimer();
-      this.#drafts.delete(peer);
+      this.#prefetches.delete(peer);
       return { blob, leaves: leaves.slice(0, ended.blocks), written: download.written() };
     }
     return undefined;
   }
 
   discard(peer: Peer): void {
-    const draft = this.#drafts.get(peer);
-    this.#drafts.delete(peer);
-    if (draft !== undefined) this.#refuse(draft);
+    const prefetch = this.#prefetches.get(peer);
+    this.#prefetches.delete(peer);
+    if (prefetch !== undefined) this.#refuse(prefetch);
   }
 
   stop(): void {
-    for (const peer of [...this.#drafts.keys()]) this.discard(peer);
+    for (const peer of [...this.#prefetches.keys()]) this.discard(peer);
   }
 
   pump(peer: Peer): void {
-    const { download, readyBlocks = 0, acceptedBytes = 0 } = this.#drafts.get(peer) ?? {};
+    const { download, readyBlocks = 0, acceptedBytes = 0 } = this.#prefetches.get(peer) ?? {};
     if (download === undefined) return;
     const acceptedBlocks = Math.floor(acceptedBytes / BLOCK_BYTES);
-    const ready = new Bitfield(Math.min(readyBlocks, acceptedBlocks, DRAFT_BLOCKS_MAX));
+    const ready = new Bitfield(Math.min(readyBlocks, acceptedBlocks, PREFETCH_BLOCKS_MAX));
     ready.fill();
     download.addBlocksOf(peer, false, 0, ready.bits);
     download.pump();
   }
 
   /** What cannot be deleted now is deleted at the next start. */
-  #refuse(draft: Draft): void {
-    const { download, ended, blob } = draft;
-    draft.state = 'refused';
-    draft.download = undefined;
+  #refuse(prefetch: Prefetch): void {
+    const { download, ended, blob } = prefetch;
+    prefetch.state = 'refused';
+    prefetch.download = undefined;
     ended?.cancelTimer();
     download?.stop();
     download
@@ -154,26 +160,26 @@ export class ReceivedDrafts {
   }
 
   /** A file is checked against this device's limits once, and a stream whenever it has grown. */
-  async #acceptGrowth(peer: Peer, draft: Draft): Promise<void> {
-    while (draft.state === 'open') {
-      const size = draft.size ?? draft.readyBlocks * BLOCK_BYTES;
-      const addedBytes = size - draft.acceptedBytes;
+  async #acceptGrowth(peer: Peer, prefetch: Prefetch): Promise<void> {
+    while (prefetch.state === 'open') {
+      const size = prefetch.size ?? prefetch.readyBlocks * BLOCK_BYTES;
+      const addedBytes = size - prefetch.acceptedBytes;
       if (addedBytes <= 0) return;
-      draft.state = 'checking';
-      const isStream = draft.size === undefined;
+      prefetch.state = 'checking';
+      const isStream = prefetch.size === undefined;
       const isAccepted = await this.#deps.accepts(peer, { size, addedBytes, isStream });
-      if (this.#drafts.get(peer) !== draft || draft.ended !== undefined) return;
-      if (!isAccepted) return this.#refuse(draft);
-      draft.state = 'open';
-      draft.acceptedBytes = size;
-      draft.download ??= this.#newDownload(draft);
+      if (this.#prefetches.get(peer) !== prefetch || prefetch.ended !== undefined) return;
+      if (!isAccepted) return this.#refuse(prefetch);
+      prefetch.state = 'open';
+      prefetch.acceptedBytes = size;
+      prefetch.download ??= this.#newDownload(prefetch);
       this.pump(peer);
     }
   }
 
-  #newDownload({ id, size = DRAFT_BLOCKS_MAX * BLOCK_BYTES, blob, leaves }: Draft): Download {
+  #newDownload({ id, size = PREFETCH_BLOCKS_MAX * BLOCK_BYTES, blob, leaves }: Prefetch): Download {
     const { platform, request, cancel } = this.#deps;
-    const blocks = Math.min(blockCount(size), DRAFT_BLOCKS_MAX);
+    const blocks = Math.min(blockCount(size), PREFETCH_BLOCKS_MAX);
     const target = {
       root: id,
       size,
