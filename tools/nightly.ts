@@ -2,7 +2,7 @@
 // names all. A part that cannot run on this machine prints what is missing and counts as failed.
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
-import { type Command, runInTurn } from './run-in-turn.ts';
+import { type Command, runSerially } from './run-serially.ts';
 import { STAGES } from './test-stages.ts';
 
 const FOLDERS = 'clients/desktop/test/shared-folders-random.long.test.ts';
@@ -49,7 +49,7 @@ if (names.includes('--list')) {
 } else {
   const chosen = [...parts].filter(([name]) => names.length === 0 || names.includes(name));
   const commands = chosen.map(([, command]) => command);
-  process.exitCode = (await runInTurn(commands, print)) === 0 ? 0 : 1;
+  process.exitCode = (await runSerially(commands, print)) === 0 ? 0 : 1;
 }
 
 function nightlyJourneys(): readonly string[] {

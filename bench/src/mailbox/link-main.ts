@@ -80,14 +80,14 @@ function carry(from: Socket, to: Socket, line: { freeMs: number }, openMs: numbe
     ms > performance.now()
       ? new Promise((resolve) => setTimeout(resolve, ms - performance.now()))
       : undefined;
-  const inTurn = (dueMs: number, pass: () => unknown) => {
+  const enqueue = (dueMs: number, pass: () => unknown) => {
     carried = carried.then(() => sleepUntil(dueMs)).then(() => void pass());
   };
   from.setNoDelay().on('error', () => to.destroy());
-  from.on('close', () => inTurn(0, () => to.end()));
+  from.on('close', () => enqueue(0, () => to.end()));
   from.on('data', (chunk: Buffer) => {
     line.freeMs = Math.max(line.freeMs, performance.now()) + chunk.length / BYTES_PER_MS;
-    inTurn(Math.max(line.freeMs, openMs) + ONE_WAY_MS, () => to.write(chunk));
+    enqueue(Math.max(line.freeMs, openMs) + ONE_WAY_MS, () => to.write(chunk));
     const excessMs = line.freeMs - performance.now() - QUEUE_MS;
     if (excessMs <= 0) return;
     from.pause();

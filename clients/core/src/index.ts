@@ -231,7 +231,7 @@ export type {
   Aggregations,
   Entry,
   FileEntry,
-  FolderTurn,
+  FolderTransition,
   Id,
   JoinEntry,
   MembershipEntry,

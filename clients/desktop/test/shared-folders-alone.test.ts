@@ -51,7 +51,7 @@ t.test('[FOLD-16] a file comes back that was overwritten, renamed and deleted', 
   for (const path of ['final', 'plan']) await restore(a, { path });
   await holds(a, { plan: 'second', final: 'second', stays: '' });
   const { bin, stop } = a.folder.context;
-  const oldest = (await a.folder.inTurn(() => bin.list('plan', stop))).at(-1);
+  const oldest = (await a.folder.enqueue(() => bin.list('plan', stop))).at(-1);
   await restore(a, { path: 'plan', version: oldest?.version ?? 0 });
   t.ok(a.tree()?.['plan'] === first);
   t.equal(statSync(a.at('plan')).mtimeMs, 1.6e12);

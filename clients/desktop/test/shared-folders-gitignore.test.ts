@@ -135,7 +135,7 @@ for (const [how, loosen] of Object.entries(LOOSENINGS)) {
     t.strictSame(keys(), []);
     t.strictSame(loosenedOf(a.folder).loosened?.withheld.first, ['in/a.key', 'in/later.key']);
     t.match(folderWarnings(a.folders, a.folder), [/has loosened/]);
-    await a.folder.inTurn(async () => a.folder.context.gitignores?.confirm());
+    await a.folder.enqueue(async () => a.folder.context.gitignores?.confirm());
     await until('both are shared', () => keys().length === 2);
     t.notOk(isLoosened(a));
   });

@@ -109,7 +109,7 @@ t.test('[FOLD-15] a busy file pushes only its own versions out of the bin', asyn
     await network.agree();
   }
   const { bin, stop } = b.folder.context;
-  const prune = (limit: number) => b.folder.inTurn(() => bin.prune(limit, 0, stop));
+  const prune = (limit: number) => b.folder.enqueue(() => bin.prune(limit, 0, stop));
   t.strictSame(await prune(100_000), ['surplus', 'surplus', 'surplus']);
   t.strictSame(await binOf(b), ['draft', 'draft', 'mailbox', 'mailbox', 'thesis']);
   t.strictSame((await prune(5_000)).toSorted(), ['previous', 'previous', 'surplus', 'surplus']);

@@ -88,7 +88,7 @@ t.test(
     const { network, a, b } = await pair(t, { 'in/one': '11111', 'in/two': '22222', stays: '' });
     rmSync(a.at('in'), { recursive: true });
     t.strictSame(await network.agree(), { stays: '' });
-    await b.folder.inTurn(() => restore(b.folder.context, 'in', undefined));
+    await b.folder.enqueue(() => restore(b.folder.context, 'in', undefined));
     t.strictSame(await network.agree(), {
       in: '/',
       'in/one': '11111',

@@ -93,13 +93,13 @@ export class PushSecret {
 
   /** Resolves once the row has what this node can add, such as a copy for its renewed key, or that has failed. */
   check(): Promise<void> {
-    return this.#checkInTurn(false);
+    return this.#enqueueCheck(false);
   }
 
   /** Undefined while this node waits for its copy, or cannot write the first one. */
   async get(): Promise<Bytes | undefined> {
     if (this.#secret !== undefined) return this.#secret;
-    this.#making ??= this.#checkInTurn(true).finally(() => {
+    this.#making ??= this.#enqueueCheck(true).finally(() => {
       this.#making = undefined;
     });
     await this.#making;
@@ -149,7 +149,7 @@ export class PushSecret {
     return { kind: 'renewPushKey', ...next };
   }
 
-  #checkInTurn(isNeeded: boolean): Promise<void> {
+  #enqueueCheck(isNeeded: boolean): Promise<void> {
     this.#checking = this.#checking.then(() => this.#check(isNeeded)).catch(this.#onFailure);
     return this.#checking;
   }

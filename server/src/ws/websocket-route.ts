@@ -70,16 +70,16 @@ export async function websocketRoute(
   const mayOpen = (request: FastifyRequest, reply: FastifyReply, upgrade: () => void) => {
     const address = addressKey(addressOf(request));
     void refusal(request, address).then((code) => {
-      if (code !== undefined) return turnAway(reply, code);
-      if (gateway.draining) return turnAway(reply, 'CLUSTER_DRAINING');
+      if (code !== undefined) return refuse(reply, code);
+      if (gateway.draining) return refuse(reply, 'CLUSTER_DRAINING');
       if (!(isOfApp(request) ? apps : gateway).mayAccept(address))
-        return turnAway(reply, 'LIMIT_SOCKETS');
+        return refuse(reply, 'LIMIT_SOCKETS');
       // The connection would keep the unused HTTP answer, and with it the request, in memory.
       if (request.ws) reply.raw.detachSocket(request.socket);
       upgrade();
     });
   };
-  const turnAway = (reply: FastifyReply, code: ErrorCode) => {
+  const refuse = (reply: FastifyReply, code: ErrorCode) => {
     refused(code);
     // Node closes the socket of a refused upgrade. Without this header a reverse proxy would use the socket again, and answer 502.
     void reply.header('connection', 'close');

@@ -221,7 +221,7 @@ export interface TransferLimitPort {
   /** Counts these bytes if they may move now. After false, `watch` tells when to try again. */
   take(direction: 'up' | 'down', bytes: number): boolean;
   /** Counts these bytes. Unless they may move now, returns a promise that resolves when they may. */
-  turn(direction: 'up' | 'down', bytes: number): Promise<void> | undefined;
+  acquire(direction: 'up' | 'down', bytes: number): Promise<void> | undefined;
   /** Calls `onReady` when something that was held back may move. The returned function unsubscribes. */
   watch(onReady: () => void): () => void;
 }

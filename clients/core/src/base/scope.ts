@@ -1,7 +1,7 @@
 import { logOf } from './log.ts';
 import type { Clock, Platform } from './ports.ts';
+import { SerialQueue } from './serial-queue.ts';
 import { stopEach } from './stop-each.ts';
-import { Turns } from './turns.ts';
 
 /** A scope for those who only use it. */
 export type Scope = Omit<OwnScope, 'close'>;
@@ -47,10 +47,10 @@ export class OwnScope implements Clock {
   }
 
   /** A queue for which closing waits. So its steps must not wait for the room that follows this one, as writing a record can. */
-  turns(): Turns {
-    const turns = new Turns();
-    this.own({ stop: () => turns.settled() });
-    return turns;
+  queue(): SerialQueue {
+    const queue = new SerialQueue();
+    this.own({ stop: () => queue.settled() });
+    return queue;
   }
 
   close(): Promise<unknown> {

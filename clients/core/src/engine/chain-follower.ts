@@ -295,7 +295,7 @@ export class ChainFollower {
     const { chains } = this.#engine;
     const refreshed = await chains.refreshPool(ref, undefined, take(pages, ref));
     const isNew = chains.pool(ref) !== undefined && !this.#isKnown(ref);
-    if (isNew && !queue?.openInTurn(ref)) await this.#engine.openPool(ref);
+    if (isNew && !queue?.enqueueOpen(ref)) await this.#engine.openPool(ref);
     if (typeof refreshed !== 'string') this.#notifyRefusal(refreshed);
     return refreshed;
   }

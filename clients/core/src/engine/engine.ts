@@ -106,7 +106,7 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
   #capabilities: Capabilities = INITIAL_VIEW.capabilities;
   #isSigningIn = false;
   #hasCaughtUp = false;
-  #lastTurn: Promise<unknown> = Promise.resolve();
+  #queueTail: Promise<unknown> = Promise.resolve();
   /** Resolves when the newest socket has sent its watch list. */
   #watching = Promise.resolve();
   #seesPeers: Promise<unknown> = this.#watching;
@@ -337,7 +337,7 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
   /** Starts all that needs an account, and opens `first` and the person's own pool. A borrowed computer has no own pool. */
   async #signIn(account: Account, first?: Id): Promise<PoolInstance | undefined> {
     const [{ SignedIn, createSwarm }] = await this.prepareSignIn();
-    await this.#inTurn(async () => {
+    await this.#enqueue(async () => {
       if (this.#scope.isClosed) throw new Error('the engine was stopped');
       if (this.signedIn !== undefined) return;
       this.#swarm ??= createSwarm(this);
@@ -357,10 +357,10 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
   }
 
   /** Signing in, signing out and stopping never overlap, because each starts or stops the same parts. */
-  #inTurn(step: () => Promise<unknown>): Promise<unknown> {
-    const done = this.#lastTurn.then(step);
+  #enqueue(step: () => Promise<unknown>): Promise<unknown> {
+    const done = this.#queueTail.then(step);
     // The caller gets the failure.
-    this.#lastTurn = done.catch(() => {});
+    this.#queueTail = done.catch(() => {});
     return done;
   }
 
@@ -375,7 +375,7 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
     this.mesh.stop();
     this.relayQuota.stop();
     this.credibility.stop();
-    await this.#inTurn(async () => {
+    await this.#enqueue(async () => {
       await this.#swarm?.stop();
       await Promise.all([this.features.stop(), this.signedIn?.close()]);
     }).finally(() => this.writer.close());
@@ -446,7 +446,7 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
     this.mesh.restart();
     this.session.reconnect();
     const closed = Promise.all([this.features.signOut(), this.signedIn?.close()]);
-    this.#background(this.#inTurn(() => closed));
+    this.#background(this.#enqueue(() => closed));
     this.signedIn = undefined;
     this.openPools.clear();
     this.pools.clear();

@@ -4,7 +4,7 @@
 import { LOG_ENDS_MAX, peekPoolStatement, type Refusal, toHex } from '@rockpool/protocol';
 import { backoffMs } from '../base/backoff.ts';
 import type { Scope } from '../base/scope.ts';
-import { Turns } from '../base/turns.ts';
+import { SerialQueue } from '../base/serial-queue.ts';
 import { changePool, type PoolChange } from '../identity/submit-chain-entry.ts';
 import { isTemporaryDevice } from '../identity/temporary-device.ts';
 import { catchUp, mayLackRecords } from '../mailbox/pool-boxes.ts';
@@ -22,7 +22,7 @@ export class RemovalFollowUp {
   readonly #waits = new LogEndWaits();
   /** By pool and device (hex): cancels the timer for the end of its wait. */
   readonly #cancelWaits = new Map<string, () => void>();
-  readonly #turns = new Turns();
+  readonly #queue = new SerialQueue();
   #cancelTimer: (() => void) | undefined;
   #refusals = 0;
 
@@ -41,7 +41,7 @@ export class RemovalFollowUp {
 
   /** Resolves once everything that is possible now is done. If no node is reached, the next authentication runs it again. */
   run(): Promise<unknown> {
-    return this.#turns
+    return this.#queue
       .run(() => this.#followUpAll())
       .catch((cause) => this.#engine.fail('A removal could not be followed up.', cause));
   }

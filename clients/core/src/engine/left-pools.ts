@@ -4,8 +4,8 @@
 import { findFormerMember, type Ref, toHex } from '@rockpool/protocol';
 import { logOf } from '../base/log.ts';
 import type { Scope } from '../base/scope.ts';
+import { SerialQueue } from '../base/serial-queue.ts';
 import { Soon } from '../base/soon.ts';
-import { Turns } from '../base/turns.ts';
 import { memberAudience } from '../blocks/files/audience.ts';
 import { membershipChange } from '../pool/members/membership-change.ts';
 import type { OpenPool } from '../pool/open-pool.ts';
@@ -40,13 +40,13 @@ export class LeftPools {
 
   constructor(engine: EngineContext, scope: Scope, reopen: Reopen) {
     const { platform } = engine;
-    const turns = new Turns();
+    const queue = new SerialQueue();
     this.#engine = engine;
     this.#scope = scope;
     this.#reopen = reopen;
     this.check = new Soon(scope, LEFT_POOL_DELAY_MS, () =>
       logOf(platform, 'engine').spawn(
-        turns.run(() => this.#eraseAll()),
+        queue.run(() => this.#eraseAll()),
         'A pool that was left is erased later.',
       ),
     );

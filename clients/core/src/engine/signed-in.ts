@@ -186,7 +186,7 @@ export class SignedIn implements SignIn {
   }
 
   /** Lets a pool that is new here open in its turn. False if it must open now. */
-  openInTurn(ref: Ref): boolean {
+  enqueueOpen(ref: Ref): boolean {
     const { chains, pools } = this.#engine;
     const [id, chain] = [toHex(ref[1]), chains.pool(ref)];
     const { user, device } = this.#engine.account() ?? this.account;

@@ -21,7 +21,7 @@ import {
   type Range,
 } from '@rockpool/protocol/mailbox';
 import type { Scope } from '../base/scope.ts';
-import { Turns } from '../base/turns.ts';
+import { SerialQueue } from '../base/serial-queue.ts';
 import type { OpenPool } from '../pool/open-pool.ts';
 import type { Place } from './cipher.ts';
 import { READ_AHEAD_BYTES_MAX, READ_PAGES_MAX } from './limits.ts';
@@ -94,7 +94,7 @@ export class Box {
   readonly #onLooked: () => void;
   /** Once it is closed, all work fails at its next request or answer. */
   readonly #scope: Scope;
-  readonly #looks = new Turns();
+  readonly #looks = new SerialQueue();
   /** What was put while a look was under way, whose answer may not list it. */
   #putMeanwhile: NewItem[] | undefined;
   /** They outlast a failed request, so that a long listing ends also on a bad line, or under the limit on requests. */

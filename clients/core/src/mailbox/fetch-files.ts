@@ -138,7 +138,7 @@ export class FileFetcher {
       );
       for (const block of blocks) this.#coming.add(block);
       try {
-        await this.#openPool.deps.platform.transferLimits?.turn(
+        await this.#openPool.deps.platform.transferLimits?.acquire(
           'down',
           blocks.length * BLOCK_BYTES,
         );

@@ -13,7 +13,7 @@ import {
   utf8,
 } from '@rockpool/protocol';
 import { MAILBOX_KEY_LIFE_MAX_MS } from '@rockpool/protocol/limits';
-import { Turns } from '../base/turns.ts';
+import { SerialQueue } from '../base/serial-queue.ts';
 import { masked } from '../identity/person/opener.ts';
 import { type PersonKey, pointId, stillCounts } from '../identity/person/person-keys.ts';
 import { loadRetiredKeys } from '../identity/retired-keys.ts';
@@ -67,7 +67,7 @@ export class Keys extends KeyReader {
   #rules: KeyRules | undefined;
   #hasReadEndings = false;
   /** Records and files are uploaded side by side, and must not each make a key. */
-  readonly #turns = new Turns();
+  readonly #queue = new SerialQueue();
 
   constructor(deps: KeysDeps) {
     super(deps);
@@ -208,7 +208,7 @@ export class Keys extends KeyReader {
   /** Grants the keys that are in use to the devices that lack them. */
   async grantAll(): Promise<void> {
     for (const key of this.#inUse().filter(isOpen)) {
-      await this.#turns.run(async () => {
+      await this.#queue.run(async () => {
         if (this.#deps.box.isBackup && (await this.#link(key))) return;
         await this.#grant(key, this.#isLookUpDue.get(key));
       });
@@ -220,7 +220,7 @@ export class Keys extends KeyReader {
    * right before it uploads.
    */
   forSealing(before: number): Promise<OpenKey> {
-    return this.#turns.run(async () => {
+    return this.#queue.run(async () => {
       this.#checkAllowed();
       if (!this.#deps.isFollowed()) await this.chains.read([this.#deps.openPool.ref]);
       // [CHAT-10] Nodes report no links of somebody who is not in the pool.

@@ -49,7 +49,7 @@ async function sealed({ openPool, keys, counts }: Deps, offer: OfferedFile, rang
     return void counts.files.add(entry.id, [0, file.blocks + 1]);
   const isPointer = from === file.blocks;
   if (!isPointer)
-    await openPool.deps.platform.transferLimits?.turn('up', (to - from) * BLOCK_BYTES);
+    await openPool.deps.platform.transferLimits?.acquire('up', (to - from) * BLOCK_BYTES);
   const key = await keys.forSealing(before);
   const [logKey, seq] = recordPlace(entry.id);
   const name = await key.cipher.nameOf(['file', ...logIdOf(logKey), seq]);

@@ -13,7 +13,7 @@ export interface Outlet {
 }
 
 /** `send` needs `turn`, and `maySend` needs `take`. */
-type Limits = Partial<Pick<TransferLimitPort, 'turn' | 'take'>>;
+type Limits = Partial<Pick<TransferLimitPort, 'acquire' | 'take'>>;
 
 export class Sender {
   readonly #outlet: Outlet;
@@ -37,8 +37,8 @@ export class Sender {
     for (let offset = 0; offset < content.length; offset += BLOCK_FRAME_PAYLOAD_BYTES) {
       const piece = content.subarray(offset, offset + BLOCK_FRAME_PAYLOAD_BYTES);
       // The limit is applied to each piece, so that a device whose block is waiting does not take this device for silent.
-      const turn = this.#limits?.turn?.('up', piece.length);
-      if (turn !== undefined) await turn;
+      const queued = this.#limits?.acquire?.('up', piece.length);
+      if (queued !== undefined) await queued;
       if (!this.#outlet.send(frameOf(piece, offset))) return false;
     }
     return true;

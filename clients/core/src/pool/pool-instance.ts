@@ -6,7 +6,7 @@ import { equalRefs, toHex } from '@rockpool/protocol';
 import type { Log } from '../base/log.ts';
 import { logOf } from '../base/log.ts';
 import { OwnScope } from '../base/scope.ts';
-import type { Turns } from '../base/turns.ts';
+import type { SerialQueue } from '../base/serial-queue.ts';
 import type { Account } from '../identity/account.ts';
 import { headOf, newestState } from '../identity/chains/stored-chain.ts';
 import type { PersonKeys } from '../identity/person/person-keys.ts';
@@ -96,7 +96,7 @@ export class PoolInstance {
   readonly #readers: RecordReader[] = [];
   readonly #view: PoolViewBuilder;
   readonly #log: Log;
-  readonly #stateReads: Turns;
+  readonly #stateReads: SerialQueue;
   #state: 'loading' | 'open' | 'closed' = 'loading';
   #isStateDue = false;
   #hasAllEntries = false;
@@ -118,7 +118,7 @@ export class PoolInstance {
     const logs = () => this.logs;
     this.deps = deps;
     this.scope = scope;
-    this.#stateReads = scope.turns();
+    this.#stateReads = scope.queue();
     this.ref = pool;
     this.self = self;
     this.personKeys = personKeys;

@@ -1,7 +1,7 @@
 import type {
   Entry,
   FileEntry,
-  FolderTurn,
+  FolderTransition,
   MembershipEntry,
   PersonView,
   SettingEntry,
@@ -43,7 +43,7 @@ export function settingInWords(
     case 'name':
       return `renamed the pool to “${value}”`;
     case 'folder':
-      return folderInWords(value as FolderTurn, `“${folder}”`);
+      return folderInWords(value as FolderTransition, `“${folder}”`);
     case 'silence':
       return value === 'on' ? `silenced ${whom}` : `let ${whom} write again`;
     case 'writers':
@@ -58,7 +58,7 @@ export function settingInWords(
   }
 }
 
-function folderInWords(turn: FolderTurn, name: string): string {
+function folderInWords(transition: FolderTransition, name: string): string {
   return {
     started: `started the folder ${name}`,
     startedReadOnly: `started the folder ${name}, which only some can change`,
@@ -66,7 +66,7 @@ function folderInWords(turn: FolderTurn, name: string): string {
     broughtBack: `brought back the folder ${name}`,
     takenOut: `took the folder ${name} out of the backup`,
     backedUp: `put the folder ${name} into the backup again`,
-  }[turn];
+  }[transition];
 }
 
 function membershipInWords(

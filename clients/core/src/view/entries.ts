@@ -180,7 +180,7 @@ export interface SettingEntry extends EntryBase {
     | 'name'
     | 'silence'
     | 'folder';
-  /** That of `silence` is `on` or `off`, and that of `folder` a `FolderTurn`. */
+  /** That of `silence` is `on` or `off`, and that of `folder` a `FolderTransition`. */
   readonly value: string;
   /** Only with `folder`: its name. */
   readonly folder?: string;
@@ -188,7 +188,7 @@ export interface SettingEntry extends EntryBase {
   readonly whom?: PersonView & { readonly isMe: boolean };
 }
 
-export type FolderTurn =
+export type FolderTransition =
   | 'started'
   | 'startedReadOnly'
   | 'ended'

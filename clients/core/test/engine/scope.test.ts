@@ -58,7 +58,7 @@ t.test(
     const events: string[] = [];
     scope.after(10, () => events.push('earlier timer'));
     scope.own({ stop: () => events.push('stopped') });
-    void scope.turns().run(async () => {
+    void scope.queue().run(async () => {
       await new Promise<void>((resolve) => world.time.after(50, resolve));
       scope.after(0, () => events.push('later timer'));
       events.push('step');

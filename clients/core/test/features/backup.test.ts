@@ -19,7 +19,7 @@ withoutDefaults(t);
 
 const listed = ({ disk }: FakeMailbox, kind = 'records') =>
   disk.items.filter((it) => it.kind === kind && !it.isDeleted);
-const turn = (isOn: boolean) => (it: TestClient) =>
+const acquire = (isOn: boolean) => (it: TestClient) =>
   it.succeeds(it.rockpool.setBackup(it.pool.id, isOn));
 const say = (text: string) => async (it: TestClient) =>
   (await it.succeeds(it.rockpool.sendText(it.pool.id, text))).entryId ?? '';
@@ -33,7 +33,7 @@ const hasLong = (backup: FakeMailbox) =>
 
 async function backedUp(rules: Partial<PoolRules> = {}) {
   const all = await threeApart(rules);
-  await visit(all.a, turn(true));
+  await visit(all.a, acquire(true));
   await visit(all.b);
   // From now on, only the backup carries anything.
   all.mailbox.state = 'full';
@@ -54,13 +54,13 @@ t.test('[BKP-7] only an owner turns it on, and nothing is uploaded before', asyn
   mailbox.backup.restore({ items: [], switches: mailbox.disk.switches });
   await visit(a, (it) => it.succeeds(it.rockpool.setMailbox(it.pool.id, false)));
   t.same(mailbox.backup.disk.items, []);
-  await visit(a, turn(true));
+  await visit(a, acquire(true));
   mailbox.restore();
   await visit(c, ({ pool, texts }) => {
     t.match(pool, { backup: { isOn: true }, mailbox: { isOn: true } });
     t.same(texts, ['early'], "the owner's device has uploaded another member's history");
   });
-  await visit(a, turn(false));
+  await visit(a, acquire(false));
   await visit(c);
   mailbox.backup.restore();
   await visit(c, say('later'));
@@ -134,7 +134,7 @@ t.test(
   async (t) => {
     const { world, mailbox, a, c } = await threeApart();
     a.poolsSleep = true;
-    await visit(a, turn(true));
+    await visit(a, acquire(true));
     const phone = a.open();
     await world.time.pass(60_000);
     t.notOk(phone.engine.openPools.has(phone.pool.id), 'the pool sleeps');
@@ -287,8 +287,8 @@ t.test('[BKP-5] an owner undoes what a thief has taken out', async (t) => {
   const junk = listed(backup, 'file').map((it) => ({ ...it, data: Uint8Array.of(0) }));
   const taken = backup.disk.items.map((it) => ({ ...it, isDeleted: true }));
   backup.restore({ ...backup.disk, items: [...taken, ...junk] });
-  await visit(a, turn(false));
-  await visit(a, turn(true));
+  await visit(a, acquire(false));
+  await visit(a, acquire(true));
   t.same(await textsAt(c), []);
   await visit(a, (it) => it.succeeds(it.rockpool.repairBackup(it.pool.id)));
   t.notOk(hasLong(backup), 'what its author has deleted is taken out again');
@@ -379,7 +379,7 @@ t.test('[BKP-7] it gets nothing while the mailbox is off, and the rest afterward
     visit(a, (it) => it.succeeds(it.rockpool.setMailbox(it.pool.id, isOn)));
   const isStored = () =>
     mailbox.backup.disk.items.some(({ data }) => Buffer.from(data).includes('meanwhile'));
-  await visit(a, turn(true));
+  await visit(a, acquire(true));
   await setMailbox(false);
   const trouble = await visit(b, (it) =>
     it.sendText('meanwhile').then(() => it.pool.backup?.trouble),
@@ -413,7 +413,7 @@ for (const last of ['message', 'edit'])
   t.test(`[PUSH-15] a late push does not replace that of a newer ${last}`, async (t) => {
     useRealCryptography(t);
     const { world, mailbox, a, b } = await threeApart();
-    await visit(a, turn(true));
+    await visit(a, acquire(true));
     const { endpoint, key, auth, decrypt } = createTestSubscription('https://push.example/send/b');
     await visit(b, (it) =>
       it.succeeds(it.rockpool.setPushSubscription({ endpoint, key, auth, zone: 'UTC' })),
@@ -441,7 +441,7 @@ for (const last of ['message', 'edit'])
 
 t.test('a backed-up message does not count as unsent when its mail has ended', async (t) => {
   const { world, a } = await threeApart();
-  await visit(a, turn(true));
+  await visit(a, acquire(true));
   const id = await visit(a, say('the first week'));
   const markOf = (it: TestClient) => {
     const entry = it.pool.entries.find((entry) => entry.id === id);

@@ -330,11 +330,11 @@ t.test('an open page is told of the first message', async (t) => {
 
 t.test("[CHAT-10] a chat follows the group's later switch, unless it was turned off", async (t) => {
   const { a, b, c, userC } = await apart();
-  const turn = (isOn: boolean) =>
+  const acquire = (isOn: boolean) =>
     visit(a, (it) => it.succeeds(it.rockpool.setMailbox(it.pool.id, isOn)));
-  await turn(false);
+  await acquire(false);
   const id = await visit(b, (it) => open(it, userC));
-  await turn(true);
+  await acquire(true);
   await visit(b, (it) => write(it, 'Hello'));
   t.same(await visit(c, read), ['Hello']);
   await visit(c, (it) => it.succeeds(it.rockpool.setMailbox(id, false)));

@@ -2,7 +2,7 @@
 // program keeps working after the agent restarts.
 
 import { UsageError } from '@rockpool/cli';
-import { Turns } from '@rockpool/client-core/turns';
+import { SerialQueue } from '@rockpool/client-core/turns';
 import { AgentConnection } from '../agent/control-client.ts';
 import { AgentError } from '../platform/agent-errors.ts';
 import { failureOf } from '../platform/failure.ts';
@@ -19,7 +19,7 @@ export class Connections {
   isClosed = false;
   readonly #directory: string;
   readonly #open = new Set<AgentConnection>();
-  readonly #turns = new Turns();
+  readonly #queue = new SerialQueue();
 
   private constructor(directory: string) {
     this.#directory = directory;
@@ -34,13 +34,13 @@ export class Connections {
   }
 
   /** Runs after the earlier ones have ended, so that messages keep the order of the calls. */
-  inTurn<T>(run: () => Promise<T>): Promise<T> {
-    return this.#turns.run(run);
+  enqueue<T>(run: () => Promise<T>): Promise<T> {
+    return this.#queue.run(run);
   }
 
   /** Runs a short call in turn, on a connection of its own. */
   call<T>(run: (agent: AgentConnection) => Promise<T>): Promise<T> {
-    return this.inTurn(() => this.use(run));
+    return this.enqueue(() => this.use(run));
   }
 
   /** Closes the connection after `run`, or when `signal` aborts. */

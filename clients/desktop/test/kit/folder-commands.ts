@@ -107,7 +107,7 @@ export async function rewind(step: Step): Promise<void> {
       top,
       timeMs,
     });
-    await folder.inTurn(() => {
+    await folder.enqueue(() => {
       for (const { change } of rewound.filter(({ isAvailable }) => isAvailable))
         run.contents.release(run.contents.labelOf(ledger.index.versions(change.path)[0]));
       run.hasForgotten = true;

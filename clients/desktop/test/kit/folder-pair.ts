@@ -40,13 +40,13 @@ export function holds(device: TestDevice, tree: Record<string, string>): Promise
 /** The paths in the device's bin, sorted. */
 export async function binOf({ folder }: TestDevice): Promise<readonly string[]> {
   const { bin, stop } = folder.context;
-  return (await folder.inTurn(() => bin.list('', stop))).map(({ path }) => path).sort();
+  return (await folder.enqueue(() => bin.list('', stop))).map(({ path }) => path).sort();
 }
 
 /** The device keeps no earlier versions of its own work from now on, as with large files. */
 export function endSpareCopies(device: TestDevice): Promise<void> {
   device.freeBytes = SPARES.freeBytesMin - 1;
-  return device.folder.inTurn(() => device.folder.context.spares.prune(0));
+  return device.folder.enqueue(() => device.folder.context.spares.prune(0));
 }
 
 /** For the functions that answer requests. */

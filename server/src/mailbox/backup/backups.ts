@@ -51,7 +51,7 @@ export class Backups {
   readonly #store: Objects;
   readonly #checked: CheckedObjects;
   readonly #pools = new Map<string, PoolBackup>();
-  readonly #queues = new Map<string, { readonly turns: ConcurrencyLimit; length: number }>();
+  readonly #queues = new Map<string, { readonly queue: ConcurrencyLimit; length: number }>();
   /** The pools whose objects are about to be listed again. */
   readonly #doubted = new Set<string>();
   #isLoaded = false;
@@ -194,7 +194,7 @@ export class Backups {
     const pool = hex(asker.pool);
     if ((this.#queues.get(pool)?.length ?? 0) >= WAITING_CHANGES_MAX)
       throw new Refusal('tooMany', RETRY_AFTER_MS);
-    return this.#inTurn(pool, () => {
+    return this.#enqueue(pool, () => {
       if (!this.#pools.has(pool) && this.#pools.size >= POOLS_MAX) throw new Refusal('full');
       const backup = this.#of(pool);
       this.#pools.set(pool, backup);
@@ -205,12 +205,12 @@ export class Backups {
   /** Runs a write that the index does not see. `reload` must follow the last one. */
   adopt(pool: string, write: () => Promise<void>): Promise<void> {
     if (!this.#isLoaded) throw new Refusal('noStore');
-    return this.#inTurn(pool, () => this.#watch('write', write()));
+    return this.#enqueue(pool, () => this.#watch('write', write()));
   }
 
   async reload(pool: string): Promise<void> {
     if (!this.#isLoaded) throw new Refusal('noStore');
-    await this.#inTurn(pool, () => this.#watch('read', this.#load(pool)));
+    await this.#enqueue(pool, () => this.#watch('read', this.#load(pool)));
   }
 
   async resume(): Promise<void> {
@@ -224,7 +224,7 @@ export class Backups {
     clearTimeout(this.#timer);
     await this.#sweeping;
     this.#isLoaded = false;
-    await Promise.all([...this.#queues.keys()].map((pool) => this.#inTurn(pool, async () => {})));
+    await Promise.all([...this.#queues.keys()].map((pool) => this.#enqueue(pool, async () => {})));
     for (const backup of this.#pools.values()) backup.unload();
     this.#pools.clear();
     this.#failing.clear();
@@ -265,7 +265,7 @@ export class Backups {
     }
     for (const pool of [...this.#pools.keys()]) {
       for (let hasMore = true; hasMore && !this.#isPaused; )
-        hasMore = await this.#inTurn(pool, () => this.#of(pool).sweep());
+        hasMore = await this.#enqueue(pool, () => this.#of(pool).sweep());
       // A sweep that erases nothing never waits, and would hold up all requests.
       await new Promise(setImmediate);
     }
@@ -279,7 +279,7 @@ export class Backups {
   async #mend(): Promise<void> {
     await this.#sweeping;
     for (const [pool, names] of Map.groupBy(this.#checked.unlisted(ROOT), poolOf))
-      await this.#inTurn(pool, async () => {
+      await this.#enqueue(pool, async () => {
         try {
           for (const name of names) {
             // A comparison does not see what a standby does not list.
@@ -294,7 +294,7 @@ export class Backups {
   }
 
   #findLosses(pool: string): Promise<void> {
-    return this.#inTurn(pool, async () => {
+    return this.#enqueue(pool, async () => {
       if (!this.#isLoaded) return;
       const listed = new Set(await Array.fromAsync(this.#store.list(`${ROOT}${pool}/`)));
       if (
@@ -343,8 +343,8 @@ export class Backups {
           this.#checked.trackLoss(name);
           add(name, true);
         }
-      const turns = new ConcurrencyLimit(POOLS_LOADED_AT_ONCE);
-      const loads = [...found.values()].map((backup) => turns.run(() => backup.load()));
+      const queue = new ConcurrencyLimit(POOLS_LOADED_AT_ONCE);
+      const loads = [...found.values()].map((backup) => queue.run(() => backup.load()));
       await Promise.allSettled(loads);
       await Promise.all(loads);
     } catch (error) {
@@ -374,11 +374,11 @@ export class Backups {
     return this.#pools.get(pool) ?? new PoolBackup(this.#deps, pool);
   }
 
-  #inTurn<T>(pool: string, work: () => Promise<T>): Promise<T> {
-    const queue = this.#queues.get(pool) ?? { turns: new ConcurrencyLimit(1), length: 0 };
+  #enqueue<T>(pool: string, work: () => Promise<T>): Promise<T> {
+    const queue = this.#queues.get(pool) ?? { queue: new ConcurrencyLimit(1), length: 0 };
     this.#queues.set(pool, queue);
     queue.length += 1;
-    return queue.turns.run(work).finally(() => {
+    return queue.queue.run(work).finally(() => {
       if (--queue.length === 0) this.#queues.delete(pool);
     });
   }

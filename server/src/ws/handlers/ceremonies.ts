@@ -34,15 +34,15 @@ export async function handleAuth(
   context: GatewayContext,
   session: Session,
   frame: Frame<'auth'>,
-  turns: ConcurrencyLimit,
+  queue: ConcurrencyLimit,
 ): Handled {
-  let read = await turns.run(() => authenticate(context, session, frame));
+  let read = await queue.run(() => authenticate(context, session, frame));
   if (!read.ok && read.code === 'AUTH_DEVICE_UNKNOWN') {
     // The device may just have been added through another node.
     await context.commands.view.catchUp(frame.user);
     // Read first: a branch that is chosen in between is then seen by the second try.
-    const waiting = await turns.run(() => refusalIfInBranch(context, session, frame));
-    read = await turns.run(() => authenticate(context, session, frame));
+    const waiting = await queue.run(() => refusalIfInBranch(context, session, frame));
+    read = await queue.run(() => authenticate(context, session, frame));
     if (!read.ok && waiting !== undefined) return waiting;
   }
   if (!read.ok) return read;

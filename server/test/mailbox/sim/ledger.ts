@@ -5,7 +5,7 @@ import type { Random } from '@rockpool/cluster/testing';
 import { MAILBOX_ITEM_LIFE_MAX_MS } from '@rockpool/protocol/limits';
 import { sliceOf } from '../../../src/mailbox/requests.ts';
 import { dataKeyIn, idIn, itemKey } from '../../../src/mailbox/rows.ts';
-import { expectRefusal, inTurn, type Mailbox } from './machine.ts';
+import { enqueue, expectRefusal, type Mailbox } from './machine.ts';
 import type { Stored } from './memory-disk.ts';
 
 const POOL = 'ab'.repeat(32);
@@ -74,7 +74,7 @@ async function change(
 ) {
   const { kind, id } = entry;
   if (kind === 'object')
-    return inTurn(turns, isPut ? journal.put(nameOf(id), dataOf(id)) : journal.remove(nameOf(id)));
+    return enqueue(turns, isPut ? journal.put(nameOf(id), dataOf(id)) : journal.remove(nameOf(id)));
   const part = { account: ASKER.user, kind, name: Uint8Array.of(id % 3), from: id, to: id + 1 };
   if (!isPut) return store.drop(ASKER, [part]);
   await store.put(ASKER, [{ ...part, data: dataOf(id), lifeMs: MAILBOX_ITEM_LIFE_MAX_MS }]);

@@ -142,7 +142,7 @@ export class Machine {
       ];
       const backups = {
         ...{ journal, reload: async () => {}, resume: async () => {} },
-        adopt: (_: string, write: () => Promise<void>) => inTurn(turns, write()),
+        adopt: (_: string, write: () => Promise<void>) => enqueue(turns, write()),
         pause: async () => void (await Promise.allSettled(turns)),
       };
       const role = new Role<Transport>(
@@ -230,7 +230,7 @@ export function expectRefusal(error: unknown): void {
   if (!(error instanceof Refusal)) throw error;
 }
 
-export function inTurn<T>(turns: Set<Promise<unknown>>, work: Promise<T>): Promise<T> {
+export function enqueue<T>(turns: Set<Promise<unknown>>, work: Promise<T>): Promise<T> {
   turns.add(work);
   return work.finally(() => turns.delete(work));
 }

@@ -2,7 +2,7 @@
 // block is written that would exceed the limit, files of lower rank are deleted. So a false offer of a huge file deletes nothing.
 
 import type { BlobPort } from '../../base/ports.ts';
-import { Turns } from '../../base/turns.ts';
+import { SerialQueue } from '../../base/serial-queue.ts';
 import { isLastCopy } from '../../blocks/files/keepers.ts';
 import type { SharedFile } from '../../blocks/files/shared-file.ts';
 import type { FeatureContext } from '../../engine/context.ts';
@@ -50,7 +50,7 @@ export class DiskLimit {
   readonly #firstRanking = new Promise<void>((resolve) => {
     this.#onRanked = resolve;
   });
-  readonly #turns = new Turns();
+  readonly #queue = new SerialQueue();
 
   constructor(deps: DiskLimitDeps) {
     const { blobs } = deps;
@@ -78,7 +78,7 @@ export class DiskLimit {
   async stop(): Promise<void> {
     this.#isStopped = true;
     this.#onRanked();
-    await this.#turns.settled();
+    await this.#queue.settled();
   }
 
   /** Whether a file fits if all that can be deleted is deleted. */
@@ -96,7 +96,7 @@ export class DiskLimit {
 
   /** To be called when files, pools or messages have changed, but not before all pools are read. */
   update(): Promise<void> {
-    return this.#turns.run(async () => {
+    return this.#queue.run(async () => {
       if (this.#isStopped) return;
       await this.#measure();
       this.#onRanked();
@@ -187,7 +187,7 @@ export class DiskLimit {
     const { swarm } = this.#deps.engine();
     await this.#firstRanking;
     const download = swarm.files().find((file) => file.blob === blob);
-    await this.#turns.run(async () => {
+    await this.#queue.run(async () => {
       // The download itself may have been deleted while this block waited.
       const isGone = download !== undefined && swarm.file(download.id) !== download;
       if (isGone) throw new DiskLimitError();

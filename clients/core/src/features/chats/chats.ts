@@ -1,7 +1,7 @@
 import { logOf } from '../../base/log.ts';
 import { succeeded } from '../../base/result.ts';
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
-import { Turns } from '../../base/turns.ts';
+import { SerialQueue } from '../../base/serial-queue.ts';
 import type { ActionCall, FeatureContext, SignIn } from '../../engine/context.ts';
 import type { Acted, DevicePluginOf, PoolPluginOf } from '../../engine/feature.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
@@ -34,17 +34,17 @@ const SENDING = new Set(['sendText', 'offerFile']);
 interface Context {
   readonly engine: FeatureContext;
   readonly list: ChatList;
-  readonly turns: Turns;
+  readonly queue: SerialQueue;
 }
 
 export function start(engine: FeatureContext, { scope }: SignIn): DevicePluginOf<typeof chats> {
   const list = new ChatList(engine);
   const shown = new ShownChats();
   // Inviting and joining run one after another, so that neither is done twice for one chat.
-  const turns = new Turns();
-  const followUp = new FollowUp(engine, scope, list, turns);
+  const queue = new SerialQueue();
+  const followUp = new FollowUp(engine, scope, list, queue);
   const resender = new Resender(engine, list);
-  const context = { engine, list, turns };
+  const context = { engine, list, queue };
   return {
     pool: (openPool, summary) => poolPlugin(context, list.add(openPool, summary?.memos.chats)),
     onAsleep: (pool) => list.onAsleep(pool),
@@ -90,7 +90,7 @@ export function start(engine: FeatureContext, { scope }: SignIn): DevicePluginOf
 }
 
 function poolPlugin(
-  { engine, list, turns }: Context,
+  { engine, list, queue }: Context,
   plugin: PoolChats,
 ): PoolPluginOf<typeof chats> {
   const { openPool } = plugin;
@@ -113,7 +113,7 @@ function poolPlugin(
       return wasChatUntil ? { wasChatUntil } : {};
     },
     actions: {
-      startChat: (userId) => turns.run(() => startChat(engine, list, openPool, userId)),
+      startChat: (userId) => queue.run(() => startChat(engine, list, openPool, userId)),
       addMember: (userId) => addMember(engine, list, openPool, userId),
       askToJoin: (formerId, userIds) => askToJoin(engine, list, openPool, { formerId, userIds }),
       acceptPoolRequest: (entryId) => acceptRequest(engine, list, openPool, entryId),
@@ -188,11 +188,11 @@ function optionsOf({ args }: ActionCall): SendOptions {
 }
 
 function redirect(context: Context, call: ActionCall): Acted<ActionCall> | undefined {
-  const { engine, list, turns } = context;
+  const { engine, list, queue } = context;
   const chat = list.of(call.poolId);
   if (chat === undefined) return undefined;
   const whileOpen = async <T>(work: (chat: OpenChat) => Acted<T>) =>
-    (await turns.run(() => list.whileOpen(chat.partner, work))) ?? failed('CHAIN_UNKNOWN');
+    (await queue.run(() => list.whileOpen(chat.partner, work))) ?? failed('CHAIN_UNKNOWN');
   const inMain = succeeded({ ...call, poolId: chat.main.openPool.id });
   if (call.action === 'endMembership' && call.args[0] === engine.view().me?.userId)
     return whileOpen((it) => leaveOthers(engine, it)).then((left) => (left.ok ? inMain : left));

@@ -4,8 +4,8 @@ import { PERSONAL_INVITE_LIFE_MAX_MS } from '@rockpool/protocol/limits';
 import { logOf } from '../../base/log.ts';
 import { type ActionResult, succeeded } from '../../base/result.ts';
 import type { Scope } from '../../base/scope.ts';
+import type { SerialQueue } from '../../base/serial-queue.ts';
 import { Soon } from '../../base/soon.ts';
-import type { Turns } from '../../base/turns.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import { isUnread } from '../../pool/unread/is-unread.ts';
 import type { Id } from '../../view/entries.ts';
@@ -50,7 +50,7 @@ export class FollowUp {
   /** The pools and people for which nothing is tried for a while. */
   readonly #paused = new Set<Id>();
 
-  constructor(engine: FeatureContext, scope: Scope, list: ChatList, turns: Turns) {
+  constructor(engine: FeatureContext, scope: Scope, list: ChatList, queue: SerialQueue) {
     this.#engine = engine;
     this.#scope = scope;
     this.#list = list;
@@ -59,7 +59,7 @@ export class FollowUp {
     const log = logOf(engine.platform, 'chats');
     this.#check = new Soon(scope, CHAT_CHECK_DELAY_MS, () =>
       log.spawn(
-        turns.run(() => this.#run()),
+        queue.run(() => this.#run()),
         'A private chat could not be completed.',
       ),
     );

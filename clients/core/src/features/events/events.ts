@@ -43,10 +43,10 @@ export function start(): DevicePluginOf<typeof events> {
     pool(openPool) {
       const pool = { openPool, events: new PoolEvents(openPool) };
       // The second of two taps must see what the first has written.
-      const turns = openPool.scope.turns();
+      const queue = openPool.scope.queue();
       const at = <T>(entryId: Id, run: (found: Found) => Acted<T>) => withEvent(pool, entryId, run);
       const organize = (entryId: Id, run: (found: Found) => Acted) =>
-        turns.run(() =>
+        queue.run(() =>
           at(entryId, async (found) =>
             found.entry.mine || openPool.isOwner ? run(found) : failed('EVENT_NOT_OWN'),
           ),
@@ -60,14 +60,14 @@ export function start(): DevicePluginOf<typeof events> {
         summary: () => ({ shorten: ({ events: _, ...view }) => view }),
         actions: {
           planEvent: (plan) => planEvent(pool, plan),
-          sendEvent: (plan, options) => turns.run(() => planEvent(pool, plan, options)),
+          sendEvent: (plan, options) => queue.run(() => planEvent(pool, plan, options)),
           editEvent: (entryId, plan) => organize(entryId, (it) => edit(it, plan)),
           changeEventDate: (entryId, date, change) =>
             organize(entryId, (it) => changeDate(it, date, change)),
           cancelEvent: (entryId) => organize(entryId, cancel),
           remindOfEvent: (entryId) => organize(entryId, remind),
           answerEvent: (entryId, given, date) =>
-            turns.run(() => at(entryId, (it) => answer(it, given, date))),
+            queue.run(() => at(entryId, (it) => answer(it, given, date))),
           listEvents: async (limit = DATES_LISTED) =>
             succeeded(await listDates(openPool, pool.events, limit)),
           eventAttendance: (entryId) =>

@@ -2,8 +2,8 @@
 
 import { logOf } from '../../base/log.ts';
 import type { Scope } from '../../base/scope.ts';
+import { SerialQueue } from '../../base/serial-queue.ts';
 import { Soon } from '../../base/soon.ts';
-import { Turns } from '../../base/turns.ts';
 import { poolOfOffer } from '../../blocks/files/file-use.ts';
 import { isLastCopy, type Standing } from '../../blocks/files/keepers.ts';
 import type { SharedFile } from '../../blocks/files/shared-file.ts';
@@ -52,7 +52,7 @@ export class FileCache {
   readonly #scope: Scope;
   readonly #checking: Soon;
   /** A check takes long if it reads files back. */
-  readonly #checks = new Turns();
+  readonly #checks = new SerialQueue();
   #haveDevicesChanged = true;
   #lastTrim: { readonly ms: number; readonly overBytes: number };
 

@@ -1,7 +1,7 @@
 // Finds the chat among the files of a WhatsApp export, and reads it. Nothing is changed before `importChat`.
 
 import { decodeText } from '@rockpool/protocol/decode-text';
-import { Turns } from '../../base/turns.ts';
+import { SerialQueue } from '../../base/serial-queue.ts';
 import type { ArchivedFile, ArchiveReader } from '../archive/api.ts';
 import { ChatReader, type ReadChat } from './chat-reader.ts';
 import type { ImportedMessage } from './history-file.ts';
@@ -133,13 +133,13 @@ export function sizeOf(files: Iterable<{ readonly size: number }>): number {
 
 /** Reads slices of packed files, which can only be unpacked from their beginning. One file is open at a time. */
 export class ExportReader {
-  readonly #turns = new Turns();
+  readonly #queue = new SerialQueue();
   #open: { readonly file: ArchivedFile; readonly reader: ArchiveReader; at: number } | undefined;
 
   /** Rejects with `ImportRefused`. */
   read(file: ArchivedFile, offset: number, length: number): Promise<Uint8Array> {
     const wanted = Math.min(length, file.size - offset);
-    return this.#turns.run(() => this.#read(file, offset, wanted).catch(damaged));
+    return this.#queue.run(() => this.#read(file, offset, wanted).catch(damaged));
   }
 
   async #read(file: ArchivedFile, offset: number, length: number): Promise<Uint8Array> {
@@ -163,7 +163,7 @@ export class ExportReader {
   }
 
   close(): Promise<void> {
-    return this.#turns.run(async () => this.#open?.reader.close());
+    return this.#queue.run(async () => this.#open?.reader.close());
   }
 }
 

@@ -17,8 +17,8 @@ import {
 } from '@rockpool/protocol/push';
 import { logOf } from '../../base/log.ts';
 import type { Scope } from '../../base/scope.ts';
+import type { SerialQueue } from '../../base/serial-queue.ts';
 import { rowKeys } from '../../base/store/row-keys.ts';
-import type { Turns } from '../../base/turns.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import type { Account } from '../../identity/account.ts';
 import { isTemporaryDevice } from '../../identity/temporary-device.ts';
@@ -36,7 +36,7 @@ export class OwnPush {
   readonly #recordsOf: (openPool: OpenPool) => PushRecords | undefined;
   /** `unknown` until the platform has said whether it has a subscription. */
   #subscription: BrowserSubscription | undefined | 'unknown' = 'unknown';
-  readonly #turns: Turns;
+  readonly #queue: SerialQueue;
   #timer: { readonly dueMs: number; cancel(): void } | undefined;
   /** By room: the subscription and the servers' key for which its record was last checked. */
   readonly #bases = new WeakMap<OpenPool, string | undefined>();
@@ -52,7 +52,7 @@ export class OwnPush {
     this.#client = client;
     this.#engine = engine;
     this.#scope = scope;
-    this.#turns = scope.turns();
+    this.#queue = scope.queue();
   }
 
   subscribe(subscription: BrowserSubscription | undefined): Promise<void> {
@@ -91,7 +91,7 @@ export class OwnPush {
 
   #update(): Promise<void> {
     this.#updates += 1;
-    return this.#turns
+    return this.#queue
       .run(() => this.#writeAll())
       .catch((cause: unknown) => {
         logOf(this.#engine.platform, 'notifications').warn('A push record was not written.', cause);

@@ -12,7 +12,7 @@ import type { Log } from '../../base/log.ts';
 import { logOf } from '../../base/log.ts';
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
 import { OwnScope } from '../../base/scope.ts';
-import type { Turns } from '../../base/turns.ts';
+import type { SerialQueue } from '../../base/serial-queue.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import { hasUnreadBox } from '../../mailbox/pool-boxes.ts';
 import { isTextOrFile, type Message } from '../../pool/relations/aggregate-entry.ts';
@@ -99,7 +99,7 @@ export class PushSender {
   /** Messages that are being written, and the reading of the row. */
   #unfinished = 1;
   #hasOpened = false;
-  readonly #rounds: Turns;
+  readonly #rounds: SerialQueue;
   /** Set while a round waits for its turn: the servers' keys, or undefined while this device is offline. */
   #queued: { keys: Promise<ServerKeys | undefined> | undefined } | undefined;
   /** Above 0 after a failure. */
@@ -114,7 +114,7 @@ export class PushSender {
   ) {
     this.#borrow = borrow;
     this.scope = new OwnScope(engine.platform);
-    this.#rounds = this.scope.turns();
+    this.#rounds = this.scope.queue();
     this.#engine = engine;
     this.#client = client;
     this.#pool = pool;
@@ -124,7 +124,7 @@ export class PushSender {
 
   onOpened(pool: NotifiedPool): void {
     this.#pool = pool;
-    if (!this.#hasOpened) this.#inTurn(() => this.#resume());
+    if (!this.#hasOpened) this.#enqueue(() => this.#resume());
     this.#hasOpened = true;
   }
 
@@ -225,11 +225,11 @@ export class PushSender {
     if (this.scope.isClosed || (count === 0 && !this.#row.isStored)) return;
     // Asked now, because an engine that is stopped right after a message has no connection any more.
     const keys = this.#engine.session.online ? this.#client.serverKeys() : undefined;
-    if (this.#queued === undefined) this.#inTurn(() => this.#round());
+    if (this.#queued === undefined) this.#enqueue(() => this.#round());
     this.#queued = { keys };
   }
 
-  #inTurn(run: () => Promise<void>): void {
+  #enqueue(run: () => Promise<void>): void {
     this.#rounds.run(run).catch((cause: unknown) => {
       this.#log.warn('Pushes were not sent.', cause);
       this.#retryLater();

@@ -3,8 +3,8 @@
 import { MESSAGE_TEXT_BYTES_MAX, toCleanLines, toHex, utf8 } from '@rockpool/protocol';
 import { logOf } from '../../base/log.ts';
 import { succeeded } from '../../base/result.ts';
+import type { SerialQueue } from '../../base/serial-queue.ts';
 import { isBlank } from '../../base/text/clean-text.ts';
-import type { Turns } from '../../base/turns.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import type { Acted } from '../../engine/feature.ts';
 import { catchUp, hasUnreadBox } from '../../mailbox/pool-boxes.ts';
@@ -56,14 +56,14 @@ export class SharedClipboard {
   readonly #openPool: OpenPool;
   /** By device (hex). */
   readonly #copies: NewestRecords<Copy>;
-  readonly #turns: Turns;
+  readonly #queue: SerialQueue;
   readonly #outdated = new WeakSet<Copy>();
 
   constructor(engine: FeatureContext, openPool: OpenPool) {
     this.#engine = engine;
     this.#openPool = openPool;
     this.#copies = openPool.newestRecords({ read: copyIn });
-    this.#turns = openPool.scope.turns();
+    this.#queue = openPool.scope.queue();
   }
 
   async copy(exact: string): Acted<{ readonly entryId: Id }> {
@@ -76,7 +76,7 @@ export class SharedClipboard {
     if (isBlank(text) || exactly(text, form) !== exact) return failed('COPY_NOT_EXACT');
     const write = await prepareMessage(this.#openPool, { whisperTo: undefined });
     if (!write.ok) return write;
-    return this.#turns.run(async () => {
+    return this.#queue.run(async () => {
       await this.#openPool.history.read;
       // The deletion comes first, because only a device's newest copy is found again after a crash.
       for (const copy of this.#newestFirst()) await this.#delete(copy);
@@ -102,7 +102,7 @@ export class SharedClipboard {
       if (members.newestId(copy.device) !== deviceId || this.#outdated.has(copy)) continue;
       this.#outdated.add(copy);
       logOf(this.#engine.platform, 'own-devices').spawn(
-        this.#turns.run(() => this.#delete(copy)),
+        this.#queue.run(() => this.#delete(copy)),
         'An earlier copy was not deleted.',
       );
     }

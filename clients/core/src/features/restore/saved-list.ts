@@ -64,13 +64,13 @@ export class SavedList {
     const { pools } = this.#engine;
     const rows = this.#signIn.mailbox.hasBackup ? this.#read() : [];
     const queue = rows.toSorted((a, b) => a.orderMs - b.orderMs).map(({ id }) => id);
-    const readInTurn = async () => {
+    const enqueueRead = async () => {
       for (let id = queue.pop(); id !== undefined; id = queue.pop()) {
         const pool = pools.get(id);
         if (pool?.summary?.isUnopened) await this.#readNewestOf(pool);
       }
     };
-    const readers = Array.from({ length: NEWEST_AT_ONCE_POOLS }, readInTurn);
+    const readers = Array.from({ length: NEWEST_AT_ONCE_POOLS }, enqueueRead);
     await Promise.all(readers).finally(() => this.#letPoolsOpen());
   }
 

@@ -1,7 +1,7 @@
 // The summaries of one pool's records in memory. They are read from the store when somebody searches or jumps, the newest
 // first. The index only names candidates; what a message says now is read from its record and its notes.
 
-import { Turns } from '../../base/turns.ts';
+import { SerialQueue } from '../../base/serial-queue.ts';
 import type { Summaries, Summary } from '../../records/logs/log-summaries.ts';
 import type { PoolLogs } from '../../records/logs/pool-logs.ts';
 import { RECORDS_PER_SEARCH, SUMMARIZED_PER_SEARCH } from './limits.ts';
@@ -24,7 +24,7 @@ export class SearchIndex {
   #filledBodies = 0;
   /** Older messages have expired, and are not read. */
   #startMs = 0;
-  readonly #reads = new Turns();
+  readonly #reads = new SerialQueue();
 
   constructor(logs: PoolLogs) {
     this.#logs = logs;

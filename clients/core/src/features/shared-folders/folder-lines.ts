@@ -8,7 +8,7 @@ import type { OpenPool } from '../../pool/open-pool.ts';
 import { positionOf, type StoredRecord } from '../../records/logs/device-log.ts';
 import type { NewestRecords } from '../../records/readers.ts';
 import { compareKeys, keyOf } from '../../records/timeline.ts';
-import type { FolderTurn } from '../../view/entries.ts';
+import type { FolderTransition } from '../../view/entries.ts';
 
 /** A computer has joined or left the folder or, without `device`, a person has turned its backup on or off. */
 export interface FolderStep {
@@ -32,9 +32,9 @@ export function showLines(
   const showing = new Soon(openPool.scope, GATHER_MS, () => {
     const all = steps.all().toSorted((a, b) => compareKeys(a.key, b.key));
     const byFolder = [...Map.groupBy(all, ({ id }) => id).values()];
-    const turns = byFolder.flatMap((ofFolder) => turnsIn(ofFolder, isInUse));
+    const transitions = byFolder.flatMap((ofFolder) => transitionsIn(ofFolder, isInUse));
     openPool.entries.settingLines.showFolders(
-      turns.map(([step, value]) => ({
+      transitions.map(([step, value]) => ({
         ...step,
         setting: { key: 'folder', value, folder: step.definition.name },
         wasStored: !arrived.has(step),
@@ -57,9 +57,9 @@ export function showLines(
 }
 
 /** The steps of one folder that change its state. A lost computer never says that it has left, so it must be in use to count. */
-function turnsIn(steps: readonly Step[], isInUse: (device: string) => boolean) {
+function transitionsIn(steps: readonly Step[], isInUse: (device: string) => boolean) {
   const computers = new Set<string>();
-  let last: FolderTurn | undefined;
+  let last: FolderTransition | undefined;
   let isBackedUp = false;
   const turnOn = ({ device, definition: { starter, writers }, author }: Step) => {
     // The record of somebody who has joined may arrive before that of the starter.
@@ -74,11 +74,11 @@ function turnsIn(steps: readonly Step[], isInUse: (device: string) => boolean) {
     if (![...computers].some((it) => it !== device && isInUse(it))) return 'ended';
     return device === undefined ? 'takenOut' : undefined;
   };
-  return steps.flatMap((step): (readonly [Step, FolderTurn])[] => {
-    const turn = step.isOn ? turnOn(step) : turnOff(step);
+  return steps.flatMap((step): (readonly [Step, FolderTransition])[] => {
+    const transition = step.isOn ? turnOn(step) : turnOff(step);
     if (step.device === undefined) isBackedUp = step.isOn;
     else computers[step.isOn ? 'add' : 'delete'](step.device);
-    last = turn ?? last;
-    return turn ? [[step, turn]] : [];
+    last = transition ?? last;
+    return transition ? [[step, transition]] : [];
   });
 }

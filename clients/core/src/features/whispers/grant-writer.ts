@@ -3,7 +3,7 @@
 
 import type { SecondBodies } from '@rockpool/protocol';
 import { GRANT_KEYS_MAX } from '@rockpool/protocol/conversation';
-import { Turns } from '../../base/turns.ts';
+import { SerialQueue } from '../../base/serial-queue.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import type { RecordBatch } from '../../records/logs/record-batch.ts';
 import type { Id } from '../../view/entries.ts';
@@ -17,7 +17,7 @@ export class GrantWriter {
   /** Doubles with each grant, so that a member who adds device after device cannot make this one write without end. */
   #delayMs = GRANT_DELAY_MS;
   #cancelTimer: (() => void) | undefined;
-  readonly #writes = new Turns();
+  readonly #writes = new SerialQueue();
 
   constructor(openPool: OpenPool, keys: WhisperKeys) {
     this.#keys = keys;

@@ -5,7 +5,7 @@ import { toHex } from '@rockpool/protocol';
 import type { WhisperContent } from '@rockpool/protocol/conversation';
 import type { Log } from '../../base/log.ts';
 import { logOf } from '../../base/log.ts';
-import { Turns } from '../../base/turns.ts';
+import { SerialQueue } from '../../base/serial-queue.ts';
 import type { DevicePluginOf } from '../../engine/feature.ts';
 import { newestState } from '../../identity/chains/stored-chain.ts';
 import type { PrivateMessages } from '../../pool/entries/pool-entries.ts';
@@ -36,8 +36,8 @@ class Whispers implements PoolPlugin, PrivateMessages, RecordReader {
   /** The whispers and grants that are being opened, by entry id. */
   readonly #opening = new Map<string, StoredRecord>();
   readonly #personGrants: PersonGrants;
-  readonly #personWrites = new Turns();
-  readonly #writes = new Turns();
+  readonly #personWrites = new SerialQueue();
+  readonly #writes = new SerialQueue();
 
   constructor(openPool: OpenPool) {
     this.#openPool = openPool;

@@ -2,7 +2,7 @@
 
 import { BLOCK_BYTES, leafInput, toHex } from '@rockpool/protocol';
 import type { Range } from '@rockpool/protocol/mailbox';
-import { Turns } from '../../base/turns.ts';
+import { SerialQueue } from '../../base/serial-queue.ts';
 import { recordPlace } from '../../records/logs/entry-id.ts';
 import type { Id } from '../../view/entries.ts';
 import { allItemsOf, Box } from '../box.ts';
@@ -30,7 +30,7 @@ export class BackupFiles {
   readonly #offers: Offers;
   readonly #pace: Pace;
   readonly #stored: StoredListing;
-  readonly #looks = new Turns();
+  readonly #looks = new SerialQueue();
   /** Comparing the list with the stored one takes a pass over all files, so it is done once while the room is open. */
   #settledBy: 'backup' | 'device' | undefined;
   /** By entry: the streams that did not give the whole file when it was read back, with their versions. */
@@ -226,7 +226,7 @@ export class BackupFiles {
     const { openPool, box, index } = this.#deps;
     const { crypto, transferLimits } = openPool.deps.platform;
     const [valid, count] = [new Set<number>(), range[1] - range[0]];
-    await transferLimits?.turn('down', count * BLOCK_BYTES);
+    await transferLimits?.acquire('down', count * BLOCK_BYTES);
     for (const { stream, key } of index.ofFile(offer.entry.id)) {
       for await (const { items } of box.readSlices([{ stream, range }])) {
         for (const item of items.filter(({ from }) => from >= range[0])) {

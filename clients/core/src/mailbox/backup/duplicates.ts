@@ -2,7 +2,7 @@
 
 import { encodeCbor, toHex } from '@rockpool/protocol';
 import { rangesWithout } from '@rockpool/protocol/mailbox';
-import type { Turns } from '../../base/turns.ts';
+import type { SerialQueue } from '../../base/serial-queue.ts';
 import { deviceOf } from '../../records/logs/device-log.ts';
 import { endOf, type Stream, UNLISTED } from '../box.ts';
 import { type LogSlice, recordsIn } from '../fetch-records.ts';
@@ -17,7 +17,7 @@ type Candidate = readonly [spare: LogSlice, ...survivors: LogSlice[]];
  * Only streams of the author's account survive, and they are never dropped here. So no two devices drop each other's survivor.
  * A few go at a time, because a phone may be open for seconds only.
  */
-export async function dropDuplicates(components: Components, writes: Turns): Promise<void> {
+export async function dropDuplicates(components: Components, writes: SerialQueue): Promise<void> {
   const { openPool, box, index } = components;
   // Under a time limit the survivor may end first.
   if (openPool.rules.current.keptDays > 0) return;

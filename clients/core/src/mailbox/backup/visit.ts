@@ -3,7 +3,7 @@
 import type { Range } from '@rockpool/protocol/mailbox';
 import { backoffMs } from '../../base/backoff.ts';
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
-import { Turns } from '../../base/turns.ts';
+import { SerialQueue } from '../../base/serial-queue.ts';
 import { DAY_MS } from '../../pool/rules/rules.ts';
 import { entryId } from '../../records/logs/entry-id.ts';
 import type { Id } from '../../view/entries.ts';
@@ -66,8 +66,8 @@ export class Visit implements BackupRoute {
   /** How often each work has failed in a row, also without an answer. */
   readonly #failures = new Map<Work, number>();
   /** An item is written again only after the records that are on their way, which may have the retracted body. */
-  readonly #writes = new Turns();
-  readonly #listings = new Turns();
+  readonly #writes = new SerialQueue();
+  readonly #listings = new SerialQueue();
   readonly #refusals = new Map<Work, { readonly reason: NotNow['reason']; readonly ms: number }>();
   /** [BKP-8] Streams that do not open here may have what this device would upload. */
   #isPatient = false;

@@ -1,6 +1,6 @@
 // Writes to the box. Each kind of work is a task of its own, so that one which is slow or keeps failing holds up no other.
 
-import { Turns } from '../../base/turns.ts';
+import { SerialQueue } from '../../base/serial-queue.ts';
 import type { MailboxTrouble } from '../../view/mailbox.ts';
 import {
   CONFIRMATION_WAIT_MS,
@@ -21,7 +21,7 @@ export class Writer {
   readonly #components: Components;
   readonly #reader: Reader;
   /** A drop waits for the records that are on their way, because the retracted body may be among them. */
-  readonly #turns = new Turns();
+  readonly #queue = new SerialQueue();
   /** Records had to be uploaded again. Only what waits in the box can tell whether somebody has deleted them on purpose. */
   #mayHaveLost = false;
   #deletionMs = -Infinity;
@@ -114,7 +114,7 @@ export class Writer {
     const { box, keys, needs, drops, ownItems, index, recordUploader } = this.#components;
     if (this.#reader.stage !== 'fetched') return false;
     this.#nameLoss();
-    if (await this.#turns.run(() => drops.carryOut())) {
+    if (await this.#queue.run(() => drops.carryOut())) {
       ownItems.forgetEarlier();
       ownItems.updateLogs(index);
       recordUploader.forgetUploads();
@@ -149,7 +149,7 @@ export class Writer {
   async #uploadRecords(isAmong: (logKey: string) => boolean): Promise<boolean> {
     const { ownItems, index, recordUploader } = this.#components;
     if (!this.#components.switch.isOn) return false;
-    const uploaded = await this.#turns.run(() => recordUploader.uploadSome(isAmong));
+    const uploaded = await this.#queue.run(() => recordUploader.uploadSome(isAmong));
     if (uploaded === undefined) return false;
     if (uploaded.some((record) => ownItems.shouldBeThere(record))) {
       this.#mayHaveLost = true;

@@ -11,7 +11,7 @@ import {
 } from '@rockpool/protocol';
 import { meaningOf, RULING_LOGS_MAX } from '@rockpool/protocol/conversation';
 import type { Scope } from '../../base/scope.ts';
-import type { Turns } from '../../base/turns.ts';
+import type { SerialQueue } from '../../base/serial-queue.ts';
 import type { Peer } from '../../net/mesh/peer.ts';
 import {
   deviceOf,
@@ -72,12 +72,12 @@ export class Review {
   readonly #neighbours = new Map<Peer, Neighbour>();
   /** By log. They stay when their witness leaves, so that the person can answer later. */
   readonly #tails = new Map<string, Tail>();
-  readonly #reads: Turns;
+  readonly #reads: SerialQueue;
   #isReadingDue = false;
 
   constructor(deps: ReviewDeps) {
     this.#deps = deps;
-    this.#reads = deps.scope.turns();
+    this.#reads = deps.scope.queue();
   }
 
   addPeer(peer: Peer): void {

@@ -33,7 +33,7 @@ export class PoolLog {
   readonly #vouched: VouchedRecords;
   #queue: Promise<unknown> = Promise.resolve();
   /** Further appends join the queue once this resolves. */
-  #turn: Promise<unknown> = Promise.resolve();
+  #queued: Promise<unknown> = Promise.resolve();
   #appends = 0;
 
   constructor(deps: PoolLogDeps) {
@@ -189,14 +189,14 @@ export class PoolLog {
       if (record === undefined) throw new Error('no record was created');
       return record;
     };
-    const written = this.#turn.then(() => this.#enqueue(write));
-    if (++this.#appends % APPENDS_PER_TURN === 0) this.#turn = written.then(nothing, nothing);
+    const written = this.#queued.then(() => this.#enqueue(write));
+    if (++this.#appends % APPENDS_PER_TURN === 0) this.#queued = written.then(nothing, nothing);
     return written;
   }
 
   /** Appends these records in one write. */
   appendAll(contents: readonly RecordContent[], store: StoreRows): Promise<unknown> {
-    return this.#turn.then(() => this.#enqueue(() => this.#own.write(contents, store)));
+    return this.#queued.then(() => this.#enqueue(() => this.#own.write(contents, store)));
   }
 
   /** Appends these records in one write with all others that wait in this way. Resolves with all records of that write. */
@@ -306,7 +306,7 @@ export class PoolLog {
 
   /** Resolves once everything that was begun before is done. */
   settled(): Promise<unknown> {
-    return this.#turn.then(() => this.#queue);
+    return this.#queued.then(() => this.#queue);
   }
 
   async #at(positions: readonly Position[]): Promise<readonly StoredRecord[]> {

@@ -225,7 +225,8 @@ t.test('what a link sends obeys the limits of the device', async (t) => {
   const transferLimits: TransferLimitPort = {
     isPaused: false,
     take: () => true,
-    turn: (_, bytes) => new Promise((resolve) => world.time.after(bytes / BYTES_PER_MS, resolve)),
+    acquire: (_, bytes) =>
+      new Promise((resolve) => world.time.after(bytes / BYTES_PER_MS, resolve)),
     watch: () => () => {},
   };
   const tab = {};

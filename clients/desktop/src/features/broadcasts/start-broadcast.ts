@@ -1,7 +1,7 @@
 // Runs a broadcast over a connection to the agent that is used for nothing else.
 
 import { CLIENT_ERRORS } from '@rockpool/client-core';
-import { Turns } from '@rockpool/client-core/turns';
+import { SerialQueue } from '@rockpool/client-core/turns';
 import type { AgentConnection, Given } from '../../agent/control-client.ts';
 import type { Request } from '../../agent/request.ts';
 import type { Connections } from '../../library/connections.ts';
@@ -26,12 +26,12 @@ export async function startBroadcast(
     ...(video && { video: inBase64(video) }),
   });
   let status = { isEnded: false, listeners: 0, copies: 0, isCongested: false };
-  const turns = new Turns();
-  const inTurn = <Input, Result>(
+  const queue = new SerialQueue();
+  const enqueue = <Input, Result>(
     request: Request<Input, Result>,
     input: Given<Input>,
     data?: Uint8Array,
-  ) => turns.run(() => agent.request(request, input, { read: async () => data }));
+  ) => queue.run(() => agent.request(request, input, { read: async () => data }));
   const close = () => {
     status = { isEnded: true, listeners: 0, copies: 0, isCongested: false };
     clearTimeout(timer);
@@ -40,12 +40,12 @@ export async function startBroadcast(
   const answer = async ({ device, member }: BroadcastNews['asking'][number]) => {
     const decided = await (async () => admit?.(member))().catch(() => false);
     // If the connection has ended, the next request for news notices it.
-    await inTurn(BROADCASTS.broadcastAdmit, { device, isAdmitted: decided === true }).catch(
+    await enqueue(BROADCASTS.broadcastAdmit, { device, isAdmitted: decided === true }).catch(
       () => {},
     );
   };
   const readNews = async () => {
-    const news = await inTurn(BROADCASTS.broadcastNews, {});
+    const news = await enqueue(BROADCASTS.broadcastNews, {});
     if (news.status.isEnded || status.isEnded) return close();
     status = news.status;
     for (const asking of news.asking) void answer(asking);
@@ -60,13 +60,13 @@ export async function startBroadcast(
           throw new ReportedError({ code: 'BROADCAST_ENDED', ...CLIENT_ERRORS.BROADCAST_ENDED });
         if (!(data instanceof Uint8Array)) throw new AgentError('ARGUMENT_WRONG', 'data');
         const chunk = { track, isKey, timestampUs, bytes: data.length };
-        await inTurn(BROADCASTS.broadcastChunk, { ...chunk }, Uint8Array.from(data));
+        await enqueue(BROADCASTS.broadcastChunk, { ...chunk }, Uint8Array.from(data));
       } catch (error) {
         throw connections.errorFor(error);
       }
     },
     // Closing the connection would end the broadcast too. The request lets the caller wait until it has ended.
-    end: () => inTurn(BROADCASTS.broadcastEnd, {}).then(close, close),
+    end: () => enqueue(BROADCASTS.broadcastEnd, {}).then(close, close),
   };
 }
 

@@ -31,7 +31,7 @@ export const LIMITS = requestTable({
       if (transferLimits.isPaused) return 0;
       const rate = transferLimits.summary()[direction];
       const bytes = rate === 0 ? UNLIMITED_GRANT_BYTES : Math.ceil(rate * GRANT_SECONDS);
-      await transferLimits.turn(direction, bytes);
+      await transferLimits.acquire(direction, bytes);
       return bytes;
     },
   ),

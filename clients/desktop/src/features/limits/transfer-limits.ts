@@ -102,7 +102,7 @@ export class TransferLimits implements TransferLimitPort {
     return this.#lanes[direction].waiting.length === 0 && this.#pass(direction, bytes);
   }
 
-  turn(direction: Direction, bytes: number): Promise<void> | undefined {
+  acquire(direction: Direction, bytes: number): Promise<void> | undefined {
     if (this.take(direction, bytes)) return undefined;
     return new Promise((go) => this.#lanes[direction].waiting.push({ bytes, go }));
   }

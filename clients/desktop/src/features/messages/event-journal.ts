@@ -2,7 +2,7 @@
 // but not the content, so nothing of a deleted or expired message is kept here.
 
 import type { Entry, Platform } from '@rockpool/client-core';
-import { Turns } from '@rockpool/client-core/turns';
+import { SerialQueue } from '@rockpool/client-core/turns';
 import type { ShapeType } from '@rockpool/protocol';
 import { array, decodeCbor, encodeCbor, map, oneOf, tuple, uint } from '@rockpool/protocol';
 import type { News } from '../../agent/report-entries.ts';
@@ -50,7 +50,7 @@ type Rows = Parameters<Store['write']>[0];
 export class EventJournal {
   readonly #store: Store;
   readonly #notesMax: number;
-  readonly #turns = new Turns();
+  readonly #queue = new SerialQueue();
   #first = 0;
   #coversFromMs = 0;
   #readers = new Map<string, number>();
@@ -99,7 +99,7 @@ export class EventJournal {
 
   /** A new reader begins with the next note. `fromMs` must be later than all entries that exist. */
   open(name: string, fromMs: number): Promise<void> {
-    return this.#turns.run(() => {
+    return this.#queue.run(() => {
       if (!this.hasReaders) this.#coversFromMs = fromMs;
       const position = this.#readers.get(name) ?? this.#end;
       this.#readers.delete(name);
@@ -109,12 +109,12 @@ export class EventJournal {
   }
 
   add(news: readonly News[], notedMs: number): Promise<void> {
-    return this.#turns.run(() => this.#save(news.map((it) => ({ ...noteOf(it), notedMs }))));
+    return this.#queue.run(() => this.#save(news.map((it) => ({ ...noteOf(it), notedMs }))));
   }
 
   /** The reader has handled all notes before this position. */
   advance(name: string, position: number): Promise<void> {
-    return this.#turns.run(async () => {
+    return this.#queue.run(async () => {
       const before = this.#readers.get(name);
       if (before === undefined || position <= before) return;
       this.#readers.set(name, Math.min(position, this.#end));

@@ -61,7 +61,7 @@ async function stored(agent: AgentConnection, options: MessageOptions = {}, word
 function events(connections: Connections, options: EventOptions) {
   let agent: AgentConnection | undefined;
   const release = () => agent && connections.release(agent);
-  const opening = connections.inTurn(async () => {
+  const opening = connections.enqueue(async () => {
     agent = await connections.open();
     const { resume: name, pool, chats, since, last } = options;
     if (name === undefined) return feedOf(agent, options, true);

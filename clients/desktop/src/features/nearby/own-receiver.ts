@@ -2,7 +2,7 @@
 
 import type { Platform, Rockpool } from '@rockpool/client-core';
 import { Log, loadAccount } from '@rockpool/client-core';
-import { Turns } from '@rockpool/client-core/turns';
+import { SerialQueue } from '@rockpool/client-core/turns';
 import {
   concatBytes,
   decodeCbor,
@@ -45,7 +45,7 @@ export class OwnReceiver {
   #running:
     | { readonly directory: string; readonly port: number; stop(): Promise<void> }
     | undefined;
-  readonly #changes = new Turns();
+  readonly #changes = new SerialQueue();
 
   constructor(platform: Platform, rockpool: Rockpool, tell: (news: NearbyNews) => void) {
     this.#platform = platform;
@@ -85,7 +85,7 @@ export class OwnReceiver {
     const { transferLimits } = this.#platform;
     const pace: Pace = async (direction, bytes) => {
       if (transferLimits?.isPaused) throw new AgentError('NEARBY_PAUSED');
-      await transferLimits?.turn(direction, bytes);
+      await transferLimits?.acquire(direction, bytes);
     };
     return { name: this.#name(), device: this.device, pace };
   }

@@ -49,7 +49,7 @@ export class Wire {
       return !this.closed.aborted;
     };
     const outlet = { send, bufferedBytes: () => this.#socket.writableLength };
-    const sender = new Sender(outlet, { turn: (...args) => this.#paced(pace?.(...args)) });
+    const sender = new Sender(outlet, { acquire: (...args) => this.#paced(pace?.(...args)) });
     await sender.send(encodeSlice(bytes));
     // This resolves when the slice has left. A receiver with a low rate empties the system's buffers only slowly.
     await this.#write(new Uint8Array(0), LONG_WAIT_MS);
@@ -111,13 +111,13 @@ export class Wire {
   }
 
   /** Stops waiting when the connection ends. The next read or write then fails. */
-  #paced(turn: Promise<void> | undefined): Promise<void> | undefined {
-    if (turn === undefined) return undefined;
+  #paced(queued: Promise<void> | undefined): Promise<void> | undefined {
+    if (queued === undefined) return undefined;
     const { promise, resolve, reject } = Promise.withResolvers<void>();
     const onClosed = () => resolve();
     this.closed.addEventListener('abort', onClosed);
     if (this.closed.aborted) resolve();
-    turn.then(resolve, reject);
+    queued.then(resolve, reject);
     return promise.finally(() => this.closed.removeEventListener('abort', onClosed));
   }
 

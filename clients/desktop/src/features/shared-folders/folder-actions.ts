@@ -102,7 +102,7 @@ async function act(
   const { context, settings } = folder;
   if (action === 'paths') return pathsOf(folder, path);
   if (action === 'versions') {
-    const files = await folder.inTurn(() => context.bin.list(path, context.stop));
+    const files = await folder.enqueue(() => context.bin.list(path, context.stop));
     return files.map(({ path, version, size }) => ({ event: 'version', path, version, size }));
   }
   if (action === 'changes') return changesOf(task, path, timeMs);
@@ -124,7 +124,7 @@ async function act(
   if (action === 'set' && request.isKept !== undefined) await setKept(task, request.isKept);
   if (action === 'set' && request.isBackedUp !== undefined)
     await setBackedUp(folders, { ...settings, name: settings.root }, request.isBackedUp);
-  if (action === 'confirm') await folder.inTurn(async () => context.gitignores?.confirm());
+  if (action === 'confirm') await folder.enqueue(async () => context.gitignores?.confirm());
   if (action === 'scan' || action === 'confirm') await scan(task);
   if (action === 'wait') await waitForSecondCopy(task);
   if (action === 'get') await want(task, path);

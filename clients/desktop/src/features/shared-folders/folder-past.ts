@@ -33,7 +33,7 @@ const TRYING_MS = 3_000;
 export async function historyOf(folder: Folder): Promise<readonly DatedBatch[]> {
   const { context } = folder;
   await recallHistory(context, false);
-  return folder.inTurn(async () => {
+  return folder.enqueue(async () => {
     await context.save();
     return context.ledger.batches.history(context.stop);
   });
@@ -89,7 +89,7 @@ export async function restoreVersion(task: FolderTask, path: string, hash: strin
 }
 
 async function restoreFromBin(folder: Folder, top: string, version?: number) {
-  const files = await folder.inTurn(() => restore(folder.context, top, version));
+  const files = await folder.enqueue(() => restore(folder.context, top, version));
   return files.map(
     ({ path, version, size }) => ({ event: 'restored', path, version, size }) as const,
   );
@@ -101,7 +101,7 @@ async function restorePrevious(task: FolderTask, top: string): Promise<readonly 
   const { context } = folder;
   await scanAndTell(task);
   const history = await historyOf(folder);
-  const binned = await folder.inTurn(() => context.bin.list(top, context.stop));
+  const binned = await folder.enqueue(() => context.bin.list(top, context.stop));
   const newestHere = new Map(binned.toReversed().map(({ path, data }) => [path, data]));
   const renamed = renamedAway(history);
   const previous = (await previousVersions(context, history, top)).filter(({ change }) => {
@@ -175,7 +175,7 @@ function requireWriter(task: FolderTask): void {
 
 async function apply(task: FolderTask, top: string, rewound: readonly Rewound[]) {
   const rows = rowsFor(task, rewound);
-  await task.folder.inTurn(() => applyRewound(task.folder.context, rewound));
+  await task.folder.enqueue(() => applyRewound(task.folder.context, rewound));
   await waitUntilFollowed(task, top);
   return rows;
 }

@@ -181,7 +181,7 @@ export async function freeFiles(task: FolderTask, top: string) {
     const isOver = (it: Following) => it.isAnswered || !folders.followings(folder).includes(it);
     const isSettled = () => asked.some(keepsAll) || asked.every(isOver);
     await until(task, isSettled, CONFIRMATION_WAIT_MS);
-    return await folder.inTurn(() => {
+    return await folder.enqueue(() => {
       const isKept = folders.followings(folder).some((it) => asked.includes(it) && keepsAll(it));
       if (!isKept) throw new AgentError('SHARED_FOLDER_NO_KEEPER');
       return free(folder.context, top);

@@ -3,7 +3,7 @@
 
 import { setImmediate } from 'node:timers/promises';
 import type { StorePort } from '@rockpool/client-core';
-import { Turns } from '@rockpool/client-core/turns';
+import { SerialQueue } from '@rockpool/client-core/turns';
 import { releaseMemoryAtRest } from '../../platform/release-memory.ts';
 import { Bin } from './bin.ts';
 import { DeviceRecords } from './device-records.ts';
@@ -62,7 +62,7 @@ export class Folder {
   readonly #store: StorePort;
   readonly #stop = new AbortController();
   #pool: FolderPool | undefined;
-  readonly #turns = new Turns();
+  readonly #queue = new SerialQueue();
   /** Keeps its value after the pool has closed, because a turn may still be running then. */
   #isWriter = false;
   /** Like `#isWriter`, it outlasts the pool: the progress of other devices is noted when their connections close. */
@@ -147,9 +147,9 @@ export class Folder {
   }
 
   /** Runs a job between two turns. */
-  inTurn<T>(job: () => Promise<T>): Promise<T> {
+  enqueue<T>(job: () => Promise<T>): Promise<T> {
     this.#turnsOpen++;
-    return this.#turns.run(job).finally(() => this.#turnsOpen--);
+    return this.#queue.run(job).finally(() => this.#turnsOpen--);
   }
 
   async change(settings: Partial<FolderSettings>): Promise<void> {
@@ -162,7 +162,7 @@ export class Folder {
 
   /** Resolves when a turn has compared all files. Some may still have to be read. */
   scanNow(): Promise<void> {
-    return this.inTurn(() => {
+    return this.enqueue(() => {
       this.#lastMs.rescan = -Infinity;
       this.upkeep.hurry();
       this.puller.retry();
@@ -173,7 +173,7 @@ export class Folder {
   /** Ends a pause. `fetch` brings back what the disk has lost; `delete` takes the disk as it is, for all devices. */
   resume(how: 'fetch' | 'delete'): Promise<void> {
     const { context, scanner } = this;
-    return this.inTurn(async () => {
+    return this.enqueue(async () => {
       await this.change({ isPaused: false });
       const halt = await findHalt(context);
       if (halt !== undefined && how === 'fetch') await startOver(context);
@@ -198,7 +198,7 @@ export class Folder {
   async close(): Promise<void> {
     this.#stop.abort();
     clearTimeout(this.#alarm?.timer);
-    await this.#turns.settled();
+    await this.#queue.settled();
     await Promise.all([this.puller.settled(), this.scanner.large.settled()]);
     this.scanner.watcher.close();
   }
@@ -221,7 +221,7 @@ export class Folder {
         this.#isTurnWaiting = false;
         await this.#turn();
       };
-      this.inTurn(turn).catch(this.context.fail);
+      this.enqueue(turn).catch(this.context.fail);
     }
   }
 

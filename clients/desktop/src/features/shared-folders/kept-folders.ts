@@ -3,7 +3,7 @@
 import { rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { Log } from '@rockpool/client-core';
-import { Turns } from '@rockpool/client-core/turns';
+import { SerialQueue } from '@rockpool/client-core/turns';
 import type { Folder } from './folder.ts';
 import { BIN_BYTES, FREE_BYTES_MIN, KEPT, KEPT_SHARE } from './limits.ts';
 import { resolved, type SharedFolders } from './shared-folders.ts';
@@ -17,7 +17,7 @@ export class KeptFolders {
   readonly directory: string;
   readonly #limitBytes: number;
   readonly #log: Log;
-  readonly #turns = new Turns();
+  readonly #queue = new SerialQueue();
   /** The folders that could not be joined since the last check. */
   readonly #failed = new Set<string>();
   #folders: SharedFolders | undefined;
@@ -50,7 +50,7 @@ export class KeptFolders {
   start(folders: SharedFolders): void {
     const update = () =>
       this.#log.spawn(
-        this.#turns.run(() => this.#update(folders)),
+        this.#queue.run(() => this.#update(folders)),
         NOT_KEPT,
       );
     this.#folders = folders;
@@ -64,7 +64,7 @@ export class KeptFolders {
   async stop(): Promise<void> {
     clearInterval(this.#timer);
     if (this.#folders) this.#folders.onRecords = undefined;
-    await this.#turns.settled();
+    await this.#queue.settled();
   }
 
   #all(): readonly Folder[] {

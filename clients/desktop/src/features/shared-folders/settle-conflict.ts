@@ -17,7 +17,7 @@ export async function settleConflict(task: FolderTask, copy: string, keep: Kept)
   const { context } = folder;
   requireRunning(task);
   if (!context.mayWrite()) throw new AgentError('SHARED_FOLDER_READ_ONLY');
-  await folder.inTurn(async () => {
+  await folder.enqueue(async () => {
     if (!isConflictCopy(copy) || context.ledger.held(copy) === undefined)
       throw new AgentError('SHARED_PATH_UNKNOWN', copy);
     try {

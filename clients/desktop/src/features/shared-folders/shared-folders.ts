@@ -9,7 +9,7 @@ import type {
   TransferLimitPort,
 } from '@rockpool/client-core';
 import type { FolderMail } from '@rockpool/client-core/folders';
-import { Turns } from '@rockpool/client-core/turns';
+import { SerialQueue } from '@rockpool/client-core/turns';
 import { encodeCbor, toHex } from '@rockpool/protocol';
 import { type FolderDefinition, folderIdOf, readAnnouncedFolders } from '@rockpool/protocol/live';
 import { renameSync } from '@rockpool/system/files';
@@ -67,7 +67,7 @@ export class SharedFolders {
   /** By pool. */
   readonly #topics = new Map<string, FolderTopic>();
   /** Joining and leaving happen one after another, so that their checks hold. */
-  readonly #changes = new Turns();
+  readonly #changes = new SerialQueue();
   /** By folder: the number of the copy that this run has last told of, or undefined for its leaving. */
   readonly #told = new Map<string, number | undefined>();
   #isClosed = false;

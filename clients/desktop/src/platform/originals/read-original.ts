@@ -27,9 +27,9 @@ export interface Change {
 
 /** A read rejects if a file that it needs has changed. Throws FOLDER_TOO_LARGE. */
 export function sourceOfOriginal(original: Original, name: string, mediaType = ''): FileSource {
-  const [withCalls, inTurn] = [fileCalls(), limitTo(OPEN_FILES_MAX)];
+  const [withCalls, enqueue] = [fileCalls(), limitTo(OPEN_FILES_MAX)];
   const readerOf = (file: () => OriginalFile) => (offset: number, length: number) =>
-    inTurn(() => withCalls((calls) => readUnchanged(calls, file(), offset, length)));
+    enqueue(() => withCalls((calls) => readUnchanged(calls, file(), offset, length)));
   let source: FileSource;
   if ('members' in original) {
     const members = original.members.map((member) => {

@@ -303,14 +303,14 @@ function usePush(isOn: boolean): void {
       if (clock.ok) await changeState((it) => it && { ...it, clockAheadMs: clock.value });
       setSetting('push', state);
       if (state === 'failed')
-        timer = setTimeout(() => changeInTurn(Math.min(4 * retryMs, RETRY_MAX_MS)), retryMs);
+        timer = setTimeout(() => enqueueChange(Math.min(4 * retryMs, RETRY_MAX_MS)), retryMs);
     };
-    const changeInTurn = (retryMs: number) => changeSubscription(() => change(retryMs));
+    const enqueueChange = (retryMs: number) => changeSubscription(() => change(retryMs));
     const onMessage = ({ data }: MessageEvent) => {
-      if (data.type === SUBSCRIPTION_CHANGED) changeInTurn(RETRY_FIRST_MS);
+      if (data.type === SUBSCRIPTION_CHANGED) enqueueChange(RETRY_FIRST_MS);
     };
     navigator.serviceWorker?.addEventListener('message', onMessage);
-    changeInTurn(RETRY_FIRST_MS);
+    enqueueChange(RETRY_FIRST_MS);
     return () => {
       navigator.serviceWorker?.removeEventListener('message', onMessage);
       isCurrent = false;

@@ -301,8 +301,8 @@ export class SendQueue {
     }
   }
 
-  async #prepare({ id, file, batch, kept }: OutgoingFile, turn?: Promise<unknown>): Prepared {
-    await Promise.all([turn, kept]);
+  async #prepare({ id, file, batch, kept }: OutgoingFile, queued?: Promise<unknown>): Prepared {
+    await Promise.all([queued, kept]);
     return this.#dropped.has(id) ? { file } : prepared(file, batch.isSmaller);
   }
 

@@ -1,7 +1,7 @@
 import type {
   Entry,
   FileEntry,
-  FolderTurn,
+  FolderTransition,
   MembershipEntry,
   SettingEntry,
   TextEntry,
@@ -37,7 +37,8 @@ function settingInWords({ key, value, whom, folder = '', mine, author }: Setting
     const name = whom ? shownName(whom) : '';
     return t(value === 'on' ? 'byOwner.silenced' : 'byOwner.unsilenced', { who, name, owner });
   }
-  if (key === 'folder') return t(`folder.${value as FolderTurn}`, { mine, name: owner, folder });
+  if (key === 'folder')
+    return t(`folder.${value as FolderTransition}`, { mine, name: owner, folder });
   const values = { mine, owner, value };
   if (key === 'name' || key === 'writers' || key === 'history') return t(`setting.${key}`, values);
   return t(value === '0' ? 'setting.kept' : `setting.${key}`, { ...values, count: Number(value) });

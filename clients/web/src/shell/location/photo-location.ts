@@ -1,7 +1,7 @@
 // A photo or video is sent without the place where it was taken, unless the person wants that to be known. If that place may remain,
 // the person is asked first.
 
-import { Turns } from '@rockpool/client-core/turns';
+import { SerialQueue } from '@rockpool/client-core/turns';
 import { chosenOf, isUnchanged } from '../../platform/adapters/file-source.ts';
 import { log } from '../../platform/log.ts';
 import { eraseLocation } from './erase-location.ts';
@@ -21,7 +21,7 @@ const PHOTO_TYPE = /^image\/(?!svg)/;
 export const keepsLocation = new WeakSet<File>();
 const findings = new WeakMap<File, Promise<LocationFinding>>();
 /** Files are examined one at a time, because somebody may attach hundreds. */
-const examinations = new Turns();
+const examinations = new SerialQueue();
 
 /** Never rejects. */
 export function findLocation(file: File): Promise<LocationFinding> {

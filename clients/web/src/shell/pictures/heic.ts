@@ -1,6 +1,6 @@
 // Makes HEIC images, the photos of iPhones, displayable. Only Safari shows them by itself.
 
-import { Turns } from '@rockpool/client-core/turns';
+import { SerialQueue } from '@rockpool/client-core/turns';
 import { trustedWorkerUrl } from '../../platform/adapters/trusted-types.ts';
 import { logged } from '../../platform/log.ts';
 import { IMAGE_PIXELS_MAX, type ImageFault, imageFault } from '../../ui/shown-images.ts';
@@ -8,7 +8,7 @@ import { IMAGE_PIXELS_MAX, type ImageFault, imageFault } from '../../ui/shown-im
 const CONVERSION_MS_MAX = 60_000;
 
 /** Images are converted one at a time, because each needs hundreds of megabytes. */
-const conversions = new Turns();
+const conversions = new SerialQueue();
 
 /** Resolves with an image that is safe to draw: the same one, or a JPEG of a HEIC image that this browser cannot read. */
 export async function displayable(image: Blob): Promise<Blob | ImageFault> {

@@ -2,7 +2,7 @@
 // later. So the device that wrote it writes it again in the chat's own pool.
 
 import { logOf } from '../../../base/log.ts';
-import { Turns } from '../../../base/turns.ts';
+import { SerialQueue } from '../../../base/serial-queue.ts';
 import type { FeatureContext } from '../../../engine/context.ts';
 import type { Message } from '../../../pool/relations/aggregate-entry.ts';
 import type { Id } from '../../../view/entries.ts';
@@ -15,7 +15,7 @@ export class Resender {
   readonly #list: ChatList;
   /** A whisper is tried once at each start. */
   readonly #tried = new Set<Id>();
-  readonly #turns = new Turns();
+  readonly #queue = new SerialQueue();
 
   constructor(engine: FeatureContext, list: ChatList) {
     this.#list = list;
@@ -30,7 +30,7 @@ export class Resender {
       // An album is copied as a whole, with its caption.
       const wholes = Map.groupBy(due, ({ id, album }) => album?.captionId ?? album?.id ?? id);
       for (const whispers of wholes.values())
-        this.#turns
+        this.#queue
           .run(() => this.#list.whileOpen(chat.partner, (it) => this.#resend(it, whispers)))
           .catch(logOf(this.#engine.platform, 'chats').warning('A message was not sent again.'));
     }

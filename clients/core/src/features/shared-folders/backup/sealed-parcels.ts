@@ -75,7 +75,7 @@ export class SealedParcels {
       if (items.length < Math.max(2, this.#pace.blocks) && from + 1 < count) continue;
       const some = items;
       items = [];
-      await this.#openPool.deps.platform.transferLimits?.turn('up', some.length * BLOCK_BYTES);
+      await this.#openPool.deps.platform.transferLimits?.acquire('up', some.length * BLOCK_BYTES);
       await this.#pace.time(() => this.#box.put(some));
     }
   }
@@ -131,7 +131,7 @@ export class SealedParcels {
 
   async #fetch(wanted: readonly Wanted[]): Promise<void> {
     const { transferLimits } = this.#openPool.deps.platform;
-    await transferLimits?.turn(
+    await transferLimits?.acquire(
       'down',
       wanted.reduce((sum, { bytes }) => sum + bytes, 0),
     );

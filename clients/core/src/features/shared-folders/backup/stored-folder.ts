@@ -2,7 +2,7 @@
 
 import { type Bytes, equalBytes, sha256Bytes, toHex } from '@rockpool/protocol';
 import { type FolderChange, readFolderBatch, readFolderChanges } from '@rockpool/protocol/live';
-import { Turns } from '../../../base/turns.ts';
+import { SerialQueue } from '../../../base/serial-queue.ts';
 import { NotNow } from '../../../mailbox/task.ts';
 import type { OpenPool } from '../../../pool/open-pool.ts';
 import { acceptedChanges } from '../batch-rules.ts';
@@ -32,7 +32,7 @@ export class StoredFolder {
   readonly #read = new Map<string, BackupParcel>();
   readonly #places = new ParcelItems();
   readonly #outranked: MatchingPaths;
-  readonly #loads = new Turns();
+  readonly #loads = new SerialQueue();
   /** The rows, until their parcels are known. */
   #rows: Map<string, Bytes> | undefined;
   /** The keys of the parcels that did not come, or whose batches do not count yet. */

@@ -9,9 +9,9 @@ import {
   isFolderPath,
 } from '@rockpool/protocol/live';
 import { succeeded } from '../../../base/result.ts';
+import { SerialQueue } from '../../../base/serial-queue.ts';
 import { rowKeys } from '../../../base/store/row-keys.ts';
 import { portableFileName } from '../../../base/text/safe-file-name.ts';
-import { Turns } from '../../../base/turns.ts';
 import type { FileSource } from '../../../blocks/files/file-source.ts';
 import type { Acted } from '../../../engine/feature.ts';
 import {
@@ -80,7 +80,7 @@ export class GuestFolder {
   readonly backup: GuestBackup;
   readonly #deps: GuestDeps;
   /** Each change must see the one before, or two files could get one name. */
-  readonly #changes = new Turns();
+  readonly #changes = new SerialQueue();
   /** Deleted files of which a computer has sent a part. */
   readonly #binned = new WeakSet<Version>();
 

@@ -4,10 +4,10 @@ import { encodeCbor, toHex } from '@rockpool/protocol';
 import { FOLDER_WRITERS_MAX, folderIdOf, readAnnouncedFolders } from '@rockpool/protocol/live';
 import { logOf } from '../../../base/log.ts';
 import { succeeded } from '../../../base/result.ts';
+import { SerialQueue } from '../../../base/serial-queue.ts';
 import { Soon } from '../../../base/soon.ts';
 import { rowKeys } from '../../../base/store/row-keys.ts';
 import { portableFileName } from '../../../base/text/safe-file-name.ts';
-import { Turns } from '../../../base/turns.ts';
 import type { Acted, PoolPluginOf } from '../../../engine/feature.ts';
 import type { Peer } from '../../../net/mesh/peer.ts';
 import type { OpenPool } from '../../../pool/open-pool.ts';
@@ -60,9 +60,9 @@ export class Guest implements Plugin {
   readonly #folders = new Map<string, Promise<GuestFolder>>();
   readonly #opened = new Map<string, GuestFolder>();
   readonly #tidying: Soon;
-  readonly #turns = new Turns();
+  readonly #queue = new SerialQueue();
   /** A second tap must find the name taken. */
-  readonly #starts = new Turns();
+  readonly #starts = new SerialQueue();
   #erasing: Promise<unknown> = Promise.resolve();
   /** The folders that records named when this device last looked. */
   #recorded: readonly string[] = [];
@@ -77,7 +77,7 @@ export class Guest implements Plugin {
     this.#openPool = openPool;
     this.#tidying = new Soon(openPool.scope, 0, () =>
       log.spawn(
-        this.#turns.run(() => this.#tidy()),
+        this.#queue.run(() => this.#tidy()),
         'What a shared folder needs no more was not deleted.',
       ),
     );

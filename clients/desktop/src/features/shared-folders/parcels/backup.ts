@@ -11,7 +11,7 @@ export const HEAD_ROWS = 'p/';
 
 export class ComputerBackup extends FolderBackup {
   readonly #deps: ParcelsDeps;
-  readonly #turn: UploadTurn;
+  readonly #slot: UploadSlot;
   /** The index and the backup in which `keepOutranked` has last looked. */
   #searched: readonly [string, object] | undefined;
   /** The last report of this run. One that does not count, as after a word from a clock that is ahead, must not be repeated. */
@@ -22,7 +22,7 @@ export class ComputerBackup extends FolderBackup {
     const { folder, mail, topic, onNewer } = deps;
     const { ledger, bin, stop, wake } = folder.context;
     const { batches, rows } = ledger;
-    const turn = new UploadTurn(deps, () => this.stored.all().at(-1)?.key);
+    const slot = new UploadSlot(deps, () => this.stored.all().at(-1)?.key);
     let earliestMs = Infinity;
     const isShared = (path: string) => !ledger.held(path)?.isUnshared;
     super(mail, {
@@ -52,8 +52,8 @@ export class ComputerBackup extends FolderBackup {
         const content = readChunk(folder.context, hash, chunk);
         return content && new Uint8Array(content);
       },
-      due: (ids) => turn.due(ids),
-      onSending: (isFull) => turn.pace.onSending(isFull),
+      due: (ids) => slot.due(ids),
+      onSending: (isFull) => slot.pace.onSending(isFull),
       mayWork: (work) =>
         work === 'read'
           ? !folder.settings.isPaused && !stop.aborted
@@ -68,13 +68,13 @@ export class ComputerBackup extends FolderBackup {
       },
     });
     this.#deps = deps;
-    this.#turn = turn;
+    this.#slot = slot;
   }
 
   /** Ends the pause between parcels, and the wait for other devices. Unlike `hurry`, it can be called again and again. */
   endPause(): void {
-    if (this.#turn.isHurried) return;
-    this.#turn.isHurried = true;
+    if (this.#slot.isHurried) return;
+    this.#slot.isHurried = true;
     this.check();
   }
 
@@ -119,7 +119,7 @@ export class ComputerBackup extends FolderBackup {
   }
 }
 
-class UploadTurn {
+class UploadSlot {
   readonly pace: ParcelPace;
   /** It ends once nothing is owed. */
   isHurried = false;

@@ -15,7 +15,7 @@ export function keepOutranked(folder: Folder, files: readonly FolderChange[]): P
     return !isShown && ledger.index.versions(file.path).some((it) => isSameContent(it, file));
   };
   if (!context.mayWrite() || !files.some(isOutranked)) return Promise.resolve();
-  return folder.inTurn(async () => {
+  return folder.enqueue(async () => {
     const writer = drawWriter();
     const changes = files
       .filter(isOutranked)

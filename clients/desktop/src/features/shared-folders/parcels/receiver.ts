@@ -143,7 +143,7 @@ export class ParcelReceiver {
     // The guest may be gone before the other computers are on.
     for (const id of parcel.to ? [] : parcel.batches)
       if (ledger.batches.has(id)) ledger.owed.add(id);
-    await folder.inTurn(save);
+    await folder.enqueue(save);
     await mail.parcels.confirm(parcel, folder.settings.writer, {
       ...ledger.lacked,
       misses: misses ? 1 : 0,

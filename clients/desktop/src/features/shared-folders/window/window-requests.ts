@@ -125,7 +125,7 @@ export const FOLDER_SCREENS = windowRequests<FolderRequests>({
       const { tree } = folder.context;
       try {
         if (text === undefined) return { text: tree.savedIgnoreRules() };
-        await folder.inTurn(() => tree.saveIgnoreRules(text));
+        await folder.enqueue(() => tree.saveIgnoreRules(text));
       } catch (error) {
         throw new AgentError('SHARED_FOLDER_UNUSABLE', `${tree.root}: ${reasonOf(error)}`);
       }

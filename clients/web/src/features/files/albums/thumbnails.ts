@@ -2,7 +2,7 @@
 // the most recent ones stay in memory.
 
 import type { FileEntry, FilePreview, Id, Rockpool } from '@rockpool/client-core';
-import { Turns } from '@rockpool/client-core/turns';
+import { SerialQueue } from '@rockpool/client-core/turns';
 import { useEffect, useState } from 'react';
 import { readWhole } from '../../../platform/adapters/file-source.ts';
 import { logged } from '../../../platform/log.ts';
@@ -33,7 +33,7 @@ export interface Thumbnail extends Omit<FilePreview, 'image'> {
 /** The least recently used comes first. */
 const kept = new Map<string, Thumbnail>();
 /** Files are drawn one at a time, because a photo needs some hundred megabytes for a moment. */
-const drawings = new Turns();
+const drawings = new SerialQueue();
 
 /** The image of a preview that this page has shown lately. Its size has been checked. */
 export function shownPreview({ id }: FileEntry): Uint8Array | undefined {

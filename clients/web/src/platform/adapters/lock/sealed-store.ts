@@ -1,5 +1,5 @@
 import type { StorePort } from '@rockpool/client-core';
-import { Turns } from '@rockpool/client-core/turns';
+import { SerialQueue } from '@rockpool/client-core/turns';
 import type { Seal } from './seal.ts';
 
 type Rows = Parameters<StorePort['write']>[0];
@@ -7,7 +7,7 @@ type Rows = Parameters<StorePort['write']>[0];
 /** Encrypts the values of another store. Keys stay readable, because rows are found by them. */
 export function sealedStore(rows: StorePort, seal: Seal): StorePort {
   /** Encrypting takes different times, and a later batch must not be overtaken by an earlier one. */
-  const order = new Turns();
+  const order = new SerialQueue();
   const openAll = (found: Awaited<ReturnType<StorePort['list']>>) =>
     Promise.all(found.map(async ([key, value]) => [key, await seal.open(key, value)] as const));
   return {

@@ -1,10 +1,10 @@
 import t from 'tap';
-import { runInTurn } from '../run-in-turn.ts';
+import { runSerially } from '../run-serially.ts';
 
 t.test('all commands run even if one fails, and the summary lists each result', async (t) => {
   const lines: string[] = [];
   const node = (source: string) => [process.execPath, '--eval', source] as const;
-  const failed = await runInTurn(
+  const failed = await runSerially(
     [
       node('process.exitCode = 3'),
       node('process.kill(process.pid, "SIGKILL")'),
@@ -24,5 +24,5 @@ t.test('all commands run even if one fails, and the summary lists each result', 
 });
 
 t.test('resolves to 0 if every command succeeds', async (t) => {
-  t.equal(await runInTurn([[process.execPath, '--version']], () => {}), 0);
+  t.equal(await runSerially([[process.execPath, '--version']], () => {}), 0);
 });

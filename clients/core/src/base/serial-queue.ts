@@ -1,5 +1,5 @@
 /** Runs steps one after another. A step that fails does not stop the later ones. */
-export class Turns {
+export class SerialQueue {
   #last: Promise<unknown> = Promise.resolve();
 
   run<T>(step: () => T | Promise<T>): Promise<T> {

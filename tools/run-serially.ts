@@ -4,7 +4,7 @@ import { spawn } from 'node:child_process';
 export type Command = readonly [program: string, ...args: string[]];
 
 /** Runs all commands, even if one fails. Resolves to the number of failed commands. */
-export async function runInTurn(
+export async function runSerially(
   commands: readonly Command[],
   print: (line: string) => void,
 ): Promise<number> {
