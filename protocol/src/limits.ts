@@ -104,9 +104,9 @@ export const FRAME_BYTES_MAX = 128 * 1024;
 /** The encrypted body of one signaling message. An SDP with its signature has 2 to 4 KiB. */
 export const SIGNAL_BODY_BYTES_MAX = 32 * 1024;
 /** A sealed signal between a device and somebody who has a link to one of its files. */
-export const VISIT_BODY_BYTES_MAX = 8 * 1024;
+export const ANONYMOUS_SESSION_BODY_BYTES_MAX = 8 * 1024;
 /** What the visitor of a link to a file asks for at once. */
-export const VISIT_READ_BYTES_MAX = 1024 * 1024;
+export const ANONYMOUS_SESSION_READ_BYTES_MAX = 1024 * 1024;
 export const CHAIN_PAGE_ENTRIES_MAX = 256;
 export const CHAIN_PAGE_BYTES_MAX = 96 * 1024;
 /** Chains that one `chains` request asks about. They always fit into FRAME_BYTES_MAX. */

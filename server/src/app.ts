@@ -400,13 +400,13 @@ async function listenHttp(deps: Deps, health: HealthOptions): Promise<void> {
     apps: deps.apps,
     limits,
     origins: pageOrigins(config),
-    addressOf: (request) => deps.addresses.visitorOf(request),
+    addressOf: (request) => deps.addresses.clientAddressOf(request),
     refused: (code) => metrics.refused(code),
   });
   await app.register(notifyRoute, {
     ...deps,
     config,
-    addressOf: (request) => deps.addresses.visitorOf(request),
+    addressOf: (request) => deps.addresses.clientAddressOf(request),
     counted: (outcome) => metrics.pushed(outcome),
   });
   deps.tickets.addRoutes(app);
@@ -417,7 +417,7 @@ async function listenHttp(deps: Deps, health: HealthOptions): Promise<void> {
   await app.register(installersRoutes, {
     place: config.installers,
     limits,
-    addressOf: (request) => deps.addresses.visitorOf(request),
+    addressOf: (request) => deps.addresses.clientAddressOf(request),
   });
   await app.register(webClient, { webDir: config.webDir, keptDir: resolve(config.dataDir, 'web') });
   limitConnections(app.server, { log: app.log, refused: () => metrics.connectionRefused() });

@@ -63,16 +63,16 @@ t.test(
 
 t.test('[GW-26] only a machine of the cluster may name the address of a visitor', async (t) => {
   const addresses = new MachineAddresses('pool.test');
-  const visitorOf = (ip: string, named = '203.0.113.9') =>
-    addresses.visitorOf({ ip, headers: { 'rockpool-visitor': named } });
+  const clientAddressOf = (ip: string, named = '203.0.113.9') =>
+    addresses.clientAddressOf({ ip, headers: { 'rockpool-visitor': named } });
   await addresses.lookUp(async () => ['192.0.2.1']);
-  t.equal(visitorOf('192.0.2.1'), '192.0.2.1', 'one machine leads nobody on');
+  t.equal(clientAddressOf('192.0.2.1'), '192.0.2.1', 'one machine leads nobody on');
   await addresses.lookUp(async () => ['192.0.2.1', '192.0.2.2', '192.0.2.3']);
-  t.equal(visitorOf('192.0.2.3'), '203.0.113.9');
-  t.equal(visitorOf('192.0.2.3', '2001:db8::9'), '2001:db8::9');
-  t.equal(visitorOf('192.0.2.4'), '192.0.2.4');
+  t.equal(clientAddressOf('192.0.2.3'), '203.0.113.9');
+  t.equal(clientAddressOf('192.0.2.3', '2001:db8::9'), '2001:db8::9');
+  t.equal(clientAddressOf('192.0.2.4'), '192.0.2.4');
   for (const named of ['', 'undefined', '203.0.113.9, 10.0.0.1'])
-    t.equal(visitorOf('192.0.2.3', named), '192.0.2.3');
+    t.equal(clientAddressOf('192.0.2.3', named), '192.0.2.3');
 });
 
 t.test(

@@ -257,7 +257,7 @@ function gateway(active = async () => false, monotonicMs = () => 0) {
   const clock = { nowMs: 0 };
   const detached: unknown[] = [];
   const hub = {
-    visits: { remove: () => {} },
+    anonymousSessions: { remove: () => {} },
     detach: (socket: unknown) => void detached.push(socket),
   } as unknown as SignalingHub;
   const used: unknown[] = [];

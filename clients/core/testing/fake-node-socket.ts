@@ -27,6 +27,7 @@ import {
 import { hashOfPools } from '@rockpool/protocol/mailbox';
 import type { Socket, SocketEvents } from '../src/base/ports.ts';
 import type { OnlineDevice } from '../src/net/mesh/online-devices.ts';
+import { passAnonymousSession } from './fake-anonymous-sessions.ts';
 import {
   type ClusterSocket,
   FAKE_ORIGIN,
@@ -34,7 +35,6 @@ import {
   type FakeCluster,
   type FakeNode,
 } from './fake-cluster.ts';
-import { passVisit } from './fake-visits.ts';
 
 type Without<T> = T extends { readonly re: number } ? Omit<T, 're'> : never;
 type Answer = Without<ServerFrame>;
@@ -228,7 +228,7 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
           : { type: 'pools', pools: this.#cluster.poolsOf(this.user) };
       case 'visit':
       case 'visitAnswer':
-        return passVisit(this.#cluster.sockets, this, frame);
+        return passAnonymousSession(this.#cluster.sockets, this, frame);
       case 'endAppPass':
         return { type: 'ok' };
       case 'admin':

@@ -17,17 +17,17 @@ import {
   union,
 } from '../encoding/shape.ts';
 import {
+  ANONYMOUS_SESSION_BODY_BYTES_MAX,
+  ANONYMOUS_SESSION_READ_BYTES_MAX,
   FILE_BYTES_MAX,
   FILE_NAME_BYTES_MAX,
   MEDIA_TYPE_BYTES_MAX,
-  VISIT_BODY_BYTES_MAX,
-  VISIT_READ_BYTES_MAX,
 } from '../limits.ts';
 
-export { VISIT_READ_BYTES_MAX };
+export { ANONYMOUS_SESSION_READ_BYTES_MAX };
 
 /** The pool of the signals between visitors and devices. No chain has this hash, so nobody can watch it. */
-export const VISIT_POOL: Ref = [0, new Uint8Array(32).fill(1)];
+export const ANONYMOUS_SESSION_POOL: Ref = [0, new Uint8Array(32).fill(1)];
 
 const PREFIX = 'file=';
 /** Other programs may put punctuation after a link. */
@@ -50,7 +50,7 @@ export function decodeFileLink(fragment: string): Result<FileLink> {
 
 /** Random for each connection, so that a node cannot pass an answer to another visitor. */
 const connection = bytes(16);
-const sdp = bytesUpTo(VISIT_BODY_BYTES_MAX);
+const sdp = bytesUpTo(ANONYMOUS_SESSION_BODY_BYTES_MAX);
 
 const signalShape = union('type', {
   /** `visitor` is random, and the same when the visitor connects again. */
@@ -60,10 +60,10 @@ const signalShape = union('type', {
   /** `gone`: the device has the file no more. `busy`: it serves other visitors. */
   refusal: map({ type: oneOf('refusal'), connection, reason: oneOf('gone', 'busy') }),
 });
-export type VisitSignal = ShapeType<typeof signalShape>;
+export type AnonymousSessionSignal = ShapeType<typeof signalShape>;
 
-export function decodeVisitSignal(plain: Bytes): Result<VisitSignal> {
-  return decodeKnownFields(plain, signalShape, VISIT_BODY_BYTES_MAX);
+export function decodeAnonymousSessionSignal(plain: Bytes): Result<AnonymousSessionSignal> {
+  return decodeKnownFields(plain, signalShape, ANONYMOUS_SESSION_BODY_BYTES_MAX);
 }
 
 /** The device's first message on the channel. All later ones are the bytes of the reads, in order. */
@@ -72,19 +72,23 @@ const headerShape = map({
   size: uint(FILE_BYTES_MAX),
   type: text(MEDIA_TYPE_BYTES_MAX),
 });
-export type VisitHeader = ShapeType<typeof headerShape>;
+export type AnonymousSessionHeader = ShapeType<typeof headerShape>;
 
-export function decodeVisitHeader(message: Bytes): Result<VisitHeader> {
+export function decodeAnonymousSessionHeader(message: Bytes): Result<AnonymousSessionHeader> {
   return decodeKnownFields(message, headerShape, MESSAGE_BYTES_MAX);
 }
 
 const requestShape = union('type', {
-  read: map({ type: oneOf('read'), offset: uint(), length: uint(VISIT_READ_BYTES_MAX) }),
+  read: map({
+    type: oneOf('read'),
+    offset: uint(),
+    length: uint(ANONYMOUS_SESSION_READ_BYTES_MAX),
+  }),
   /** The visitor has saved the file. */
   done: map({ type: oneOf('done') }),
 });
-export type VisitRequest = ShapeType<typeof requestShape>;
+export type AnonymousSessionRequest = ShapeType<typeof requestShape>;
 
-export function decodeVisitRequest(message: Bytes): Result<VisitRequest> {
+export function decodeAnonymousSessionRequest(message: Bytes): Result<AnonymousSessionRequest> {
   return decodeKnownFields(message, requestShape, MESSAGE_BYTES_MAX);
 }

@@ -21,6 +21,7 @@ import {
   union,
 } from '../encoding/shape.ts';
 import {
+  ANONYMOUS_SESSION_BODY_BYTES_MAX,
   CHAINS_PER_REQUEST_MAX,
   CREDENTIAL_ID_BYTES_MAX,
   ENVELOPE_BYTES_MAX,
@@ -32,7 +33,6 @@ import {
   PAIRING_BODY_BYTES_MAX,
   PAIRING_CODE_CHARS,
   SIGNAL_BODY_BYTES_MAX,
-  VISIT_BODY_BYTES_MAX,
   WATCHED_POOLS_MAX,
 } from '../limits.ts';
 import { adminRequestShape, relayFaultShape } from './admin-frames.ts';
@@ -44,7 +44,7 @@ const ANCHOR_INVITE_BYTES_MAX = 1024;
 
 const re = uint(2 ** 32 - 1);
 const envelope = bytesUpTo(ENVELOPE_BYTES_MAX);
-const visitBody = bytesUpTo(VISIT_BODY_BYTES_MAX, 1);
+const anonymousSessionBody = bytesUpTo(ANONYMOUS_SESSION_BODY_BYTES_MAX, 1);
 const chainName = oneOf('user', 'pool');
 
 export const clientFrameShape = union('type', {
@@ -190,10 +190,10 @@ export const clientFrameShape = union('type', {
     to: bytes(32),
     body: bytesUpTo(ANCHOR_INVITE_BYTES_MAX, 1),
   }),
-  /** A signal from somebody with a link to a file. The user's devices get it as a `signal` in VISIT_POOL. */
-  visit: map({ type: oneOf('visit'), re, user: refShape, body: visitBody }),
+  /** A signal from somebody with a link to a file. The user's devices get it as a `signal` in ANONYMOUS_SESSION_POOL. */
+  visit: map({ type: oneOf('visit'), re, user: refShape, body: anonymousSessionBody }),
   /** A signal to the visitor with this address, who gets it in the same way. */
-  visitAnswer: map({ type: oneOf('visitAnswer'), re, to: bytes(32), body: visitBody }),
+  visitAnswer: map({ type: oneOf('visitAnswer'), re, to: bytes(32), body: anonymousSessionBody }),
   /** This device has failed to connect to another one that was awake. */
   unconnected: map({ type: oneOf('unconnected'), re, relay: relayFaultShape }),
   /** Ends an app pass that this device has signed. `pass` is its id, and `expiry` its date. The answer is `ok`. */

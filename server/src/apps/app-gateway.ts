@@ -6,7 +6,7 @@ import { type DirectoryEvent, decodeEvent } from '../directory/events.ts';
 import { HEARTBEAT_MS } from '../ws/gateway.ts';
 import type { SocketPort } from '../ws/session.ts';
 import type { AcceptedApp } from '../ws/websocket-route.ts';
-import { type AppPorts, AppSocket, type AppVisitor } from './app-socket.ts';
+import { type AppClient, type AppPorts, AppSocket } from './app-socket.ts';
 
 /** These are counted apart from the sockets of devices, so that apps cannot keep members out. */
 const SOCKETS_MAX = 10_000;
@@ -47,7 +47,7 @@ export class AppGateway {
     return this.#sockets.size < SOCKETS_MAX && own < SOCKETS_PER_ADDRESS_MAX;
   }
 
-  accept(port: SocketPort, from: AppVisitor): AcceptedApp {
+  accept(port: SocketPort, from: AppClient): AcceptedApp {
     const socket = new AppSocket(port, from, this.#ports);
     this.#sockets.add(socket);
     this.#byAddress.set(from.address, (this.#byAddress.get(from.address) ?? 0) + 1);

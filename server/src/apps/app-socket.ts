@@ -57,14 +57,14 @@ export interface AppPorts {
   iceServers(): Pick<AppUpdate, 'stun' | 'turn'>;
 }
 
-export interface AppVisitor {
+export interface AppClient {
   /** The Origin header, which programs do not send. */
   readonly origin: string | undefined;
   readonly address: string;
 }
 
 export class AppSocket {
-  readonly from: AppVisitor;
+  readonly from: AppClient;
   readonly openedAtMs: number;
   readonly #socket: SocketPort;
   readonly #ports: AppPorts;
@@ -82,7 +82,7 @@ export class AppSocket {
   #isAlive = true;
   #isEnded = false;
 
-  constructor(socket: SocketPort, from: AppVisitor, ports: AppPorts) {
+  constructor(socket: SocketPort, from: AppClient, ports: AppPorts) {
     this.#socket = socket;
     this.#ports = ports;
     this.from = from;

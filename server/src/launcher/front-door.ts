@@ -16,9 +16,9 @@ import { createConnection, type Server, type Socket } from 'node:net';
 import { createProxyServer, proxyUpgrade } from 'httpxy';
 import { DISCARDED_BYTES_MAX, Refusal } from '../mailbox/refusal.ts';
 import {
+  CLIENT_ADDRESS_HEADER,
   type OtherMachines,
   type RemoteNode,
-  VISITOR_HEADER,
 } from '../neighbours/other-machines.ts';
 import {
   type BodyFault,
@@ -226,7 +226,7 @@ class NodeProxy implements FrontDoor {
   }
 
   /** The proxy sets these headers itself, so a client cannot choose its address. */
-  #nameVisitor({ headers, socket }: IncomingMessage): void {
+  #setClientAddress({ headers, socket }: IncomingMessage): void {
     const before = this.#options.machine?.isBehindProxy && headers['x-forwarded-for'];
     for (const name of ['x-forwarded-for', 'x-forwarded-host', 'x-forwarded-proto', 'forwarded']) {
       delete headers[name];
@@ -245,7 +245,7 @@ class NodeProxy implements FrontDoor {
     const node = await machine?.others?.readyNode().catch(() => undefined);
     if (node === undefined) return undefined;
     request.url = `${node.prefix}${route.path}`;
-    request.headers[VISITOR_HEADER] = request.socket.remoteAddress ?? '';
+    request.headers[CLIENT_ADDRESS_HEADER] = request.socket.remoteAddress ?? '';
     return node;
   }
 
@@ -279,7 +279,7 @@ class NodeProxy implements FrontDoor {
       return;
     }
     request.url = route.path;
-    this.#nameVisitor(request);
+    this.#setClientAddress(request);
     const { mailboxPort, machine } = this.#options;
     const address = machine?.isBehindProxy ? undefined : request.socket.remoteAddress;
     if (!this.#open.admit(address, response)) return answerNotReady(response);
@@ -342,7 +342,7 @@ class NodeProxy implements FrontDoor {
     const route = this.#route(request, served);
     const upstream = await this.#reachable(route);
     request.url = route.kind === 'node' || route.kind === 'any' ? route.path : '/';
-    this.#nameVisitor(request);
+    this.#setClientAddress(request);
     frameBody(request);
     const remote = await this.#elsewhere(request, route);
     const target = remote?.origin ?? (upstream && { host: '127.0.0.1', port: upstream.port });

@@ -62,7 +62,7 @@ export interface RouteDeps {
 }
 
 /** A request that was let in. */
-interface Visit {
+interface AdmittedRequest {
   readonly ticket: MailboxTicket;
   /** Counts bytes against the budget until the answer is sent. */
   hold(bytes: number): void;
@@ -77,7 +77,7 @@ function ticketedRoutes(
   path: string,
 ) {
   const budget = new MemoryBudget();
-  const visits = new WeakMap<FastifyRequest, Visit>();
+  const admittedRequests = new WeakMap<FastifyRequest, AdmittedRequest>();
 
   const admit = async (name: RequestName, request: FastifyRequest, reply: FastifyReply) => {
     const bytes = announcedBytes(name, request);
@@ -93,18 +93,18 @@ function ticketedRoutes(
     if ((name === 'limit' || name === 'undo') && !ticket.owner) throw new Refusal('forbidden');
     const hold = (more: number) => whenClosed(reply, budget.take(hex(ticket.user), more));
     hold(bytes);
-    visits.set(request, { ticket, hold });
+    admittedRequests.set(request, { ticket, hold });
   };
   return (
     name: RequestName,
-    answer: (request: FastifyRequest, visit: Visit) => Promise<object>,
+    answer: (request: FastifyRequest, admitted: AdmittedRequest) => Promise<object>,
   ) => {
     const onRequest = (request: FastifyRequest, reply: FastifyReply) => admit(name, request, reply);
     const options = { bodyLimit: BODY_BYTES_MAX[name], onRequest };
     app.post(`${path}/${name}`, options, async (request, reply) => {
-      const visit = visits.get(request);
-      if (visit === undefined) throw new Error('a request was not admitted');
-      return send(reply, await serve(() => answer(request, visit)));
+      const admitted = admittedRequests.get(request);
+      if (admitted === undefined) throw new Error('a request was not admitted');
+      return send(reply, await serve(() => answer(request, admitted)));
     });
   };
 }
@@ -114,18 +114,21 @@ function backupRoutes(app: FastifyInstance, deps: RouteDeps, backups: Backups): 
   const add = ticketedRoutes(app, deps, BACKUP_PATH);
   const route = <Name extends BackupRequestName>(
     name: Name,
-    answer: (body: BackupRequest<Name>, visit: Visit) => Promise<unknown>,
+    answer: (body: BackupRequest<Name>, admitted: AdmittedRequest) => Promise<unknown>,
   ) => {
     const shape = BACKUP_REQUESTS[name].request as Shape<BackupRequest<Name>>;
-    add(name, async (request, visit) => (await answer(decode(shape, request), visit)) ?? DONE);
+    add(
+      name,
+      async (request, admitted) => (await answer(decode(shape, request), admitted)) ?? DONE,
+    );
   };
-  route('look', (body, visit) => {
-    const answer = backups.look(visit.ticket, body);
-    return paidList(deps, visit, answer, answer.streams.length);
+  route('look', (body, admitted) => {
+    const answer = backups.look(admitted.ticket, body);
+    return paidList(deps, admitted, answer, answer.streams.length);
   });
-  route('people', async (body, visit) => {
-    const answer = await backups.people(visit.ticket, body);
-    return paidList(deps, visit, answer, STREAMS_PER_PERSON * answer.people.length);
+  route('people', async (body, admitted) => {
+    const answer = await backups.people(admitted.ticket, body);
+    return paidList(deps, admitted, answer, STREAMS_PER_PERSON * answer.people.length);
   });
   route('read', (body, { ticket, hold }) => backups.read(ticket, body, hold));
   route('put', (body, { ticket }) =>
@@ -140,7 +143,7 @@ function backupRoutes(app: FastifyInstance, deps: RouteDeps, backups: Backups): 
 /** Encodes an answer that lists this many streams, and counts it in the limits. */
 async function paidList(
   { limits }: RouteDeps,
-  { ticket, hold }: Visit,
+  { ticket, hold }: AdmittedRequest,
   answer: object,
   streams: number,
 ) {
@@ -158,8 +161,8 @@ export async function mailboxRoutes(app: FastifyInstance, deps: RouteDeps): Prom
   const add = ticketedRoutes(app, deps, MAILBOX_PATH);
   const route = <Name extends Exclude<MailboxRequestName, 'wait'>>(
     name: Name,
-    answer: (body: MailboxRequest<Name>, visit: Visit) => Promise<object>,
-  ) => add(name, (request, visit) => answer(bodyOf(name, request), visit));
+    answer: (body: MailboxRequest<Name>, admitted: AdmittedRequest) => Promise<object>,
+  ) => add(name, (request, admitted) => answer(bodyOf(name, request), admitted));
 
   acceptOnlyCbor(app);
   app.addHook('onRequest', async (request) => {

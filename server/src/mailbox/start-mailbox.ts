@@ -7,7 +7,7 @@ import { LISTEN_BACKLOG, limitConnections } from '../http/connections-max.ts';
 import { createApp, type LogSink } from '../http/create-app.ts';
 import { type Allowances, addressKey, RateLimits } from '../limits/rate-limits.ts';
 import { LOOKUP_EVERY_MS, MachineAddresses } from '../neighbours/machine-addresses.ts';
-import { VISITOR_HEADER } from '../neighbours/other-machines.ts';
+import { CLIENT_ADDRESS_HEADER } from '../neighbours/other-machines.ts';
 import { listenMetrics } from '../observability/metrics-listener.ts';
 import type { MailboxHealth } from '../observability/service-health.ts';
 import { Backups } from './backup/backups.ts';
@@ -85,15 +85,15 @@ export async function startMailbox(options: MailboxOptions): Promise<RunningMail
   });
   countRequests(app, metrics);
   const freeFileBytes = Math.floor(FILE_SHARE_MAX * Math.min(diskBytes, boxBytes, accountBytes));
-  const visitorOf = watchVisitors(app, options.machinesHost);
+  const clientAddressOf = watchClientAddresses(app, options.machinesHost);
   const health = () => healthOf(keeper, backups, options.backup?.quotaBytes);
   if (peer && roleFile) role = makeRole(options, peer, { keeper, backups, log, health }, roleFile);
   if (wasDamaged) role?.trackLoss();
   await app.register(mailboxRoutes, {
-    addressOf: (request) => addressKey(visitorOf(request)),
+    addressOf: (request) => addressKey(clientAddressOf(request)),
     isReady: (withCopy) => role === undefined || (withCopy ? role.isSettled : role.hasRole),
     serve: (request) => (role ? role.serve(request) : request()),
-    passOn: role && passOn(role, visitorOf),
+    passOn: role && passOn(role, clientAddressOf),
     ...{ keeper, backups, waits, fileBytesMax: Math.min(options.fileBytesMax, freeFileBytes) },
     tickets,
     health,
@@ -156,14 +156,16 @@ function makeRole(
 }
 
 /** Returns a function that names the address of a request's visitor, whom another machine may have passed on. */
-function watchVisitors(app: FastifyInstance, machinesHost: string | undefined) {
+function watchClientAddresses(app: FastifyInstance, machinesHost: string | undefined) {
   const machines = new MachineAddresses(machinesHost ?? '');
   const lookUp = () => void (machinesHost === undefined || machines.lookUp());
   const lookUps = setInterval(lookUp, LOOKUP_EVERY_MS);
   app.addHook('onClose', async () => clearInterval(lookUps));
   lookUp();
   return (request: FastifyRequest) =>
-    isFromPeer(request.raw) ? String(request.headers[VISITOR_HEADER]) : machines.visitorOf(request);
+    isFromPeer(request.raw)
+      ? String(request.headers[CLIENT_ADDRESS_HEADER])
+      : machines.clientAddressOf(request);
 }
 
 async function startBackups(

@@ -4,7 +4,7 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import { isIP, isIPv4 } from 'node:net';
 import { type Cluster, parseAddress } from '@rockpool/cluster';
-import { addressesByDns, VISITOR_HEADER } from './other-machines.ts';
+import { addressesByDns, CLIENT_ADDRESS_HEADER } from './other-machines.ts';
 
 export const LOOKUP_EVERY_MS = 15_000;
 /** Each costs every connection a request. */
@@ -57,14 +57,14 @@ export class MachineAddresses {
   }
 
   /** The address by which a request is limited. Only a machine of the cluster may name another one than its own. */
-  visitorOf({
+  clientAddressOf({
     ip,
     headers,
   }: {
     readonly ip: string;
     readonly headers: IncomingHttpHeaders;
   }): string {
-    const named = String(headers[VISITOR_HEADER]);
+    const named = String(headers[CLIENT_ADDRESS_HEADER]);
     return isIP(named) !== 0 && this.#addresses.get(this.#host)?.includes(ip) ? named : ip;
   }
 

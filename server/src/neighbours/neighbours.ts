@@ -7,10 +7,10 @@ import { createProxyServer, proxyUpgrade } from 'httpxy';
 import {
   ASKED_HEADER,
   CHALLENGE,
+  CLIENT_ADDRESS_HEADER,
   type MachinesOptions,
   OtherMachines,
   type RemoteNode,
-  VISITOR_HEADER,
 } from './other-machines.ts';
 import { frameBody } from './proxied-requests.ts';
 
@@ -47,7 +47,7 @@ export async function openNeighbours(
     const { url = '/', headers } = request;
     const isChallenge = CHALLENGE.test(url);
     frameBody(request);
-    nameVisitor(request);
+    setClientAddress(request);
     try {
       if (isChallenge) {
         if (headers[ASKED_HEADER] !== undefined) throw new Error('this machine was asked itself');
@@ -70,7 +70,7 @@ export async function openNeighbours(
     socket.on('error', () => socket.destroy());
     const { url = '/' } = request;
     frameBody(request);
-    nameVisitor(request);
+    setClientAddress(request);
     try {
       const { origin, prefix, agent } = await machines.readyNode();
       request.url = `${prefix}${url}`;
@@ -106,6 +106,6 @@ export async function openNeighbours(
 }
 
 /** Replaces what the visitor claims with what the front door has seen. */
-function nameVisitor({ headers }: IncomingMessage): void {
-  headers[VISITOR_HEADER] = String(headers['x-forwarded-for'] ?? '');
+function setClientAddress({ headers }: IncomingMessage): void {
+  headers[CLIENT_ADDRESS_HEADER] = String(headers['x-forwarded-for'] ?? '');
 }

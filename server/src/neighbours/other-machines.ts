@@ -14,7 +14,7 @@ const ANSWER_BYTES_MAX = 1_024;
 /** Marks a question of a machine, which the others must not pass on again. */
 export const ASKED_HEADER = 'rockpool-asked';
 /** The address of a visitor whom a machine leads to another one. Front doors drop X-Forwarded-For. */
-export const VISITOR_HEADER = 'rockpool-visitor';
+export const CLIENT_ADDRESS_HEADER = 'rockpool-visitor';
 
 export interface MachinesOptions {
   /** The public host name. */

@@ -20,11 +20,11 @@ import { PacedQueue } from '../limits/paced-queue.ts';
 import type { SignalMessage } from '../node-messages/node-messages.ts';
 import { type SignalFrame, writeSignal } from '../node-messages/signal-codec.ts';
 import { AnchorOffers } from './anchor-offers.ts';
+import { AnonymousSessions } from './anonymous-sessions.ts';
 import { type ChainReader, pushChainNews } from './chain-news.ts';
 import type { HubSocket } from './hub-socket.ts';
 import { type OnlineDevice, OnlineList } from './online-list.ts';
 import type { PresenceExchange } from './presence-exchange.ts';
-import { Visits } from './visits.ts';
 import { type Members, WatchedPool } from './watched-pool.ts';
 
 /** The part of this node's applied state that the hub reads. Reads need no quorum. */
@@ -55,7 +55,7 @@ const CHANGE_COUNTERS = 1024;
 
 export class SignalingHub {
   readonly anchors: AnchorOffers;
-  readonly visits: Visits;
+  readonly anonymousSessions: AnonymousSessions;
   readonly #ports: HubPorts;
   readonly #exchange: PresenceExchange;
   readonly #pushes: PacedQueue;
@@ -74,7 +74,7 @@ export class SignalingHub {
     this.#exchange = exchange;
     this.anchors = new AnchorOffers(ports, exchange);
     const ownSocket = (user: Ref, id: string) => this.#pools.get(toHex(user[1]))?.socketOf(id);
-    this.visits = new Visits({ ...ports, ownSocket }, exchange);
+    this.anonymousSessions = new AnonymousSessions({ ...ports, ownSocket }, exchange);
   }
 
   attach(socket: HubSocket): void {
@@ -159,7 +159,7 @@ export class SignalingHub {
 
   /** Sends a signal to a socket of this node. False if the device is not connected here. */
   deliver(signal: SignalMessage): boolean {
-    if (this.anchors.deliver(signal) || this.visits.deliver(signal)) return true;
+    if (this.anchors.deliver(signal) || this.anonymousSessions.deliver(signal)) return true;
     const pool = this.#pools.get(toHex(signal.pool[1]));
     return pool !== undefined && pushSignal(pool, toHex(signal.to), signal);
   }

@@ -114,7 +114,7 @@ export class Gateway {
     else this.#byAddress.delete(address);
     this.#ports.pairings.leave(session);
     if (session.state.device !== undefined) this.#ports.hub.detach(session);
-    this.#ports.hub.visits.remove(session);
+    this.#ports.hub.anonymousSessions.remove(session);
   }
 
   /** Closes sockets that did not authenticate in time, whose device has expired, or that no longer answer. */

@@ -203,10 +203,11 @@ function handle(
       return handlePart(context, session);
     case 'visit':
       // The socket may have closed while the rate limits were checked. It would then never be removed.
-      if (!session.ended) context.hub.visits.visit(session, frame.user, frame.body);
+      if (!session.ended)
+        context.hub.anonymousSessions.forwardSignal(session, frame.user, frame.body);
       return { type: 'ok' };
     case 'visitAnswer':
-      context.hub.visits.answer(session, frame.to, frame.body);
+      context.hub.anonymousSessions.answer(session, frame.to, frame.body);
       return { type: 'ok' };
     case 'endAppPass':
       return endAppPass(context.commands, session, frame).then((ended) =>

@@ -53,7 +53,7 @@ export function createSwarm(engine: SignedInDeps): Swarm {
     onChanged: (id) => {
       for (const openPool of openPools.values()) openPool.files.changed(id);
       for (const plugin of features.plugins()) plugin.onFileChanged?.(id);
-      for (const it of engine.signedIn?.mailbox.scheduler.visitors ?? []) it.onFileChanged?.(id);
+      for (const it of engine.signedIn?.mailbox.scheduler.scheduled ?? []) it.onFileChanged?.(id);
     },
     onDownloaded: (id) => {
       for (const plugin of features.plugins()) plugin.onDownloaded?.(id);

@@ -7,7 +7,7 @@ import type { OpenPool } from '../pool/open-pool.ts';
 import { MANY_POOLS, TURN_CHECK_MS, TURN_WAIT_MAX_MS } from './limits.ts';
 import type { Task } from './task.ts';
 
-export interface Visitor {
+export interface ScheduledPool {
   /** A hidden page may be stopped within a second, so these then do not wait for their timers. */
   readonly urgent: readonly Task[];
   /** The mailbox has come or gone, answers again, or may now be written to. */
@@ -20,7 +20,7 @@ export interface Visitor {
 }
 
 export class Scheduler {
-  readonly visitors = new Set<Visitor>();
+  readonly scheduled = new Set<ScheduledPool>();
   /** The rooms that are reading their backup, and do not have its newest records yet. */
   readonly lackingNewest = new WeakSet<OpenPool>();
   /** The pools (hex) on the screen wait for no other. */
@@ -35,13 +35,13 @@ export class Scheduler {
     this.#pools = pools;
   }
 
-  join(scope: Scope, visitor: Visitor): void {
-    this.visitors.add(visitor);
-    scope.own({ stop: () => this.visitors.delete(visitor) });
+  join(scope: Scope, scheduled: ScheduledPool): void {
+    this.scheduled.add(scheduled);
+    scope.own({ stop: () => this.scheduled.delete(scheduled) });
   }
 
-  hurry(visitors: Iterable<Visitor> = this.visitors): void {
-    for (const { urgent } of visitors) for (const task of urgent) task.hurry();
+  hurry(scheduled: Iterable<ScheduledPool> = this.scheduled): void {
+    for (const { urgent } of scheduled) for (const task of urgent) task.hurry();
   }
 
   /** Resolves once all open pools have read their mailbox, which has the newest messages and little else. */
@@ -55,7 +55,7 @@ export class Scheduler {
   }
 
   get #isAnyBehind(): boolean {
-    return [...this.visitors].some((it) => it.isBehind?.());
+    return [...this.scheduled].some((it) => it.isBehind?.());
   }
 
   afterNewestOfOthers(openPool: OpenPool): Promise<void> {

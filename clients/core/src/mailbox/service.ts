@@ -171,7 +171,7 @@ export class MailboxService {
   onOnline(): void {
     // The machine that has taken these requests may have died with the node.
     this.stop();
-    for (const it of this.scheduler.visitors) it.onOnline?.();
+    for (const it of this.scheduler.scheduled) it.onOnline?.();
     this.hasReadChains = false;
     this.#hasReadPools = false;
     this.#infoMs = Number.NEGATIVE_INFINITY;
@@ -192,7 +192,7 @@ export class MailboxService {
   }
 
   #tellChange(): void {
-    for (const it of this.scheduler.visitors) it.onServiceChanged();
+    for (const it of this.scheduler.scheduled) it.onServiceChanged();
   }
 
   /** To be called when a pool needs a look. */

@@ -2,7 +2,7 @@
 
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { createProxyServer } from 'httpxy';
-import { VISITOR_HEADER } from '../../neighbours/other-machines.ts';
+import { CLIENT_ADDRESS_HEADER } from '../../neighbours/other-machines.ts';
 import { acceptOnlyCbor } from '../../push/cbor-routes.ts';
 import { OBJECT_BYTES_MAX } from '../backup/names.ts';
 import { DISCARDED_BYTES_MAX, Refusal } from '../refusal.ts';
@@ -15,7 +15,10 @@ import type { Role } from './role.ts';
 const PASSED_HEADERS = ['authorization', 'content-type', 'content-length', 'transfer-encoding'];
 
 /** Returns a hook, after which only the active mailbox goes on with a request. */
-export function passOn(role: Role<PeerTransport>, visitorOf: (request: FastifyRequest) => string) {
+export function passOn(
+  role: Role<PeerTransport>,
+  clientAddressOf: (request: FastifyRequest) => string,
+) {
   const proxy = createProxyServer();
   // These headers are about one hop. With those of the active mailbox, a front door would reuse a connection that is closing.
   proxy.on('proxyRes', ({ headers }, _request, response) => {
@@ -32,7 +35,10 @@ export function passOn(role: Role<PeerTransport>, visitorOf: (request: FastifyRe
     if (isFromPeer(raw)) throw new Refusal('noActive');
     if (Number(raw.headers['content-length']) > DISCARDED_BYTES_MAX) throw new Refusal('tooLarge');
     const needed = Object.entries(raw.headers).filter(([name]) => PASSED_HEADERS.includes(name));
-    raw.headers = { ...Object.fromEntries(needed), [VISITOR_HEADER]: visitorOf(request) };
+    raw.headers = {
+      ...Object.fromEntries(needed),
+      [CLIENT_ADDRESS_HEADER]: clientAddressOf(request),
+    };
     // The path of the matched route, since the link also opens /peer.
     raw.url = request.routeOptions.url;
     reply.hijack();

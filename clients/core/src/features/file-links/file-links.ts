@@ -1,7 +1,7 @@
 // The links to files of all devices of a person: which of them still work, and how any device revokes one.
 
 import { equalRefs, type Ref, toHex } from '@rockpool/protocol';
-import { VISIT_POOL } from '@rockpool/protocol/file-link';
+import { ANONYMOUS_SESSION_POOL } from '@rockpool/protocol/file-link';
 import { logOf } from '../../base/log.ts';
 import { succeeded } from '../../base/result.ts';
 import { Soon } from '../../base/soon.ts';
@@ -44,11 +44,11 @@ export function start(
     },
     pool: (openPool) => ({
       ...(openPool.isOwn && { onPeer: () => void compare() }),
-      hasWork: () => here.isVisitedIn(openPool.id),
+      hasWork: () => here.hasSessionIn(openPool.id),
     }),
     filesInUse: () => here.list().map(({ entryId }) => entryId),
     onServerFrame: (frame) => {
-      if (frame.type === 'signal' && equalRefs(frame.pool, VISIT_POOL))
+      if (frame.type === 'signal' && equalRefs(frame.pool, ANONYMOUS_SESSION_POOL))
         here.onSignal(frame.from, frame.body);
     },
     onValuesChanged: (section, _, from) => {

@@ -1,12 +1,15 @@
 // [LINK-1] Seals the signals of a visit with the key of its link: AES-256-GCM, with a random nonce before the ciphertext.
 
 import { type Bytes, concatBytes, encodeCbor, utf8 } from '@rockpool/protocol';
-import { decodeVisitSignal, type VisitSignal } from '@rockpool/protocol/file-link';
+import {
+  type AnonymousSessionSignal,
+  decodeAnonymousSessionSignal,
+} from '@rockpool/protocol/file-link';
 import type { Platform } from '../../base/ports.ts';
 
 const NONCE_BYTES = 12;
 
-export type VisitSide = 'visitor' | 'device';
+export type SessionSide = 'visitor' | 'device';
 export type LinkPlatform = Pick<Platform, 'clock' | 'random' | 'sockets' | 'peers' | 'crypto'>;
 
 type Cipher = (parameters: object, key: unknown, data: Bytes) => Promise<ArrayBuffer>;
@@ -25,23 +28,23 @@ export class LinkKey {
     this.#key = key;
   }
 
-  async seal(sender: VisitSide, signal: VisitSignal): Promise<Bytes> {
+  async seal(sender: SessionSide, signal: AnonymousSessionSignal): Promise<Bytes> {
     const nonce = this.#platform.random.bytes(NONCE_BYTES);
     return concatBytes(nonce, await this.#run('encrypt', sender, nonce, encodeCbor(signal)));
   }
 
   /** Undefined unless that side sealed a valid signal with this key. */
-  async open(sender: VisitSide, body: Bytes): Promise<VisitSignal | undefined> {
+  async open(sender: SessionSide, body: Bytes): Promise<AnonymousSessionSignal | undefined> {
     const [nonce, sealed] = [body.subarray(0, NONCE_BYTES), body.subarray(NONCE_BYTES)];
     // A signal for another link does not open with this key.
     const plain = await this.#run('decrypt', sender, nonce, sealed).catch(() => undefined);
-    const decoded = plain && decodeVisitSignal(plain);
+    const decoded = plain && decodeAnonymousSessionSignal(plain);
     return decoded?.ok ? decoded.value : undefined;
   }
 
   async #run(
     use: 'encrypt' | 'decrypt',
-    sender: VisitSide,
+    sender: SessionSide,
     iv: Bytes,
     data: Bytes,
   ): Promise<Bytes> {

@@ -2,19 +2,23 @@
 
 import { type Bytes, concatBytes } from '@rockpool/protocol';
 import {
+  ANONYMOUS_SESSION_READ_BYTES_MAX,
+  type AnonymousSessionHeader,
   decodeFileLink,
-  VISIT_READ_BYTES_MAX,
-  type VisitHeader,
 } from '@rockpool/protocol/file-link';
 import type { ActionResult } from '../../base/result.ts';
 import { succeeded } from '../../base/result.ts';
 import type { FileSource } from '../../blocks/files/file-source.ts';
 import { offeredFolder } from '../../blocks/folders/folder-type.ts';
 import type { FileEntry } from '../../view/entries.ts';
+import { AnonymousSession } from './anonymous-session.ts';
 import { failed } from './api.ts';
-import { VISIT_READS_MAX, VISIT_STALL_MS, VISIT_TRIES_MAX } from './limits.ts';
+import {
+  ANONYMOUS_SESSION_READS_MAX,
+  ANONYMOUS_SESSION_STALL_MS,
+  ANONYMOUS_SESSION_TRIES_MAX,
+} from './limits.ts';
 import type { LinkPlatform } from './link-key.ts';
-import { Visit } from './visit.ts';
 
 /** A read rejects if the device cannot be reached any more. Reads that continue each other are fast. */
 export interface LinkedFile extends FileSource, Pick<FileEntry, 'folder'> {
@@ -25,7 +29,7 @@ export interface LinkedFile extends FileSource, Pick<FileEntry, 'folder'> {
 }
 
 /** Pieces that are requested before they are read. */
-const PIECES_AHEAD = VISIT_READS_MAX / 2;
+const PIECES_AHEAD = ANONYMOUS_SESSION_READS_MAX / 2;
 
 /** `fragment` is without its `#`. */
 export async function openFileLink(
@@ -35,16 +39,17 @@ export async function openFileLink(
   const link = decodeFileLink(fragment);
   if (!link.ok) return failed(link.isNewer ? 'UPDATE_NEEDED' : 'FILE_LINK_BROKEN');
   const visitor = platform.random.bytes(16);
-  let visit = new Visit(platform, link.value, visitor);
-  const header = await visit.opened;
+  let anonymousSession = new AnonymousSession(platform, link.value, visitor);
+  const header = await anonymousSession.opened;
   if (!header.ok) return header;
-  const openVisit = async () => {
-    if (visit.isClosed) visit = new Visit(platform, link.value, visitor);
-    const current = visit;
+  const openAnonymousSession = async () => {
+    if (anonymousSession.isClosed)
+      anonymousSession = new AnonymousSession(platform, link.value, visitor);
+    const current = anonymousSession;
     await current.opened;
     return current;
   };
-  const file = linkedFile(header.value, openVisit);
+  const file = linkedFile(header.value, openAnonymousSession);
   const waiting = new Set<{ readonly sinceMs: number }>();
   return succeeded<LinkedFile>({
     ...file,
@@ -54,15 +59,18 @@ export async function openFileLink(
       return file.read(offset, length).finally(() => waiting.delete(read));
     },
     isStalled() {
-      const beforeMs = platform.clock.nowMs() - VISIT_STALL_MS;
-      return visit.lastDataMs < beforeMs && [...waiting].some(({ sinceMs }) => sinceMs < beforeMs);
+      const beforeMs = platform.clock.nowMs() - ANONYMOUS_SESSION_STALL_MS;
+      return (
+        anonymousSession.lastDataMs < beforeMs &&
+        [...waiting].some(({ sinceMs }) => sinceMs < beforeMs)
+      );
     },
   });
 }
 
 function linkedFile(
-  header: VisitHeader,
-  openVisit: () => Promise<Visit>,
+  header: AnonymousSessionHeader,
+  openAnonymousSession: () => Promise<AnonymousSession>,
 ): Omit<LinkedFile, 'isStalled'> {
   const { name, size, type: mediaType } = header;
   const folder = offeredFolder(name, mediaType);
@@ -70,18 +78,18 @@ function linkedFile(
   const pieces = new Map<number, Promise<Bytes | undefined>>();
 
   async function fetchPiece(offset: number): Promise<Bytes | undefined> {
-    for (let tries = 0; tries < VISIT_TRIES_MAX; tries++) {
-      const length = Math.min(VISIT_READ_BYTES_MAX, size - offset);
-      const piece = await (await openVisit()).read(offset, length);
+    for (let tries = 0; tries < ANONYMOUS_SESSION_TRIES_MAX; tries++) {
+      const length = Math.min(ANONYMOUS_SESSION_READ_BYTES_MAX, size - offset);
+      const piece = await (await openAnonymousSession()).read(offset, length);
       if (piece !== undefined) return piece;
     }
     return undefined;
   }
 
   async function pieceAt(offset: number): Promise<Bytes> {
-    const end = Math.min(size, offset + PIECES_AHEAD * VISIT_READ_BYTES_MAX);
+    const end = Math.min(size, offset + PIECES_AHEAD * ANONYMOUS_SESSION_READ_BYTES_MAX);
     for (const at of pieces.keys()) if (at < offset || at >= end) pieces.delete(at);
-    for (let at = offset; at < end; at += VISIT_READ_BYTES_MAX)
+    for (let at = offset; at < end; at += ANONYMOUS_SESSION_READ_BYTES_MAX)
       if (!pieces.has(at)) pieces.set(at, fetchPiece(at));
     const piece = await pieces.get(offset);
     if (piece !== undefined) return piece;
@@ -95,11 +103,11 @@ function linkedFile(
       const end = Math.min(size, offset + length);
       const parts: Bytes[] = [];
       for (let at = offset; at < end; at += parts.at(-1)?.length ?? 0) {
-        const start = at - (at % VISIT_READ_BYTES_MAX);
+        const start = at - (at % ANONYMOUS_SESSION_READ_BYTES_MAX);
         parts.push((await pieceAt(start)).subarray(at - start, end - start));
       }
       return concatBytes(...parts);
     },
-    finish: async () => (await openVisit()).send({ type: 'done' }),
+    finish: async () => (await openAnonymousSession()).send({ type: 'done' }),
   };
 }

@@ -8,7 +8,7 @@ import {
   type Ref,
   toHex,
 } from '@rockpool/protocol';
-import { encodeFileLink, type VisitSignal } from '@rockpool/protocol/file-link';
+import { type AnonymousSessionSignal, encodeFileLink } from '@rockpool/protocol/file-link';
 import type { Log } from '../../base/log.ts';
 import { logOf } from '../../base/log.ts';
 import type { ActionResult } from '../../base/result.ts';
@@ -21,20 +21,20 @@ import type { Id } from '../../view/entries.ts';
 import { openFile } from '../files/offer-file.ts';
 import type { FileLinkOptions, FileLinkView } from './api.ts';
 import { failed } from './api.ts';
-import { FILE_LINK_LIFE_MAX_MS, FILE_LINKS_MAX, VISITS_MAX } from './limits.ts';
+import { ANONYMOUS_SESSIONS_MAX, FILE_LINK_LIFE_MAX_MS, FILE_LINKS_MAX } from './limits.ts';
 import { LinkKey } from './link-key.ts';
-import { ServedVisit } from './served-visit.ts';
+import { ServedSession } from './served-session.ts';
 import { type FileLinkValue, linkShape, type SharedLinks } from './shared-links.ts';
 
 const ROW_BYTES_MAX = 2048;
 /** Signals that wait to be opened. Anybody can send them. */
 const SIGNALS_WAITING_MAX = 64;
-type Offer = Extract<VisitSignal, { type: 'offer' }>;
+type Offer = Extract<AnonymousSessionSignal, { type: 'offer' }>;
 
-interface Visit {
+interface AnonymousSession {
   readonly link: Id;
   readonly visitor: Bytes;
-  readonly served: ServedVisit;
+  readonly served: ServedSession;
 }
 
 export class ServedLinks {
@@ -45,7 +45,7 @@ export class ServedLinks {
   readonly #prefix: string;
   readonly #links = new Map<Id, FileLinkValue>();
   /** By connection (hex). */
-  readonly #visits = new Map<string, Visit>();
+  readonly #anonymousSessions = new Map<string, AnonymousSession>();
   #lastSignal: Promise<unknown> = Promise.resolve();
   #waitingSignals = 0;
 
@@ -65,7 +65,7 @@ export class ServedLinks {
   }
 
   stop(): void {
-    for (const { served } of [...this.#visits.values()]) served.connection.close();
+    for (const { served } of [...this.#anonymousSessions.values()]) served.connection.close();
     this.#links.clear();
   }
 
@@ -127,7 +127,7 @@ export class ServedLinks {
     const revoked = this.#links.get(id);
     if (revoked === undefined) return false;
     this.#links.delete(id);
-    for (const { link, served } of [...this.#visits.values()])
+    for (const { link, served } of [...this.#anonymousSessions.values()])
       if (link === id) served.connection.close();
     await Promise.all([this.#engine.writer.erase(this.#prefix + id), this.#shared.end(revoked)]);
     return true;
@@ -149,47 +149,57 @@ export class ServedLinks {
       const key = new LinkKey(platform, link.key);
       const signal = await key.open('visitor', body);
       if (signal === undefined) continue;
-      const send = async (answer: VisitSignal) =>
+      const send = async (answer: AnonymousSessionSignal) =>
         session.sendOnce({ type: 'visitAnswer', to, body: await key.seal('device', answer) });
-      const visit = this.#visits.get(toHex(signal.connection));
-      if (signal.type === 'offer' && visit === undefined) await this.#admit(link, signal, send);
-      if (signal.type === 'candidate' && visit?.link === link.id)
-        visit.served.connection.onSignal(signal);
+      const anonymousSession = this.#anonymousSessions.get(toHex(signal.connection));
+      if (signal.type === 'offer' && anonymousSession === undefined)
+        await this.#admit(link, signal, send);
+      if (signal.type === 'candidate' && anonymousSession?.link === link.id)
+        anonymousSession.served.connection.onSignal(signal);
       return;
     }
   }
 
-  async #admit(link: FileLinkValue, offer: Offer, send: (signal: VisitSignal) => Promise<unknown>) {
+  async #admit(
+    link: FileLinkValue,
+    offer: Offer,
+    send: (signal: AnonymousSessionSignal) => Promise<unknown>,
+  ) {
     const { platform } = this.#engine;
     const { connection, visitor } = offer;
     // The visitor's former connection has broken, which this side may not know yet.
-    for (const visit of [...this.#visits.values()])
-      if (equalBytes(visit.visitor, visitor)) visit.served.connection.close();
+    for (const anonymousSession of [...this.#anonymousSessions.values()])
+      if (equalBytes(anonymousSession.visitor, visitor)) anonymousSession.served.connection.close();
     const file = hasFile(link) ? await this.#open(link) : failed('FILE_LINK_GONE');
     const paths = this.#engine.paths.current();
-    const isBusy = this.#visits.size >= VISITS_MAX || !this.#mayRead(link, visitor);
+    const isBusy =
+      this.#anonymousSessions.size >= ANONYMOUS_SESSIONS_MAX || !this.#mayRead(link, visitor);
     if (!file.ok || paths === undefined || isBusy) {
       const isGone = !file.ok || !this.#links.has(link.id);
       return void send({ type: 'refusal', connection, reason: isGone ? 'gone' : 'busy' });
     }
-    const served = new ServedVisit({
+    const served = new ServedSession({
       ...{ platform, paths, send, id: connection, file: file.value },
       mayRead: () => this.#mayRead(link, visitor) && this.#isHere(link),
       onEnd: (isComplete) => {
-        this.#visits.delete(toHex(connection));
+        this.#anonymousSessions.delete(toHex(connection));
         if (isComplete)
           this.#log.spawn(this.#countDownload(link.id), 'A download was not counted.');
       },
     });
-    this.#visits.set(toHex(connection), { link: link.id, visitor, served });
+    this.#anonymousSessions.set(toHex(connection), { link: link.id, visitor, served });
     served.connection.onSignal(offer);
   }
 
   /** [LINK-3] A link for one download serves one visitor at a time. A download that has begun may outlast its link's time. */
   #mayRead({ id, once }: FileLinkValue, visitor: Bytes): boolean {
-    const isOther = (visit: Visit) =>
-      visit.link === id && visit.served.hasBegun && !equalBytes(visit.visitor, visitor);
-    return this.#links.has(id) && !(once === 1 && [...this.#visits.values()].some(isOther));
+    const isOther = (anonymousSession: AnonymousSession) =>
+      anonymousSession.link === id &&
+      anonymousSession.served.hasBegun &&
+      !equalBytes(anonymousSession.visitor, visitor);
+    return (
+      this.#links.has(id) && !(once === 1 && [...this.#anonymousSessions.values()].some(isOther))
+    );
   }
 
   async #countDownload(id: Id): Promise<void> {
@@ -198,12 +208,16 @@ export class ServedLinks {
     else if (link !== undefined) await this.#save({ ...link, downloads: link.downloads + 1 });
   }
 
-  isVisitedIn(poolId: Id): boolean {
-    return [...this.#visits.values()].some(({ link }) => this.#links.get(link)?.poolId === poolId);
+  hasSessionIn(poolId: Id): boolean {
+    return [...this.#anonymousSessions.values()].some(
+      ({ link }) => this.#links.get(link)?.poolId === poolId,
+    );
   }
 
   #inUse(): readonly FileLinkValue[] {
-    const visited = [...this.#visits.values()].flatMap(({ link }) => this.#links.get(link) ?? []);
+    const visited = [...this.#anonymousSessions.values()].flatMap(
+      ({ link }) => this.#links.get(link) ?? [],
+    );
     return [...new Set([...this.#valid(), ...visited])];
   }
 

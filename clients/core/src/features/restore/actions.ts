@@ -12,8 +12,8 @@ import { type SignInSecrets, unwrapOpener } from '../../identity/person/opener.t
 import type { OpenPool } from '../../pool/open-pool.ts';
 import { BACKUP_SETTING, MAILBOX_SETTING } from '../../pool/rules/rules.ts';
 import { failed } from './api.ts';
+import type { SyncRuns } from './sync-runs.ts';
 import { askForOpener } from './trials.ts';
-import type { Visits } from './visits.ts';
 
 export async function switchOwnPool(openPool: OpenPool, isOn: boolean): Promise<void> {
   const view = openPool.view();
@@ -23,37 +23,41 @@ export async function switchOwnPool(openPool: OpenPool, isOn: boolean): Promise<
   }
 }
 
-export async function setRestorable(engine: FeatureContext, visits: Visits, isOn: boolean): Acted {
-  const { ownPool: openPool, rings, trials } = visits;
+export async function setRestorable(
+  engine: FeatureContext,
+  syncRuns: SyncRuns,
+  isOn: boolean,
+): Acted {
+  const { ownPool: openPool, rings, trials } = syncRuns;
   const chain = openPool && engine.chains.user(openPool.ref);
   if (openPool === undefined || chain === undefined) return failed('CHAIN_AUTHORITY');
   if (!isOn) return switchOwnPool(openPool, false).then(() => succeeded());
   const rpId = engine.session.hello?.rpId;
   if (rpId === undefined) return failed('OFFLINE');
   // An account that was made a moment ago has not asked the servers yet.
-  if (visits.service.offer === undefined)
-    await visits.service
+  if (syncRuns.service.offer === undefined)
+    await syncRuns.service
       .readInfo()
       .catch(logOf(engine.platform, 'restore').warning('The mailbox has not described itself.'));
-  if (!visits.service.hasBackup) return failed('RESTORE_UNAVAILABLE');
+  if (!syncRuns.service.hasBackup) return failed('RESTORE_UNAVAILABLE');
   // The paper key needs no opener.
   if (passkeysOf(chain).length === 0) return switchOwnPool(openPool, true).then(() => succeeded());
-  const asked = await askForOpener(engine, rpId, passkeysToAsk(visits, chain));
+  const asked = await askForOpener(engine, rpId, passkeysToAsk(syncRuns, chain));
   if (typeof asked === 'string') return failed(PASSKEY_FAILURES[asked]);
   const { trial, secret } = asked;
   const { credential } = trial;
   if (secret && rings.openers(chain).some((it) => unwrapOpener(it, secret)))
     trials.forget(credential);
   else trials.track(trial);
-  await visits.takeOpeners(chain);
+  await syncRuns.takeOpeners(chain);
   await switchOwnPool(await openPool.current(), true);
   return secret
-    ? openWith(visits, { passkey: { credential, secret } })
+    ? openWith(syncRuns, { passkey: { credential, secret } })
     : failed('RESTORE_NO_SECRET');
 }
 
 /** Among several passkeys a browser takes the nearest, so it gets only those whose prompt would help, if there are any. */
-function passkeysToAsk({ rings, trials, isOn }: Visits, chain: UserChain): readonly Bytes[] {
+function passkeysToAsk({ rings, trials, isOn }: SyncRuns, chain: UserChain): readonly Bytes[] {
   const all = passkeysOf(chain).map(({ id }) => id);
   const helping = all.filter(
     (id) => !trials.gaveNoSecret(id) && rings.hasOpener(chain, id) === rings.isLocked,
@@ -63,17 +67,17 @@ function passkeysToAsk({ rings, trials, isOn }: Visits, chain: UserChain): reado
 
 export async function restoreWithPaperKey(
   engine: FeatureContext,
-  visits: Visits,
+  syncRuns: SyncRuns,
   text: string,
 ): Acted {
   const secret = readPaperText(text);
   if (!secret.ok) return failedBy(secret);
   const { paperKeyOf } = await import('../../identity/paper-signer.ts');
   const { priv, point } = paperKeyOf(engine.platform.crypto, secret.value);
-  return openWith(visits, { paperKey: { priv, pub: point } });
+  return openWith(syncRuns, { paperKey: { priv, pub: point } });
 }
 
-async function openWith(visits: Visits, secrets: SignInSecrets): Acted {
-  if (!(await visits.open(secrets))) return failed('RESTORE_UNAVAILABLE');
-  return visits.rings.isLocked ? failed('RESTORE_LOCKED') : succeeded();
+async function openWith(syncRuns: SyncRuns, secrets: SignInSecrets): Acted {
+  if (!(await syncRuns.open(secrets))) return failed('RESTORE_UNAVAILABLE');
+  return syncRuns.rings.isLocked ? failed('RESTORE_LOCKED') : succeeded();
 }

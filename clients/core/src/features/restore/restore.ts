@@ -13,46 +13,46 @@ import type { RestoreView, restore } from './api.ts';
 import { SAVE_DELAY_MS, SLOW_SAVE_DELAY_MS } from './limits.ts';
 import { lookUp } from './look-up.ts';
 import { UNSAVED_SECTION } from './saved-values.ts';
-import { Visits } from './visits.ts';
+import { SyncRuns } from './sync-runs.ts';
 
 export function start(engine: FeatureContext, signIn: SignIn): DevicePluginOf<typeof restore> {
-  const visits = new Visits(engine, signIn);
+  const syncRuns = new SyncRuns(engine, signIn);
   const { user } = signIn.account;
   signIn.personKeys.lookUp = (users) => lookUp(engine, signIn, users);
-  signIn.personKeys.preparedPushes = (pool) => visits.preparedPushes(pool);
+  signIn.personKeys.preparedPushes = (pool) => syncRuns.preparedPushes(pool);
   return {
     actions: {
-      setRestorable: (isOn) => setRestorable(engine, visits, isOn === true),
-      restoreWithPaperKey: (text) => restoreWithPaperKey(engine, visits, text),
+      setRestorable: (isOn) => setRestorable(engine, syncRuns, isOn === true),
+      restoreWithPaperKey: (text) => restoreWithPaperKey(engine, syncRuns, text),
     },
     load: async () => {
-      await Promise.all([visits.rings.load(), visits.trials.load()]);
+      await Promise.all([syncRuns.rings.load(), syncRuns.trials.load()]);
     },
     pool: (openPool, summary) => {
-      if (summary?.isUnopened) visits.list.onFirstOpening(openPool);
-      return { ...inPool(visits, openPool), ...(openPool.isOwn && inOwnPool(visits)) };
+      if (summary?.isUnopened) syncRuns.list.onFirstOpening(openPool);
+      return { ...inPool(syncRuns, openPool), ...(openPool.isOwn && inOwnPool(syncRuns)) };
     },
     me: () => {
       const chain = engine.chains.user(user);
-      const awaitedPools = visits.list.awaited();
+      const awaitedPools = syncRuns.list.awaited();
       const isAwaiting = awaitedPools.length > 0;
-      const isFilling = isAwaiting && visits.isRestored && engine.session.online;
-      const isOffered = chain && (visits.isOn || visits.service.hasBackup);
+      const isFilling = isAwaiting && syncRuns.isRestored && engine.session.online;
+      const isOffered = chain && (syncRuns.isOn || syncRuns.service.hasBackup);
       return {
         ...(isAwaiting && { awaitedPools }),
         ...(isOffered && {
-          restore: { ...viewOf(visits, chain), ...(isFilling && { isFetching: true }) },
+          restore: { ...viewOf(syncRuns, chain), ...(isFilling && { isFetching: true }) },
         }),
       };
     },
-    onPoolsRead: () => visits.list.onPoolsRead(),
+    onPoolsRead: () => syncRuns.list.onPoolsRead(),
     onNewDevice: (secrets) => {
-      const [openPool, chain] = [visits.ownPool, engine.chains.user(user)];
+      const [openPool, chain] = [syncRuns.ownPool, engine.chains.user(user)];
       if (openPool === undefined || chain === undefined) return;
-      if (!isJustMade(chain)) return visits.onNewDevice(secrets);
+      if (!isJustMade(chain)) return syncRuns.onNewDevice(secrets);
       if (secrets.firstOpeners === undefined) return;
       const work = [
-        visits.rings.add(chain, { openers: secrets.firstOpeners }),
+        syncRuns.rings.add(chain, { openers: secrets.firstOpeners }),
         switchOwnPool(openPool, true),
       ];
       logOf(engine.platform, 'restore').spawn(
@@ -60,27 +60,27 @@ export function start(engine: FeatureContext, signIn: SignIn): DevicePluginOf<ty
         'Saving for a new device was not turned on.',
       );
     },
-    onOnline: () => visits.lookAgain(),
+    onOnline: () => syncRuns.lookAgain(),
     // A phone may be gone again before it has connected to this device.
     onServerFrame: (frame) => {
       if (frame.type === 'onlineChanged' && frame.down.length > 0 && equalRefs(frame.pool, user))
-        visits.lookAgain();
+        syncRuns.lookAgain();
     },
     onValuesChanged: (section, _, from) => {
-      visits.list.onValuesChanged();
+      syncRuns.list.onValuesChanged();
       // The order is changed only by a visit, which also saves it.
-      if ([UNSAVED_SECTION, ORDER_SECTION].includes(section) || !visits.isWorking) return;
-      if (visits.ownPool?.isHidden) return void visits.task.run();
-      visits.task.runAfter(from || section === 'transfer' ? SLOW_SAVE_DELAY_MS : SAVE_DELAY_MS);
+      if ([UNSAVED_SECTION, ORDER_SECTION].includes(section) || !syncRuns.isWorking) return;
+      if (syncRuns.ownPool?.isHidden) return void syncRuns.task.run();
+      syncRuns.task.runAfter(from || section === 'transfer' ? SLOW_SAVE_DELAY_MS : SAVE_DELAY_MS);
     },
   };
 }
 
-function inPool(visits: Visits, openPool: OpenPool): PoolPlugin {
+function inPool(syncRuns: SyncRuns, openPool: OpenPool): PoolPlugin {
   const mark = (delayMs: number) => {
     if (openPool.isPassive) return;
-    visits.due.add(openPool);
-    if (visits.isWorking) visits.task.runAfter(delayMs);
+    syncRuns.due.add(openPool);
+    if (syncRuns.isWorking) syncRuns.task.runAfter(delayMs);
   };
   return {
     readers: [
@@ -88,20 +88,20 @@ function inPool(visits: Visits, openPool: OpenPool): PoolPlugin {
     ],
     onActive: () => mark(0),
     onMembersChanged: () => mark(0),
-    hasWork: () => visits.due.has(openPool) && visits.isWorking && visits.state !== 'failed',
-    stop: () => visits.onClosed(openPool),
+    hasWork: () => syncRuns.due.has(openPool) && syncRuns.isWorking && syncRuns.state !== 'failed',
+    stop: () => syncRuns.onClosed(openPool),
   };
 }
 
-function inOwnPool(visits: Visits): PoolPlugin {
+function inOwnPool(syncRuns: SyncRuns): PoolPlugin {
   return {
-    onAwayChanged: () => visits.lookAgain(),
-    onPublished: ({ backup }) => visits.onSwitch(backup?.isOn),
+    onAwayChanged: () => syncRuns.lookAgain(),
+    onPublished: ({ backup }) => syncRuns.onSwitch(backup?.isOn),
   };
 }
 
 function viewOf(
-  { rings, trials, isOn, isRestored, isFetching, state, service }: Visits,
+  { rings, trials, isOn, isRestored, isFetching, state, service }: SyncRuns,
   chain: UserChain,
 ): RestoreView {
   const whileUsable =

@@ -33,7 +33,7 @@ import {
 } from './proofs.ts';
 
 /** One pass over the backup of the own pool. */
-export interface Visit {
+export interface SyncRun {
   readonly openPool: OpenPool;
   readonly box: Box;
   readonly chain: UserChain;
@@ -150,22 +150,26 @@ export class Rings {
     return this.#signIn.personKeys.pairs.get(toHex(pointId(point)));
   }
 
-  async read(visit: Visit): Promise<void> {
-    const { box } = visit;
-    if (visit.isThorough) this.#merged.clear();
-    else this.#merged.add(toHex(this.#plan(visit).name));
+  async read(syncRun: SyncRun): Promise<void> {
+    const { box } = syncRun;
+    if (syncRun.isThorough) this.#merged.clear();
+    else this.#merged.add(toHex(this.#plan(syncRun).name));
     const unread = box.ofKind('person').filter(({ name }) => !this.#merged.has(toHex(name)));
     const items = new Map<Stream, readonly Item[]>();
     for await (const [stream, more] of box.readAll(unread))
       items.set(stream, [...(items.get(stream) ?? []), ...more]);
     const locked: Bytes[] = [];
-    for (const [stream, all] of items) locked.push(...(await this.#merge(visit, stream, all)));
+    for (const [stream, all] of items) locked.push(...(await this.#merge(syncRun, stream, all)));
     this.isLocked = locked.some((point) => this.#pairOf(point) === undefined);
   }
 
   /** Resolves with the ring's point if it does not open. */
-  async #merge(visit: Visit, stream: Stream, items: readonly Item[]): Promise<readonly Bytes[]> {
-    const [{ crypto }, { chain }] = [this.#engine.platform, visit];
+  async #merge(
+    syncRun: SyncRun,
+    stream: Stream,
+    items: readonly Item[],
+  ): Promise<readonly Bytes[]> {
+    const [{ crypto }, { chain }] = [this.#engine.platform, syncRun];
     const statement = await verified(crypto, chain, 'personkey', items[0]?.data);
     const item =
       statement && items.find(({ data }) => equalBytes(taggedHash('person', data), statement.ring));
@@ -173,7 +177,7 @@ export class Rings {
     // A device that has missed an ending would seal the new key to an old one.
     if (statement === undefined || ring === undefined || !knowsHead(statement, chain)) return [];
     const { point, since, head } = statement;
-    const priv = this.#pairOf(point)?.priv ?? (await this.#openSlot(visit, ring));
+    const priv = this.#pairOf(point)?.priv ?? (await this.#openSlot(syncRun, ring));
     const pair = priv?.length === 32 ? { priv, pub: point } : undefined;
     const older = decoded(pair && (await crypto.open?.(pair, ring.older, this.#info)), pairsShape);
     if (pair === undefined || older === undefined) {
@@ -185,14 +189,14 @@ export class Rings {
       pairs: [pair, ...older],
       openers: ring.openers,
       ...own,
-      ...(visit.secrets && { isRestoring: 1 }),
+      ...(syncRun.secrets && { isRestoring: 1 }),
     });
     if (this.#row.pairs.length < PAIRS_MAX) this.#merged.add(toHex(stream.name));
-    this.hasOpened ||= !equalBytes(statement.device, visit.openPool.self.device);
+    this.hasOpened ||= !equalBytes(statement.device, syncRun.openPool.self.device);
     return [];
   }
 
-  async #openSlot({ openPool, secrets = {} }: Visit, ring: Ring): Promise<Bytes | undefined> {
+  async #openSlot({ openPool, secrets = {} }: SyncRun, ring: Ring): Promise<Bytes | undefined> {
     const { crypto, keys, store } = this.#engine.platform;
     const slots = new Map(ring.slots.map(([id, sealed]) => [toHex(id), sealed]));
     const slotOf = (point: Bytes | undefined) => point && slots.get(toHex(pointId(point)));
@@ -211,7 +215,7 @@ export class Rings {
   }
 
   /** The points to which this device would seal its ring, and that ring's name. */
-  #plan({ openPool, chain }: Visit) {
+  #plan({ openPool, chain }: SyncRun) {
     const openers = this.openers(chain);
     const holders = [
       ...newestState(chain).devices.map(({ id }) => openPool.device(toHex(id))?.ecdh),
@@ -228,8 +232,8 @@ export class Rings {
   }
 
   /** Resolves with the streams that are not needed any more. */
-  async write(visit: Visit): Promise<readonly Stream[]> {
-    const [{ crypto }, { box, chain, openPool }] = [this.#engine.platform, visit];
+  async write(syncRun: SyncRun): Promise<readonly Stream[]> {
+    const [{ crypto }, { box, chain, openPool }] = [this.#engine.platform, syncRun];
     const head = headOf(newestState(chain));
     const pair = this.pair(chain) ?? (await crypto.createInviteKey());
     if (this.pair(chain) === undefined)
@@ -237,7 +241,7 @@ export class Rings {
         pairs: [pair],
         own: { point: pair.pub, since: head[0], seq: head[0] },
       });
-    const { holders, openers, name } = this.#plan(visit);
+    const { holders, openers, name } = this.#plan(syncRun);
     // A `put` that has failed may have stored only one of the two items.
     if (`${box.own('person', name)?.ranges}` !== '0,2' || !this.#merged.has(toHex(name))) {
       const seal = async (point: Bytes) => [
@@ -261,7 +265,7 @@ export class Rings {
         statement,
         await this.#engine.sign(signInput('personkey', statement)),
       ]);
-      visit.checkSealing();
+      syncRun.checkSealing();
       await box.put(
         [signed, ring].map((data, from) => ({ kind: 'person', name, from, to: from + 1, data })),
       );

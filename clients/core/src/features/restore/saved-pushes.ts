@@ -21,7 +21,7 @@ import { NotifyClient } from '../notifications/notify-client.ts';
 import { hasHeardNobody, planPushes, type Saying } from '../notifications/prepared-pushes.ts';
 import { ALL_PUSHES_MAX, ONLINE_LIST_WAIT_MS, POOL_PUSHES_MAX } from './limits.ts';
 import { verified } from './proofs.ts';
-import type { Visit } from './rings.ts';
+import type { SyncRun } from './rings.ts';
 
 /** They stand in place of a key's id. */
 const PREFIXES: Readonly<Record<Saying, Bytes>> = {
@@ -55,7 +55,7 @@ export class SavedPushes {
   }
 
   /** Asks for help in the pools in which nobody is online. Dropping the stream keeps the next start from asking again. */
-  async wakeMembers({ chain, box }: Visit, openPools: readonly OpenPool[]): Promise<void> {
+  async wakeMembers({ chain, box }: SyncRun, openPools: readonly OpenPool[]): Promise<void> {
     const prepared = openPools.filter(({ ref }) => this.#streams('newDevice', ref).length > 0);
     // The list of a pool's online devices names this one too.
     if (prepared.some(({ deps, id, deviceId }) => !deps.mesh.isOnline(id, deviceId)))
@@ -80,7 +80,7 @@ export class SavedPushes {
 
   /** Resolves with the streams that are not needed any more. */
   async write(
-    visit: Visit,
+    syncRun: SyncRun,
     pair: KeyPair,
     openPools: readonly OpenPool[],
   ): Promise<readonly Stream[]> {
@@ -92,7 +92,7 @@ export class SavedPushes {
         if (plan === undefined) continue;
         const digest = taggedMac('person', pair.priv, ...plan.basis).subarray(0, SHORT_ID_BYTES);
         const name = concatBytes(PREFIXES[says], digest, openPool.ref[1]);
-        if (!visit.box.own('values', name)) await this.#put(visit, name, await plan.make());
+        if (!syncRun.box.own('values', name)) await this.#put(syncRun, name, await plan.make());
         unneeded.push(
           ...this.#streams(says, openPool.ref).filter((it) => !equalBytes(it.name, name)),
         );
@@ -105,7 +105,7 @@ export class SavedPushes {
     return SAYINGS.flatMap((says) => this.#streams(says));
   }
 
-  async #put({ box, openPool }: Visit, name: Bytes, pushes: readonly Push[]): Promise<void> {
+  async #put({ box, openPool }: SyncRun, name: Bytes, pushes: readonly Push[]): Promise<void> {
     const encoded = encodeCbor({ v: 1, device: openPool.self.device, pushes });
     const data = encodeCbor([encoded, await this.#engine.sign(signInput('personvalues', encoded))]);
     await box.put([{ kind: 'values', name, from: 0, to: 1, data }]);

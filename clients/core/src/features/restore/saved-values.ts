@@ -32,7 +32,7 @@ import { standingRecords } from '../../pool/standing-records.ts';
 import type { Saved } from './forms.ts';
 import { ALL_STANDING_BYTES_MAX, STANDING_BYTES_MAX, STANDING_RECORDS_MAX } from './limits.ts';
 import { verified } from './proofs.ts';
-import type { Rings, Visit } from './rings.ts';
+import type { Rings, SyncRun } from './rings.ts';
 
 /** It changes at every start, and an empty device can do without it. */
 export const UNSAVED_SECTION = 'seen';
@@ -57,12 +57,12 @@ export class SavedValues {
   }
 
   /** Merges the sections, and the records of these rooms. */
-  async read(visit: Visit, rings: Rings, openPools: readonly OpenPool[]): Promise<void> {
-    const [{ box }, pair] = [visit, rings.pair(visit.chain)];
+  async read(syncRun: SyncRun, rings: Rings, openPools: readonly OpenPool[]): Promise<void> {
+    const [{ box }, pair] = [syncRun, rings.pair(syncRun.chain)];
     const wanted = pair && (await this.#wanted(pair, openPools));
-    const listed = visit.isThorough ? [] : box.ofKind('values').map(({ name }) => toHex(name));
+    const listed = syncRun.isThorough ? [] : box.ofKind('values').map(({ name }) => toHex(name));
     this.#merged = new Set(listed.filter((it) => this.#merged.has(it) || wanted?.has(it)));
-    const unread = streamsOf(visit, openPools).filter(
+    const unread = streamsOf(syncRun, openPools).filter(
       (it) => !this.#merged.has(toHex(it.name)) && this.#cipherOf(it.name),
     );
     const read: (readonly [Stream, Item])[] = [];
@@ -70,13 +70,13 @@ export class SavedValues {
     await Promise.all(
       read.map(async ([stream, item]) => {
         const openPool = openPools.find(({ id }) => id === poolOf(stream));
-        if (await this.#merge(visit, rings, item, openPool)) this.#merged.add(toHex(stream.name));
+        if (await this.#merge(syncRun, rings, item, openPool)) this.#merged.add(toHex(stream.name));
       }),
     );
   }
 
   async #merge(
-    { chain }: Visit,
+    { chain }: SyncRun,
     { isRestoring }: Rings,
     item: Item,
     openPool: OpenPool | undefined,
@@ -102,18 +102,18 @@ export class SavedValues {
 
   /** Resolves with the streams that are not needed any more. */
   async write(
-    visit: Visit,
+    syncRun: SyncRun,
     pair: KeyPair,
     openPools: readonly OpenPool[],
   ): Promise<readonly Stream[]> {
-    const { box } = visit;
+    const { box } = syncRun;
     const wanted = await this.#wanted(pair, openPools);
     const cipher = new Cipher(this.#engine.platform, pointId(pair.pub), pair.priv);
     // The sections go first, in case there is no room for all.
     const due = [...wanted.values()].filter(({ name }) => !this.#merged.has(toHex(name))).reverse();
     const contents = due.map(({ name, content }) => ({
       name,
-      saved: { v: 1, device: visit.openPool.self.device, ...content() },
+      saved: { v: 1, device: syncRun.openPool.self.device, ...content() },
     }));
     let [items, bytes]: [Item[], number] = [[], 0];
     for (const [at, { name, saved }] of contents.entries()) {
@@ -129,7 +129,7 @@ export class SavedValues {
         bytes + MAILBOX_ITEM_BYTES_MAX <= MAILBOX_PUT_BYTES_MAX &&
         items.length < MAILBOX_ITEMS_PER_PUT_MAX;
       if (hasSpace && at + 1 < contents.length) continue;
-      visit.checkSealing();
+      syncRun.checkSealing();
       await box.put(items);
       for (const item of items) this.#merged.add(toHex(item.name));
       [items, bytes] = [[], 0];
@@ -138,7 +138,7 @@ export class SavedValues {
       this.#merged.has(toHex(name)) && !wanted.has(toHex(name));
     const isLeft = (it: Stream) => this.#engine.pools.get(poolOf(it))?.isMember === false;
     const open = openPools.filter(({ scope }) => !scope.isClosed);
-    return [...streamsOf(visit, open).filter(isReplaced), ...box.ofKind('values').filter(isLeft)];
+    return [...streamsOf(syncRun, open).filter(isReplaced), ...box.ofKind('values').filter(isLeft)];
   }
 
   /** The sections come last, so that none changes between its name and its content. */
@@ -180,7 +180,7 @@ function poolOf({ name }: Stream): string {
 }
 
 /** Those of the sections and of these rooms. */
-function streamsOf({ box }: Visit, openPools: readonly OpenPool[]): readonly Stream[] {
+function streamsOf({ box }: SyncRun, openPools: readonly OpenPool[]): readonly Stream[] {
   const pools = new Set([NO_POOL, ...openPools.map(({ id }) => id)]);
   return box.ofKind('values').filter((it) => pools.has(poolOf(it)));
 }

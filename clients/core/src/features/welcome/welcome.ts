@@ -8,7 +8,7 @@ import { GATHER_MS } from '../../mailbox/limits.ts';
 import type { BoxUser } from '../../mailbox/mail/components.ts';
 import type { MailboxInPool } from '../../mailbox/mail/in-pool.ts';
 import { boxesOf } from '../../mailbox/pool-boxes.ts';
-import type { Visitor } from '../../mailbox/scheduler.ts';
+import type { ScheduledPool } from '../../mailbox/scheduler.ts';
 import { NotNow, Task } from '../../mailbox/task.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import type { PoolPlugin } from '../../pool/pool-plugin.ts';
@@ -30,7 +30,7 @@ export function start(engine: FeatureContext): DevicePluginOf<typeof welcome> {
   return { load: () => links.load(), pool: (openPool) => new WelcomeInPool(openPool, links) };
 }
 
-class WelcomeInPool implements PoolPlugin, BoxUser, Visitor {
+class WelcomeInPool implements PoolPlugin, BoxUser, ScheduledPool {
   readonly readers = [
     { add: (record: StoredRecord, isNew: boolean) => isNew && this.#onRecord(record) },
   ];

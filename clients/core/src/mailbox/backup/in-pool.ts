@@ -14,11 +14,11 @@ import type { PoolView } from '../../view/pool.ts';
 import type { BackupRoute, MailRoute } from '../file-routes.ts';
 import { FILES_DELAY_MS, GATHER_MS } from '../limits.ts';
 import { ownRanges } from '../own-items.ts';
-import type { Visitor } from '../scheduler.ts';
+import type { ScheduledPool } from '../scheduler.ts';
 import type { MailboxService } from '../service.ts';
 import { NotNow, type Task } from '../task.ts';
+import { BackupSync } from './backup-sync.ts';
 import { type Components, createComponents } from './components.ts';
-import { Visit } from './visit.ts';
 
 const DAY_MS = 86_400_000;
 
@@ -32,13 +32,13 @@ declare module '../../pool/sleep/summary.ts' {
   }
 }
 
-export class BackupInPool implements PoolPlugin, Visitor {
+export class BackupInPool implements PoolPlugin, ScheduledPool {
   readonly readers = [
     { add: (record: StoredRecord, isNew: boolean) => this.#onRecord(record, isNew) },
   ];
   readonly components: Components;
   readonly urgent: readonly Task[];
-  readonly #visit: Visit;
+  readonly #backupSync: BackupSync;
   #view: PoolBackup | undefined;
   #hasSent = false;
   /** The follow-up of a removal waits for records that may be here. */
@@ -51,23 +51,24 @@ export class BackupInPool implements PoolPlugin, Visitor {
     mail: MailRoute,
   ) {
     this.components = createComponents(service, openPool, {
-      maySeal: () => this.#visit.maySeal,
+      maySeal: () => this.#backupSync.maySeal,
       onSwitched: () => this.#onSwitched(),
     });
-    this.#visit = new Visit(this.components, mail, () => {
+    this.#backupSync = new BackupSync(this.components, mail, () => {
       openPool.keeping.resume();
-      if (!this.#isAwaited || this.#visit.waitsForKey || this.components.fetcher.hasGap) return;
+      if (!this.#isAwaited || this.#backupSync.waitsForKey || this.components.fetcher.hasGap)
+        return;
       this.#isAwaited = false;
       openPool.deps.followUpRemovalsSoon();
     });
-    this.#visit.wasFilled = memo?.wasFilled ?? false;
-    const { own, upkeep, upload, read } = this.#visit.tasks;
+    this.#backupSync.wasFilled = memo?.wasFilled ?? false;
+    const { own, upkeep, upload, read } = this.#backupSync.tasks;
     this.urgent = [own, upkeep, upload, read];
     service.scheduler.join(openPool.scope, this);
   }
 
   get route(): BackupRoute {
-    return this.#visit;
+    return this.#backupSync;
   }
 
   /** A pool without a backup costs one look on each day that it opens, because nothing else tells an empty device. */
@@ -91,7 +92,7 @@ export class BackupInPool implements PoolPlugin, Visitor {
     const { openPool } = this.components;
     const settle = async () => {
       await openPool.allEntries();
-      if (this.#visit.isOff) await this.#visit.files.settleWithoutBackup();
+      if (this.#backupSync.isOff) await this.#backupSync.files.settleWithoutBackup();
     };
     logOf(openPool.deps.platform, 'backup').spawn(settle(), 'Old offers were not settled.');
   }
@@ -101,15 +102,15 @@ export class BackupInPool implements PoolPlugin, Visitor {
   }
 
   onOnline(): void {
-    this.#visit.stage = 'unread';
+    this.#backupSync.stage = 'unread';
     // A read that is under way does not count.
-    if (this.#visit.tasks.read.isPending) void this.#visit.tasks.read.run();
+    if (this.#backupSync.tasks.read.isPending) void this.#backupSync.tasks.read.run();
   }
 
   onServiceChanged(): void {
-    const { stage, tasks } = this.#visit;
+    const { stage, tasks } = this.#backupSync;
     this.#settleIfOff();
-    if (!this.#visit.isUsable) return;
+    if (!this.#backupSync.isUsable) return;
     if (stage === 'unread' && tasks.read.isPending) tasks.read.hurry();
     else if (stage === 'unread') void tasks.read.run();
     else if (this.#isInUse) for (const it of [tasks.own, tasks.upkeep, tasks.upload]) void it.run();
@@ -117,102 +118,102 @@ export class BackupInPool implements PoolPlugin, Visitor {
 
   onMembersChanged(): void {
     this.components.keys.outdate();
-    if (this.#isInUse) this.#visit.tasks.read.runAfter(GATHER_MS);
+    if (this.#isInUse) this.#backupSync.tasks.read.runAfter(GATHER_MS);
   }
 
   /** Whoever has left something in the mailbox may have granted a key here too. */
   onCaughtUp(mayHaveLost = false): void {
-    const isFirstDoubt = mayHaveLost && !this.#visit.mayLackSetting && !this.#isInUse;
-    this.#visit.mayLackSetting ||= mayHaveLost;
-    if (this.#visit.waitsForKey || isFirstDoubt) void this.#visit.tasks.read.run();
+    const isFirstDoubt = mayHaveLost && !this.#backupSync.mayLackSetting && !this.#isInUse;
+    this.#backupSync.mayLackSetting ||= mayHaveLost;
+    if (this.#backupSync.waitsForKey || isFirstDoubt) void this.#backupSync.tasks.read.run();
   }
 
   onFileChanged(fileId: string): void {
     const { openPool } = this.components;
     const [entry] = openPool.files.entriesOf(fileId);
     if (entry === undefined || !this.#isInUse) return;
-    const { upload, download } = this.#visit.tasks;
+    const { upload, download } = this.#backupSync.tasks;
     download.runAfter(FILES_DELAY_MS);
     if (openPool.files.hasCome(entry)) upload.runAfter(FILES_DELAY_MS);
   }
 
   onSent(entryId: Id): void {
-    if (this.components.openPool.files.ofEntry(entryId)) this.#visit.files.sent.add(entryId);
+    if (this.components.openPool.files.ofEntry(entryId)) this.#backupSync.files.sent.add(entryId);
     if (!this.components.setting.isOn) return;
     this.#hasSent = true;
-    for (const task of [this.#visit.tasks.own, this.#visit.tasks.upload]) void task.run();
+    for (const task of [this.#backupSync.tasks.own, this.#backupSync.tasks.upload]) void task.run();
   }
 
   #onRecord(record: StoredRecord, isNew: boolean): void {
     const { keys, drops, needs, setting } = this.components;
-    const { own, upkeep, read } = this.#visit.tasks;
+    const { own, upkeep, read } = this.#backupSync.tasks;
     const { kind } = record.header;
     if (kind === 'setting') keys.outdate();
     // [BKP-22] The stored list is read with the offer, which may be the first of many.
-    if (!isNew && kind === 'file' && this.#visit.files.isPartial)
-      this.#visit.tasks.download.postpone(FILES_DELAY_MS);
+    if (!isNew && kind === 'file' && this.#backupSync.files.isPartial)
+      this.#backupSync.tasks.download.postpone(FILES_DELAY_MS);
     if (!isNew || !this.#isInUse) return;
     // Also while it is off, because turning it on again brings its items back. The server applies a time limit.
     if (kind !== 'setting' && drops.onRecord(record)) upkeep.runAfter(GATHER_MS);
     if (!setting.isOn) return;
-    if (kind === 'file' || kind === 'whisper') this.#visit.expectFiles();
+    if (kind === 'file' || kind === 'whisper') this.#backupSync.expectFiles();
     if (needs.isOwn(record.logKey)) own.runAfter(GATHER_MS);
-    else if (this.#visit.isFetching && kind !== 'ruling') return;
+    else if (this.#backupSync.isFetching && kind !== 'ruling') return;
     if (kind === 'setting' || kind === 'ruling') read.runAfter(GATHER_MS);
-    else this.#visit.checkSoon();
+    else this.#backupSync.checkSoon();
   }
 
   #onSwitched(): void {
     this.components.openPool.changed();
-    if (this.#visit.stage === 'unread') return;
+    if (this.#backupSync.stage === 'unread') return;
     this.#settleIfOff();
-    this.#visit.tasks.read.runAfter(0);
+    this.#backupSync.tasks.read.runAfter(0);
   }
 
   /** [BKP-10] It also sends a changed switch, which an account that closes cannot do later. */
   async catchUp(): Promise<void> {
-    if (this.#visit.stage === 'fetched' && !this.#isInUse) return;
+    if (this.#backupSync.stage === 'fetched' && !this.#isInUse) return;
     this.components.openPool.activate();
     await this.components.service.readInfo();
-    await this.#visit.tasks.read.run();
-    if (this.#isInUse) await this.#visit.tasks.upkeep.run();
+    await this.#backupSync.tasks.read.run();
+    if (this.#isInUse) await this.#backupSync.tasks.upkeep.run();
   }
 
   /** Whether it expects records that are older than any mail, and has not fetched them yet. */
   get lacksOlder(): boolean {
     const { openPool, setting } = this.components;
-    const { stage, trouble } = this.#visit;
+    const { stage, trouble } = this.#backupSync;
     const canRead = this.#mayExist && trouble === undefined && !openPool.isPassive;
     return setting.isOn && canRead && stage !== 'fetched';
   }
 
   /** For shared folders, whose parcels are files that no entry offers. */
-  get visit(): Pick<Visit, 'files' | 'isUsable' | 'trouble' | 'hasFetchedAll' | 'tasks'> {
-    return this.#visit;
+  get backupSync(): Pick<BackupSync, 'files' | 'isUsable' | 'trouble' | 'hasFetchedAll' | 'tasks'> {
+    return this.#backupSync;
   }
 
   /** Whether a visit would tell which files it has, and none has yet. */
   get lacksListOfFiles(): boolean {
     const { setting, service } = this.components;
-    const { isListed, lacksRows } = this.#visit.files;
+    const { isListed, lacksRows } = this.#backupSync.files;
     return setting.isOn && service.hasBackup && service.isUsable && (!isListed || lacksRows);
   }
 
   /** [FILE-21] The entries whose files this device may leave to the backup, once `readBack` has confirmed them. */
   spareFiles(): readonly Id[] {
-    const { isUsable, trouble, files } = this.#visit;
+    const { isUsable, trouble, files } = this.#backupSync;
     const isReliable = this.components.setting.isOn && isUsable && trouble !== 'down';
     return isReliable ? files.spare() : [];
   }
 
   async readBack(entryId: Id): Promise<boolean> {
-    const isWhole = await this.#visit.files.readBack(entryId);
-    if (!isWhole) this.#visit.tasks.upload.runAfter(FILES_DELAY_MS);
+    const isWhole = await this.#backupSync.files.readBack(entryId);
+    if (!isWhole) this.#backupSync.tasks.upload.runAfter(FILES_DELAY_MS);
     return isWhole && this.components.setting.isOn;
   }
 
   hasMoreOf(device: string): boolean {
-    const { stage, waitsForKey, tasks, trouble } = this.#visit;
+    const { stage, waitsForKey, tasks, trouble } = this.#backupSync;
     const isExpected =
       this.components.setting.isOn || (tasks.read.isPending && trouble === undefined);
     const isListed = this.components.fetcher
@@ -225,7 +226,7 @@ export class BackupInPool implements PoolPlugin, Visitor {
   }
 
   hasUnsent(): boolean | undefined {
-    const { tasks, trouble, maySeal, files } = this.#visit;
+    const { tasks, trouble, maySeal, files } = this.#backupSync;
     if (!this.components.setting.isOn || !this.#mayExist || trouble !== undefined) return false;
     const next = tasks.upload.isPending ? files.due()[0] : undefined;
     const isDue =
@@ -234,7 +235,7 @@ export class BackupInPool implements PoolPlugin, Visitor {
   }
 
   hasWork(): boolean {
-    const { tasks, trouble, maySeal } = this.#visit;
+    const { tasks, trouble, maySeal } = this.#backupSync;
     if (this.components.openPool.isPassive || !this.#mayExist) return false;
     if (!this.#isInUse) return tasks.read.isPending && trouble === undefined;
     // It may be down for days. Only what the person has done here keeps a room open for that.
@@ -244,7 +245,7 @@ export class BackupInPool implements PoolPlugin, Visitor {
 
   summary(): PluginSummary {
     const { isOn, wasChosen } = this.components.setting;
-    const { trouble, wasFilled } = this.#visit;
+    const { trouble, wasFilled } = this.#backupSync;
     const backup = { isOn, ...(isOn && trouble && trouble !== 'emptied' && { trouble }) };
     return wasChosen
       ? { memos: { backup: { wasFilled } }, shorten: (view) => ({ ...view, backup }) }
@@ -273,14 +274,14 @@ export class BackupInPool implements PoolPlugin, Visitor {
     } finally {
       // It also brings back what was deleted rightly, even if its answer is lost.
       drops.add({ what: 'all', isOwn: 1 });
-      void this.#visit.tasks.read.run();
+      void this.#backupSync.tasks.read.run();
     }
     return true;
   }
 
   view(): Partial<PoolView> {
     const { isOn, wasChosen } = this.components.setting;
-    const { trouble, isFetching, waitsForKey, saving, completeFiles: files } = this.#visit;
+    const { trouble, isFetching, waitsForKey, saving, completeFiles: files } = this.#backupSync;
     // Whoever has turned the mailbox off has decided against a backup too.
     const isRefused = this.components.mailboxSetting.isOff && !this.components.openPool.isOwn;
     if (!wasChosen && !isRefused && !isFetching) return {};

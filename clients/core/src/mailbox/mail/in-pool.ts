@@ -13,7 +13,7 @@ import type { PoolMailbox } from '../../view/mailbox.ts';
 import type { PoolView } from '../../view/pool.ts';
 import type { BackupRoute, MailRoute } from '../file-routes.ts';
 import { CONFIRMATION_WAIT_MS, FILES_DELAY_MS, GATHER_MS, STATUS_DELAY_MS } from '../limits.ts';
-import type { Visitor } from '../scheduler.ts';
+import type { ScheduledPool } from '../scheduler.ts';
 import type { MailboxService, Watched } from '../service.ts';
 import type { Source } from '../stream-index.ts';
 import type { Task } from '../task.ts';
@@ -22,7 +22,7 @@ import { Reader } from './reader.ts';
 import type { MailboxMemo, SleepingBoxes } from './sleeping-boxes.ts';
 import { Writer } from './writer.ts';
 
-export class MailboxInPool implements PoolPlugin, Visitor, Watched, MailRoute {
+export class MailboxInPool implements PoolPlugin, ScheduledPool, Watched, MailRoute {
   readonly readers = [
     { add: (record: StoredRecord, isNew: boolean) => this.#onRecord(record, isNew) },
   ];

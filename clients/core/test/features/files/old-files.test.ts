@@ -43,7 +43,7 @@ t.test('[FILE-26] [FILE-27] [BKP-22] opening and sending touch no old file', asy
     await world.time.pass(30_000);
     t.match(it.pool, { hasOlderFiles: true, files: { length: 1 } });
     t.equal(it.engine.swarm.files().length, 1);
-    t.equal(boxesOf(it.openPool).backup.visit.files.box.streams.size, 1);
+    t.equal(boxesOf(it.openPool).backup.backupSync.files.box.streams.size, 1);
   });
   await shown();
   const written = [...owner.store.rows].filter(([key, row]) => before.get(key) !== row);

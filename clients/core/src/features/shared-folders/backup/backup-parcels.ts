@@ -57,7 +57,7 @@ export class BackupParcels implements RecordReader {
     this.#records = records;
     this.#changed = changed;
     this.#backup = boxesOf(openPool).backup;
-    this.streams = new SealedParcels(openPool, this.#backup.visit.files.box);
+    this.streams = new SealedParcels(openPool, this.#backup.backupSync.files.box);
     this.#ending = new Task(openPool.scope, () => this.#dropEnded());
   }
 
@@ -67,20 +67,20 @@ export class BackupParcels implements RecordReader {
   }
 
   get isReachable(): boolean {
-    const { isUsable, trouble } = this.#backup.visit;
+    const { isUsable, trouble } = this.#backup.backupSync;
     return isUsable && !['down', 'absent', 'paused'].includes(trouble ?? '');
   }
 
   /** Whether it refuses even records. */
   get isFull(): boolean {
-    return ['full', 'atLimit'].includes(this.#backup.visit.trouble ?? '');
+    return ['full', 'atLimit'].includes(this.#backup.backupSync.trouble ?? '');
   }
 
   /** Whether this device has all records that wait on the servers, and so knows all parcels. */
   get isRead(): boolean {
     const openPool = this.#openPool;
     return (
-      openPool.isRead && this.#backup.visit.hasFetchedAll && !boxesOf(openPool).mail.isBehind()
+      openPool.isRead && this.#backup.backupSync.hasFetchedAll && !boxesOf(openPool).mail.isBehind()
     );
   }
 
@@ -97,7 +97,7 @@ export class BackupParcels implements RecordReader {
 
   /** [BKP-19] As of the last look. Undefined before it, and if the servers do not say. */
   get lastFreeBytes(): number | undefined {
-    return this.#backup.visit.files.box.freeBytes;
+    return this.#backup.backupSync.files.box.freeBytes;
   }
 
   /** The bytes that folders may still add. Undefined if the servers do not say. */
@@ -114,7 +114,7 @@ export class BackupParcels implements RecordReader {
 
   async look(): Promise<void> {
     const known = new WeakSet(this.#known.values());
-    await this.#backup.visit.files.look();
+    await this.#backup.backupSync.files.look();
     this.#looked = known;
   }
 
@@ -139,7 +139,7 @@ export class BackupParcels implements RecordReader {
    * stream without a record proves nothing by itself, because its upload may have been interrupted.
    */
   awaitedAccounts(): readonly Bytes[] {
-    const [{ logs, members, deps }, { components, visit }] = [this.#openPool, this.#backup];
+    const [{ logs, members, deps }, { components, backupSync }] = [this.#openPool, this.#backup];
     const short = new Set(components.fetcher.shortLogs().map(deviceOf));
     if (short.size === 0 && !components.index.hasLocked) return [];
     // A log that is here may still lack its end, as one that came in a welcome does.
@@ -157,7 +157,7 @@ export class BackupParcels implements RecordReader {
     const isAwaited = (device: string) =>
       (short.has(device) || (components.index.hasLocked && !open.has(device))) && mayCome(device);
     const named = new Set([...this.#known.values()].map(({ key }) => key));
-    const unnamed = [...visit.files.box.streams.values()].filter(({ id }) => !named.has(id));
+    const unnamed = [...backupSync.files.box.streams.values()].filter(({ id }) => !named.has(id));
     return unnamed.flatMap(({ account, name }) => {
       const prefix = toHex(name.subarray(0, DEVICE_BYTES));
       const devices = [...(members.all().get(toHex(account))?.devices.keys() ?? [])];
@@ -192,7 +192,7 @@ export class BackupParcels implements RecordReader {
   lookForRecords(parcels: readonly BackupParcel[]): void {
     const fresh = parcels.filter((it) => !this.isOwn(it) && !this.#sought.has(it));
     for (const parcel of fresh) this.#sought.add(parcel);
-    if (fresh.length > 0) this.#backup.visit.tasks.read.runAfter(IN_BACKUP.soonMs);
+    if (fresh.length > 0) this.#backup.backupSync.tasks.read.runAfter(IN_BACKUP.soonMs);
   }
 
   add(record: StoredRecord): void {
@@ -260,7 +260,7 @@ export class BackupParcels implements RecordReader {
   /** Drops this device's streams that no record names: an upload was interrupted, or an `undo` has brought one back. */
   async dropUnfinished(): Promise<void> {
     if (!this.isRead || this.#backup.components.fetcher.hasGap) return;
-    const [{ box }, { self }] = [this.#backup.visit.files, this.#openPool];
+    const [{ box }, { self }] = [this.#backup.backupSync.files, this.#openPool];
     const named = new Set([...this.#known.values()].map(({ key }) => key));
     const unfinished = [...box.streams.values()].filter(
       ({ id, account, name }) =>

@@ -3,7 +3,7 @@
 
 import { randomBytes } from 'node:crypto';
 import { type Bytes, concatBytes, equalRefs, type Ref, toHex } from '@rockpool/protocol';
-import { VISIT_POOL } from '@rockpool/protocol/file-link';
+import { ANONYMOUS_SESSION_POOL } from '@rockpool/protocol/file-link';
 import type { SignalMessage } from '../node-messages/node-messages.ts';
 import { writeSignal } from '../node-messages/signal-codec.ts';
 import { bytesOf } from '../node-states.ts';
@@ -14,7 +14,7 @@ const NODE_ID_BYTES = 16;
 
 type VisitorSocket = Pick<HubSocket, 'push'>;
 
-export interface VisitPorts {
+export interface AnonymousSessionPorts {
   /** Id (hex) of this node. */
   readonly self: string;
   send(node: string, signal: Bytes): boolean;
@@ -22,20 +22,20 @@ export interface VisitPorts {
   ownSocket(user: Ref, device: string): HubSocket | undefined;
 }
 
-export class Visits {
-  readonly #ports: VisitPorts;
+export class AnonymousSessions {
+  readonly #ports: AnonymousSessionPorts;
   readonly #exchange: PresenceExchange;
   readonly #addresses = new Map<VisitorSocket, Bytes>();
   /** By address (hex). */
   readonly #visitors = new Map<string, VisitorSocket>();
 
-  constructor(ports: VisitPorts, exchange: PresenceExchange) {
+  constructor(ports: AnonymousSessionPorts, exchange: PresenceExchange) {
     this.#ports = ports;
     this.#exchange = exchange;
   }
 
   /** [LINK-2] The visitor does not learn whether any device is online. */
-  visit(socket: VisitorSocket, user: Ref, body: Bytes): void {
+  forwardSignal(socket: VisitorSocket, user: Ref, body: Bytes): void {
     const from =
       this.#addresses.get(socket) ?? concatBytes(bytesOf(this.#ports.self), randomBytes(16));
     this.#addresses.set(socket, from);
@@ -60,7 +60,7 @@ export class Visits {
 
   /** False if the signal belongs to no visit at this node. */
   deliver(signal: SignalMessage): boolean {
-    if (!equalRefs(signal.pool, VISIT_POOL)) return false;
+    if (!equalRefs(signal.pool, ANONYMOUS_SESSION_POOL)) return false;
     const to = toHex(signal.to);
     const socket = this.#visitors.get(to) ?? this.#ports.ownSocket(signal.user, to);
     socket?.push(writeSignal(signal, 'client'));
@@ -68,7 +68,12 @@ export class Visits {
   }
 
   #route(node: string, parties: Pick<SignalMessage, 'user' | 'from' | 'to' | 'body'>): void {
-    const signal: SignalMessage = { v: 1, type: 'signal', pool: VISIT_POOL, ...parties };
+    const signal: SignalMessage = {
+      v: 1,
+      type: 'signal',
+      pool: ANONYMOUS_SESSION_POOL,
+      ...parties,
+    };
     if (node === this.#ports.self) this.deliver(signal);
     else this.#ports.send(node, writeSignal(signal, 'node'));
   }

@@ -1,15 +1,15 @@
 // Sends a file to one visitor: its name and size, and then the parts that the visitor asks for.
 
 import { type Bytes, encodeCbor } from '@rockpool/protocol';
-import { decodeVisitRequest } from '@rockpool/protocol/file-link';
+import { decodeAnonymousSessionRequest } from '@rockpool/protocol/file-link';
 import { logOf } from '../../base/log.ts';
 import type { Platform } from '../../base/ports.ts';
 import type { FileSource } from '../../blocks/files/file-source.ts';
 import { Sender } from '../../net/sender.ts';
-import { VISIT_IDLE_MS, VISIT_READS_MAX } from './limits.ts';
-import { VisitConnection, type VisitConnectionDeps } from './visit-connection.ts';
+import { ANONYMOUS_SESSION_IDLE_MS, ANONYMOUS_SESSION_READS_MAX } from './limits.ts';
+import { SessionConnection, type SessionConnectionDeps } from './session-connection.ts';
 
-export interface ServedVisitDeps extends Pick<VisitConnectionDeps, 'paths' | 'id' | 'send'> {
+export interface ServedSessionDeps extends Pick<SessionConnectionDeps, 'paths' | 'id' | 'send'> {
   readonly platform: Platform;
   readonly file: FileSource;
   /** Asked before each read. False ends the visit. */
@@ -18,11 +18,11 @@ export interface ServedVisitDeps extends Pick<VisitConnectionDeps, 'paths' | 'id
   onEnd(isComplete: boolean): void;
 }
 
-export class ServedVisit {
-  readonly connection: VisitConnection;
+export class ServedSession {
+  readonly connection: SessionConnection;
   /** The visitor has asked for content. */
   hasBegun = false;
-  readonly #deps: ServedVisitDeps;
+  readonly #deps: ServedSessionDeps;
   readonly #reads: { readonly offset: number; readonly length: number }[] = [];
   #sentBytes = 0;
   /** The part of `#sentBytes` that may not have left this device yet. */
@@ -31,10 +31,10 @@ export class ServedVisit {
   #isSending = false;
   #cancelIdle = () => {};
 
-  constructor(deps: ServedVisitDeps) {
+  constructor(deps: ServedSessionDeps) {
     const { name, size, mediaType: type } = deps.file;
     this.#deps = deps;
-    this.connection = new VisitConnection({
+    this.connection = new SessionConnection({
       ...deps,
       onOpen: () => {
         this.#restartIdleTimer();
@@ -56,10 +56,10 @@ export class ServedVisit {
   }
 
   #onRequest(message: Bytes): void {
-    const decoded = decodeVisitRequest(message);
+    const decoded = decodeAnonymousSessionRequest(message);
     const request = decoded.ok ? decoded.value : undefined;
     this.#isDone = request?.type === 'done';
-    if (request?.type !== 'read' || this.#reads.length >= VISIT_READS_MAX) {
+    if (request?.type !== 'read' || this.#reads.length >= ANONYMOUS_SESSION_READS_MAX) {
       this.connection.close();
       return;
     }
@@ -105,7 +105,7 @@ export class ServedVisit {
   #restartIdleTimer(): void {
     this.#cancelIdle();
     if (this.connection.isClosed) return;
-    this.#cancelIdle = this.#deps.platform.clock.after(VISIT_IDLE_MS, () =>
+    this.#cancelIdle = this.#deps.platform.clock.after(ANONYMOUS_SESSION_IDLE_MS, () =>
       this.connection.close(),
     );
   }

@@ -14,13 +14,13 @@ import type { OpenPool } from '../../pool/open-pool.ts';
 import type { RestoreView } from './api.ts';
 import { LOCKED_PAUSES_MS, RECHECK_DELAY_MS } from './limits.ts';
 import { inTime } from './look-up.ts';
-import { Rings, type Visit } from './rings.ts';
+import { Rings, type SyncRun } from './rings.ts';
 import { SavedList } from './saved-list.ts';
 import { SavedPushes } from './saved-pushes.ts';
 import { SavedValues } from './saved-values.ts';
 import { Trials } from './trials.ts';
 
-export class Visits {
+export class SyncRuns {
   readonly rings: Rings;
   readonly trials: Trials;
   readonly list: SavedList;
@@ -183,7 +183,7 @@ export class Visits {
     const isThorough = this.#mayWrite && this.rings.isCheckDue;
     let isSaved = false;
     try {
-      isSaved = await this.#visit(
+      isSaved = await this.#syncRun(
         { openPool, chain, box: this.#box, secrets: this.#secrets, checkSealing, isThorough },
         openPools,
       );
@@ -225,36 +225,36 @@ export class Visits {
   }
 
   /** Resolves with false if it could only read. */
-  async #visit(visit: Visit, openPools: readonly OpenPool[]): Promise<boolean> {
-    const [{ box, chain }, { rings }, areAllPoolsOpen] = [visit, this, this.service.isUsable];
+  async #syncRun(syncRun: SyncRun, openPools: readonly OpenPool[]): Promise<boolean> {
+    const [{ box, chain }, { rings }, areAllPoolsOpen] = [syncRun, this, this.service.isUsable];
     if (this.#isStale) {
       this.#isStale = false;
       await box.look();
     }
-    await rings.read(visit);
+    await rings.read(syncRun);
     this.#onRingsRead();
-    await this.#values.read(visit, rings, openPools);
+    await this.#values.read(syncRun, rings, openPools);
     await rings.forget('isRestoring');
-    if (visit.secrets === this.#secrets) this.#forgetSecrets();
+    if (syncRun.secrets === this.#secrets) this.#forgetSecrets();
     this.isRestored = rings.hasOpened && !rings.isLocked;
     this.#isNew &&= !areAllPoolsOpen;
     const pauseMs = rings.isLocked ? this.#lockedPauses.shift() : undefined;
     if (pauseMs !== undefined) this.#signIn.scope.after(pauseMs, () => this.lookAgain());
-    if (rings.isLocked) await this.#pushes.wakeMembers(visit, openPools);
+    if (rings.isLocked) await this.#pushes.wakeMembers(syncRun, openPools);
     if (!this.#mayWrite) return false;
-    visit.checkSealing();
+    syncRun.checkSealing();
     for (const it of openPools) if (!it.isOwn) await it.values.list(true, it.name);
     await this.list.save();
-    const replaced = await rings.write(visit);
+    const replaced = await rings.write(syncRun);
     const pair = rings.pair(chain);
     if (pair === undefined) throw new NotNow('later');
-    const unneeded = [...replaced, ...(await this.#values.write(visit, pair, openPools))];
+    const unneeded = [...replaced, ...(await this.#values.write(syncRun, pair, openPools))];
     const mayBeLocked = passkeysOf(chain).some(({ id }) => !rings.hasOpener(chain, id));
     unneeded.push(
-      ...(mayBeLocked ? await this.#pushes.write(visit, pair, openPools) : this.#pushes.all),
+      ...(mayBeLocked ? await this.#pushes.write(syncRun, pair, openPools) : this.#pushes.all),
     );
     await box.dropStreams(unneeded);
-    if (visit.isThorough) await rings.trackCheck();
+    if (syncRun.isThorough) await rings.trackCheck();
     // Another device may have dropped this one's streams at the same time.
     if (unneeded.length > 0) this.#recheck.postpone(RECHECK_DELAY_MS);
     return true;

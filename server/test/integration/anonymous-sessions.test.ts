@@ -1,4 +1,4 @@
-import { VISIT_POOL } from '@rockpool/protocol/file-link';
+import { ANONYMOUS_SESSION_POOL } from '@rockpool/protocol/file-link';
 import { createTestDevice, createTestPerson, createTestPool } from '@rockpool/protocol/testing';
 import t from 'tap';
 import { ORIGIN, TestCluster } from '../kit/test-cluster.ts';
@@ -40,8 +40,12 @@ t.test('[LINK-2] signals go to the user’s devices and back, also across nodes'
     await visitor.request({ type: 'visit', user: pool.ref, body: Uint8Array.of(9) });
     await visitor.request({ type: 'visit', user: person.ref, body });
     const signal = await device.push('signal');
-    t.same([signal.pool, signal.body], [VISIT_POOL, body], 'and not to the members of a pool');
+    t.same(
+      [signal.pool, signal.body],
+      [ANONYMOUS_SESSION_POOL, body],
+      'and not to the members of a pool',
+    );
     await device.request({ type: 'visitAnswer', to: signal.from, body });
-    t.match(await visitor.push('signal'), { pool: VISIT_POOL, body });
+    t.match(await visitor.push('signal'), { pool: ANONYMOUS_SESSION_POOL, body });
   }
 });

@@ -40,7 +40,7 @@ import { Rewriter } from './rewriter.ts';
 /** `own`: this device's records. `upkeep`: the switch, grants, deletions and the limit. `others`: other devices' records. `look`: the list of files. */
 type Work = 'read' | 'own' | 'upkeep' | 'others' | 'upload' | 'look' | 'download' | 'duplicates';
 
-export class Visit implements BackupRoute {
+export class BackupSync implements BackupRoute {
   /** How far the backup has been read since this device connected. From `listed` on, its own records may go. */
   stage: 'unread' | 'listed' | 'fetched' = 'unread';
   isFetching = false;

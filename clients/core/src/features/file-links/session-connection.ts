@@ -2,7 +2,7 @@
 // the certificates against the descriptions, which only holders of the link can have sealed.
 
 import { type Bytes, utf8 } from '@rockpool/protocol';
-import type { VisitSignal } from '@rockpool/protocol/file-link';
+import type { AnonymousSessionSignal } from '@rockpool/protocol/file-link';
 import type { Channel, ChannelEvents, IcePaths, PeerConnection } from '../../base/ports.ts';
 import { CONNECT_TIMEOUT_MS } from '../../net/limits.ts';
 import { openConnection } from '../../net/paths/hidden-address.ts';
@@ -10,19 +10,19 @@ import type { LinkPlatform } from './link-key.ts';
 
 const LABEL = 'file';
 
-export interface VisitConnectionDeps extends Omit<ChannelEvents, 'onClose'> {
+export interface SessionConnectionDeps extends Omit<ChannelEvents, 'onClose'> {
   readonly platform: LinkPlatform;
   readonly paths: IcePaths;
   readonly id: Bytes;
   /** Resolves when the next signal may follow. */
-  send(signal: VisitSignal): Promise<unknown>;
+  send(signal: AnonymousSessionSignal): Promise<unknown>;
   /** Called once, whatever ended the connection. */
   onClose(): void;
 }
 
-export class VisitConnection {
+export class SessionConnection {
   channel: Channel | undefined;
-  readonly #deps: VisitConnectionDeps;
+  readonly #deps: SessionConnectionDeps;
   readonly #connection: PeerConnection;
   readonly #cancelTimeout: () => void;
   /** Signals are sent and applied in order, so no candidate comes before its description. */
@@ -30,7 +30,7 @@ export class VisitConnection {
   #isClosed = false;
 
   /** With `visitor`, this side is the visitor. */
-  constructor(deps: VisitConnectionDeps, visitor?: Bytes) {
+  constructor(deps: SessionConnectionDeps, visitor?: Bytes) {
     const { platform, paths, id: connection } = deps;
     this.#deps = deps;
     this.#cancelTimeout = platform.clock.after(CONNECT_TIMEOUT_MS, () => this.close());
@@ -60,7 +60,7 @@ export class VisitConnection {
     return this.#isClosed;
   }
 
-  onSignal(signal: VisitSignal): void {
+  onSignal(signal: AnonymousSessionSignal): void {
     const { id: connection, send } = this.#deps;
     this.#inOrder(async () => {
       if (signal.type === 'candidate') {

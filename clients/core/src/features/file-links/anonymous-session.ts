@@ -2,10 +2,10 @@
 
 import { type Bytes, encodeCbor, equalBytes, type ServerFrame } from '@rockpool/protocol';
 import {
-  decodeVisitHeader,
+  type AnonymousSessionHeader,
+  type AnonymousSessionRequest,
+  decodeAnonymousSessionHeader,
   type FileLink,
-  type VisitHeader,
-  type VisitRequest,
 } from '@rockpool/protocol/file-link';
 import type { ActionResult } from '../../base/result.ts';
 import { succeeded } from '../../base/result.ts';
@@ -13,9 +13,9 @@ import { SOURCE_SILENCE_MS } from '../../blocks/limits.ts';
 import type { NodeConnection } from '../../net/session/node-connection.ts';
 import { openNodeConnection } from '../../net/session/open-node-connection.ts';
 import { failed } from './api.ts';
-import { VISIT_ANSWER_MS } from './limits.ts';
+import { ANONYMOUS_SESSION_ANSWER_MS } from './limits.ts';
 import { LinkKey, type LinkPlatform } from './link-key.ts';
-import { VisitConnection } from './visit-connection.ts';
+import { SessionConnection } from './session-connection.ts';
 
 interface Read {
   readonly data: Bytes;
@@ -23,9 +23,9 @@ interface Read {
   resolve(data: Bytes | undefined): void;
 }
 
-export class Visit {
+export class AnonymousSession {
   /** Resolves once the device has named its file, or the visit has failed. */
-  readonly opened: Promise<ActionResult<VisitHeader>>;
+  readonly opened: Promise<ActionResult<AnonymousSessionHeader>>;
   isClosed = false;
   /** When content arrived last. */
   lastDataMs = 0;
@@ -34,8 +34,8 @@ export class Visit {
   readonly #id: Bytes;
   readonly #node: Promise<NodeConnection | undefined>;
   readonly #reads: Read[] = [];
-  #connection: VisitConnection | undefined;
-  #settle: (result: ActionResult<VisitHeader>) => void = () => {};
+  #connection: SessionConnection | undefined;
+  #settle: (result: ActionResult<AnonymousSessionHeader>) => void = () => {};
   /** What the visitor is told if the visit ends before it is open. */
   #failure: Parameters<typeof failed>[0] = 'OFFLINE';
   #isOpen = false;
@@ -73,7 +73,7 @@ export class Visit {
     });
   }
 
-  send(request: VisitRequest): void {
+  send(request: AnonymousSessionRequest): void {
     if (this.#connection?.channel?.send(encodeCbor(request)) !== true) this.close();
   }
 
@@ -89,8 +89,8 @@ export class Visit {
 
   #connect(node: NodeConnection, user: FileLink['user'], visitor: Bytes): void {
     this.#failure = 'FILE_LINK_SILENT';
-    this.#closeAfter(VISIT_ANSWER_MS);
-    this.#connection = new VisitConnection(
+    this.#closeAfter(ANONYMOUS_SESSION_ANSWER_MS);
+    this.#connection = new SessionConnection(
       {
         platform: this.#platform,
         paths: { stun: node.hello?.stun ?? [], turn: undefined, relayOnly: false },
@@ -125,7 +125,7 @@ export class Visit {
   }
 
   #onHeader(message: Bytes): void {
-    const header = decodeVisitHeader(message);
+    const header = decodeAnonymousSessionHeader(message);
     if (!header.ok) {
       this.close();
       return;
