@@ -419,7 +419,7 @@ for (const [commit, forms] of rare.rareSamples()) {
   if (guest !== undefined) {
     t.test(`${commit}: a file for a shared folder still waits in its parcel`, async (t) => {
       const eve = await openAlone(guest);
-      const [folder] = eve.pool.guestFolders ?? [];
+      const [folder] = eve.pool.onDemandFolders ?? [];
       t.has(folder, { name: rare.FOLDER.name, waiting: 1 });
       const opening = eve.rockpool.openFolderFile(eve.pool.id, folder?.id ?? '', 'waiting');
       t.same(await (await eve.succeeds(opening)).read(0, 1), Uint8Array.of(7));
@@ -434,7 +434,7 @@ for (const [commit, forms] of rare.rareSamples()) {
   if (backedUp !== undefined) {
     t.test(`${commit}: a device knows what the backup has of a shared folder`, async (t) => {
       const eve = await openAlone(backedUp);
-      const folder = eve.pool.guestFolders?.find(({ name }) => name === 'Saved');
+      const folder = eve.pool.onDemandFolders?.find(({ name }) => name === 'Saved');
       t.has(folder, { isBackedUp: true, waiting: 0 });
       const listing = eve.rockpool.listFolder(eve.pool.id, folder?.id ?? '', { count: 9 });
       t.has((await eve.succeeds(listing)).rows, [{ path: 'kept', size: 1 }]);
@@ -495,7 +495,7 @@ for (const [commit, forms] of rare.rareSamples()) {
     t.test(`${commit}: a computer's report that a folder is backed up stays`, async (t) => {
       const eve = await openAlone(backedUp);
       const [fay] = eve.pool.members.flatMap((it) => (it.isMe ? [] : it.devices));
-      t.ok(eve.pool.guestFolders?.some(({ name }) => name === rare.REPORTED_FOLDER.name));
+      t.ok(eve.pool.onDemandFolders?.some(({ name }) => name === rare.REPORTED_FOLDER.name));
       const onlyThere = eve.rockpool.foldersOnlyOn(eve.pool.id, fay?.deviceId ?? '');
       t.same(await eve.succeeds(onlyThere), [rare.FOLDER.name]);
       await eve.stop();

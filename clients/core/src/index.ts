@@ -182,11 +182,11 @@ export type { PaperKeyUse } from './features/recovery/api.ts';
 export type { PossibleIds, SearchHit, SearchQuery, SearchResult } from './features/search/api.ts';
 export { SEARCH_HITS } from './features/search/limits.ts';
 export type {
-  GuestDeletion,
-  GuestFolderView,
-  GuestPage,
-  GuestRow,
-  GuestVersion,
+  OnDemandDeletion,
+  OnDemandFolderView,
+  OnDemandPage,
+  OnDemandRow,
+  OnDemandVersion,
 } from './features/shared-folders/api.ts';
 export { loadAccount } from './identity/account.ts';
 export { percentDecoded, possibleSecrets } from './identity/link-secrets.ts';

@@ -6,7 +6,7 @@ import { type IncomingMessage, request } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { securityHeaders } from '@rockpool/cli';
 import type { ActionResult, FileOffer, FileSource } from '@rockpool/client-core';
-import { Guest } from '@rockpool/client-core/remote';
+import { EngineClient } from '@rockpool/client-core/remote';
 import { fileOf, MemoryStore, twoInAPool, VirtualTime } from '@rockpool/client-core/testing';
 import {
   AGENT_STOPS,
@@ -50,18 +50,18 @@ async function start(t: Test, store = new MemoryStore()) {
   };
   const connect = async (secret: string, headers: Record<string, string> = { origin }) => {
     const socket = new WebSocket(`ws://${host}/agent`, [WINDOW_SUBPROTOCOL, secret], { headers });
-    const guest = guestOn(socket);
+    const guest = onDemandDeviceOn(socket);
     await once(socket, 'open');
     return { socket, guest, welcome: (await guest.call('welcome', [])) as Welcome };
   };
   return { server, clock, origin, port, hostname, token, get, connect };
 }
 
-function guestOn(socket: WebSocket): Guest {
+function onDemandDeviceOn(socket: WebSocket): EngineClient {
   const listen = (receive: (packet: never) => void) =>
     void socket.on('message', (data: Buffer) => receive(decodePacket(data) as never));
   const post = (packet: never) => socket.send(encodePacket(packet));
-  return new Guest({ post, listen, close: () => socket.close() } as never, () => {});
+  return new EngineClient({ post, listen, close: () => socket.close() } as never, () => {});
 }
 
 /** Lets the simulated time pass while real sockets work. */

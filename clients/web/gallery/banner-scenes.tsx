@@ -130,7 +130,7 @@ export function bannerScenes(others: Scenes): Scenes {
     onlyHereInList: onlyHere,
     storageFull: like('conversation', { me: { storageExcessBytes: 1e9 } }),
     folderChanges: like('conversation', {
-      pool: { guestFolders: [{ ...FOLDER, waiting: 1, waitsIn: 'here' }] },
+      pool: { onDemandFolders: [{ ...FOLDER, waiting: 1, waitsIn: 'here' }] },
     }),
     servers: like('moved'),
     borrowed: like('borrowed'),
@@ -148,7 +148,7 @@ export function bannerScenes(others: Scenes): Scenes {
     notifications: plain,
     forgetful: plain,
     newFolder: like('conversation', {
-      pool: { guestFolders: [{ ...FOLDER, waitsIn: 'mailbox' }] },
+      pool: { onDemandFolders: [{ ...FOLDER, waitsIn: 'mailbox' }] },
     }),
     waitsForKey: like('mailbox-key'),
     backup: like('backup-full'),

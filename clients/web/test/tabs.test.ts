@@ -81,12 +81,12 @@ function openTab(t: Test, options: Partial<TabOptions<FakeEngine>> = {}) {
   return { tab, rockpool: tab.rockpool, engines, states, becomes };
 }
 
-async function engineTabAndGuest(t: Test, guestOptions: Partial<TabOptions<FakeEngine>> = {}) {
+async function engineTabAndClient(t: Test, clientOptions: Partial<TabOptions<FakeEngine>> = {}) {
   const deps = openTab(t);
   await deps.becomes('host');
-  const guest = openTab(t, guestOptions);
-  await guest.becomes('guest');
-  return { deps, guest, engine: deps.engines[0] as FakeEngine };
+  const client = openTab(t, clientOptions);
+  await client.becomes('guest');
+  return { deps, guest: client, engine: deps.engines[0] as FakeEngine };
 }
 
 t.test('only a tab without the engine runs a timer', async (t) => {
@@ -107,104 +107,104 @@ t.test('only a tab without the engine runs a timer', async (t) => {
 });
 
 t.test('a second tab uses the engine of the first', async (t) => {
-  const { deps, guest, engine } = await engineTabAndGuest(t);
-  const { pools } = guest.rockpool.view();
-  t.same(await guest.rockpool.sendText('a', 'hello'), { ok: true, value: {} });
-  t.match(guest.rockpool.view().notices, [{ text: 'hello' }], 'the effect is in its view');
-  t.equal(guest.rockpool.view().pools, pools, 'unchanged parts are the same objects');
-  t.same(guest.engines, []);
-  t.same(guest.rockpool.view().arrival, { kind: 'none' }, 'the link of the host stays there');
+  const { deps, guest: client, engine } = await engineTabAndClient(t);
+  const { pools } = client.rockpool.view();
+  t.same(await client.rockpool.sendText('a', 'hello'), { ok: true, value: {} });
+  t.match(client.rockpool.view().notices, [{ text: 'hello' }], 'the effect is in its view');
+  t.equal(client.rockpool.view().pools, pools, 'unchanged parts are the same objects');
+  t.same(client.engines, []);
+  t.same(client.rockpool.view().arrival, { kind: 'none' }, 'the link of the host stays there');
   t.equal(deps.rockpool.view(), engine.rockpool.view());
   const read = async (from: number, length: number) =>
     Uint8Array.of(7, 8, 9).slice(from, from + length);
-  const offered = await guest.rockpool.offerFile('a', { name: '', size: 3, mediaType: '', read });
+  const offered = await client.rockpool.offerFile('a', { name: '', size: 3, mediaType: '', read });
   t.same(offered, { ok: true, value: Uint8Array.of(8, 9) }, 'the host reads a file of the guest');
 });
 
 t.test('the pools of all tabs count as seen, until a tab closes', async (t) => {
-  const { deps, guest, engine } = await engineTabAndGuest(t);
+  const { deps, guest: client, engine } = await engineTabAndClient(t);
   deps.rockpool.setActivePool('a');
-  guest.rockpool.setActivePool('b', [], ['b']);
+  client.rockpool.setActivePool('b', [], ['b']);
   await until(() => deps.tab.seenPools().length === 2);
   t.same(engine.calls.at(-1), ['setActivePool', 'b', ['a', 'b'], ['b']]);
-  guest.tab.close();
+  client.tab.close();
   await until(() => deps.tab.seenPools().length === 1);
   t.same(engine.calls.at(-1), ['setActivePool', 'a', ['a'], []]);
 });
 
 t.test('when the host closes, a guest goes on with the same API', async (t) => {
-  const { deps, guest, engine } = await engineTabAndGuest(t);
-  guest.rockpool.setActivePool('a');
-  const unanswered = guest.rockpool.sendText('a', 'never answered');
+  const { deps, guest: client, engine } = await engineTabAndClient(t);
+  client.rockpool.setActivePool('a');
+  const unanswered = client.rockpool.sendText('a', 'never answered');
   await until(() => engine.calls.some(([name]) => name === 'sendText'));
   deps.tab.close();
   t.same(await unanswered, GONE, 'an action with an unknown outcome fails, and is not repeated');
-  await guest.rockpool.sendText('a', 'next');
-  t.same(guest.engines[0]?.calls, [
+  await client.rockpool.sendText('a', 'next');
+  t.same(client.engines[0]?.calls, [
     ['setActivePool', 'a', ['a'], []],
     ['sendText', 'next'],
   ]);
-  t.same(new Set(guest.states.map(({ kind }) => kind)), new Set(['ready']), 'the screen stays');
+  t.same(new Set(client.states.map(({ kind }) => kind)), new Set(['ready']), 'the screen stays');
 });
 
 t.test(
   'a text with an id is sent by the next host, if the first closes before its answer',
   async (t) => {
-    const { deps, guest, engine } = await engineTabAndGuest(t);
-    void guest.rockpool.sendText('a', 'never answered', { sendId: 'id' });
+    const { deps, guest: client, engine } = await engineTabAndClient(t);
+    void client.rockpool.sendText('a', 'never answered', { sendId: 'id' });
     await until(() => engine.calls.some(([name]) => name === 'sendText'));
     deps.tab.close();
-    await until(() => guest.engines[0]?.calls.some(([name]) => name === 'sendText') === true);
-    t.same(guest.engines[0]?.calls.at(-1), ['sendText', 'never answered']);
+    await until(() => client.engines[0]?.calls.some(([name]) => name === 'sendText') === true);
+    t.same(client.engines[0]?.calls.at(-1), ['sendText', 'never answered']);
   },
 );
 
 t.test(
   'an unsent file is stored by the next host, if the first closes before its answer',
   async (t) => {
-    const { deps, guest, engine } = await engineTabAndGuest(t);
+    const { deps, guest: client, engine } = await engineTabAndClient(t);
     const isAsked = (it = engine) => it.calls.some(([name]) => name === 'keepOutgoing');
-    const failed = guest.rockpool.keepOutgoing('a', 'key', Uint8Array.of(1));
+    const failed = client.rockpool.keepOutgoing('a', 'key', Uint8Array.of(1));
     await until(isAsked);
     deps.tab.close();
-    await Promise.race([failed, until(() => guest.engines.some(isAsked))]);
-    t.same(guest.engines[0]?.calls.at(-1), ['keepOutgoing', 'key']);
+    await Promise.race([failed, until(() => client.engines.some(isAsked))]);
+    t.same(client.engines[0]?.calls.at(-1), ['keepOutgoing', 'key']);
   },
 );
 
 for (const options of [{ whisperTo: 'ben', sendId: 'id' }, { once: true }]) {
   t.test('a file that is being read when the host closes is offered by the next one', async (t) => {
-    const { deps, guest, engine } = await engineTabAndGuest(t);
+    const { deps, guest: client, engine } = await engineTabAndClient(t);
     const content = Promise.withResolvers<Uint8Array>();
     const file = { name: '', size: 1, mediaType: '', read: () => content.promise };
-    const offered = guest.rockpool.offerFile('a', file, options);
+    const offered = client.rockpool.offerFile('a', file, options);
     await until(() => engine.calls.some(([name]) => name === 'offerFile'));
     deps.tab.close();
     content.resolve(Uint8Array.of(1));
     t.match(await offered, { ok: true });
-    t.same(guest.engines[0]?.calls.at(-1), ['offerFile', options]);
+    t.same(client.engines[0]?.calls.at(-1), ['offerFile', options]);
   });
 }
 
 t.test('a guest takes over for an action that asks for a passkey', async (t) => {
-  const { deps, guest, engine } = await engineTabAndGuest(t);
-  t.match(await guest.rockpool.createPasskey(), { ok: true });
-  t.same(guest.engines[0]?.calls.at(-1), ['createPasskey']);
+  const { deps, guest: client, engine } = await engineTabAndClient(t);
+  t.match(await client.rockpool.createPasskey(), { ok: true });
+  t.same(client.engines[0]?.calls.at(-1), ['createPasskey']);
   await deps.becomes('guest');
   t.equal(engine.isStopped, true);
   await deps.rockpool.sendText('a', 'from the former host');
-  t.same(guest.engines[0]?.calls.at(-1), ['sendText', 'from the former host']);
+  t.same(client.engines[0]?.calls.at(-1), ['sendText', 'from the former host']);
 });
 
 t.test('a guest that has missed a change joins again', async (t) => {
-  const { guest, engine } = await engineTabAndGuest(t, { isVisible: () => true });
+  const { guest: client, engine } = await engineTabAndClient(t, { isVisible: () => true });
   const restore = t.intercept(BroadcastChannel.prototype, 'postMessage', {
     value: () => {},
   }).restore;
   engine.publish({ notices: [{ id: 1, tone: 'info', text: 'lost' }] });
   restore();
-  await until(() => guest.rockpool.view().notices.length === 1);
-  t.same(guest.engines, []);
+  await until(() => client.rockpool.view().notices.length === 1);
+  t.same(client.engines, []);
 });
 
 t.test('only a visible tab takes over from a silent one', async (t) => {
@@ -245,32 +245,32 @@ t.test('an older tab waits for a newer one that is slow to start', async (t) => 
 t.test('a tab does not use a host of another protocol', async (t) => {
   const release = Promise.withResolvers<void>();
   void navigator.locks.request(ENGINE_LOCK, () => release.promise);
-  const guest = openTab(t);
+  const client = openTab(t);
   const channel = new BroadcastChannel(TAB_CHANNEL);
   const deps = { term: 't', build: 'two', loadedMs: Number.MAX_VALUE, state: 'open' };
   channel.postMessage({ type: 'host', protocol: 99, ...deps });
-  await guest.becomes('outdated');
+  await client.becomes('outdated');
   channel.close();
   release.resolve();
-  t.same(guest.engines, []);
+  t.same(client.engines, []);
 });
 
 t.test('a locked host, or one whose data is being changed, has no guests', async (t) => {
-  const { deps, guest } = await engineTabAndGuest(t);
+  const { deps, guest: client } = await engineTabAndClient(t);
   await deps.rockpool.stop();
-  await guest.becomes('elsewhere');
+  await client.becomes('elsewhere');
   const start = async (stayAlone: () => void) => {
     stayAlone();
     return new FakeEngine();
   };
   const locked = openTab(t, { start, takesOver: true });
   await Promise.all([locked.becomes('host'), deps.becomes('elsewhere')]);
-  t.equal(guest.states.at(-1)?.kind, 'elsewhere');
+  t.equal(client.states.at(-1)?.kind, 'elsewhere');
   locked.tab.close();
   const reloaded = openTab(t, { start });
   await reloaded.becomes('host');
-  await guest.tab.takeOver();
-  t.match(guest.states.slice(-2), [{ kind: 'opening' }, { kind: 'ready' }]);
+  await client.tab.takeOver();
+  t.match(client.states.slice(-2), [{ kind: 'opening' }, { kind: 'ready' }]);
 });
 
 t.test('an engine that loses the lock while it starts is stopped', async (t) => {

@@ -397,7 +397,10 @@ await club.visit(fay, async ({ openPool }) => {
   });
 });
 await club.visit(eve, async (e) => {
-  const [folder, file] = [e.pool.guestFolders?.[0]?.id ?? '', fileOf('waiting', Uint8Array.of(7))];
+  const [folder, file] = [
+    e.pool.onDemandFolders?.[0]?.id ?? '',
+    fileOf('waiting', Uint8Array.of(7)),
+  ];
   await e.succeeds(e.rockpool.addToFolder(club.poolId, folder, '', file));
 });
 const folderRows = new (await ofAgent('shared-folders/rows')).Rows(eve.store, 'folder');

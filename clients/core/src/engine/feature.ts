@@ -27,7 +27,7 @@ export interface ActionRules {
    * tab first takes the engine over, because browsers ask for a passkey only in the tab in front, or because the action reads a
    * whole archive; a window cannot, so it does not offer the action. `own`: each tab has its own form of it.
    */
-  readonly guest?: 'forwarded' | 'sent' | 'idempotent' | 'here' | 'own';
+  readonly remote?: 'forwarded' | 'sent' | 'idempotent' | 'here' | 'own';
   /** It waits for earlier actions with `inTurn`. Later ones wait for it too, unless it has `afterOthers`. */
   readonly order?: 'inTurn' | 'afterOthers';
   /** It writes no record, so it also runs while a forked chain stops the pool. */
@@ -69,7 +69,7 @@ export function inPool<Signature extends (poolId: Id, ...args: never[]) => Acted
 export function atOnce<Signature extends AnyFunction>(
   rules: ActionRules = {},
 ): Action<Signature, 'atOnce'> {
-  return { guest: 'sent', ...rules, on: 'atOnce' };
+  return { remote: 'sent', ...rules, on: 'atOnce' };
 }
 
 /** Also offers an action on the agent's control socket and in its library. */

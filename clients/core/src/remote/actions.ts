@@ -19,8 +19,8 @@ export type ActionName = Exclude<keyof Declared, 'transfers'>;
 
 /** Where each action runs for a guest; `ActionRules.guest` explains the values. */
 export const ACTIONS = Object.fromEntries(
-  [...DECLARED].flatMap(([name, { guest = 'forwarded' }]) =>
-    guest === 'own' ? [] : [[name, guest]],
+  [...DECLARED].flatMap(([name, { remote = 'forwarded' }]) =>
+    remote === 'own' ? [] : [[name, remote]],
   ),
 ) as Readonly<Record<ActionName, 'forwarded' | 'sent' | 'idempotent' | 'here'>>;
 

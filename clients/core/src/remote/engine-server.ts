@@ -16,7 +16,7 @@ type Served = Pick<Rockpool, 'view' | 'subscribe' | 'transfers' | 'setActivePool
 export class EngineServer implements Backend {
   readonly #rockpool: Served;
   /** Each guest, with the view that it has got so far. */
-  readonly #guests = new Map<Rpc, Shown | undefined>();
+  readonly #clients = new Map<Rpc, Shown | undefined>();
   /** The pool that each visible page shows; the newest choice last. The host's own page has no `Rpc`. */
   readonly #seen = new Map<Rpc | undefined, { poolId: Id; isScrolled: boolean }>();
   readonly #unsubscribe: () => void;
@@ -38,9 +38,9 @@ export class EngineServer implements Backend {
     return this.#rockpool.transfers();
   }
 
-  call(name: Parameters<Backend['call']>[0], args: readonly unknown[], guest?: Rpc): unknown {
+  call(name: Parameters<Backend['call']>[0], args: readonly unknown[], client?: Rpc): unknown {
     if (name !== 'setActivePool') return (this.#rockpool[name] as Callable)(...args);
-    return this.#setSeen(guest, args[0] as Id | undefined, args[1] === true);
+    return this.#setSeen(client, args[0] as Id | undefined, args[1] === true);
   }
 
   seenPools(): readonly Id[] {
@@ -55,24 +55,24 @@ export class EngineServer implements Backend {
       (...args: unknown[]) => this.call(action, args, rpc),
     ]);
     const rpc: Rpc = new Rpc(channel, { ...Object.fromEntries(offered), ...own });
-    this.#guests.set(rpc, undefined);
+    this.#clients.set(rpc, undefined);
     this.#sendChanges();
     return () => {
       rpc.close();
-      if (this.#guests.delete(rpc)) this.#setSeen(rpc, undefined);
+      if (this.#clients.delete(rpc)) this.#setSeen(rpc, undefined);
     };
   }
 
   close(): void {
     this.#unsubscribe();
-    for (const rpc of this.#guests.keys()) rpc.close();
-    this.#guests.clear();
+    for (const rpc of this.#clients.keys()) rpc.close();
+    this.#clients.clear();
   }
 
   /** `isScrolled`: the page says which entries it shows. */
-  #setSeen(guest: Rpc | undefined, poolId: Id | undefined, isScrolled = false): void {
-    this.#seen.delete(guest);
-    if (poolId !== undefined) this.#seen.set(guest, { poolId, isScrolled });
+  #setSeen(client: Rpc | undefined, poolId: Id | undefined, isScrolled = false): void {
+    this.#seen.delete(client);
+    if (poolId !== undefined) this.#seen.set(client, { poolId, isScrolled });
     const seen = this.seenPools();
     const scrolled = [...this.#seen.values()].filter((it) => it.isScrolled).map((it) => it.poolId);
     this.#rockpool.setActivePool(seen.at(-1), seen, scrolled);
@@ -80,13 +80,13 @@ export class EngineServer implements Backend {
 
   #sendChanges(): void {
     const view = this.view();
-    if (view === undefined || this.#guests.size === 0) return;
+    if (view === undefined || this.#clients.size === 0) return;
     // An opened link and a pairing concern only the tab in which they began.
     const { linking: _pairing, ...shared } = view;
     const shown = { view: { ...shared, arrival: NO_ARRIVAL }, transfers: this.transfers() };
-    for (const [rpc, before] of this.#guests) {
+    for (const [rpc, before] of this.#clients) {
       const patch = patchBetween(before, shown);
-      this.#guests.set(rpc, shown);
+      this.#clients.set(rpc, shown);
       // The call fails if the guest has gone. The code that has admitted the guest then removes it.
       if (patch !== undefined) rpc.call('show', patch).catch(() => {});
     }

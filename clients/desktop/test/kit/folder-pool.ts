@@ -74,7 +74,7 @@ export class Member {
 
   /** The folder as a guest sees it. */
   get shown() {
-    return this.client.view.pools[0]?.guestFolders?.[0];
+    return this.client.view.pools[0]?.onDemandFolders?.[0];
   }
 
   /** The bytes of all files that its engine stores. */
@@ -167,11 +167,11 @@ export class Member {
   }
 
   /** Resolves when the mailbox has all its batches for guests. */
-  async leavesForGuests(): Promise<void> {
+  async uploadsForOnDemandDevices(): Promise<void> {
     await this.#pool.during(this.folder.scanNow());
     const { parcels } = required(this.folders.mailOf(this.client.pool.id));
     await this.#pool.until('all is left for guests', () => {
-      const all = parcels.forGuests(this.folder.settings.id);
+      const all = parcels.forOnDemandDevices(this.folder.settings.id);
       const uploaded = all.filter((it) => !parcels.isOwn(it) || parcels.isUploaded(it));
       const named = new Set(uploaded.flatMap(({ batches }) => batches));
       // A file that has just been written is read only after the scan.

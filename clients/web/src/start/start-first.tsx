@@ -1,6 +1,6 @@
 // Starts the page as the window of a first start, where no engine runs yet.
 
-import type { Guest } from '@rockpool/client-core/remote';
+import type { EngineClient } from '@rockpool/client-core/remote';
 import type { FirstStartStep } from '@rockpool/client-core/window';
 import { PairingStep } from '../features/account/pair-this-device.tsx';
 import { FirstStart } from '../features/window/first-start.tsx';
@@ -9,7 +9,7 @@ import type { PageState } from './page.tsx';
 
 /** Resolves to true if the page goes on to the agent's window, and to false if `rockpool open` has ended before. */
 export function startFirst(
-  { guest, closed }: { readonly guest: Guest; readonly closed: Promise<unknown> },
+  { guest, closed }: { readonly guest: EngineClient; readonly closed: Promise<unknown> },
   show: (state: PageState) => void,
 ): Promise<boolean> {
   const answer = (text: string) =>

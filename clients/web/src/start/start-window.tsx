@@ -36,7 +36,8 @@ export async function startWindow(show: (state: PageState) => void): Promise<voi
   const interrupted = { ok: false, error: ownError(t, 'interrupted') } as const;
   const askAgent = (async (...asked: unknown[]) =>
     // A call is rejected only if the connection has ended.
-    (await connection?.guest.call('ask', asked).catch(() => undefined)) ?? interrupted) as AskAgent;
+    (await connection?.client.call('ask', asked).catch(() => undefined)) ??
+    interrupted) as AskAgent;
   const api = new WindowRockpool(askAgent, {
     interrupted,
     notHere: { ok: false, error: ownError(t, 'notHere') },
@@ -44,8 +45,8 @@ export async function startWindow(show: (state: PageState) => void): Promise<voi
   let connection: AgentConnection | undefined;
   let isRemoved = false;
   const update = () => {
-    api.update(connection?.guest);
-    const view = connection?.guest.view();
+    api.update(connection?.client);
+    const view = connection?.client.view();
     isRemoved ||= view?.server.isDeviceUnknown === true || view?.me?.isRemoved === true;
   };
   const admission = firstAdmission();
@@ -58,7 +59,7 @@ export async function startWindow(show: (state: PageState) => void): Promise<voi
     return (await startFirst(connection, show)) ? undefined : end('stopped');
   }
   const storage = new AgentValues(welcome.values, () => dispatchEvent(new Event('storage')));
-  storage.connect(connection.guest);
+  storage.connect(connection.client);
   setPageStorage(storage);
   setPublicOrigin(welcome.origin);
   await keepLanguage(storage);
@@ -81,7 +82,7 @@ export async function startWindow(show: (state: PageState) => void): Promise<voi
       await new Promise((resolve) => setTimeout(resolve, RECONNECT_DELAY_MS));
       connection = await connectToAgent(welcome, update);
     }
-    if (connection !== undefined) storage.connect(connection.guest);
+    if (connection !== undefined) storage.connect(connection.client);
     update();
   }
   if (isSignedOut) return end('signedOut');

@@ -55,23 +55,23 @@ export const account = {
      */
     shutOutDevice: onDevice<
       (deviceId: Id, passkeyId?: Id, otherIds?: readonly Id[], paperKey?: string) => Acted
-    >({ guest: 'here', order: 'inTurn' }),
+    >({ remote: 'here', order: 'inTurn' }),
     /** Asks for a passkey, and shuts out what `Me.leftOpen` is about. */
-    completeRemovals: onDevice<(paperKey?: string) => Acted>({ guest: 'here', order: 'inTurn' }),
+    completeRemovals: onDevice<(paperKey?: string) => Acted>({ remote: 'here', order: 'inTurn' }),
     /** Makes a passkey in a place that has none of this account. If the person's things are saved, a second prompt lets it open them. */
-    createPasskey: onDevice<() => Acted<NewPasskey>>({ guest: 'here', order: 'inTurn' }),
+    createPasskey: onDevice<() => Acted<NewPasskey>>({ remote: 'here', order: 'inTurn' }),
     /** Asks for a passkey that the account has. Call it after a new click, because some browsers allow one prompt per click. */
     addPasskey: onDevice<(passkey: NewPasskey, paperKey?: string) => Acted>({
-      guest: 'here',
+      remote: 'here',
       order: 'inTurn',
     }),
     removePasskey: onDevice<(passkeyId: Id, paperKey?: string) => Acted>({
-      guest: 'here',
+      remote: 'here',
       order: 'inTurn',
     }),
     /** Leaves all pools and ends the account for good. What this person wrote stays with the others. Asks for a passkey. */
     closeAccount: onDevice<(paperKey?: string) => Acted>({
-      guest: 'here',
+      remote: 'here',
       order: 'inTurn',
       opensAllPools: true,
     }),

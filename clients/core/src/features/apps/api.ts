@@ -59,6 +59,6 @@ export const apps = {
       (poolId: Id, options: ProgramPassOptions) => Acted<AppPassView & { readonly line: string }>
     >({ isNotForOwnPool: true }),
     /** Succeeds once a node has stored the end. After a failure, this device goes on trying. */
-    endAppPass: onDevice<(id: Id) => Acted>({ guest: 'idempotent' }),
+    endAppPass: onDevice<(id: Id) => Acted>({ remote: 'idempotent' }),
   },
 } as const;

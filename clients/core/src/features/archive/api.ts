@@ -71,10 +71,10 @@ export const archive = {
   errors: ERRORS,
   actions: {
     /** Everything that this person has in their pools, to be written to a folder or ZIP file. */
-    exportPools: onDevice<() => Acted<Export>>({ guest: 'here', opensAllPools: true }),
+    exportPools: onDevice<() => Acted<Export>>({ remote: 'here', opensAllPools: true }),
     /** Adds what is missing here from an export of this person or another member. */
     importPools: onDevice<
       (files: readonly ArchivedFile[], onProgress?: (bytes: number) => void) => Acted<ImportReport>
-    >({ guest: 'here', opensAllPools: true }),
+    >({ remote: 'here', opensAllPools: true }),
   },
 } as const;

@@ -91,7 +91,7 @@ export const chats = {
      * The member learns of a new chat with its first message.
      */
     startChat: inPool<(poolId: Id, userId: Id) => Acted<{ readonly poolId: Id }>>({
-      guest: 'idempotent',
+      remote: 'idempotent',
       isNotForOwnPool: true,
       order: 'inTurn',
     }),

@@ -140,7 +140,7 @@ function poolPlugin(
     whispersInUse: () => list.chats().flatMap((chat) => uncopiedIn(engine, chat, openPool.id)),
     onShown: (entryIds) => {
       const chat = list.of(openPool.id);
-      for (const [poolId, ids] of chat ? guestsOf(chat) : [])
+      for (const [poolId, ids] of chat ? foreignEntriesOf(chat) : [])
         markRead(engine, poolId, entryIds === 'all' ? ids : entryIds);
     },
   };
@@ -170,7 +170,7 @@ async function startChat(
 }
 
 /** The other pools that store messages of the chat, each with the ids of those messages. */
-function guestsOf({ threads, others }: Chat) {
+function foreignEntriesOf({ threads, others }: Chat) {
   const whispered = threads.map((it) => [it.poolId, it.messages] as const);
   const replaced = others.map(({ openPool }) => [openPool.id, openPool.view().entries] as const);
   return [...whispered, ...replaced].map(
@@ -180,7 +180,7 @@ function guestsOf({ threads, others }: Chat) {
 
 /** The pool that stores this entry of the chat, unless that is the chat's own. */
 function sourceOf(chat: Chat, entryId: unknown): Id | undefined {
-  return guestsOf(chat).find(([, ids]) => ids.includes(entryId as Id))?.[0];
+  return foreignEntriesOf(chat).find(([, ids]) => ids.includes(entryId as Id))?.[0];
 }
 
 function optionsOf({ args }: ActionCall): SendOptions {

@@ -41,7 +41,7 @@ export interface Facts {
 
 type Source = Pick<PoolView, 'unreadRuns' | 'mailbox' | 'unpushed'>;
 /** Messages that a chat shows, with the pool that stores them. */
-type Guests = readonly (readonly [source: Source, entries: readonly Entry[]])[];
+type ForeignEntries = readonly (readonly [source: Source, entries: readonly Entry[]])[];
 
 export class ShownChats {
   /** The last views by pool id, so that unchanged parts keep their identity. */
@@ -156,7 +156,7 @@ export class ShownChats {
     const { userId } = facts.partner;
     const whispered = threads
       .filter(({ messages }) => messages.length > 0)
-      .map(({ poolId, messages }): Guests[number] => {
+      .map(({ poolId, messages }): ForeignEntries[number] => {
         const source = pools.get(poolId);
         // In an open chat the partner is a member, so its own `ignored` hides them.
         const isBlocked = state !== 'open' && source?.ignored[userId]?.how === 'blocked';
@@ -164,7 +164,7 @@ export class ShownChats {
         return [source ?? {}, wanted.map((it) => this.#whispers.shown(it, threads, 'chat'))];
       });
     const replaced = replaces.flatMap((id) => pools.get(id) ?? []);
-    const guests: Guests = [
+    const foreign: ForeignEntries = [
       ...whispered,
       ...replaced.map((it) => [it, it.entries.filter(isTextOrFile)] as const),
     ];
@@ -177,7 +177,7 @@ export class ShownChats {
       picture: _picture,
       hasInventedName: _isInvented,
       ...merged
-    } = withGuests(withSureStatuses(pool, facts, pools), guests);
+    } = withForeignEntries(withSureStatuses(pool, facts, pools), foreign);
     const awaitsFirst =
       state === 'starting' &&
       facts.invites.some((it) => it.kind === 'chat' && !it.whisper.mine) &&
@@ -244,12 +244,15 @@ function loadedFromMs({ hasOlder, entries }: PoolView): number {
   return hasOlder ? (entries[0]?.timeMs ?? 0) : 0;
 }
 
-function withGuests(pool: PoolView, guests: Guests): PoolView {
+function withForeignEntries(pool: PoolView, foreign: ForeignEntries): PoolView {
   const own = pool.entries.filter(({ kind }) => kind !== 'joined');
-  const added = guests.flatMap(([, entries]) => entries);
+  const added = foreign.flatMap(([, entries]) => entries);
   const fromMs = loadedFromMs(pool);
-  const views = [pool, ...guests.map(([source]) => source)];
-  const unread = guests.reduce((sum, [it, entries]) => sum + countUnread(it, entries), pool.unread);
+  const views = [pool, ...foreign.map(([source]) => source)];
+  const unread = foreign.reduce(
+    (sum, [it, entries]) => sum + countUnread(it, entries),
+    pool.unread,
+  );
   const mailboxes = views.flatMap(({ mailbox }) => mailbox ?? []);
   const unpushed = views.flatMap((it) => it.unpushed ?? []);
   return {

@@ -8,7 +8,7 @@ import { atOnce, inPool, onDevice } from '../../engine/feature.ts';
 import type { SendOptions } from '../../pool/write-message.ts';
 import type { Id } from '../../view/entries.ts';
 
-const IDEMPOTENT = { guest: 'idempotent' } as const;
+const IDEMPOTENT = { remote: 'idempotent' } as const;
 
 export interface StorageUse {
   /** Of all files here, without originals that are read in place. */
@@ -216,6 +216,6 @@ export const files = {
         (bytes: number, poolId?: Id, withSent?: boolean) => Acted<{ readonly freedBytes: number }>
       >(),
     /** The newest files that the person's devices have sent and received, the newest first. */
-    transfers: atOnce<() => readonly Transfer[]>({ guest: 'own', otherwise: () => [] }),
+    transfers: atOnce<() => readonly Transfer[]>({ remote: 'own', otherwise: () => [] }),
   },
 } as const;

@@ -38,13 +38,13 @@ export const recovery = {
      * Returns the text of a new paper key, with which the person comes back without a passkey. It is stored nowhere, and
      * works only after `addPaperKey` or `createPaperAccount`. It first finishes an account whose making was interrupted.
      */
-    createPaperKey: onDevice<() => Acted<string>>({ guest: 'here' }),
+    createPaperKey: onDevice<() => Acted<string>>({ remote: 'here' }),
     /**
      * Does what `createAccount` does, without a passkey. Call it once the person has the text of `createPaperKey` on paper. After a
      * failure it can be called again with the same text.
      */
     createPaperAccount: onDevice<(text: string, name?: string, isRestorable?: boolean) => Acted>({
-      guest: 'here',
+      remote: 'here',
       order: 'inTurn',
     }),
     /**
@@ -52,10 +52,10 @@ export const recovery = {
      * `former` one is given.
      */
     addPaperKey: onDevice<(text: string, former?: string) => Acted>({
-      guest: 'here',
+      remote: 'here',
       order: 'inTurn',
     }),
-    removePaperKey: onDevice<() => Acted>({ guest: 'here', order: 'inTurn' }),
+    removePaperKey: onDevice<() => Acted>({ remote: 'here', order: 'inTurn' }),
     /**
      * Signs in on this device with what a person typed from their paper. With `makesPasskey`, the account also gets a new
      * passkey. After DEVICE_LIMIT it has that already, and `removedIds` names the devices to remove first.
@@ -63,7 +63,7 @@ export const recovery = {
     recoverAccount: onDevice<
       (typed: string, makesPasskey: boolean, removedIds?: readonly Id[]) => Acted
     >({
-      guest: 'here',
+      remote: 'here',
       order: 'inTurn',
     }),
     /** Finds what was added to the account with the paper key after this time, and after this device was added. */
@@ -73,7 +73,7 @@ export const recovery = {
      * `text`, the same link does what `addPaperKey` does.
      */
     undoPaperKeyUse: onDevice<(afterMs: number, text?: string, former?: string) => Acted>({
-      guest: 'here',
+      remote: 'here',
       order: 'inTurn',
     }),
   },

@@ -87,7 +87,7 @@ export const restore = {
      * Has the servers keep the person's keys, notes and settings, sealed. Turning it on asks for a passkey, which opens them from
      * then on, and also opens what is there already. It stays on after RESTORE_NO_SECRET, for the paper key and pairing.
      */
-    setRestorable: onDevice<(isOn: boolean) => Acted>({ guest: 'here' }),
+    setRestorable: onDevice<(isOn: boolean) => Acted>({ remote: 'here' }),
     /** Opens what the servers keep, on a device whose passkey could not. */
     restoreWithPaperKey: onDevice<(text: string) => Acted>(),
   },

@@ -4,9 +4,9 @@ import { failuresOf } from '../../base/result.ts';
 import type { FileSource } from '../../blocks/files/file-source.ts';
 import { type Acted, inPool } from '../../engine/feature.ts';
 import type { Id } from '../../view/entries.ts';
-import type { IfTaken } from './folder-index/guest-changes.ts';
+import type { IfTaken } from './folder-index/on-demand-changes.ts';
 
-export interface GuestFolderView {
+export interface OnDemandFolderView {
   readonly id: Id;
   readonly name: string;
   /** A computer that has it is online. */
@@ -35,7 +35,7 @@ export interface EndedFolder {
   readonly untilMs: number;
 }
 
-export interface GuestListing {
+export interface OnDemandListing {
   /** The directory. With `words`, the whole folder is searched instead. */
   readonly path?: string;
   readonly words?: string;
@@ -45,7 +45,7 @@ export interface GuestListing {
   readonly count: number;
 }
 
-export interface GuestRow {
+export interface OnDemandRow {
   readonly path: string;
   readonly kind: 'folder' | 'file' | 'link';
   /** For a directory, this and the next two are about all files below it. */
@@ -62,8 +62,8 @@ export interface GuestRow {
   readonly isAway?: true;
 }
 
-export interface GuestPage {
-  readonly rows: readonly GuestRow[];
+export interface OnDemandPage {
+  readonly rows: readonly OnDemandRow[];
   readonly total: number;
   /** Whether `path` is a directory of the folder. */
   readonly isDirectory: boolean;
@@ -81,14 +81,14 @@ export interface GuestPage {
 }
 
 /** What a file was before it was replaced. */
-export interface GuestVersion {
+export interface OnDemandVersion {
   readonly hash: string;
   readonly size: number;
   readonly modifiedMs: number;
 }
 
 /** A file, or a directory that went as a whole. */
-export interface GuestDeletion extends GuestRow {
+export interface OnDemandDeletion extends OnDemandRow {
   /** 0 if it is not known. */
   readonly deletedMs: number;
 }
@@ -98,7 +98,7 @@ declare module '../../view/pool.ts' {
     /** The names of the pool's shared folders; omitted if there is none, and on a device that can join them. */
     readonly sharedFolders?: readonly string[];
     /** The same folders. */
-    readonly guestFolders?: readonly GuestFolderView[];
+    readonly onDemandFolders?: readonly OnDemandFolderView[];
     /** Only those that this person can bring back; omitted if there is none. */
     readonly endedFolders?: readonly EndedFolder[];
   }
@@ -168,7 +168,7 @@ export const sharedFolders = {
     /** Off, a folder without a computer ends. On, it comes back. */
     setFolderBackup: inPool<(poolId: Id, folder: Id, isOn: boolean) => Acted>(),
     /** Answers at once with what this device knows, and follows the folder from then on. */
-    listFolder: inPool<(poolId: Id, folder: Id, listing: GuestListing) => Acted<GuestPage>>({
+    listFolder: inPool<(poolId: Id, folder: Id, listing: OnDemandListing) => Acted<OnDemandPage>>({
       isLocal: true,
     }),
     /**
@@ -201,11 +201,11 @@ export const sharedFolders = {
     deleteInFolder: inPool<(poolId: Id, folder: Id, path: string) => Acted>(),
     /** The newest deletions that can be undone now or, with `path`, only that one. */
     listDeletedInFolder: inPool<
-      (poolId: Id, folder: Id, path?: string) => Acted<readonly GuestDeletion[]>
+      (poolId: Id, folder: Id, path?: string) => Acted<readonly OnDemandDeletion[]>
     >({ isLocal: true }),
     /** The earlier versions of a file that the backup has, the newest first. */
     listFolderVersions: inPool<
-      (poolId: Id, folder: Id, path: string) => Acted<readonly GuestVersion[]>
+      (poolId: Id, folder: Id, path: string) => Acted<readonly OnDemandVersion[]>
     >({ isLocal: true }),
     /** The version that it replaces becomes an earlier one. */
     restoreFolderVersion: inPool<(poolId: Id, folder: Id, path: string, hash: string) => Acted>(),

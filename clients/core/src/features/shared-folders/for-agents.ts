@@ -38,8 +38,13 @@ export {
   withCounter,
 } from './folder-index/version-vector.ts';
 export type { Computer } from './folder-records.ts';
-export { type ComputerConnection, GuestIndex } from './guest/guest-index.ts';
-export { BATCHES_AT_ONCE_MAX, FOR_GUESTS, IN_BACKUP, MANIFEST_BYTES_MAX } from './limits.ts';
+export {
+  BATCHES_AT_ONCE_MAX,
+  FOR_ON_DEMAND_DEVICES,
+  IN_BACKUP,
+  MANIFEST_BYTES_MAX,
+} from './limits.ts';
+export { type ComputerConnection, OnDemandIndex } from './on-demand/on-demand-index.ts';
 export { LINE_BYTES, type ParcelContent, packedBytesOf } from './parcel-file.ts';
 export type { Parcel } from './parcels.ts';
 export type { FolderMail } from './shared-folders.ts';

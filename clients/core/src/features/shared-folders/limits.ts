@@ -8,12 +8,12 @@ export const SILENCE_MS = 20_000;
 export const BATCHES_AT_ONCE_MAX = 32;
 
 /** A guest lists at most this many versions of one folder. Each takes about 550 bytes of memory. */
-export const GUEST_VERSIONS_MAX = 300_000;
+export const ON_DEMAND_VERSIONS_MAX = 300_000;
 /** A guest remembers the last versions of this many deleted paths of one folder, and lists this many deletions. */
 export const DELETED_KEPT_MAX = 20_000;
 export const DELETIONS_LISTED_MAX = 50;
 /** How many computers of a folder a guest connects to. More than one, because a computer may lack a file. */
-export const GUEST_COMPUTERS_MAX = 3;
+export const ON_DEMAND_COMPUTERS_MAX = 3;
 /** The first and the longest pause before a guest asks again for batches that it could not get. */
 export const LIST_AGAIN_MS = { first: 2_000, longest: 60_000 };
 /** How long a guest's read of a file waits for a connection to a computer that is online. */
@@ -30,7 +30,7 @@ export const WITHDRAWALS = { atOnce: 100, pauseMs: 3_000 };
  * parcels in a row, each waits for `pauseMs`. A parcel is renewed after `lifeShare` of its time in the mailbox, because the computer may
  * be off for long. A guest's read waits for them for `waitMs`.
  */
-export const FOR_GUESTS = {
+export const FOR_ON_DEMAND_DEVICES = {
   listBytes: 8 * 2 ** 20,
   fileBytes: 4 * 2 ** 20,
   contentBytes: 16 * 2 ** 20,

@@ -14,7 +14,7 @@ import type { RecordReader } from '../../records/readers.ts';
 import type { PoolView } from '../../view/pool.ts';
 import { bytesOf } from './file-chunks.ts';
 import type { FolderRecords } from './folder-records.ts';
-import { FOR_GUESTS, PARCEL_LIFE_SHARE } from './limits.ts';
+import { FOR_ON_DEMAND_DEVICES, PARCEL_LIFE_SHARE } from './limits.ts';
 import { type ParcelContent, packParcel, unpackParcel } from './parcel-file.ts';
 
 const DAY_MS = 86_400_000;
@@ -50,7 +50,7 @@ export class Parcels implements RecordReader {
   readonly #openPool: OpenPool;
   readonly #records: FolderRecords;
   readonly #changed: () => void;
-  isGuest = false;
+  isOnDemand = false;
   /** [FOLD-26] Whether a computer (hex) gets a guest's parcel from the backup. */
   isCovered: (parcel: Parcel) => boolean = () => false;
   /** By the id (hex) of their record. A parcel is in `#ready` once its stored receipts are read. */
@@ -74,19 +74,21 @@ export class Parcels implements RecordReader {
   }
 
   /** [FOLD-22] The newest first. */
-  forGuests(folder: string): readonly Parcel[] {
+  forOnDemandDevices(folder: string): readonly Parcel[] {
     const found = this.all(folder).filter(({ to }) => to?.length === 0);
     const senders = found.length > 0 ? this.#records.computersOf(folder) : [];
     const isFromComputer = ({ device }: Parcel) =>
       senders.some((it) => it.device === this.#openPool.members.newestId(device));
-    return found.filter((it) => isFromComputer(it) && it.size <= FOR_GUESTS.bytesMax).reverse();
+    return found
+      .filter((it) => isFromComputer(it) && it.size <= FOR_ON_DEMAND_DEVICES.bytesMax)
+      .reverse();
   }
 
   isOwn({ device, to, root, size }: Parcel): boolean {
     const { members, deviceId, authors, userId, deps } = this.#openPool;
     if (members.newestId(device) === deviceId) return true;
     // A sign-in after months gives a device an id that has no link to its former one. A guest has the file of no other guest's parcel.
-    const mayBeOwn = this.isGuest && to === undefined && authors.userOf(device) === userId;
+    const mayBeOwn = this.isOnDemand && to === undefined && authors.userOf(device) === userId;
     return mayBeOwn && deps.swarm.file(fileId(root, size))?.complete === true;
   }
 

@@ -10,7 +10,7 @@ import { failed, type sharedFolders } from './api.ts';
 import { BackupParcels } from './backup/backup-parcels.ts';
 import type { BackupDeps } from './backup/copy.ts';
 import { FolderRecords } from './folder-records.ts';
-import { Guest } from './guest/guest.ts';
+import { OnDemandFolders } from './on-demand/on-demand-folders.ts';
 import { Parcels } from './parcels.ts';
 
 /** What an agent's folders use of a pool beside their topic. */
@@ -21,7 +21,7 @@ export interface FolderMail extends BackupDeps {
   /** The pool's mailbox takes files of up to this size now. Undefined if it is off. */
   fileBytesMax(): number | undefined;
   /** The members' devices (hex) that cannot keep a directory. */
-  guests(): readonly string[];
+  onDemandDevices(): readonly string[];
   mailbox(): MailboxFacts;
 }
 
@@ -48,7 +48,8 @@ export function start(engine: FeatureContext): DevicePluginOf<typeof sharedFolde
   // A topic has one listener, and in an agent that is the code that keeps the folders.
   const { topics }: PlatformWithTopics = engine.platform;
   return {
-    pool: (openPool) => (topics?.['folders'] ? forAgent(engine, openPool) : new Guest(openPool)),
+    pool: (openPool) =>
+      topics?.['folders'] ? forAgent(engine, openPool) : new OnDemandFolders(openPool),
   };
 }
 
@@ -79,7 +80,7 @@ function forAgent(engine: FeatureContext, openPool: OpenPool): PoolPluginOf<type
     if (!openPool.view().mailbox?.isOn) return undefined;
     return offer && offer.usedPercent < MAILBOX_USED_PERCENT_MAX ? offer.fileBytesMax : 0;
   };
-  const guests = () =>
+  const onDemandDevices = () =>
     [...openPool.members.all().values()].flatMap(({ devices }) =>
       [...devices].flatMap(([id, { kind }]) => (kind === 'browser' || kind === 'phone' ? id : [])),
     );
@@ -91,7 +92,7 @@ function forAgent(engine: FeatureContext, openPool: OpenPool): PoolPluginOf<type
     parcels,
     backup,
     fileBytesMax,
-    guests,
+    onDemandDevices,
     mailbox,
   };
   const onChanged = platform.onFolderMail?.(mail);

@@ -57,7 +57,7 @@ export const signIn = {
      * `isRestorable` does what `setRestorable` does, in the same prompt.
      */
     createAccount: onDevice<(name?: string, isRestorable?: boolean) => Acted>({
-      guest: 'here',
+      remote: 'here',
       order: 'inTurn',
     }),
     /**
@@ -66,7 +66,7 @@ export const signIn = {
      * After DEVICE_LIMIT, `removedIds` names the devices to remove first, which takes a second prompt.
      */
     signIn: onDevice<(lifeMs?: number, removedIds?: readonly Id[]) => Acted>({
-      guest: 'here',
+      remote: 'here',
       order: 'inTurn',
     }),
     /** Joins a pool with this device's account: that of the link with which the page was opened, or with this fragment. */
@@ -79,16 +79,16 @@ export const signIn = {
      * For a device without an account: shows a code (`view.linking`) until a device of the person's account
      * adds this one. Resolves when that has succeeded, failed, timed out or been cancelled.
      */
-    linkThisDevice: onDevice<() => Acted>({ guest: 'here', order: 'afterOthers' }),
+    linkThisDevice: onDevice<() => Acted>({ remote: 'here', order: 'afterOthers' }),
     /**
      * For a device of the account: adds the new device that shows `code`, or, without `code`, the one whose QR
      * code opened this page. Resolves when that has succeeded, failed, timed out or been cancelled.
      */
-    addDevice: onDevice<(code?: string) => Acted>({ guest: 'here', order: 'afterOthers' }),
+    addDevice: onDevice<(code?: string) => Acted>({ remote: 'here', order: 'afterOthers' }),
     /** Says whether both screens show the same six digits. `false` cancels on both devices. */
     answerDigits: atOnce<(same: boolean) => void>(),
     cancelLinking: atOnce<() => void>(),
     /** The servers and other devices accept this device no more. The caller then deletes what is stored here. */
-    signOut: onDevice<() => Acted>({ guest: 'here', order: 'inTurn' }),
+    signOut: onDevice<() => Acted>({ remote: 'here', order: 'inTurn' }),
   },
 } as const;

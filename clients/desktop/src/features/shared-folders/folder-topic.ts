@@ -6,7 +6,12 @@ import type {
   ProgramTopicDeps,
   TransferLimitPort,
 } from '@rockpool/client-core';
-import { type FolderMail, GuestIndex, isWriter, signedBatch } from '@rockpool/client-core/folders';
+import {
+  type FolderMail,
+  isWriter,
+  OnDemandIndex,
+  signedBatch,
+} from '@rockpool/client-core/folders';
 import { type Bytes, encodeCbor, toHex } from '@rockpool/protocol';
 import {
   type FolderDefinition,
@@ -35,7 +40,7 @@ export class FolderTopic implements ProgramTopic, FolderPool {
   /** Set right after the topic is made. */
   mail: FolderMail | undefined;
   /** The folder that the person thinks of joining. */
-  #preview: { readonly index: GuestIndex; readonly end: NodeJS.Timeout } | undefined;
+  #preview: { readonly index: OnDemandIndex; readonly end: NodeJS.Timeout } | undefined;
   readonly #onChanged: () => void;
   readonly #joined: () => readonly Folder[];
   readonly #folders = new Map<string, Folder>();
@@ -107,10 +112,10 @@ export class FolderTopic implements ProgramTopic, FolderPool {
   }
 
   /** Lists a folder that this device has not joined, as a guest does. That ends a while after the last call. */
-  preview(id: string, definition: FolderDefinition): GuestIndex {
+  preview(id: string, definition: FolderDefinition): OnDemandIndex {
     if (this.#preview?.index.id !== id) this.#endPreview();
     this.#preview ??= {
-      index: new GuestIndex(id, definition, { topic: this.deps, after }),
+      index: new OnDemandIndex(id, definition, { topic: this.deps, after }),
       end: setTimeout(() => this.#endPreview(), LISTED_PAST_KEPT_MS).unref(),
     };
     const { index, end } = this.#preview;

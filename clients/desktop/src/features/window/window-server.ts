@@ -5,7 +5,7 @@ import { EngineServer } from '@rockpool/client-core/remote';
 import type { RequestHandler } from '../../agent/control-server.ts';
 import { PageServer, type PageServerOptions } from './page-server.ts';
 import { PageValues } from './page-values.ts';
-import { serveWindow } from './window-guest.ts';
+import { serveWindow } from './window-client.ts';
 
 export interface WindowServerOptions extends Omit<PageServerOptions, 'admit'> {
   readonly rockpool: Rockpool;

@@ -31,8 +31,8 @@ export interface FoundFile {
 export function useFoundFiles(pools: readonly PoolView[], words: string): readonly FoundFile[] {
   const { rockpool, askAgent } = useServices();
   const joined = useFolders()?.filter(({ here }) => here) ?? [];
-  const folders = pools.flatMap(({ id: poolId, guestFolders = [] }) => [
-    ...guestFolders.map(({ id, name, revision }) => ({ poolId, id, name, revision })),
+  const folders = pools.flatMap(({ id: poolId, onDemandFolders = [] }) => [
+    ...onDemandFolders.map(({ id, name, revision }) => ({ poolId, id, name, revision })),
     ...joined.filter((it) => it.poolId === poolId).map(({ id, name }) => ({ poolId, id, name })),
   ]);
   // The text keeps its identity while the view changes elsewhere.

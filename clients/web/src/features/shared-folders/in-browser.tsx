@@ -12,13 +12,13 @@ import { facts } from './words.ts';
 import './shared-folders.css';
 
 export const FoldersDialog = dialogOnUse(
-  async () => (await import('./guest/guest-dialog.tsx')).GuestDialog,
+  async () => (await import('./guest/on-demand-dialog.tsx')).OnDemandDialog,
 );
 
 const open = (id: string) => openDialog(`shared-folders/${id}`);
 
 export function Section({ pool }: PoolProps) {
-  const { guestFolders: folders, chat } = pool;
+  const { onDemandFolders: folders, chat } = pool;
   if (folders === undefined && chat !== undefined) return null;
   return (
     <section>

@@ -1,6 +1,6 @@
 // Storage for an agent's window: file contents, drafts and small settings are kept by the agent instead of the browser.
 
-import type { Guest } from '@rockpool/client-core/remote';
+import type { EngineClient } from '@rockpool/client-core/remote';
 import { WINDOW_FILES_PATH } from '@rockpool/client-core/window';
 import { logged } from '../log.ts';
 import type { BrowserBlobs } from './blobs.ts';
@@ -39,7 +39,7 @@ export class AgentValues implements PageStorage {
    * earlier.
    */
   readonly #unsaved = new Map<string, Change>();
-  #agent: Pick<Guest, 'call'> | undefined;
+  #agent: Pick<EngineClient, 'call'> | undefined;
 
   constructor(first: Values, onChangedElsewhere: () => void) {
     this.#values = new Map(Object.entries(first));
@@ -47,7 +47,7 @@ export class AgentValues implements PageStorage {
   }
 
   /** Call this with each new connection to the agent. */
-  connect(agent: Pick<Guest, 'call'>): void {
+  connect(agent: Pick<EngineClient, 'call'>): void {
     this.#agent = agent;
     const onAll = (all: Values) => {
       const keys = new Set([...this.#values.keys(), ...Object.keys(all)]);

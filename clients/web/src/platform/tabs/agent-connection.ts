@@ -1,6 +1,6 @@
 // Connects a window to the agent that has served it.
 
-import { type Channel, Guest } from '@rockpool/client-core/remote';
+import { type Channel, EngineClient } from '@rockpool/client-core/remote';
 import {
   decodePacket,
   encodePacket,
@@ -22,7 +22,7 @@ export interface Admission {
 }
 
 export interface AgentConnection {
-  readonly guest: Guest;
+  readonly client: EngineClient;
   readonly welcome: Welcome;
   /** Resolves to the code with which the socket was closed. */
   readonly closed: Promise<number>;
@@ -48,23 +48,23 @@ export async function connectToAgent(
     key,
   ]);
   socket.binaryType = 'arraybuffer';
-  const guest = new Guest(channelOf(socket), onChange);
+  const client = new EngineClient(channelOf(socket), onChange);
   const closed = new Promise<number>((resolve) => {
     socket.onclose = ({ code }) => {
-      guest.close();
+      client.close();
       resolve(code);
     };
   });
   await Promise.race([closed, new Promise((resolve) => socket.addEventListener('open', resolve))]);
-  const welcome = (await guest.call('welcome', []).catch(logged('The agent did not answer.'))) as
+  const welcome = (await client.call('welcome', []).catch(logged('The agent did not answer.'))) as
     | Welcome
     | undefined;
   if (welcome === undefined || (proof !== undefined && welcome.proof !== proof)) {
-    guest.close();
+    client.close();
     return undefined;
   }
   sessionStorage.setItem(ADMISSION, JSON.stringify({ key: welcome.key, proof: welcome.proof }));
-  return { guest, welcome, closed };
+  return { client, welcome, closed };
 }
 
 function channelOf(socket: WebSocket): Channel {

@@ -1,7 +1,7 @@
 // The host and its guests as tabs. Each link is a broadcast channel of its own, and a Web Lock shows that its guest exists.
 
 import type { Rockpool } from '@rockpool/client-core';
-import { type Channel, EngineServer, Guest } from '@rockpool/client-core/remote';
+import { type Channel, EngineClient, EngineServer } from '@rockpool/client-core/remote';
 
 export interface SharedEngine {
   readonly rockpool: Rockpool;
@@ -25,7 +25,7 @@ export class EngineTab extends EngineServer {
   }
 }
 
-export interface GuestOptions {
+export interface ClientOptions {
   /** This is the id from the host's announcement. */
   readonly term: string;
   readonly locks: Locks;
@@ -37,12 +37,12 @@ export interface GuestOptions {
 /** The link counts as broken after this many checks without a view, because the request to join or the first view may be lost. */
 const CHECKS_WITHOUT_VIEW_MAX = 8;
 
-export class GuestTab extends Guest {
+export class ClientTab extends EngineClient {
   readonly term: string;
   readonly #closed = Promise.withResolvers<void>();
   #checksWithoutView = 0;
 
-  constructor({ term, locks, join, onChange }: GuestOptions) {
+  constructor({ term, locks, join, onChange }: ClientOptions) {
     const name = `rockpool-guest/${crypto.randomUUID()}`;
     super(channelNamed(name), onChange);
     this.term = term;

@@ -5,7 +5,7 @@ import type { ActionResult, Id, Rockpool } from '@rockpool/client-core';
 import { TAB_PROTOCOL } from '@rockpool/client-core/remote';
 import { logged } from '../log.ts';
 import { type Announcement, ENGINE_LOCK, TAB_CHANNEL, type TabMessage } from './messages.ts';
-import { EngineTab, GuestTab, type SharedEngine } from './tab-links.ts';
+import { ClientTab, EngineTab, type SharedEngine } from './tab-links.ts';
 import { TabRockpool } from './tab-rockpool.ts';
 
 /** A visible guest asks this often whether the host still answers. */
@@ -59,11 +59,11 @@ interface Term<Engine> {
 export class Tab<Engine extends TabEngine> {
   readonly #options: TabOptions<Engine>;
   readonly #channel = new BroadcastChannel(TAB_CHANNEL);
-  readonly #api: TabRockpool<EngineTab | GuestTab>;
+  readonly #api: TabRockpool<EngineTab | ClientTab>;
   /** Runs unless this tab is the host. */
   #timer: ReturnType<typeof setInterval> | undefined;
   #state: TabState<Engine> = { kind: 'opening' };
-  #backend: EngineTab | GuestTab | undefined;
+  #backend: EngineTab | ClientTab | undefined;
   #term: Term<Engine> | undefined;
   /** Set while this tab waits in line for the lock. */
   #waiting: AbortController | undefined;
@@ -232,12 +232,12 @@ export class Tab<Engine extends TabEngine> {
     // Taking over would only end this page, with its attached files, and a new build is slow to start.
     if (this.#hasMetNewerBuild) this.#unansweredMax = UNANSWERED_MAX_AT_MOST;
     if (engineTab.protocol !== TAB_PROTOCOL) return void this.#end({ kind: 'outdated' });
-    const guest = this.#backend;
-    if (guest instanceof GuestTab && guest.term === engineTab.term && guest.check()) return;
+    const client = this.#backend;
+    if (client instanceof ClientTab && client.term === engineTab.term && client.check()) return;
     const join = (link: string) => this.#post({ type: 'join', term: engineTab.term, link });
     const onChange = () => this.#update();
     const isOpen = engineTab.state === 'open';
-    this.#use(isOpen ? new GuestTab({ term: engineTab.term, locks, join, onChange }) : undefined);
+    this.#use(isOpen ? new ClientTab({ term: engineTab.term, locks, join, onChange }) : undefined);
   }
 
   #startWatching(): void {
@@ -266,7 +266,7 @@ export class Tab<Engine extends TabEngine> {
     this.#post({ type: 'host', protocol: TAB_PROTOCOL, term, build, loadedMs, state });
   }
 
-  #use(backend: EngineTab | GuestTab | undefined): void {
+  #use(backend: EngineTab | ClientTab | undefined): void {
     this.#backend?.close();
     this.#backend = backend;
     this.#update();

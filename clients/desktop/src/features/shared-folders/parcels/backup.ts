@@ -155,8 +155,10 @@ class UploadSlot {
     const uploads = (device: string) => device === topic.self || !mail.parcels.isAway(device);
     const on = computers().filter((it) => it.writes && uploads(it.device));
     const [first] = on.toSorted((a, b) => a.number - b.number);
-    const ofGuests = mail.parcels.all(folder.settings.id).filter(({ to }) => to === undefined);
-    const offered = new Set(ofGuests.flatMap(({ batches }) => batches));
+    const ofOnDemandDevices = mail.parcels
+      .all(folder.settings.id)
+      .filter(({ to }) => to === undefined);
+    const offered = new Set(ofOnDemandDevices.flatMap(({ batches }) => batches));
     return ids.filter((id) => {
       const author = topic.describe(folder.context.ledger.batches.authorOf(id) ?? '').id;
       const isKept = offered.has(id) || on.some(({ device }) => device === author);

@@ -2,7 +2,7 @@
 
 import type { Log } from '@rockpool/client-core';
 import { ComputerBackup } from './backup.ts';
-import { GuestParcelSender } from './for-guests.ts';
+import { OnDemandParcelSender } from './on-demand-sender.ts';
 import { ParcelReceiver } from './receiver.ts';
 import { ParcelSender, type ParcelsDeps } from './sender.ts';
 
@@ -10,7 +10,7 @@ export class ParcelExchange {
   readonly sender: ParcelSender;
   readonly receiver: ParcelReceiver;
   readonly backup: ComputerBackup;
-  readonly #forGuests: GuestParcelSender;
+  readonly #forOnDemandDevices: OnDemandParcelSender;
   readonly #deps: ParcelsDeps;
   readonly #log: Log;
   #isRunning = false;
@@ -24,7 +24,7 @@ export class ParcelExchange {
     deps.folder.context.backup = this.backup;
     this.sender = new ParcelSender(deps, this.backup);
     this.receiver = new ParcelReceiver(deps);
-    this.#forGuests = new GuestParcelSender(deps, this.backup);
+    this.#forOnDemandDevices = new OnDemandParcelSender(deps, this.backup);
   }
 
   /** Called after each turn of the folder, and whenever the pool may have changed. */
@@ -38,13 +38,13 @@ export class ParcelExchange {
 
   /** Whether a parcel is being packed, or guests still wait for one. */
   get isBusy(): boolean {
-    return this.#isRunning || this.#forGuests.isSending;
+    return this.#isRunning || this.#forOnDemandDevices.isSending;
   }
 
   /** What waits for a pause goes now. */
   hurry(): void {
     this.sender.pace.hurry();
-    this.#forGuests.pace.hurry();
+    this.#forOnDemandDevices.pace.hurry();
     if (this.backup.isOn) this.backup.endPause();
   }
 
@@ -77,7 +77,7 @@ export class ParcelExchange {
         await this.receiver.receive();
         await this.backup.keepOutranked();
         await this.sender.send();
-        await this.#forGuests.send();
+        await this.#forOnDemandDevices.send();
       }
     } catch (cause) {
       // Most often a file has changed while it was packed, and its next batch is on the way.

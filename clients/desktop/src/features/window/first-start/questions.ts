@@ -6,7 +6,7 @@ import type { FirstStartStep, Welcome } from '@rockpool/client-core/window';
 import type { WebSocket } from 'ws';
 import { URL_CHARACTERS_MAX } from '../../../agent/request.ts';
 import type { Admission } from '../admissions.ts';
-import { channelOf } from '../window-guest.ts';
+import { channelOf } from '../window-client.ts';
 
 /** A page that reloads is back within this time. */
 const RETURN_MS = 5_000;

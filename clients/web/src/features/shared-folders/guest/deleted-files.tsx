@@ -1,6 +1,6 @@
 // Brings deleted files back. Only what the engine has found the content of is offered.
 
-import type { ActionResult, GuestDeletion } from '@rockpool/client-core';
+import type { ActionResult, OnDemandDeletion } from '@rockpool/client-core';
 import { File, Folder } from 'lucide-react';
 import { useEffect, useState } from 'react';
 import { useServices } from '../../../platform/services.ts';
@@ -11,12 +11,12 @@ import { bytesInWords } from '../../../ui/words.ts';
 import { Lead, List, Outcome, Row } from '../parts.tsx';
 import { t as common } from '../texts.ts';
 import { facts, nameOf, parentOf, whenInWords } from '../words.ts';
-import type { Guest } from './guest-screens.tsx';
+import type { OpenFolder } from './on-demand-screens.tsx';
 import { t } from './texts.ts';
 
-function useDeleted({ pool, folder }: Guest, path?: string) {
+function useDeleted({ pool, folder }: OpenFolder, path?: string) {
   const { rockpool } = useServices();
-  const [read, setRead] = useState<ActionResult<readonly GuestDeletion[]>>();
+  const [read, setRead] = useState<ActionResult<readonly OnDemandDeletion[]>>();
   const [outcome, setOutcome] = useState<string>();
   const { busy, error, run } = useAction();
   const version = `${folder.revision} ${folder.isOnline}`;
@@ -37,7 +37,7 @@ function useDeleted({ pool, folder }: Guest, path?: string) {
 }
 
 /** Follows a deletion on this device. */
-export function Undo(props: Guest & { readonly path: string }) {
+export function Undo(props: OpenFolder & { readonly path: string }) {
   const { path } = props;
   const { read, outcome, busy, failure, restore } = useDeleted(props, path);
   if (outcome !== undefined) return <Outcome text={outcome} />;
@@ -56,7 +56,7 @@ export function Undo(props: Guest & { readonly path: string }) {
   );
 }
 
-export function RecentlyDeleted(props: Guest) {
+export function RecentlyDeleted(props: OpenFolder) {
   const { read, outcome, busy, failure, restore } = useDeleted(props);
   const page = read?.ok ? { rows: read.value, total: read.value.length } : undefined;
   const listed = { page, error: read?.ok === false ? read.error : undefined, showMore: undefined };

@@ -1,6 +1,6 @@
 // Brings back what a file was before it was replaced. Nothing is shown for a file of which the backup has no earlier version.
 
-import type { GuestVersion } from '@rockpool/client-core';
+import type { OnDemandVersion } from '@rockpool/client-core';
 import { Clock } from 'lucide-react';
 import { useEffect, useState } from 'react';
 import { useServices } from '../../../platform/services.ts';
@@ -11,12 +11,12 @@ import { bytesInWords } from '../../../ui/words.ts';
 import { Outcome, Row } from '../parts.tsx';
 import { t as common } from '../texts.ts';
 import { whenInWords } from '../words.ts';
-import type { Guest } from './guest-screens.tsx';
+import type { OpenFolder } from './on-demand-screens.tsx';
 import { t } from './texts.ts';
 
-export function EarlierVersions({ pool, folder, path }: Guest & { readonly path: string }) {
+export function EarlierVersions({ pool, folder, path }: OpenFolder & { readonly path: string }) {
   const { rockpool } = useServices();
-  const [versions, setVersions] = useState<readonly GuestVersion[]>([]);
+  const [versions, setVersions] = useState<readonly OnDemandVersion[]>([]);
   const [outcome, setOutcome] = useState<string>();
   const { busy, error, run } = useAction();
   const { revision } = folder;

@@ -1,13 +1,13 @@
 // How a folder stands on a guest. "Up to date" is said only of one in the backup, because a computer may itself lack changes.
 
-import type { GuestPage } from '@rockpool/client-core';
+import type { OnDemandPage } from '@rockpool/client-core';
 import { CircleCheck, RefreshCw } from 'lucide-react';
 import { Note } from '../parts.tsx';
 import { t as common } from '../texts.ts';
-import type { Guest } from './guest-screens.tsx';
+import type { OpenFolder } from './on-demand-screens.tsx';
 import { t } from './texts.ts';
 
-type Props = Guest & { readonly page: GuestPage; readonly isAdding: boolean };
+type Props = OpenFolder & { readonly page: OnDemandPage; readonly isAdding: boolean };
 
 export function FolderState(props: Props) {
   return props.folder.isBackedUp ? <InBackup {...props} /> : <OnComputers {...props} />;

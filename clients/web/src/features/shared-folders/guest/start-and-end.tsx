@@ -14,10 +14,10 @@ import { Step } from '../../../ui/step.tsx';
 import { Switch } from '../../../ui/switch.tsx';
 import { useAction } from '../../../ui/use-action.ts';
 import { keptOf } from '../../mailbox/kept-on-server.ts';
-import { knownFolder } from '../guest-banner.tsx';
+import { knownFolder } from '../on-demand-banner.tsx';
 import { Lead } from '../parts.tsx';
 import { t as common } from '../texts.ts';
-import { type Guest, NameForm } from './guest-screens.tsx';
+import { NameForm, type OpenFolder } from './on-demand-screens.tsx';
 import { t } from './texts.ts';
 
 const NAME_BYTES_MAX = 100;
@@ -72,7 +72,7 @@ export function StartDialog(props: { readonly pool: PoolView; readonly onClose: 
 }
 
 export function End(
-  props: Guest & { readonly onCancel: () => void; readonly onEnded: () => void },
+  props: OpenFolder & { readonly onCancel: () => void; readonly onEnded: () => void },
 ) {
   const { pool, folder } = props;
   const { rockpool } = useServices();

@@ -4,7 +4,7 @@ import type { Backend, Shown } from './actions.ts';
 import { applyPatch, type Patch } from './patch.ts';
 import { Rpc, type RpcChannel } from './rpc.ts';
 
-export class Guest implements Backend {
+export class EngineClient implements Backend {
   readonly rpc: Rpc;
   #shown: Shown | undefined;
 

@@ -16,11 +16,11 @@ import type { FileSource } from '../../../blocks/files/file-source.ts';
 import type { Acted } from '../../../engine/feature.ts';
 import {
   failed,
-  type GuestDeletion,
-  type GuestListing,
-  type GuestPage,
-  type GuestRow,
-  type GuestVersion,
+  type OnDemandDeletion,
+  type OnDemandListing,
+  type OnDemandPage,
+  type OnDemandRow,
+  type OnDemandVersion,
 } from '../api.ts';
 import { decoded, inBatches, signedBatch } from '../batch-rules.ts';
 import { originOf } from '../conflict-origin.ts';
@@ -35,14 +35,6 @@ import type { Deletion } from '../folder-index/deleted-files.ts';
 import { linkedIn, linkOf } from '../folder-index/file-links.ts';
 import { overruling, type Version } from '../folder-index/folder-index.ts';
 import {
-  adding,
-  deleting,
-  type IfTaken,
-  makingDirectory,
-  renaming,
-  returnOf,
-} from '../folder-index/guest-changes.ts';
-import {
   childrenIn,
   inListOrder,
   listed,
@@ -50,18 +42,26 @@ import {
   totalOf,
   versionsIn,
 } from '../folder-index/listing.ts';
+import {
+  adding,
+  deleting,
+  type IfTaken,
+  makingDirectory,
+  renaming,
+  returnOf,
+} from '../folder-index/on-demand-changes.ts';
 import { isLitter, nameOf } from '../folder-index/paths.ts';
 import {
   CONNECTION_WAIT_MS,
   DELETIONS_LISTED_MAX,
-  FOR_GUESTS,
+  FOR_ON_DEMAND_DEVICES,
   MANIFEST_BYTES_MAX,
 } from '../limits.ts';
 import type { ParcelContent } from '../parcel-file.ts';
 import type { Parcel } from '../parcels.ts';
 import { ChunkMissing, type GetChunk, hashed, readerOf } from './file-content.ts';
-import { GuestBackup, type GuestDeps } from './guest-backup.ts';
-import { GuestIndex } from './guest-index.ts';
+import { OnDemandBackup, type OnDemandDeps } from './on-demand-backup.ts';
+import { OnDemandIndex } from './on-demand-index.ts';
 import { UploadedParcels } from './uploaded-parcels.ts';
 
 const REFUSALS = {
@@ -74,11 +74,11 @@ const POLL_MS = 100;
 
 type Carried = Pick<ParcelContent, 'files' | 'get'>;
 
-export class GuestFolder {
-  readonly guest: GuestIndex;
+export class OnDemandFolder {
+  readonly index: OnDemandIndex;
   readonly uploaded: UploadedParcels;
-  readonly backup: GuestBackup;
-  readonly #deps: GuestDeps;
+  readonly backup: OnDemandBackup;
+  readonly #deps: OnDemandDeps;
   /** Each change must see the one before, or two files could get one name. */
   readonly #changes = new SerialQueue();
   /** Deleted files of which a computer has sent a part. */
@@ -87,10 +87,10 @@ export class GuestFolder {
   /** The index and the backup in which `keepOutranked` has last looked. */
   #searched: readonly [revision: number, there: object] | undefined;
 
-  private constructor(deps: GuestDeps, id: string, definition: FolderDefinition) {
+  private constructor(deps: OnDemandDeps, id: string, definition: FolderDefinition) {
     const { openPool, topic } = deps;
     this.#deps = deps;
-    this.guest = new GuestIndex(id, definition, {
+    this.index = new OnDemandIndex(id, definition, {
       topic: topic.deps,
       after: (delayMs, run) => openPool.scope.after(delayMs, run),
       onBatch: (batch, bytes) =>
@@ -100,29 +100,29 @@ export class GuestFolder {
         ),
       onChanged: openPool.changed,
     });
-    this.uploaded = new UploadedParcels(this.guest, topic, deps.parcels);
-    this.backup = new GuestBackup(deps, this.guest);
+    this.uploaded = new UploadedParcels(this.index, topic, deps.parcels);
+    this.backup = new OnDemandBackup(deps, this.index);
   }
 
-  static async open(deps: GuestDeps, id: string, definition: FolderDefinition) {
+  static async open(deps: OnDemandDeps, id: string, definition: FolderDefinition) {
     const { openPool, topic, parcels } = deps;
-    const folder = new GuestFolder(deps, id, definition);
+    const folder = new OnDemandFolder(deps, id, definition);
     const prefix = rowKeys.folderBatches(openPool.ref[1], id);
     for (const [key, bytes] of await openPool.deps.platform.store.list(prefix))
-      folder.guest.add(bytes, decoded(bytes).changes, key.slice(prefix.length));
+      folder.index.add(bytes, decoded(bytes).changes, key.slice(prefix.length));
     // The page may have stopped between a parcel and the rows of its batches.
     for (const parcel of folder.#waiting()) {
       for (const bytes of (await parcels.open(parcel))?.batches ?? [])
-        folder.guest.add(bytes, decoded(bytes).changes);
+        folder.index.add(bytes, decoded(bytes).changes);
     }
     await folder.backup.stored.load();
-    topic.open(folder.guest);
+    topic.open(folder.index);
     return folder;
   }
 
   /** A connected computer has named all its files, or all of the backup is read. */
   get isCurrent(): boolean {
-    return this.guest.isCurrent || (this.backup.isOn && this.backup.reading === 'done');
+    return this.index.isCurrent || (this.backup.isOn && this.backup.reading === 'done');
   }
 
   /**
@@ -130,17 +130,17 @@ export class GuestFolder {
    * would hide the versions that exist.
    */
   get isOutlived(): boolean {
-    const [{ guest, backup }, { records, parcels }] = [this, this.#deps];
-    if (!backup.isOn || backup.reading !== 'done' || guest.isPartial) return false;
-    if (!guest.isCurrent && records.computersOf(guest.id).length > 0) return false;
-    const own = parcels.all(guest.id).filter((it) => parcels.isOwn(it));
+    const [{ index, backup }, { records, parcels }] = [this, this.#deps];
+    if (!backup.isOn || backup.reading !== 'done' || index.isPartial) return false;
+    if (!index.isCurrent && records.computersOf(index.id).length > 0) return false;
+    const own = parcels.all(index.id).filter((it) => parcels.isOwn(it));
     const [sent, there] = [new Set(own.flatMap(({ batches }) => batches)), backup.stored.items()];
-    return guest.unlisted().some((id) => !there.has(id) && !sent.has(id));
+    return index.unlisted().some((id) => !there.has(id) && !sent.has(id));
   }
 
   close(): void {
     this.backup.close();
-    this.guest.follow(undefined);
+    this.index.follow(undefined);
   }
 
   get #isReadingBackup(): boolean {
@@ -150,7 +150,7 @@ export class GuestFolder {
 
   /** [FOLD-25] While no computer is on, nobody else gives a name to a file that has lost against another one. */
   async keepOutranked(): Promise<void> {
-    const [{ topic, openPool }, { id, index, revision }] = [this.#deps, this.guest];
+    const [{ topic, openPool }, { id, index, revision }] = [this.#deps, this.index];
     if (!this.backup.isOn || this.backup.reading !== 'done' || topic.computersOf(id).length > 0)
       return;
     const there = this.backup.stored.items();
@@ -178,11 +178,11 @@ export class GuestFolder {
     if (await this.uploaded.read()) this.#deps.openPool.changed();
   }
 
-  list({ path = '', words = '', link, count }: GuestListing): GuestPage {
-    const [{ index }, saved] = [this.guest, this.backup.state()];
+  list({ path = '', words = '', link, count }: OnDemandListing): OnDemandPage {
+    const [{ index }, saved] = [this.index, this.backup.state()];
     const isCurrent = this.isCurrent && !this.isOutlived;
     const isPartial =
-      this.guest.isPartial ||
+      this.index.isPartial ||
       (!isCurrent && (this.uploaded.isPartial || saved?.reading === 'missing'));
     const top = childrenIn(index, '');
     const found = () =>
@@ -193,9 +193,9 @@ export class GuestFolder {
     const [waiting, there] = [this.#waitingBatches(), this.backup.stored.items()];
     const isLacked = ({ size, data, batch }: Version) =>
       size > 0 && !there.has(data) && !waiting.has(batch);
-    const isAlone = !isFetching && this.#deps.topic.computersOf(this.guest.id).length === 0;
+    const isAlone = !isFetching && this.#deps.topic.computersOf(this.index.id).length === 0;
     const uploaded = this.uploaded.contents();
-    const marked = (plain: GuestRow): GuestRow => {
+    const marked = (plain: OnDemandRow): OnDemandRow => {
       const [version] = index.versions(plain.path);
       const row = version && plain.kind !== 'folder' ? { ...plain, ...factsOf(version) } : plain;
       if (version && waiting.has(version.batch)) return { ...row, isWaiting: true };
@@ -216,7 +216,7 @@ export class GuestFolder {
   }
 
   async openFile(path: string, isEarlier = false): Acted<FileSource> {
-    const newest = this.guest.index.target(path);
+    const newest = this.index.index.target(path);
     if (newest?.kind !== 'file') return failed('FOLDER_PATH_UNKNOWN');
     const file = isEarlier ? await this.#savedBefore(newest) : newest;
     if (file === undefined) return failed('FOLDER_FILE_AWAY');
@@ -242,7 +242,7 @@ export class GuestFolder {
     const { data, get } = await hashed(platform.crypto, source);
     const timeMs = Math.max(0, Math.floor(modifiedMs ?? session.nowMs()));
     const content = { kind: 'file', size, data, isExecutable: false, modifiedMs: timeMs } as const;
-    const { index } = this.guest;
+    const { index } = this.index;
     // A file from an earlier visit may have been deleted since, and one that the backup lacks may be lost with its computer.
     const isSure = ({ path }: FolderChange) =>
       (this.backup.isOn ? this.isCurrent && (size === 0 || this.#isSaved(data)) : this.isCurrent) ||
@@ -267,7 +267,7 @@ export class GuestFolder {
   async makeDirectory(directory: string, typed: string): Acted {
     const name = typed.normalize('NFC').trim();
     if (name !== portableFileName(name)) return failed('FOLDER_NAME_INVALID');
-    return this.#change((writer) => makingDirectory(this.guest.index, directory, name, writer));
+    return this.#change((writer) => makingDirectory(this.index.index, directory, name, writer));
   }
 
   async rename(path: string, typed: string): Acted {
@@ -275,17 +275,17 @@ export class GuestFolder {
     if (name !== portableFileName(name)) return failed('FOLDER_NAME_INVALID');
     await this.#waitWhile(() => !this.isCurrent && this.#isReadingBackup, CONNECTION_WAIT_MS);
     // A version from an earlier visit may be on no computer any more, and the new name would wait for it for ever.
-    const [{ index }, { isCurrent }, own] = [this.guest, this, this.#waitingBatches()];
+    const [{ index }, { isCurrent }, own] = [this.index, this, this.#waitingBatches()];
     const there = this.backup.stored.items();
     const isKnown = ({ batch }: Version) =>
-      this.guest.isCurrent || own.has(batch) || (isCurrent && there.has(batch));
+      this.index.isCurrent || own.has(batch) || (isCurrent && there.has(batch));
     if (![...versionsIn(index, path)].every(isKnown)) return failed('FOLDER_FILE_AWAY');
-    return this.#change((writer) => renaming(this.guest.index, path, name, writer));
+    return this.#change((writer) => renaming(this.index.index, path, name, writer));
   }
 
   /** A file that still waits is not sent any more. Its deletion goes all the same, because a computer may have seen the file. */
   async delete(path: string): Acted {
-    const [{ index }, { parcels }] = [this.guest, this.#deps];
+    const [{ index }, { parcels }] = [this.index, this.#deps];
     const hashes = new Set([...versionsIn(index, path)].map(({ data }) => data));
     const nowMs = Math.floor(this.#deps.openPool.deps.session.nowMs());
     const deleted = await this.#change((writer) => deleting(index, path, writer, nowMs));
@@ -299,10 +299,10 @@ export class GuestFolder {
   }
 
   /** Only one file of each deletion is asked for, because a directory may have had thousands. */
-  async listDeleted(path: string | undefined): Acted<readonly GuestDeletion[]> {
-    const { deleted } = this.guest;
+  async listDeleted(path: string | undefined): Acted<readonly OnDemandDeletion[]> {
+    const { deleted } = this.index;
     const found = path === undefined ? deleted.all() : [deleted.at(path) ?? []].flat();
-    const isConnected = this.#deps.topic.connectionsOf(this.guest.id).length > 0;
+    const isConnected = this.#deps.topic.connectionsOf(this.index.id).length > 0;
     const contents = await this.#contents();
     const listing = found.slice(0, DELETIONS_LISTED_MAX).map(async (deletion) => {
       const files = deletion.versions.filter(({ size }) => size > 0);
@@ -318,7 +318,7 @@ export class GuestFolder {
 
   /** A name without content would keep all computers waiting, so each file is looked for first. */
   async restore(top: string, deletedMs: number | undefined): Acted<number> {
-    const { index, deleted } = this.guest;
+    const { index, deleted } = this.index;
     const versions = deleted.at(top, deletedMs)?.versions ?? [];
     if (versions.length === 0) return failed('FOLDER_PATH_UNKNOWN');
     const contents = await this.#contents();
@@ -358,7 +358,7 @@ export class GuestFolder {
     return succeeded(lost);
   }
 
-  async listVersions(path: string): Acted<readonly GuestVersion[]> {
+  async listVersions(path: string): Acted<readonly OnDemandVersion[]> {
     const earlier = await this.#earlier(path);
     return succeeded(
       earlier.map(({ data, size, modifiedMs }) => ({ hash: data, size, modifiedMs })),
@@ -366,7 +366,7 @@ export class GuestFolder {
   }
 
   async restoreVersion(path: string, hash: string): Acted {
-    const { index } = this.guest;
+    const { index } = this.index;
     const version = (await this.#earlier(path)).find(({ data }) => data === hash);
     return this.#change((writer) => {
       const now = index.target(path);
@@ -379,7 +379,7 @@ export class GuestFolder {
   /** [FOLD-21] The newest first, and each content once. */
   async #earlier(path: string): Promise<readonly FolderChange[]> {
     await this.#waitWhile(() => this.#isReadingBackup, CONNECTION_WAIT_MS);
-    const newest = this.guest.index.target(path);
+    const newest = this.index.index.target(path);
     if (newest?.kind !== 'file') return [];
     const before = (await this.backup.stored.past())(newest).filter((it) => this.#isSaved(it.data));
     return [...Map.groupBy(before.toReversed(), ({ data }) => data).values()].flatMap(
@@ -430,11 +430,11 @@ export class GuestFolder {
       if (typeof changes === 'string') return failed(REFUSALS[changes]);
       const groups = inBatches(changes);
       const batches = await Promise.all(
-        groups.map((it) => signedBatch(topic.deps, this.guest.id, encodeFolderChanges(it))),
+        groups.map((it) => signedBatch(topic.deps, this.index.id, encodeFolderChanges(it))),
       );
       if (!fitsParcel(batches)) return failed('FOLDER_CHANGE_TOO_LARGE');
-      if (batches.length > 0) await parcels.send(this.guest.id, { ...carried, batches });
-      for (const [at, bytes] of batches.entries()) this.guest.add(bytes, groups[at] ?? []);
+      if (batches.length > 0) await parcels.send(this.index.id, { ...carried, batches });
+      for (const [at, bytes] of batches.entries()) this.index.add(bytes, groups[at] ?? []);
       openPool.changed();
       return succeeded();
     });
@@ -447,7 +447,7 @@ export class GuestFolder {
   }
 
   #waiting(): readonly Parcel[] {
-    return this.#deps.parcels.untaken(this.guest.id);
+    return this.#deps.parcels.untaken(this.index.id);
   }
 
   #waitingBatches(): ReadonlySet<string> {
@@ -458,15 +458,15 @@ export class GuestFolder {
     const own = await Promise.all(this.#waiting().map((it) => this.#deps.parcels.open(it)));
     const find = () => [...own, ...this.uploaded.contents()].find((it) => it?.files.has(hash));
     const isComing = () => this.uploaded.isFetching || this.#isReadingBackup;
-    const isFound = () => find() || this.backup.stored.items().has(hash) || this.guest.isCurrent;
-    await this.#waitWhile(() => !isFound() && isComing(), FOR_GUESTS.waitMs);
+    const isFound = () => find() || this.backup.stored.items().has(hash) || this.index.isCurrent;
+    await this.#waitWhile(() => !isFound() && isComing(), FOR_ON_DEMAND_DEVICES.waitMs);
     const content = find();
     // Once a computer has taken the parcel, its file is gone here, and that computer is asked.
     return content ? [(part) => content.get(hash, part).catch(() => undefined)] : [];
   }
 
   async #holders(hash: string, own: readonly GetChunk[]): Promise<readonly GetChunk[]> {
-    const [{ topic }, { id }] = [this.#deps, this.guest];
+    const [{ topic }, { id }] = [this.#deps, this.index];
     const isComing = () => topic.connectionsOf(id).length === 0 && topic.computersOf(id).length > 0;
     const isSaved = this.backup.stored.items().has(hash);
     if (own.length === 0 && !isSaved) await this.#waitWhile(isComing, CONNECTION_WAIT_MS);
@@ -483,13 +483,13 @@ export class GuestFolder {
   }
 }
 
-function factsOf(version: Version): Pick<GuestRow, 'link' | 'conflictWith'> {
+function factsOf(version: Version): Pick<OnDemandRow, 'link' | 'conflictWith'> {
   const { path } = version;
   const conflict = isConflictCopy(path) && { conflictWith: namesOfConflict(path).original };
   return { link: linkOf(version), ...conflict };
 }
 
-function rowOf({ path, deletedMs, versions }: Deletion): GuestDeletion {
+function rowOf({ path, deletedMs, versions }: Deletion): OnDemandDeletion {
   const only = versions.find((it) => it.path === path && it.kind !== 'folder');
   return {
     path,

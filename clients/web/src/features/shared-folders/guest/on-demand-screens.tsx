@@ -3,8 +3,8 @@
 import type {
   ActionResult,
   FileSource,
-  GuestFolderView,
-  GuestRow,
+  OnDemandFolderView,
+  OnDemandRow,
   PoolView,
 } from '@rockpool/client-core';
 import { Download, MessageSquare, Pencil, Trash2 } from 'lucide-react';
@@ -31,17 +31,20 @@ import { t as common } from '../texts.ts';
 import { facts, nameOf, whenInWords } from '../words.ts';
 import { t } from './texts.ts';
 
-export interface Guest {
+export interface OpenFolder {
   readonly pool: PoolView;
-  readonly folder: GuestFolderView;
+  readonly folder: OnDemandFolderView;
 }
 
-type Changing = Guest & { readonly path: string; readonly onChanged: (path: string) => void };
+type Changing = OpenFolder & { readonly path: string; readonly onChanged: (path: string) => void };
 
 const NAME_BYTES_MAX = 230;
 
 export function OpenedFile(
-  props: Guest & { readonly row: GuestRow; readonly onChoose: (what: 'rename' | 'delete') => void },
+  props: OpenFolder & {
+    readonly row: OnDemandRow;
+    readonly onChoose: (what: 'rename' | 'delete') => void;
+  },
 ) {
   const { pool, folder, row, onChoose } = props;
   const { rockpool } = useServices();
@@ -97,7 +100,7 @@ export function OpenedFile(
   );
 }
 
-function PostLink({ pool, folder, row }: Guest & { readonly row: GuestRow }) {
+function PostLink({ pool, folder, row }: OpenFolder & { readonly row: OnDemandRow }) {
   const send = useSendApart(pool, 'apart');
   const place = { poolId: pool.id, dialog: folderDialog(folder.id, row.link) };
   const text = postedText(nameOf(row.path), publicOrigin(), place);

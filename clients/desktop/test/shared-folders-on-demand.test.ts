@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { FOR_GUESTS } from '@rockpool/client-core/folders';
+import { FOR_ON_DEMAND_DEVICES } from '@rockpool/client-core/folders';
 import { FLAG_ROUTINE } from '@rockpool/protocol';
 import t from 'tap';
 import { TIMING } from './kit/folder-devices.ts';
@@ -175,7 +175,7 @@ t.test('[FOLD-21] with computers off, a phone undoes as much as the mailbox has'
   a.write('Trips/plan', 'plan');
   a.write('Trips/film', randomBytes(200_000));
   await a.share();
-  await a.leavesForGuests();
+  await a.uploadsForOnDemandDevices();
   await pool.only(phone);
   await phone.lists(['Trips']);
   await phone.add('photo', 'photo');
@@ -426,11 +426,11 @@ t.test('[FOLD-22] a phone lists and reads while all computers are off', async (t
   await pool.only(a, b);
   a.write('Minutes/March.txt', '12 June');
   a.write('scan', scan);
-  a.write('film', randomBytes(FOR_GUESTS.fileBytes + 1));
+  a.write('film', randomBytes(FOR_ON_DEMAND_DEVICES.fileBytes + 1));
   await a.share();
   await b.join();
   await pool.until('both are up to date', () => a.state === 'upToDate' && b.state === 'upToDate');
-  await a.leavesForGuests();
+  await a.uploadsForOnDemandDevices();
   t.ok(pool.fileBytes < 2 * scan.length, 'only one computer has left the files');
   await pool.only(phone);
   await phone.lists(['Minutes', 'film', 'scan']);
@@ -446,7 +446,7 @@ t.test('[FOLD-22] a phone lists and reads while all computers are off', async (t
     'b has deleted it',
     () => b.folder.context.ledger.index.target('scan')?.kind !== 'file',
   );
-  await b.leavesForGuests();
+  await b.uploadsForOnDemandDevices();
   await pool.only(phone);
   await phone.lists(['Minutes', 'film']);
   t.equal(text(await phone.read('Minutes/March.txt')), '19 June');
@@ -464,11 +464,11 @@ t.test('[FOLD-22] the newest files wait for guests, and do not pile up', async (
   // A scan puts off a file that has just been written. The first parcel could then go while "old" is among the newest.
   await sleep(2 * TIMING.settleMs);
   await a.share();
-  await a.leavesForGuests();
+  await a.uploadsForOnDemandDevices();
   const before = pool.fileBytes;
   for (const version of ['one', 'two', 'three']) {
     a.write('notes', version.padEnd(30_000));
-    await a.leavesForGuests();
+    await a.uploadsForOnDemandDevices();
   }
   t.ok(pool.fileBytes - before < 60_000, 'replaced versions are gone');
   await pool.only(phone);
@@ -486,7 +486,7 @@ t.test('[FOLD-22] what waits for guests is renewed, and goes with the folder', a
   const { pool, a, phone } = await FolderPool.of(t, ['a', 'phone']);
   a.write('notes', 'notes');
   await a.share();
-  await a.leavesForGuests();
+  await a.uploadsForOnDemandDevices();
   await pool.only();
   pool.world.time.jump(20 * 86_400_000);
   await pool.only(a);
@@ -500,7 +500,7 @@ t.test('[FOLD-22] what waits for guests is renewed, and goes with the folder', a
   await pool.only(phone);
   await phone.lists(['notes']);
   await pool.only(a);
-  await a.leavesForGuests();
+  await a.uploadsForOnDemandDevices();
   await a.ask({ action: 'leave', folder: 'Club' });
   await pool.until('all is gone', async () => pool.fileBytes + (await a.storedBytes()) === 0);
   t.equal(pool.fileBytes, 0);
@@ -512,7 +512,7 @@ t.test('[FOLD-22] a newcomer who gets no history gets the folder', async (t) => 
   await a.client.succeeds(rockpool.setRules(shown.id, { history: 'sinceJoining' }));
   a.write('notes', 'notes');
   await a.share();
-  await a.leavesForGuests();
+  await a.uploadsForOnDemandDevices();
   const late = await pool.add('phone2');
   await pool.pass(10_000);
   await pool.until('it is left anew', () => {

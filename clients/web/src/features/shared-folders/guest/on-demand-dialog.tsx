@@ -1,6 +1,6 @@
 // One shared folder in a browser. Its address is `shared-folders/ID`, that with `/LINK` for a file, or `shared-folders/new`, in the folder's pool.
 
-import type { ActionResult, GuestPage, GuestRow } from '@rockpool/client-core';
+import type { ActionResult, OnDemandPage, OnDemandRow } from '@rockpool/client-core';
 import { FolderPlus, FolderSync, FolderX, History, Pencil, Trash2 } from 'lucide-react';
 import { type ReactNode, useEffect, useState } from 'react';
 import { goTo, openDialog, places, usePlace } from '../../../platform/place/use-place.ts';
@@ -13,7 +13,7 @@ import { Step } from '../../../ui/step.tsx';
 import { bytesInWords, listInWords } from '../../../ui/words.ts';
 import { folderDialog, linkInDialog } from '../file-link.ts';
 import { FileList, type Place, SearchField } from '../file-list.tsx';
-import { knownFolder } from '../guest-banner.tsx';
+import { knownFolder } from '../on-demand-banner.tsx';
 import { Lead, Note, useRowCount } from '../parts.tsx';
 import { t as common } from '../texts.ts';
 import { useUnadded } from '../unadded-files.ts';
@@ -22,7 +22,7 @@ import { AddFiles, type Adding, ReplaceQuestion, useAdding } from './add-files.t
 import { RecentlyDeleted, Undo } from './deleted-files.tsx';
 import { EarlierVersions } from './earlier-versions.tsx';
 import { FolderState } from './folder-state.tsx';
-import { Delete, type Guest, OpenedFile, Rename, Subfolder } from './guest-screens.tsx';
+import { Delete, OpenedFile, type OpenFolder, Rename, Subfolder } from './on-demand-screens.tsx';
 import { End, StartDialog } from './start-and-end.tsx';
 import { t } from './texts.ts';
 
@@ -30,13 +30,13 @@ type Screen =
   | { readonly name: 'rename' | 'delete' | 'subfolder'; readonly path: string }
   | { readonly name: 'deleted' | 'end' | 'takeOut' };
 
-export function GuestDialog({ pool, id, onClose }: DialogProps) {
+export function OnDemandDialog({ pool, id, onClose }: DialogProps) {
   if (id === 'new' && pool) return <StartDialog {...{ pool, onClose }} />;
   return <FolderDialog key={id} {...{ pool, id, onClose }} />;
 }
 
 function FolderDialog({ pool, id = '', onClose }: Pick<DialogProps, 'pool' | 'id' | 'onClose'>) {
-  const folder = pool?.guestFolders?.find((it) => it.id === id);
+  const folder = pool?.onDemandFolders?.find((it) => it.id === id);
   const link = linkInDialog(usePlace().dialog);
   const [place, setPlace] = useState<Place>({ path: '', words: '' });
   const [screen, setScreen] = useState<Screen>();
@@ -54,7 +54,7 @@ function FolderDialog({ pool, id = '', onClose }: Pick<DialogProps, 'pool' | 'id
     setDeleted(undefined);
     if (link) places.returnTo({ ...places.current(), dialog: folderDialog(id) });
   };
-  const [guest, back] = [{ pool, folder }, () => show(undefined)];
+  const [openFolder, back] = [{ pool, folder }, () => show(undefined)];
   const onChanged = (path: string) => {
     if (path === place.path) setPlace({ path: parentOf(path), words: '' });
     back();
@@ -69,7 +69,7 @@ function FolderDialog({ pool, id = '', onClose }: Pick<DialogProps, 'pool' | 'id
   );
   if (link)
     return (
-      <FileDialog key={link} {...{ ...guest, link }} onChoose={show} onClose={back}>
+      <FileDialog key={link} {...{ ...openFolder, link }} onChoose={show} onClose={back}>
         {question}
       </FileDialog>
     );
@@ -81,18 +81,20 @@ function FolderDialog({ pool, id = '', onClose }: Pick<DialogProps, 'pool' | 'id
     >
       <Step key={screen?.name}>
         {screen === undefined && (
-          <Files {...{ ...guest, adding, deleted, place, setPlace, show }} />
+          <Files {...{ ...openFolder, adding, deleted, place, setPlace, show }} />
         )}
-        {screen?.name === 'rename' && <Rename {...{ ...guest, onChanged }} path={screen.path} />}
+        {screen?.name === 'rename' && (
+          <Rename {...{ ...openFolder, onChanged }} path={screen.path} />
+        )}
         {screen?.name === 'delete' && (
-          <Delete {...{ ...guest, onChanged }} path={screen.path} onCancel={back} />
+          <Delete {...{ ...openFolder, onChanged }} path={screen.path} onCancel={back} />
         )}
         {screen?.name === 'subfolder' && (
-          <Subfolder {...guest} path={screen.path} onChanged={onMade} />
+          <Subfolder {...openFolder} path={screen.path} onChanged={onMade} />
         )}
-        {screen?.name === 'deleted' && <RecentlyDeleted {...guest} />}
+        {screen?.name === 'deleted' && <RecentlyDeleted {...openFolder} />}
         {(screen?.name === 'end' || screen?.name === 'takeOut') && (
-          <End {...guest} onCancel={back} onEnded={folder.hasNoComputer ? onClose : back} />
+          <End {...openFolder} onCancel={back} onEnded={folder.hasNoComputer ? onClose : back} />
         )}
       </Step>
       {question}
@@ -102,7 +104,7 @@ function FolderDialog({ pool, id = '', onClose }: Pick<DialogProps, 'pool' | 'id
 
 /** It is a dialog of its own, because Android's Back closes the topmost dialog, and must lead to the list. */
 function FileDialog(
-  props: Guest & {
+  props: OpenFolder & {
     readonly link: string;
     readonly onChoose: (screen: Screen) => void;
     readonly onClose: () => void;
@@ -139,10 +141,13 @@ function FileDialog(
   );
 }
 
-function useListing({ pool, folder }: Guest, wanted: Partial<Place> & { readonly link?: string }) {
+function useListing(
+  { pool, folder }: OpenFolder,
+  wanted: Partial<Place> & { readonly link?: string },
+) {
   const { path = '', words = '', link } = wanted;
   const { rockpool } = useServices();
-  const [read, setRead] = useState<{ path: string; answer: ActionResult<GuestPage> }>();
+  const [read, setRead] = useState<{ path: string; answer: ActionResult<OnDemandPage> }>();
   const page = read?.answer.ok ? read.answer.value : undefined;
   const { count, showMore } = useRowCount(page);
   const version = folder.revision;
@@ -165,7 +170,7 @@ function useListing({ pool, folder }: Guest, wanted: Partial<Place> & { readonly
 }
 
 function Files(
-  props: Guest & {
+  props: OpenFolder & {
     readonly adding: Adding;
     /** What the person has just deleted. */
     readonly deleted: string | undefined;
@@ -244,7 +249,7 @@ function Files(
   );
 }
 
-function noteOn(row: GuestRow, { isBackedUp }: Guest['folder']): string {
+function noteOn(row: OnDemandRow, { isBackedUp }: OpenFolder['folder']): string {
   return facts(
     row.conflictWith && t('rowConflict', { name: nameOf(row.conflictWith) }),
     row.isWaiting && t(isBackedUp ? 'rowUnsaved' : 'rowWaits'),
@@ -253,7 +258,7 @@ function noteOn(row: GuestRow, { isBackedUp }: Guest['folder']): string {
   );
 }
 
-function More({ folder, show }: Pick<Guest, 'folder'> & { show(screen: Screen): void }) {
+function More({ folder, show }: Pick<OpenFolder, 'folder'> & { show(screen: Screen): void }) {
   const ending = folder.hasNoComputer ? 'end' : 'takeOut';
   return (
     <div className="synced-more">

@@ -7,11 +7,11 @@ import { FolderBackup } from '../backup/folder-backup.ts';
 import { decoded } from '../batch-rules.ts';
 import type { ParcelContent } from '../parcel-file.ts';
 import type { Parcel, Parcels } from '../parcels.ts';
-import type { GuestIndex } from './guest-index.ts';
-import type { GuestTopic } from './guest-topic.ts';
+import type { OnDemandIndex } from './on-demand-index.ts';
+import type { OnDemandTopic } from './on-demand-topic.ts';
 
-export interface GuestDeps extends BackupDeps {
-  readonly topic: GuestTopic;
+export interface OnDemandDeps extends BackupDeps {
+  readonly topic: OnDemandTopic;
   readonly parcels: Parcels;
   onChanged(): void;
 }
@@ -24,12 +24,12 @@ class OwnParcels {
   readonly files = new Map<string, ParcelContent>();
 
   /** Resolves with whether they have changed. */
-  async read({ parcels }: GuestDeps, guest: GuestIndex): Promise<boolean> {
-    const own = parcels.all(guest.id).filter((it) => parcels.isOwn(it));
+  async read({ parcels }: OnDemandDeps, index: OnDemandIndex): Promise<boolean> {
+    const own = parcels.all(index.id).filter((it) => parcels.isOwn(it));
     const before = [...this.contents.keys()];
     for (const parcel of own.filter((it) => !this.contents.has(it))) {
       const content = await parcels.open(parcel);
-      for (const bytes of content?.batches ?? []) guest.add(bytes, decoded(bytes).changes);
+      for (const bytes of content?.batches ?? []) index.add(bytes, decoded(bytes).changes);
       if (content) this.contents.set(parcel, content);
     }
     const known = new Set(own);
@@ -48,38 +48,38 @@ class OwnParcels {
   }
 }
 
-export class GuestBackup extends FolderBackup {
-  readonly #deps: GuestDeps;
-  readonly #guest: GuestIndex;
+export class OnDemandBackup extends FolderBackup {
+  readonly #deps: OnDemandDeps;
+  readonly #index: OnDemandIndex;
   readonly #own: OwnParcels;
 
-  constructor(deps: GuestDeps, guest: GuestIndex) {
+  constructor(deps: OnDemandDeps, index: OnDemandIndex) {
     const { openPool, records, topic } = deps;
     const { platform, writer } = openPool.deps;
-    const [prefix, own] = [rowKeys.folderHeads(openPool.ref[1], guest.id), new OwnParcels()];
+    const [prefix, own] = [rowKeys.folderHeads(openPool.ref[1], index.id), new OwnParcels()];
     const mayTidy = () =>
       !platform.network.isMetered?.() &&
       (this.state()?.trouble === 'noRoom' ||
-        !records.computersOf(guest.id).some((it) => it.writes));
+        !records.computersOf(index.id).some((it) => it.writes));
     super(deps, {
-      ...{ id: guest.id, definition: guest.definition, index: guest.index, topic: topic.deps },
+      ...{ id: index.id, definition: index.definition, index: index.index, topic: topic.deps },
       heads: {
         list: async () => {
           await writer.settled();
           const rows = await platform.store.list(prefix);
           // A release up to 0.4.0 may have erased the batches, and left these rows.
-          return guest.index.size === 0
+          return index.index.size === 0
             ? []
             : rows.map(([key, head]) => [key.slice(prefix.length), head] as const);
         },
         put: (key, head) => writer.putUnawaited(prefix + key, head),
       },
       add: (bytes, changes) => {
-        if (!guest.hasSpace) return false;
-        guest.add(bytes, changes);
+        if (!index.hasSpace) return false;
+        index.add(bytes, changes);
         return true;
       },
-      revision: () => `${guest.revision} ${own.revision}`,
+      revision: () => `${index.revision} ${own.revision}`,
       has: (item) => own.batches.has(item) || own.files.has(item),
       batch: (id) => own.batches.get(id),
       get: async (hash, part) => own.files.get(hash)?.get(hash, part),
@@ -89,14 +89,14 @@ export class GuestBackup extends FolderBackup {
       onChanged: deps.onChanged,
     });
     this.#deps = deps;
-    this.#guest = guest;
+    this.#index = index;
     this.#own = own;
   }
 
   /** Must not run twice at once. */
   async update(): Promise<void> {
     if (!this.isOn) return;
-    if (await this.#own.read(this.#deps, this.#guest)) this.#deps.onChanged();
+    if (await this.#own.read(this.#deps, this.#index)) this.#deps.onChanged();
     this.check();
   }
 

@@ -1,7 +1,7 @@
 // [FOLD-22] Leaves a folder's list and its newest small files in the mailbox, for the time when all its computers are off.
 
 import {
-  FOR_GUESTS,
+  FOR_ON_DEMAND_DEVICES,
   type FolderBackup,
   type FolderIndex,
   type Parcel,
@@ -13,7 +13,7 @@ import type { ParcelsDeps } from './sender.ts';
 /** At least what a small file adds to a parcel beyond its content. */
 const FILE_OVERHEAD_BYTES = 600;
 
-export class GuestParcelSender {
+export class OnDemandParcelSender {
   readonly pace: ParcelPace;
   readonly #deps: ParcelsDeps;
   readonly #backup: FolderBackup;
@@ -23,7 +23,7 @@ export class GuestParcelSender {
   constructor(deps: ParcelsDeps, backup: FolderBackup) {
     this.#deps = deps;
     this.#backup = backup;
-    this.pace = new ParcelPace(deps.folder, FOR_GUESTS.pauseMs);
+    this.pace = new ParcelPace(deps.folder, FOR_ON_DEMAND_DEVICES.pauseMs);
   }
 
   /** Whether the mailbox is about to get something. */
@@ -33,16 +33,19 @@ export class GuestParcelSender {
     if (obstacle !== undefined || mail.fileBytesMax() === undefined) return false;
     const isOnItsWay = (it: Parcel) =>
       !this.#retired.has(it) && !this.#isUploaded(it) && files[it.id]?.state !== 'noRoom';
-    return this.pace.isWaiting || mail.parcels.forGuests(folder.settings.id).some(isOnItsWay);
+    return (
+      this.pace.isWaiting || mail.parcels.forOnDemandDevices(folder.settings.id).some(isOnItsWay)
+    );
   }
 
   async send(): Promise<void> {
     const { folder, mail } = this.#deps;
     const { parcels } = mail;
     const bytesMax = mail.fileBytesMax();
-    const isWanted = bytesMax !== undefined && !this.#backup.isOn && mail.guests().length > 0;
+    const isWanted =
+      bytesMax !== undefined && !this.#backup.isOn && mail.onDemandDevices().length > 0;
     const current = new Set(isWanted ? this.#listed(bytesMax || Infinity) : []);
-    const all = parcels.forGuests(folder.settings.id);
+    const all = parcels.forOnDemandDevices(folder.settings.id);
     const own = all.filter((it) => parcels.isOwn(it));
     const isUseless = ({ batches }: Parcel) => !batches.some((id) => current.has(id));
     this.#retire(own, isUseless);
@@ -58,7 +61,9 @@ export class GuestParcelSender {
     const isAwaited = (this.#backup.state()?.files ?? 0) > 0 && !isWanted;
     const isReplaced =
       !isAwaited && bytesMax !== 0 && due.length === 0 && usable.every(this.#isUploaded);
-    const isMuch = bytesOf(own) >= 2 * FOR_GUESTS.bytesMax || own.length >= 2 * FOR_GUESTS.countMax;
+    const isMuch =
+      bytesOf(own) >= 2 * FOR_ON_DEMAND_DEVICES.bytesMax ||
+      own.length >= 2 * FOR_ON_DEMAND_DEVICES.countMax;
     const mayGo = (it: Parcel) => isReplaced || isMuch || (bytesMax === 0 && isUseless(it));
     const gone = own.filter((it) => this.#retired.has(it) && mayGo(it));
     await Promise.all(gone.map((it) => parcels.withdraw(it)));
@@ -71,7 +76,9 @@ export class GuestParcelSender {
 
   #isOutdated(parcel: Parcel): boolean {
     const { parcels } = this.#deps.mail;
-    return parcels.isOld(parcel, FOR_GUESTS.lifeShare) || parcels.isHiddenFromSomebody(parcel);
+    return (
+      parcels.isOld(parcel, FOR_ON_DEMAND_DEVICES.lifeShare) || parcels.isHiddenFromSomebody(parcel)
+    );
   }
 
   /** The stored batches, the oldest first. None if they are too many. */
@@ -79,12 +86,14 @@ export class GuestParcelSender {
     const { batches } = this.#deps.folder.context.ledger;
     const { ids } = batches.list(0, Infinity);
     const bytes = ids.reduce((sum, id) => sum + (batches.summaryOf(id)?.size ?? 0), 0);
-    return bytes <= Math.min(bytesMax, FOR_GUESTS.listBytes) ? ids : [];
+    return bytes <= Math.min(bytesMax, FOR_ON_DEMAND_DEVICES.listBytes) ? ids : [];
   }
 
   #retire(own: readonly Parcel[], isUseless: (parcel: Parcel) => boolean): void {
     const used = own.filter((it) => !this.#retired.has(it));
-    const isFull = used.length >= FOR_GUESTS.countMax || bytesOf(used) >= FOR_GUESTS.bytesMax;
+    const isFull =
+      used.length >= FOR_ON_DEMAND_DEVICES.countMax ||
+      bytesOf(used) >= FOR_ON_DEMAND_DEVICES.bytesMax;
     for (const it of used)
       if (isFull || isUseless(it) || this.#isOutdated(it)) this.#retired.add(it);
   }
@@ -105,7 +114,10 @@ export class GuestParcelSender {
   async #upload(ids: readonly string[], bytesMax: number): Promise<void> {
     const { folder, mail } = this.#deps;
     const { ledger, stop, wake } = folder.context;
-    const chosen = newestContent(ledger.index, Math.min(bytesMax, FOR_GUESTS.contentBytes));
+    const chosen = newestContent(
+      ledger.index,
+      Math.min(bytesMax, FOR_ON_DEMAND_DEVICES.contentBytes),
+    );
     const had = { has: (hash: string) => !chosen.has(hash) };
     const packed = await pack(ledger, { ids, stop, had, bytesMax, freeBytesFor: () => bytesMax });
     this.pace.onSending(packed.batches.length > 0 && packed.batches.length < ids.length);
@@ -123,7 +135,7 @@ function bytesOf(parcels: readonly Parcel[]): number {
 function newestContent(index: FolderIndex, bytesMax: number): ReadonlySet<string> {
   const small = [...index.paths()]
     .flatMap((path) => index.versions(path))
-    .filter(({ kind, size }) => kind === 'file' && size <= FOR_GUESTS.fileBytes)
+    .filter(({ kind, size }) => kind === 'file' && size <= FOR_ON_DEMAND_DEVICES.fileBytes)
     .sort((a, b) => b.modifiedMs - a.modifiedMs);
   const chosen = new Set<string>();
   let freeBytes = bytesMax;

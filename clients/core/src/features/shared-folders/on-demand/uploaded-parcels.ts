@@ -3,19 +3,19 @@
 import { acceptedChanges } from '../batch-rules.ts';
 import type { ParcelContent } from '../parcel-file.ts';
 import type { Parcel, Parcels } from '../parcels.ts';
-import type { GuestIndex } from './guest-index.ts';
-import type { GuestTopic } from './guest-topic.ts';
+import type { OnDemandIndex } from './on-demand-index.ts';
+import type { OnDemandTopic } from './on-demand-topic.ts';
 
 export class UploadedParcels {
   /** A parcel had a batch that could not be taken in. */
   isPartial = false;
-  readonly #index: GuestIndex;
-  readonly #topic: GuestTopic;
+  readonly #index: OnDemandIndex;
+  readonly #topic: OnDemandTopic;
   readonly #parcels: Parcels;
   readonly #read = new WeakMap<Parcel, ParcelContent>();
   readonly #reading = new Set<Parcel>();
 
-  constructor(index: GuestIndex, topic: GuestTopic, parcels: Parcels) {
+  constructor(index: OnDemandIndex, topic: OnDemandTopic, parcels: Parcels) {
     this.#index = index;
     this.#topic = topic;
     this.#parcels = parcels;
@@ -31,7 +31,9 @@ export class UploadedParcels {
   }
 
   contents(): readonly ParcelContent[] {
-    return this.#parcels.forGuests(this.#index.id).flatMap((it) => this.#read.get(it) ?? []);
+    return this.#parcels
+      .forOnDemandDevices(this.#index.id)
+      .flatMap((it) => this.#read.get(it) ?? []);
   }
 
   /** Begins the downloads, and takes in those that have ended. Resolves to whether there were any. */
@@ -47,7 +49,7 @@ export class UploadedParcels {
   #unread(): readonly Parcel[] {
     const { id } = this.#index;
     if (this.#topic.computersOf(id).length > 0) return [];
-    return this.#parcels.forGuests(id).filter((it) => !this.#read.has(it));
+    return this.#parcels.forOnDemandDevices(id).filter((it) => !this.#read.has(it));
   }
 
   async #take(parcel: Parcel): Promise<boolean> {

@@ -16,21 +16,21 @@ import type { RecordReader } from '../../../records/readers.ts';
 import type { Id } from '../../../view/entries.ts';
 import type { PoolView } from '../../../view/pool.ts';
 import { depsOf } from '../../program-topics/program-topics.ts';
-import { failed, type GuestFolderView, type sharedFolders } from '../api.ts';
+import { failed, type OnDemandFolderView, type sharedFolders } from '../api.ts';
 import { BackupParcels } from '../backup/backup-parcels.ts';
 import { isWriter } from '../batch-rules.ts';
 import { bytesOf } from '../file-chunks.ts';
 import { FolderRecords } from '../folder-records.ts';
 import { WITHDRAWALS } from '../limits.ts';
 import { type Parcel, Parcels } from '../parcels.ts';
-import type { GuestFolder } from './guest-folder.ts';
-import { GuestTopic } from './guest-topic.ts';
+import type { OnDemandFolder } from './on-demand-folder.ts';
+import { OnDemandTopic } from './on-demand-topic.ts';
 
 const NONCE_BYTES = 16;
 
 type Plugin = PoolPluginOf<typeof sharedFolders>;
 
-export class Guest implements Plugin {
+export class OnDemandFolders implements Plugin {
   readonly actions: Plugin['actions'] = {
     foldersOnlyOn: async (device) => succeeded(await this.#records.onlyOn(device)),
     startFolder: (name, isReadOnly) => this.#starts.run(() => this.#start(name, isReadOnly)),
@@ -52,13 +52,13 @@ export class Guest implements Plugin {
   };
   readonly readers: readonly RecordReader[];
   readonly #openPool: OpenPool;
-  readonly #topic: GuestTopic;
+  readonly #topic: OnDemandTopic;
   readonly #records: FolderRecords;
   readonly #parcels: Parcels;
   readonly #backup: BackupParcels;
   readonly #changed: () => void;
-  readonly #folders = new Map<string, Promise<GuestFolder>>();
-  readonly #opened = new Map<string, GuestFolder>();
+  readonly #folders = new Map<string, Promise<OnDemandFolder>>();
+  readonly #opened = new Map<string, OnDemandFolder>();
   readonly #tidying: Soon;
   readonly #queue = new SerialQueue();
   /** A second tap must find the name taken. */
@@ -81,10 +81,13 @@ export class Guest implements Plugin {
         'What a shared folder needs no more was not deleted.',
       ),
     );
-    this.#topic = openPool.topics.add('folders', (deps) => new GuestTopic(depsOf(openPool, deps)));
+    this.#topic = openPool.topics.add(
+      'folders',
+      (deps) => new OnDemandTopic(depsOf(openPool, deps)),
+    );
     this.#records = new FolderRecords(openPool, changed);
     this.#parcels = new Parcels(openPool, this.#records, changed);
-    this.#parcels.isGuest = true;
+    this.#parcels.isOnDemand = true;
     this.#parcels.isCovered = (parcel) => this.#isCovered(parcel);
     this.#backup = new BackupParcels(openPool, this.#records, changed);
     this.#changed = changed;
@@ -119,7 +122,7 @@ export class Guest implements Plugin {
 
   /** Nothing would wake the pool when the backup can be reached again. */
   hasWork(): boolean {
-    const isAway = (it: GuestFolder) =>
+    const isAway = (it: OnDemandFolder) =>
       it.backup.state()?.trouble === 'unreachable' && it.waiting().length > 0;
     return this.hasUnsent() || [...this.#opened.values()].some(isAway);
   }
@@ -127,7 +130,7 @@ export class Guest implements Plugin {
   view(pool: PoolView): Partial<PoolView> {
     const folders = this.#all(pool).sort((a, b) => (a.name < b.name ? -1 : 1));
     const names = [...new Set(folders.map(({ name }) => name))];
-    const view = folders.length > 0 ? { sharedFolders: names, guestFolders: folders } : {};
+    const view = folders.length > 0 ? { sharedFolders: names, onDemandFolders: folders } : {};
     if (JSON.stringify(view) !== JSON.stringify(this.#view)) this.#view = view;
     return { ...this.#view, ...this.#records.view() };
   }
@@ -137,7 +140,7 @@ export class Guest implements Plugin {
     return new Map([...recorded, ...this.#topic.announcedFolders()]);
   }
 
-  #all(pool: PoolView): GuestFolderView[] {
+  #all(pool: PoolView): OnDemandFolderView[] {
     const [topic, parcels] = [this.#topic, this.#parcels];
     return [...this.#definitions()].map(([id, definition]) => {
       const [opened, online] = [topic.opened.get(id), topic.computersOf(id)];
@@ -191,7 +194,7 @@ export class Guest implements Plugin {
     });
   }
 
-  async #with<T>(id: string, run: (folder: GuestFolder) => Acted<T>): Acted<T> {
+  async #with<T>(id: string, run: (folder: OnDemandFolder) => Acted<T>): Acted<T> {
     await this.#openPool.allEntries();
     const definition = this.#definitions().get(id);
     if (definition === undefined) return failed('FOLDER_UNKNOWN');
@@ -201,7 +204,7 @@ export class Guest implements Plugin {
     };
     // Most people never open a folder.
     const open = async () =>
-      (await import('./guest-folder.ts')).GuestFolder.open(deps, id, definition);
+      (await import('./on-demand-folder.ts')).OnDemandFolder.open(deps, id, definition);
     const opening = this.#folders.get(id) ?? this.#erasing.then(open);
     this.#folders.set(id, opening);
     const folder = await opening.catch((cause: unknown) => {
@@ -258,14 +261,14 @@ export class Guest implements Plugin {
     });
   }
 
-  #writing<T>(id: string, run: (folder: GuestFolder) => Acted<T>): Acted<T> {
+  #writing<T>(id: string, run: (folder: OnDemandFolder) => Acted<T>): Acted<T> {
     return this.#with(id, async (folder) =>
       this.#mayWrite(id) ? run(folder) : failed('FOLDER_READ_ONLY'),
     );
   }
 
   #mayWrite(id: string): boolean {
-    return this.#openPool.view().guestFolders?.find((it) => it.id === id)?.mayWrite === true;
+    return this.#openPool.view().onDemandFolders?.find((it) => it.id === id)?.mayWrite === true;
   }
 
   /** An index cannot take a batch back, so the whole list is fetched again. */

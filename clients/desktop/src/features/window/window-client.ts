@@ -23,7 +23,7 @@ const PACKET_ITEMS_MAX = 131_072;
 /** RFC 6455, 7.4.1. */
 const INVALID_DATA = 1007;
 
-export interface GuestContext {
+export interface ClientContext {
   readonly rockpool: Rockpool;
   readonly server: EngineServer;
   readonly answerWindow: RequestHandler;
@@ -36,7 +36,7 @@ export interface GuestContext {
 export function serveWindow(
   socket: WebSocket,
   admission: Admission,
-  context: GuestContext,
+  context: ClientContext,
 ): OpenedFiles {
   const { rockpool, server, origin, values } = context;
   const caller = callerAt(socket);

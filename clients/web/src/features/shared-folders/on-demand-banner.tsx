@@ -12,17 +12,17 @@ import { useUnadded } from './unadded-files.ts';
 
 export const knownFolder = (id: Id) => pageFlag(`rockpool.folder.${id.slice(0, 16)}`);
 
-export function useGuestBanner({
+export function useOnDemandBanner({
   id: poolId,
-  guestFolders = [],
+  onDemandFolders = [],
 }: PoolView): PoolBanner | undefined {
   const isCovered = usePlace().dialog !== undefined;
   // The folder's dialog may end what the note says, so that is read again when it closes.
-  const { files } = useUnadded(poolId, guestFolders.length > 0 && !isCovered);
+  const { files } = useUnadded(poolId, onDemandFolders.length > 0 && !isCovered);
   const [, update] = useReducer((count: number) => count + 1, 0);
-  const lacking = guestFolders.find(({ id }) => files.some(({ folder }) => folder === id));
-  const waiting = guestFolders.find(({ waitsIn }) => waitsIn !== 'mailbox');
-  const folder = lacking ?? waiting ?? guestFolders.find(({ id }) => !knownFolder(id).isSet());
+  const lacking = onDemandFolders.find(({ id }) => files.some(({ folder }) => folder === id));
+  const waiting = onDemandFolders.find(({ waitsIn }) => waitsIn !== 'mailbox');
+  const folder = lacking ?? waiting ?? onDemandFolders.find(({ id }) => !knownFolder(id).isSet());
   if (folder === undefined) return undefined;
   const about = lacking ? 'unadded' : waiting ? 'waiting' : 'new';
   const dismiss = () => {

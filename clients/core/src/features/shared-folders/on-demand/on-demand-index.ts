@@ -14,7 +14,7 @@ import type { ChunkRequests } from '../chunk-requests.ts';
 import { bytesOf } from '../file-chunks.ts';
 import { DeletedFiles } from '../folder-index/deleted-files.ts';
 import { FolderIndex } from '../folder-index/folder-index.ts';
-import { GUEST_VERSIONS_MAX, LIST_AGAIN_MS } from '../limits.ts';
+import { LIST_AGAIN_MS, ON_DEMAND_VERSIONS_MAX } from '../limits.ts';
 
 export interface ComputerConnection {
   /** Hex. */
@@ -23,7 +23,7 @@ export interface ComputerConnection {
   send(frame: FolderFrame): void;
 }
 
-export interface GuestIndexDeps {
+export interface OnDemandIndexDeps {
   readonly topic: Parameters<typeof acceptedChanges>[0];
   readonly after: Clock['after'];
   /** A batch has come or, without bytes, is needed no more. */
@@ -31,7 +31,7 @@ export interface GuestIndexDeps {
   onChanged?(): void;
 }
 
-export class GuestIndex {
+export class OnDemandIndex {
   readonly id: string;
   readonly definition: FolderDefinition;
   readonly index = new FolderIndex();
@@ -43,7 +43,7 @@ export class GuestIndex {
   /** Some of them are missing here: the folder is too large, or they could not be fetched or verified. */
   isPartial = false;
   connection: ComputerConnection | undefined;
-  readonly #deps: GuestIndexDeps;
+  readonly #deps: OnDemandIndexDeps;
   readonly #batches = new Set<string>();
   /** Those of them that are kept only for the last version of a deleted path. */
   readonly #replaced = new Set<string>();
@@ -55,14 +55,14 @@ export class GuestIndex {
   #againMs = LIST_AGAIN_MS.first;
   #cancelAgain: (() => void) | undefined;
 
-  constructor(id: string, definition: FolderDefinition, deps: GuestIndexDeps) {
+  constructor(id: string, definition: FolderDefinition, deps: OnDemandIndexDeps) {
     this.id = id;
     this.definition = definition;
     this.#deps = deps;
   }
 
   get hasSpace(): boolean {
-    return this.index.size < GUEST_VERSIONS_MAX;
+    return this.index.size < ON_DEMAND_VERSIONS_MAX;
   }
 
   /** The current batches from earlier visits that no computer has listed since. */

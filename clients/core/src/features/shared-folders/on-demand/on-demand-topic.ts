@@ -11,17 +11,17 @@ import {
 import type { LivePeer, Topic } from '../../../pool/live/topic.ts';
 import type { ProgramTopicDeps } from '../../program-topics/api.ts';
 import { ChunkRequests } from '../chunk-requests.ts';
-import { GUEST_COMPUTERS_MAX } from '../limits.ts';
-import type { ComputerConnection, GuestIndex } from './guest-index.ts';
+import { ON_DEMAND_COMPUTERS_MAX } from '../limits.ts';
+import type { ComputerConnection, OnDemandIndex } from './on-demand-index.ts';
 
 interface Connection extends ComputerConnection {
   readonly requests: ChunkRequests;
 }
 
-export class GuestTopic implements Topic {
+export class OnDemandTopic implements Topic {
   readonly deps: ProgramTopicDeps;
   /** The folders that the person has opened, by id. */
-  readonly opened = new Map<string, GuestIndex>();
+  readonly opened = new Map<string, OnDemandIndex>();
   /** What the computers that are on have joined, by device and folder. */
   readonly #announced = new Map<string, ReadonlyMap<string, FolderDefinition>>();
   readonly #connections = new Map<string, Connection>();
@@ -47,7 +47,7 @@ export class GuestTopic implements Topic {
     return this.computersOf(folder).flatMap((device) => this.#connections.get(device) ?? []);
   }
 
-  open(index: GuestIndex): void {
+  open(index: OnDemandIndex): void {
     this.opened.set(index.id, index);
     this.#update();
   }
@@ -95,7 +95,7 @@ export class GuestTopic implements Topic {
   }
 
   wanted(): readonly string[] {
-    const some = (id: string) => this.computersOf(id).toSorted().slice(0, GUEST_COMPUTERS_MAX);
+    const some = (id: string) => this.computersOf(id).toSorted().slice(0, ON_DEMAND_COMPUTERS_MAX);
     return [...new Set([...this.opened.keys()].flatMap(some))];
   }
 
