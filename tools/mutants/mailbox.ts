@@ -21,7 +21,7 @@ export const MAILBOX_MUTANTS = [
     ['a removed passkey is no ending', 'statement.passkeys || ', ''],
     ['expired keys outlast an ending', '&& expiry > (', '&& Infinity > ('],
   ]),
-  ...mutantsOf('clients/core/src/features/restore/rings.ts', THIEVES, [
+  ...mutantsOf('clients/core/src/features/restore/keyrings.ts', THIEVES, [
     ['an opener needs no proof', 'isVouchedFor(crypto, it, chain)', 'true'],
     ['the halves of a pair need not fit', ' && isWhole(crypto, it)', ''],
     ['a damaged ring stays', ' || !this.#merged.has(toHex(name)))', ')'],

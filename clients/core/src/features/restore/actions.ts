@@ -28,7 +28,7 @@ export async function setRestorable(
   syncRuns: SyncRuns,
   isOn: boolean,
 ): Acted {
-  const { ownPool: openPool, rings, trials } = syncRuns;
+  const { ownPool: openPool, keyrings, trials } = syncRuns;
   const chain = openPool && engine.chains.user(openPool.ref);
   if (openPool === undefined || chain === undefined) return failed('CHAIN_AUTHORITY');
   if (!isOn) return switchOwnPool(openPool, false).then(() => succeeded());
@@ -46,7 +46,7 @@ export async function setRestorable(
   if (typeof asked === 'string') return failed(PASSKEY_FAILURES[asked]);
   const { trial, secret } = asked;
   const { credential } = trial;
-  if (secret && rings.openers(chain).some((it) => unwrapOpener(it, secret)))
+  if (secret && keyrings.openers(chain).some((it) => unwrapOpener(it, secret)))
     trials.forget(credential);
   else trials.track(trial);
   await syncRuns.takeOpeners(chain);
@@ -57,10 +57,10 @@ export async function setRestorable(
 }
 
 /** Among several passkeys a browser takes the nearest, so it gets only those whose prompt would help, if there are any. */
-function passkeysToAsk({ rings, trials, isOn }: SyncRuns, chain: UserChain): readonly Bytes[] {
+function passkeysToAsk({ keyrings, trials, isOn }: SyncRuns, chain: UserChain): readonly Bytes[] {
   const all = passkeysOf(chain).map(({ id }) => id);
   const helping = all.filter(
-    (id) => !trials.gaveNoSecret(id) && rings.hasOpener(chain, id) === rings.isLocked,
+    (id) => !trials.gaveNoSecret(id) && keyrings.hasOpener(chain, id) === keyrings.isLocked,
   );
   return isOn && helping.length > 0 ? helping : all;
 }
@@ -79,5 +79,5 @@ export async function restoreWithPaperKey(
 
 async function openWith(syncRuns: SyncRuns, secrets: SignInSecrets): Acted {
   if (!(await syncRuns.open(secrets))) return failed('RESTORE_UNAVAILABLE');
-  return syncRuns.rings.isLocked ? failed('RESTORE_LOCKED') : succeeded();
+  return syncRuns.keyrings.isLocked ? failed('RESTORE_LOCKED') : succeeded();
 }

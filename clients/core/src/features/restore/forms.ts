@@ -28,7 +28,7 @@ import {
   TRIALS_MAX,
 } from './limits.ts';
 
-export function ringInfo(user: Bytes): Bytes {
+export function keyringInfo(user: Bytes): Bytes {
   return concatBytes(utf8('rockpool/person-ring/v1\0'), user);
 }
 
@@ -57,13 +57,13 @@ const credential = bytesUpTo(1023);
 const opener = map({ credential, point, wrapped: id, check: id }, { assertion });
 const openers = array(opener, OPENERS_MAX);
 export const pairsShape = array(map({ priv: id, pub: point }), PAIRS_MAX);
-export const ringShape = map({
+export const keyringShape = map({
   v,
   slots: array(tuple(bytes(16), bytesUpTo(256)), USER_DEVICES_MAX + OPENERS_MAX + 1),
   older: content,
   openers,
 });
-export type Ring = ShapeType<typeof ringShape>;
+export type Keyring = ShapeType<typeof keyringShape>;
 
 /** `own` is the key in use, with the seqs at which it was made and at which it last counted. */
 export const rowShape = map(

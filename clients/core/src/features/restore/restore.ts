@@ -26,7 +26,7 @@ export function start(engine: FeatureContext, signIn: SignIn): DevicePluginOf<ty
       restoreWithPaperKey: (text) => restoreWithPaperKey(engine, syncRuns, text),
     },
     load: async () => {
-      await Promise.all([syncRuns.rings.load(), syncRuns.trials.load()]);
+      await Promise.all([syncRuns.keyrings.load(), syncRuns.trials.load()]);
     },
     pool: (openPool, summary) => {
       if (summary?.isUnopened) syncRuns.list.onFirstOpening(openPool);
@@ -52,7 +52,7 @@ export function start(engine: FeatureContext, signIn: SignIn): DevicePluginOf<ty
       if (!isJustMade(chain)) return syncRuns.onNewDevice(secrets);
       if (secrets.firstOpeners === undefined) return;
       const work = [
-        syncRuns.rings.add(chain, { openers: secrets.firstOpeners }),
+        syncRuns.keyrings.add(chain, { openers: secrets.firstOpeners }),
         switchOwnPool(openPool, true),
       ];
       logOf(engine.platform, 'restore').spawn(
@@ -101,7 +101,7 @@ function inOwnPool(syncRuns: SyncRuns): PoolPlugin {
 }
 
 function viewOf(
-  { rings, trials, isOn, isRestored, isFetching, state, service }: SyncRuns,
+  { keyrings, trials, isOn, isRestored, isFetching, state, service }: SyncRuns,
   chain: UserChain,
 ): RestoreView {
   const whileUsable =
@@ -109,7 +109,7 @@ function viewOf(
   const { recoverySeq, recovery } = newestState(chain);
   const credentials = passkeysOf(chain);
   const ids = credentials.map(({ id }) => id);
-  const withoutOpener = ids.filter((id) => !rings.hasOpener(chain, id)).map(toHex);
+  const withoutOpener = ids.filter((id) => !keyrings.hasOpener(chain, id)).map(toHex);
   const withoutSecret = ids.filter((id) => trials.gaveNoSecret(id)).map(toHex);
   return {
     isOn,
@@ -119,7 +119,7 @@ function viewOf(
     ...(withoutOpener.length > 0 && { withoutOpener }),
     ...(withoutSecret.length > 0 && { withoutSecret }),
     paperKeyOpens: recovery !== undefined && recoverySeq !== undefined,
-    ...(rings.isLocked && { isLocked: true }),
+    ...(keyrings.isLocked && { isLocked: true }),
     ...(isFetching && { isFetching }),
     ...(isRestored && { isRestored }),
   };

@@ -19,9 +19,9 @@ import { SHORT_ID_BYTES } from '../../mailbox/forms.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import { NotifyClient } from '../notifications/notify-client.ts';
 import { hasHeardNobody, planPushes, type Saying } from '../notifications/prepared-pushes.ts';
+import type { SyncRun } from './keyrings.ts';
 import { ALL_PUSHES_MAX, ONLINE_LIST_WAIT_MS, POOL_PUSHES_MAX } from './limits.ts';
 import { verified } from './proofs.ts';
-import type { SyncRun } from './rings.ts';
 
 /** They stand in place of a key's id. */
 const PREFIXES: Readonly<Record<Saying, Bytes>> = {

@@ -30,9 +30,9 @@ import { SHORT_ID_BYTES } from '../../mailbox/forms.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import { standingRecords } from '../../pool/standing-records.ts';
 import type { Saved } from './forms.ts';
+import type { Keyrings, SyncRun } from './keyrings.ts';
 import { ALL_STANDING_BYTES_MAX, STANDING_BYTES_MAX, STANDING_RECORDS_MAX } from './limits.ts';
 import { verified } from './proofs.ts';
-import type { Rings, SyncRun } from './rings.ts';
 
 /** It changes at every start, and an empty device can do without it. */
 export const UNSAVED_SECTION = 'seen';
@@ -57,8 +57,8 @@ export class SavedValues {
   }
 
   /** Merges the sections, and the records of these rooms. */
-  async read(syncRun: SyncRun, rings: Rings, openPools: readonly OpenPool[]): Promise<void> {
-    const [{ box }, pair] = [syncRun, rings.pair(syncRun.chain)];
+  async read(syncRun: SyncRun, keyrings: Keyrings, openPools: readonly OpenPool[]): Promise<void> {
+    const [{ box }, pair] = [syncRun, keyrings.pair(syncRun.chain)];
     const wanted = pair && (await this.#wanted(pair, openPools));
     const listed = syncRun.isThorough ? [] : box.ofKind('values').map(({ name }) => toHex(name));
     this.#merged = new Set(listed.filter((it) => this.#merged.has(it) || wanted?.has(it)));
@@ -70,14 +70,15 @@ export class SavedValues {
     await Promise.all(
       read.map(async ([stream, item]) => {
         const openPool = openPools.find(({ id }) => id === poolOf(stream));
-        if (await this.#merge(syncRun, rings, item, openPool)) this.#merged.add(toHex(stream.name));
+        if (await this.#merge(syncRun, keyrings, item, openPool))
+          this.#merged.add(toHex(stream.name));
       }),
     );
   }
 
   async #merge(
     { chain }: SyncRun,
-    { isRestoring }: Rings,
+    { isRestoring }: Keyrings,
     item: Item,
     openPool: OpenPool | undefined,
   ): Promise<boolean> {

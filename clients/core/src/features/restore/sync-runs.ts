@@ -12,16 +12,16 @@ import type { MailboxService } from '../../mailbox/service.ts';
 import { NotNow, Task } from '../../mailbox/task.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import type { RestoreView } from './api.ts';
+import { Keyrings, type SyncRun } from './keyrings.ts';
 import { LOCKED_PAUSES_MS, RECHECK_DELAY_MS } from './limits.ts';
 import { inTime } from './look-up.ts';
-import { Rings, type SyncRun } from './rings.ts';
 import { SavedList } from './saved-list.ts';
 import { SavedPushes } from './saved-pushes.ts';
 import { SavedValues } from './saved-values.ts';
 import { Trials } from './trials.ts';
 
 export class SyncRuns {
-  readonly rings: Rings;
+  readonly keyrings: Keyrings;
   readonly trials: Trials;
   readonly list: SavedList;
   readonly service: MailboxService;
@@ -45,7 +45,7 @@ export class SyncRuns {
   #isStale = true;
   /** The chains of a new device are fresh, so it need not wait until all are read again. */
   #isNew = false;
-  #onRingsRead = () => {};
+  #onKeyringsRead = () => {};
   #onValuesRead = () => {};
 
   constructor(engine: FeatureContext, signIn: SignIn) {
@@ -57,7 +57,7 @@ export class SyncRuns {
       'person',
       'values',
     ]);
-    this.rings = new Rings(engine, signIn);
+    this.keyrings = new Keyrings(engine, signIn);
     this.trials = new Trials(engine, account.user[1]);
     this.list = new SavedList(engine, signIn);
     this.#values = new SavedValues(engine, signIn);
@@ -88,7 +88,10 @@ export class SyncRuns {
 
   get isFetching(): boolean {
     return (
-      this.#isNew && this.state !== 'failed' && !this.rings.isLocked && this.#engine.session.online
+      this.#isNew &&
+      this.state !== 'failed' &&
+      !this.keyrings.isLocked &&
+      this.#engine.session.online
     );
   }
 
@@ -119,7 +122,7 @@ export class SyncRuns {
     personKeys.fetched = inTime(
       scope,
       new Promise<void>((resolve) => {
-        this.#onRingsRead = resolve;
+        this.#onKeyringsRead = resolve;
       }),
     );
     this.list.onNewDevice();
@@ -158,7 +161,7 @@ export class SyncRuns {
   async takeOpeners(chain: UserChain): Promise<void> {
     const openers = this.trials.dueOpeners(chain);
     if (openers.length === 0) return;
-    await this.rings.add(chain, { openers }, true);
+    await this.keyrings.add(chain, { openers }, true);
     this.state = 'checking';
     for (const { credential } of openers) this.trials.forget(credential);
   }
@@ -168,7 +171,7 @@ export class SyncRuns {
     const chain = this.#engine.chains.user(this.#signIn.account.user);
     if (openPool === undefined || chain === undefined) return;
     if (service.offer !== undefined && !service.hasBackup) this.#forgetSecrets();
-    if (this.#switch === false) await this.rings.forget('own');
+    if (this.#switch === false) await this.keyrings.forget('own');
     await this.takeOpeners(chain);
     if (!this.isWorking || !(service.isUsable || this.#isNew)) return;
     const { length } = chain.entries;
@@ -180,7 +183,7 @@ export class SyncRuns {
     };
     const openPools = [...this.due].filter(({ isMember }) => isMember);
     this.due.clear();
-    const isThorough = this.#mayWrite && this.rings.isCheckDue;
+    const isThorough = this.#mayWrite && this.keyrings.isCheckDue;
     let isSaved = false;
     try {
       isSaved = await this.#syncRun(
@@ -198,7 +201,7 @@ export class SyncRuns {
         this.due.add(it);
         if (it.scope.isClosed) this.onClosed(it);
       }
-      this.#onRingsRead();
+      this.#onKeyringsRead();
       this.#onValuesRead();
       this.#engine.changed();
     }
@@ -220,41 +223,41 @@ export class SyncRuns {
 
   #forgetSecrets(): void {
     this.#secrets = undefined;
-    this.#onRingsRead();
+    this.#onKeyringsRead();
     this.#onValuesRead();
   }
 
   /** Resolves with false if it could only read. */
   async #syncRun(syncRun: SyncRun, openPools: readonly OpenPool[]): Promise<boolean> {
-    const [{ box, chain }, { rings }, areAllPoolsOpen] = [syncRun, this, this.service.isUsable];
+    const [{ box, chain }, { keyrings }, areAllPoolsOpen] = [syncRun, this, this.service.isUsable];
     if (this.#isStale) {
       this.#isStale = false;
       await box.look();
     }
-    await rings.read(syncRun);
-    this.#onRingsRead();
-    await this.#values.read(syncRun, rings, openPools);
-    await rings.forget('isRestoring');
+    await keyrings.read(syncRun);
+    this.#onKeyringsRead();
+    await this.#values.read(syncRun, keyrings, openPools);
+    await keyrings.forget('isRestoring');
     if (syncRun.secrets === this.#secrets) this.#forgetSecrets();
-    this.isRestored = rings.hasOpened && !rings.isLocked;
+    this.isRestored = keyrings.hasOpened && !keyrings.isLocked;
     this.#isNew &&= !areAllPoolsOpen;
-    const pauseMs = rings.isLocked ? this.#lockedPauses.shift() : undefined;
+    const pauseMs = keyrings.isLocked ? this.#lockedPauses.shift() : undefined;
     if (pauseMs !== undefined) this.#signIn.scope.after(pauseMs, () => this.lookAgain());
-    if (rings.isLocked) await this.#pushes.wakeMembers(syncRun, openPools);
+    if (keyrings.isLocked) await this.#pushes.wakeMembers(syncRun, openPools);
     if (!this.#mayWrite) return false;
     syncRun.checkSealing();
     for (const it of openPools) if (!it.isOwn) await it.values.list(true, it.name);
     await this.list.save();
-    const replaced = await rings.write(syncRun);
-    const pair = rings.pair(chain);
+    const replaced = await keyrings.write(syncRun);
+    const pair = keyrings.pair(chain);
     if (pair === undefined) throw new NotNow('later');
     const unneeded = [...replaced, ...(await this.#values.write(syncRun, pair, openPools))];
-    const mayBeLocked = passkeysOf(chain).some(({ id }) => !rings.hasOpener(chain, id));
+    const mayBeLocked = passkeysOf(chain).some(({ id }) => !keyrings.hasOpener(chain, id));
     unneeded.push(
       ...(mayBeLocked ? await this.#pushes.write(syncRun, pair, openPools) : this.#pushes.all),
     );
     await box.dropStreams(unneeded);
-    if (syncRun.isThorough) await rings.trackCheck();
+    if (syncRun.isThorough) await keyrings.trackCheck();
     // Another device may have dropped this one's streams at the same time.
     if (unneeded.length > 0) this.#recheck.postpone(RECHECK_DELAY_MS);
     return true;

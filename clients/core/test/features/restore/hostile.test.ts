@@ -121,7 +121,7 @@ t.test('[PER-8] the endings of a key name an id that no member has', async (t) =
 });
 
 /** Puts a ring as a removed device can, while its ticket lasts or with the server's help. */
-async function plantRing(
+async function plantKeyring(
   club: Club,
   thief: TestDevice,
   signer: Account,
@@ -133,7 +133,7 @@ async function plantRing(
   const [pair, user] = [await crypto.createInviteKey(), signer.user[1]];
   const info = concatBytes(utf8('rockpool/person-ring/v1\0'), user);
   const slots = [[pointId(holder.point), await crypto.seal(holder.point, pair.priv, info)]];
-  const ring = encodeCbor({
+  const keyring = encodeCbor({
     v: 1,
     slots,
     older: await crypto.seal(pair.pub, encodeCbor(older), info),
@@ -146,7 +146,7 @@ async function plantRing(
     head,
     point: pair.pub,
     since: 0,
-    ring: taggedHash('person', ring),
+    ring: taggedHash('person', keyring),
   });
   const signed = encodeCbor([
     statement,
@@ -161,7 +161,7 @@ async function plantRing(
     version: 0,
   } as const;
   const { disk } = club.mailbox.backup;
-  const items = [signed, ring].map((data, from) => ({ ...stream, from, to: from + 1, data }));
+  const items = [signed, keyring].map((data, from) => ({ ...stream, from, to: from + 1, data }));
   club.mailbox.backup.restore({ ...disk, items: [...items, ...disk.items] });
   return pair;
 }
@@ -181,12 +181,14 @@ t.test(
       ecdh: openPool.device(openPool.deviceId)?.ecdh as Uint8Array,
     }));
     const { priv } = await stolen.platform().crypto.createInviteKey();
-    const planted = await plantRing(club, stolen, expired, head, [{ pub, priv }], { point: ecdh });
+    const planted = await plantKeyring(club, stolen, expired, head, [{ pub, priv }], {
+      point: ecdh,
+    });
     await writeLater();
     await club.visit(ben, draft('after-removal'));
     // An empty device reads this one before the true ring.
     const [opener] = decoded(stolen.store.rows.get(`personKeys/${benId}`), rowShape)?.openers ?? [];
-    await plantRing(club, stolen, expired, head, [{ pub, priv }], opener as Opener);
+    await plantKeyring(club, stolen, expired, head, [{ pub, priv }], opener as Opener);
     const loot = club.sealed.lootOf(stolen);
     const opened = club.sealed.openedWith({
       ...loot,

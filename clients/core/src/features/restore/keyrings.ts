@@ -19,7 +19,14 @@ import { loadRetiredKeys } from '../../identity/retired-keys.ts';
 import type { Box, Item, Stream } from '../../mailbox/box.ts';
 import { decoded } from '../../mailbox/forms.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
-import { pairsShape, type Ring, type Row, ringInfo, ringShape, rowShape } from './forms.ts';
+import {
+  type Keyring,
+  keyringInfo,
+  keyringShape,
+  pairsShape,
+  type Row,
+  rowShape,
+} from './forms.ts';
 import { OPENERS_PER_PASSKEY_MAX, PAIRS_MAX, READ_BACK_INTERVAL_MS } from './limits.ts';
 import {
   byAge,
@@ -45,7 +52,7 @@ export interface SyncRun {
   checkSealing(): void;
 }
 
-export class Rings {
+export class Keyrings {
   /** A ring of this account is there that does not open. */
   isLocked = false;
   /** A ring of another device has opened in this run. */
@@ -60,7 +67,7 @@ export class Rings {
   constructor(engine: FeatureContext, signIn: SignIn) {
     this.#engine = engine;
     this.#signIn = signIn;
-    this.#info = ringInfo(signIn.account.user[1]);
+    this.#info = keyringInfo(signIn.account.user[1]);
   }
 
   get #rowKey(): string {
@@ -173,21 +180,24 @@ export class Rings {
     const statement = await verified(crypto, chain, 'personkey', items[0]?.data);
     const item =
       statement && items.find(({ data }) => equalBytes(taggedHash('person', data), statement.ring));
-    const ring = decoded(item?.data, ringShape);
+    const keyring = decoded(item?.data, keyringShape);
     // A device that has missed an ending would seal the new key to an old one.
-    if (statement === undefined || ring === undefined || !knowsHead(statement, chain)) return [];
+    if (statement === undefined || keyring === undefined || !knowsHead(statement, chain)) return [];
     const { point, since, head } = statement;
-    const priv = this.#pairOf(point)?.priv ?? (await this.#openSlot(syncRun, ring));
+    const priv = this.#pairOf(point)?.priv ?? (await this.#openSlot(syncRun, keyring));
     const pair = priv?.length === 32 ? { priv, pub: point } : undefined;
-    const older = decoded(pair && (await crypto.open?.(pair, ring.older, this.#info)), pairsShape);
+    const older = decoded(
+      pair && (await crypto.open?.(pair, keyring.older, this.#info)),
+      pairsShape,
+    );
     if (pair === undefined || older === undefined) {
-      await this.add(chain, { openers: ring.openers });
+      await this.add(chain, { openers: keyring.openers });
       return [point];
     }
     const own = counts(statement, chain) && { own: { point, since, seq: head[0] } };
     await this.add(chain, {
       pairs: [pair, ...older],
-      openers: ring.openers,
+      openers: keyring.openers,
       ...own,
       ...(syncRun.secrets && { isRestoring: 1 }),
     });
@@ -196,12 +206,15 @@ export class Rings {
     return [];
   }
 
-  async #openSlot({ openPool, secrets = {} }: SyncRun, ring: Ring): Promise<Bytes | undefined> {
+  async #openSlot(
+    { openPool, secrets = {} }: SyncRun,
+    keyring: Keyring,
+  ): Promise<Bytes | undefined> {
     const { crypto, keys, store } = this.#engine.platform;
-    const slots = new Map(ring.slots.map(([id, sealed]) => [toHex(id), sealed]));
+    const slots = new Map(keyring.slots.map(([id, sealed]) => [toHex(id), sealed]));
     const slotOf = (point: Bytes | undefined) => point && slots.get(toHex(pointId(point)));
     const { passkey, paperKey } = secrets;
-    const unwrapped = ring.openers.map((it) => passkey && unwrapOpener(it, passkey.secret));
+    const unwrapped = keyring.openers.map((it) => passkey && unwrapOpener(it, passkey.secret));
     for (const pair of [paperKey, ...unwrapped]) {
       const slot = slotOf(pair?.pub);
       const priv = pair && slot && (await crypto.open?.(pair, slot, this.#info));
@@ -250,7 +263,7 @@ export class Rings {
       ];
       const others = encodeCbor(this.#row.pairs.filter(({ pub }) => !equalBytes(pub, pair.pub)));
       const older = await crypto.seal(pair.pub, others, this.#info);
-      const ring = encodeCbor({
+      const keyring = encodeCbor({
         v: 1,
         slots: await Promise.all(holders.map(seal)),
         older,
@@ -259,7 +272,7 @@ export class Rings {
       const statement = encodeCbor({
         ...{ v: 1, user: chain.ref[1], device: openPool.self.device, head, point: pair.pub },
         since: this.#row.own?.since,
-        ring: taggedHash('person', ring),
+        ring: taggedHash('person', keyring),
       });
       const signed = encodeCbor([
         statement,
@@ -267,7 +280,7 @@ export class Rings {
       ]);
       syncRun.checkSealing();
       await box.put(
-        [signed, ring].map((data, from) => ({ kind: 'person', name, from, to: from + 1, data })),
+        [signed, keyring].map((data, from) => ({ kind: 'person', name, from, to: from + 1, data })),
       );
       this.#merged.add(toHex(name));
     }
