@@ -11,7 +11,7 @@ import t from 'tap';
 import { readAlwaysOn } from '../../cli/src/always-on-options.ts';
 import { serviceOf } from '../../cli/src/service/services.ts';
 import { stateOf } from '../../cli/src/service/unit-file.ts';
-import { begunShape } from '../../clients/core/src/features/shared-folders/backup/backup-sender.ts';
+import { begunSchema } from '../../clients/core/src/features/shared-folders/backup/backup-sender.ts';
 import { BEGUN_ROW } from '../../clients/core/src/features/shared-folders/backup/stored-folder.ts';
 import { unpackParcel } from '../../clients/core/src/features/shared-folders/parcel-file.ts';
 import { sharedSecrets } from '../../clients/core/src/features/welcome/shared-secrets.ts';
@@ -441,7 +441,7 @@ for (const [commit, forms] of rare.rareSamples()) {
       const rows = await new Rows(eve.device.store, 'folder').list(HEAD_ROWS);
       const [, head] = rows.find(([key]) => key !== BEGUN_ROW) ?? [];
       const begun = new Map(rows).get(BEGUN_ROW) ?? Uint8Array.of();
-      t.has(decodeCbor(begun, begunShape, begun.length), { ok: true, value: { head } });
+      t.has(decodeCbor(begun, begunSchema, begun.length), { ok: true, value: { head } });
       const read = async (offset: number, length: number) =>
         head?.subarray(offset, offset + length) ?? Uint8Array.of();
       const parcel = await unpackParcel({ size: (head?.length ?? 0) + 1, read });

@@ -1,7 +1,7 @@
 // Finds each kind of record and each prefix of rows in the source, and demands a sample of it.
 import { globSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { decodeAnyRecord, decodeCbor, wireRecordShape } from '@rockpool/protocol';
+import { decodeAnyRecord, decodeCbor, wireRecordSchema } from '@rockpool/protocol';
 import { decodeStoredValue, openLevelStore } from '@rockpool/storage';
 import t from 'tap';
 import { logKeys, rowKeys } from '../../clients/core/src/base/store/row-keys.ts';
@@ -36,7 +36,7 @@ function addDeviceRow(key: string, row: Uint8Array): void {
   sampled.add(`row ${first}`).add(`row ${first}/${second}`);
   if (first === 'shared-folder') sampled.add(`row ${third}`);
   if (first === 'shared-folder' && third === 'p') sampled.add(`row ${fourth}`);
-  const wire = decodeCbor(row, wireRecordShape, row.length);
+  const wire = decodeCbor(row, wireRecordSchema, row.length);
   const record = wire.ok && wire.value.body ? decodeAnyRecord(wire.value.record) : undefined;
   if (record?.ok) sampled.add(`record ${record.value.header.kind}`);
 }

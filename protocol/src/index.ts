@@ -120,7 +120,7 @@ export type {
   UserGenesis,
   UserStatement,
 } from './chain/statements.ts';
-export { deviceAddShape, enrolmentShape } from './chain/statements.ts';
+export { deviceAddSchema, enrolmentSchema } from './chain/statements.ts';
 export {
   isOriginListed,
   type ValidatedUserChainEntry,
@@ -160,19 +160,19 @@ export {
   bytes,
   bytesUpTo,
   type Head,
-  headShape,
+  headSchema,
   lines,
   map,
   oneOf,
   type Ref,
-  refShape,
-  type Shape,
-  type ShapeType,
+  refSchema,
+  type Schema,
+  type SchemaType,
   text,
   tuple,
   uint,
   union,
-} from './encoding/shape.ts';
+} from './encoding/schema.ts';
 export { toCleanLine, toCleanLines } from './encoding/text.ts';
 export { ERRORS, type ErrorCode, type ErrorEntry, isErrorCode } from './errors.ts';
 export {
@@ -296,29 +296,29 @@ export {
   type Binding,
   bindingSignInput,
   type ChannelFrame,
-  channelFrameShape,
+  channelFrameSchema,
   type DeliveredLog,
   decodeChannelFrame,
-  deliveredLogShape,
+  deliveredLogSchema,
   readChannelFrame,
   type SharedValue,
-  sharedValueShape,
+  sharedValueSchema,
   type VectorEntry,
-  vectorEntryShape,
+  vectorEntrySchema,
   type WireRecord,
-  wireRecordShape,
+  wireRecordSchema,
 } from './peer/channel-frames.ts';
 export {
   decodePeerSignal,
   descriptionSignInput,
   type PeerSignal,
-  peerSignalShape,
+  peerSignalSchema,
   SEAL_KEY_BYTES,
   type SignedDescription,
   sdpFingerprint,
 } from './peer/description.ts';
 export {
-  bodyShapes,
+  bodySchemas,
   decodeRecordBody,
   type FileBody,
   type PoolBody,
@@ -352,42 +352,42 @@ export {
   type SecondBodies,
   type SecondBody,
   type SecondKind,
-  secondBodyShapes,
+  secondBodySchemas,
 } from './records/second-bodies.ts';
 export { CHANNEL_VERSION, LEVEL, VERSION, WIRE_VERSION } from './version.ts';
 export {
   type AccountPage,
   type AdminRequest,
-  findingsShape,
-  nodeFiguresShape,
+  findingsSchema,
+  nodeFiguresSchema,
   type Overview,
   operatorFields,
   type RelayFault,
-  relayFaultShape,
+  relayFaultSchema,
 } from './wire/admin-frames.ts';
 export {
   ANCHOR_POOL,
   type ClientFrame,
   type ClientFrameType,
-  clientFrameShape,
+  clientFrameSchema,
   decodeClientFrame,
   type InviteProof,
-  inviteProofShape,
+  inviteProofSchema,
   ORIGIN_BYTES_MAX,
   type PaperProof,
   type SocketProof,
-  socketProofShape,
+  socketProofSchema,
 } from './wire/client-frames.ts';
 export { readHelloVersion } from './wire/hello-version.ts';
 export {
   decodeServerFrame,
   type NodeState,
-  nodeStateShape,
+  nodeStateSchema,
   readServerFrame,
   type ServerFrame,
   type ServerFrameType,
   type ServerHello,
   type StoredChainEntry,
-  serverFrameShape,
-  storedChainEntryShape,
+  serverFrameSchema,
+  storedChainEntrySchema,
 } from './wire/server-frames.ts';

@@ -2,7 +2,7 @@
 // and the version, so a hostile node cannot put anything else into a link.
 
 import { decodeKnownFields } from './encoding/cbor.ts';
-import { array, map, textThat, uint } from './encoding/shape.ts';
+import { array, map, textThat, uint } from './encoding/schema.ts';
 
 export const INSTALLERS_PATH = '/installers';
 
@@ -25,7 +25,7 @@ export const INSTALLERS_REQUEST = {
 
 const VERSION = /^\d{1,6}\.\d{1,6}\.\d{1,6}$/;
 
-const listShape = map({
+const listSchema = map({
   installers: array(
     map(
       {
@@ -64,7 +64,7 @@ export function readInstallers(
   answer: { readonly status: number; readonly body: Uint8Array } | undefined,
 ): readonly Installer[] | undefined {
   if (answer?.status !== 200) return answer?.status === 404 ? [] : undefined;
-  const list = decodeKnownFields(answer.body, listShape, INSTALLERS_REQUEST.answerBytesMax);
+  const list = decodeKnownFields(answer.body, listSchema, INSTALLERS_REQUEST.answerBytesMax);
   if (!list.ok) return undefined;
   return INSTALLER_SYSTEMS.flatMap((system) => {
     const found = list.value.installers.find((it) => it.system === system);

@@ -139,8 +139,8 @@ const trees = fc
     fc.record({ after: fc.nat(), signer: fc.nat(3), revokes: fc.option(fc.nat(3), { freq: 4 }) }),
     { minLength: 1, maxLength: 14 },
   )
-  .map((shapes) =>
-    shapes.map(({ after, signer, revokes }, at) =>
+  .map((schemas) =>
+    schemas.map(({ after, signer, revokes }, at) =>
       chainEntry(at + 1, after % (at + 1), 900 + signer, revokes === null ? [] : [900 + revokes]),
     ),
   );

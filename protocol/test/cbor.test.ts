@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { decode, encode, rfc8949EncodeOptions } from 'cborg';
 import fc from 'fast-check';
 import t from 'tap';
-import { decodeCbor, encodeCbor, equalBytes, type Shape } from '../src/index.ts';
+import { decodeCbor, encodeCbor, equalBytes, type Schema } from '../src/index.ts';
 import { channelFrame } from './arbitraries.ts';
 import { kindsOfBadCbor } from './bad-cbor.ts';
 import { holdsForAll } from './holds-for-all.ts';
@@ -11,7 +11,7 @@ import { holdsForAll } from './holds-for-all.ts';
 // the bytes. All nodes must accept the same bytes.
 
 /** Accepts the types that frames, rows and statements consist of. */
-const ordinary: Shape<unknown> = (value) => {
+const ordinary: Schema<unknown> = (value) => {
   if (typeof value === 'number') {
     return Number.isSafeInteger(value) && value >= 0 ? undefined : 'wants an integer';
   }

@@ -19,7 +19,7 @@ import {
   map,
   oneOf,
   readFrame,
-  type Shape,
+  type Schema,
   sha256Bytes,
   signInput,
   taggedHash,
@@ -37,7 +37,7 @@ import { channelFrame, upTo } from './arbitraries.ts';
 import { kindsOfBadCbor } from './bad-cbor.ts';
 import { holdsForAll } from './holds-for-all.ts';
 
-const anything: Shape<unknown> = () => undefined;
+const anything: Schema<unknown> = () => undefined;
 
 /** Arrays and maps that are nested up to twelve deep, some below and some above the limit. */
 const tree: fc.Arbitrary<unknown> = fc.nat(12).chain((depth) => branch(depth));
@@ -83,8 +83,8 @@ t.test('[ENC-1] every other encoding of a value is refused', async (t) => {
 });
 
 t.test('[ENC-2] a map with a missing, unknown or invalid field is refused', async (t) => {
-  const shape = map({ a: uint(10), b: bytes(2) }, { c: oneOf('x', 'y') });
-  const decode = (value: object) => decodeCbor(encodeCbor(value), shape, 100).ok;
+  const schema = map({ a: uint(10), b: bytes(2) }, { c: oneOf('x', 'y') });
+  const decode = (value: object) => decodeCbor(encodeCbor(value), schema, 100).ok;
   const b = new Uint8Array(2);
   t.ok(decode({ a: 1, b }));
   t.ok(decode({ a: 1, b, c: 'y' }));
@@ -128,22 +128,22 @@ t.test(
   async (t) => {
     const many = <T>(item: T) => Array.from({ length: 2 * SURPLUS_ITEMS_MAX }, () => item);
     const rows = array(map({ at: tuple(uint(), text(4)) }), 2 * SURPLUS_ITEMS_MAX);
-    const shape = union('type', {
+    const schema = union('type', {
       few: map({ type: oneOf('few'), rows: array(uint(), 1) }),
       many: map({ type: oneOf('many'), rows }),
     });
     const value = { type: 'many', rows: many({ at: [1, 'ä'] }) };
-    t.strictSame(decodeCbor(encodeCbor(value), shape, Infinity), { ok: true, value });
+    t.strictSame(decodeCbor(encodeCbor(value), schema, Infinity), { ok: true, value });
     for (const added of [{ a: many(0) }, { rows: many({ at: [1, 'ä'], b: [] }) }]) {
       const newer = encodeCbor({ ...value, ...added });
-      t.strictSame(decodeKnownFields(newer, shape, Infinity), { ok: true, value });
-      t.match(decodeCbor(newer, shape, Infinity), { code: 'PROTOCOL_MALFORMED' });
+      t.strictSame(decodeKnownFields(newer, schema, Infinity), { ok: true, value });
+      t.match(decodeCbor(newer, schema, Infinity), { code: 'PROTOCOL_MALFORMED' });
     }
     const unknown = encodeCbor({ v: 2, type: 'other', a: many(0) });
-    t.match(readFrame(unknown, shape, Infinity), { code: 'PROTOCOL_UNKNOWN_FRAME' });
+    t.match(readFrame(unknown, schema, Infinity), { code: 'PROTOCOL_UNKNOWN_FRAME' });
     t.same(decodeSecondBody('setting', unknown), { ok: true, value: { kind: 'unknown' } });
     const tooMany = encodeCbor({ type: 'few', rows: many(0) });
-    t.match(readFrame(tooMany, shape, Infinity), { code: 'PROTOCOL_MALFORMED' });
+    t.match(readFrame(tooMany, schema, Infinity), { code: 'PROTOCOL_MALFORMED' });
   },
 );
 

@@ -6,12 +6,12 @@ import {
   decodeCbor,
   type Envelope,
   encodeCbor,
-  type Shape,
+  type Schema,
   type Signature,
 } from '../src/index.ts';
 
 type Fields = Record<string, unknown>;
-const fields: Shape<Fields> = () => undefined;
+const fields: Schema<Fields> = () => undefined;
 
 function fieldsOf(bytes: Bytes): Fields {
   const decoded = decodeCbor(bytes, fields, bytes.length);

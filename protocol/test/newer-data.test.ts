@@ -17,11 +17,11 @@ const zeros = (length: number) => new Uint8Array(length);
 
 t.test('a refusal says whether the value has grown or is damaged', async (t) => {
   const part = union('type', { dot: map({ type: oneOf('dot'), at: tuple(uint(), uint()) }) });
-  const shape = map({ v: oneOf(1), id: bytes(2), ink: oneOf('red'), parts: array(part, 2) });
+  const schema = map({ v: oneOf(1), id: bytes(2), ink: oneOf('red'), parts: array(part, 2) });
   const dot = { type: 'dot', at: [0, 0] };
   const good = { v: 1, id: zeros(2), ink: 'red', parts: [dot] };
   const verdict = (value: object) => {
-    const decoded = decodeCbor(encodeCbor(value), shape, 1024);
+    const decoded = decodeCbor(encodeCbor(value), schema, 1024);
     return decoded.ok ? 'read' : decoded.isNewer ? 'newer' : 'damaged';
   };
   const cases = {

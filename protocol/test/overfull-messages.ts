@@ -4,37 +4,41 @@ import { parentPort } from 'node:worker_threads';
 import { ANYTHING, NOTHING, type Outline } from '../src/encoding/outline.ts';
 import {
   type Bytes,
-  bodyShapes,
-  channelFrameShape,
-  clientFrameShape,
+  bodySchemas,
+  channelFrameSchema,
+  clientFrameSchema,
   concatBytes,
   decodeKnownFields,
   encodeCbor,
-  peerSignalShape,
-  type Shape,
-  secondBodyShapes,
-  serverFrameShape,
+  peerSignalSchema,
+  type Schema,
+  secondBodySchemas,
+  serverFrameSchema,
 } from '../src/index.ts';
-import { frameShape as board } from '../src/live/board-frames.ts';
-import { frameShape as broadcast } from '../src/live/broadcast-frames.ts';
-import { frameShape as call } from '../src/live/call-frames.ts';
-import { changesShape } from '../src/live/folder-changes.ts';
-import { frameShape as folder } from '../src/live/folder-frames.ts';
+import { frameSchema as board } from '../src/live/board-frames.ts';
+import { frameSchema as broadcast } from '../src/live/broadcast-frames.ts';
+import { frameSchema as call } from '../src/live/call-frames.ts';
+import { changesSchema } from '../src/live/folder-changes.ts';
+import { frameSchema as folder } from '../src/live/folder-frames.ts';
 import { MAILBOX_REQUESTS } from '../src/mailbox/index.ts';
-import { forwardRequestShape, notifyAnswerShape, notifyRequestShape } from '../src/push/index.ts';
+import {
+  forwardRequestSchema,
+  notifyAnswerSchema,
+  notifyRequestSchema,
+} from '../src/push/index.ts';
 
-const SHAPES: readonly Shape<unknown>[] = [
+const SCHEMAS: readonly Schema<unknown>[] = [
   ...[
-    clientFrameShape,
-    serverFrameShape,
-    notifyRequestShape,
-    forwardRequestShape,
-    notifyAnswerShape,
+    clientFrameSchema,
+    serverFrameSchema,
+    notifyRequestSchema,
+    forwardRequestSchema,
+    notifyAnswerSchema,
   ],
   ...Object.values(MAILBOX_REQUESTS).flatMap(({ request, answer }) => [request, answer]),
-  ...[channelFrameShape, peerSignalShape, board, broadcast, call, folder, changesShape],
-  ...Object.values(bodyShapes),
-  ...Object.values(secondBodyShapes),
+  ...[channelFrameSchema, peerSignalSchema, board, broadcast, call, folder, changesSchema],
+  ...Object.values(bodySchemas),
+  ...Object.values(secondBodySchemas),
 ];
 /** As many empty byte strings take about 50 MB once they are built. */
 const ITEMS = 250_000;
@@ -68,11 +72,11 @@ function* overfull(outline: Outline): Generator<Bytes> {
   if (length > 100) yield arrayOf(length, arrayOf(Math.ceil(ITEMS / length), EMPTY));
 }
 
-const codes = SHAPES.flatMap((shape) => {
+const codes = SCHEMAS.flatMap((schema) => {
   const codeOf = (bytes: Bytes) => {
-    const read = decodeKnownFields(bytes, shape, bytes.length);
+    const read = decodeKnownFields(bytes, schema, bytes.length);
     return read.ok ? 'accepted' : read.code;
   };
-  return [codeOf(WIDE), ...overfull(shape.outline ?? ANYTHING).map(codeOf)];
+  return [codeOf(WIDE), ...overfull(schema.outline ?? ANYTHING).map(codeOf)];
 });
 parentPort?.postMessage(codes);

@@ -12,8 +12,8 @@ import {
   isWanted,
   PUSH_IGNORED_MAX,
   PUSH_PAYLOAD_BYTES,
-  pushAddressShape,
-  pushRulesShape,
+  pushAddressSchema,
+  pushRulesSchema,
 } from '../src/push/index.ts';
 
 t.test('[PUSH-1] the default is all', async (t) => {
@@ -48,12 +48,14 @@ t.test(
     const ignored = Array.from({ length: PUSH_IGNORED_MAX }, () => new Uint8Array(8));
     const rules = { ignored, quiet: { from: 1439, to: 1439 } };
     const address = { endpoint: 'x'.repeat(1024), zone: 'z'.repeat(64) };
-    t.match(decodePushPart(encodePushPart('rules', rules), pushRulesShape), { value: rules });
-    t.match(decodePushPart(encodePushPart('address', address), pushAddressShape), {
+    t.match(decodePushPart(encodePushPart('rules', rules), pushRulesSchema), { value: rules });
+    t.match(decodePushPart(encodePushPart('address', address), pushAddressSchema), {
       value: address,
     });
     t.equal(encodePushPart('rules', { ignored: [] }).length, encodePushPart('rules', rules).length);
-    fc.assert(fc.property(fc.uint8Array(), (bytes) => !decodePushPart(bytes, pushAddressShape).ok));
+    fc.assert(
+      fc.property(fc.uint8Array(), (bytes) => !decodePushPart(bytes, pushAddressSchema).ok),
+    );
   },
 );
 

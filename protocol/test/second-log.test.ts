@@ -18,7 +18,7 @@ import {
   recordHash,
   type SecondBodies,
   type SecondKind,
-  secondBodyShapes,
+  secondBodySchemas,
   toHex,
   utf8,
 } from '../src/index.ts';
@@ -133,7 +133,7 @@ const VECTORS: Readonly<Record<SecondKind, string>> = {
 t.test(
   '[REC-7] the bodies of second logs equal their vectors, and have exact fields',
   async (t) => {
-    for (const kind of Object.keys(secondBodyShapes) as SecondKind[]) {
+    for (const kind of Object.keys(secondBodySchemas) as SecondKind[]) {
       const body = encodeCbor(BODIES[kind]);
       t.equal(toHex(body), VECTORS[kind], kind);
       t.strictSame(decodeSecondBody(kind, body), { ok: true, value: { kind, ...BODIES[kind] } });

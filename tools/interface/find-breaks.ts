@@ -1,9 +1,9 @@
 // Finds the changes between two listings that would break a program written against the first.
-import { formatShape, type Listing, type Parts, type Shape } from './listing.ts';
+import { formatSchema, type Listing, type Parts, type Schema } from './listing.ts';
 
 type Alternative = string | Parts;
 
-interface Place<Kind = Shape> {
+interface Place<Kind = Schema> {
   readonly path: string;
   readonly was: Kind;
   readonly is: Kind;
@@ -33,7 +33,7 @@ class Comparison {
     this.#current = current;
   }
 
-  run(offered: readonly (readonly [string, Shape])[]): void {
+  run(offered: readonly (readonly [string, Schema])[]): void {
     const places: Place[] = [];
     for (const [path, was] of offered) {
       const is = this.#current.get(path);
@@ -55,7 +55,7 @@ class Comparison {
         continue;
       }
       const other = mostSimilar(one, now);
-      if (other === undefined) this.breaks.add(`${path} no longer has ${formatShape(one)}`);
+      if (other === undefined) this.breaks.add(`${path} no longer has ${formatSchema(one)}`);
       else
         yield* this.#compareParts({ path, was: one, is: other, isGiven: isGiven && !one.has('#') });
     }
@@ -94,20 +94,20 @@ function stepTo(label: string): string {
   return label.startsWith('<') ? label : `.${label}`;
 }
 
-function alternativesOf(shape: Shape, listing: Listing): Alternative[] {
-  if (shape === 'boolean') return ['false', 'true'];
-  if (Array.isArray(shape)) return shape.flatMap((it) => alternativesOf(it, listing));
-  const named = typeof shape === 'string' ? listing.get(shape) : undefined;
-  return named === undefined ? [shape] : alternativesOf(named, listing);
+function alternativesOf(schema: Schema, listing: Listing): Alternative[] {
+  if (schema === 'boolean') return ['false', 'true'];
+  if (Array.isArray(schema)) return schema.flatMap((it) => alternativesOf(it, listing));
+  const named = typeof schema === 'string' ? listing.get(schema) : undefined;
+  return named === undefined ? [schema] : alternativesOf(named, listing);
 }
 
 /** Equal literals, such as `kind 'text'`, count most; then equal labels, and then few others. */
 function mostSimilar(was: Parts, alternatives: readonly Alternative[]): Parts | undefined {
-  const literalsOf = (shape: Shape = []) =>
-    [shape].flat().filter((it) => /^('|true$|false$)/.test(String(it)));
+  const literalsOf = (schema: Schema = []) =>
+    [schema].flat().filter((it) => /^('|true$|false$)/.test(String(it)));
   const score = (is: Parts) =>
-    [...was].reduce((sum, [label, shape]) => {
-      const isTag = literalsOf(shape).some((it) => literalsOf(is.get(label)).includes(it));
+    [...was].reduce((sum, [label, schema]) => {
+      const isTag = literalsOf(schema).some((it) => literalsOf(is.get(label)).includes(it));
       return sum + (isTag ? 10_000 : 0) + (is.has(label) ? 100 : 0);
     }, -is.size);
   const scored = alternatives

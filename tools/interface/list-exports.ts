@@ -13,7 +13,7 @@ import {
   TypeFlags,
   type Symbol as TypeSymbol,
 } from 'typescript/unstable/sync';
-import { formatShape, type Listing, type Parts, type Shape } from './listing.ts';
+import { formatSchema, type Listing, type Parts, type Schema } from './listing.ts';
 
 const CLONE = join(import.meta.dirname, '..', '..');
 /** A longer shape gets a line of its own, which all its uses share. */
@@ -63,7 +63,7 @@ export function listExports(entries: ReadonlyMap<string, string>): Listing {
 class Lister {
   readonly listing: Listing = new Map();
   readonly #checker: Checker;
-  readonly #byType = new Map<Type, Shape>();
+  readonly #byType = new Map<Type, Schema>();
   readonly #nameByText = new Map<string, string>();
 
   constructor(checker: Checker) {
@@ -74,18 +74,18 @@ class Lister {
     const [checker, { name, flags }] = [this.#checker, exported];
     const symbol = flags & SymbolFlags.Alias ? checker.getAliasedSymbol(exported) : exported;
     if (symbol.flags & SymbolFlags.Value) {
-      this.listing.set(`${entry}:${name}`, this.#shape(checker.getTypeOfSymbol(symbol), name, 0));
+      this.listing.set(`${entry}:${name}`, this.#schema(checker.getTypeOfSymbol(symbol), name, 0));
     }
     if (symbol.flags & SymbolFlags.Type) {
       const type = checker.getDeclaredTypeOfSymbol(symbol);
-      this.listing.set(`${entry}:type:${name}`, this.#shape(type, name, 0));
+      this.listing.set(`${entry}:type:${name}`, this.#schema(type, name, 0));
     }
   }
 
   /** `owner`: the nearest name, after which a long shape without one is named. */
-  #shape(type: Type | undefined, owner: string, depth: number): Shape {
+  #schema(type: Type | undefined, owner: string, depth: number): Schema {
     if (type === undefined || depth > UNNAMED_DEPTH_MAX) return 'any';
-    const known = this.#byType.get(type) ?? simpleShapeOf(type);
+    const known = this.#byType.get(type) ?? simpleSchemaOf(type);
     if (known !== undefined) return known;
     const name = ownNameOf(type);
     if (name !== undefined) {
@@ -94,27 +94,27 @@ class Lister {
       this.listing.set(free, this.#unfold(type, name, 1));
       return free;
     }
-    let shape = this.#unfold(type, owner, depth + 1);
-    const text = formatShape(shape);
+    let schema = this.#unfold(type, owner, depth + 1);
+    const text = formatSchema(schema);
     if (depth > 0 && text.length > INLINE_CHARACTERS_MAX) {
-      shape = this.#nameByText.get(text) ?? this.#addLine(owner, shape);
-      this.#nameByText.set(text, shape);
+      schema = this.#nameByText.get(text) ?? this.#addLine(owner, schema);
+      this.#nameByText.set(text, schema);
     }
-    this.#byType.set(type, shape);
-    return shape;
+    this.#byType.set(type, schema);
+    return schema;
   }
 
-  #addLine(name: string, shape: Shape): string {
+  #addLine(name: string, schema: Schema): string {
     // Capitals keep it apart from the names of primitives.
     let free = /^[A-Z]/.test(name) ? name : `${name}~1`;
     for (let count = 2; this.listing.has(free); count++) free = `${name}~${count}`;
-    this.listing.set(free, shape);
+    this.listing.set(free, schema);
     return free;
   }
 
-  #unfold(type: Type, owner: string, depth: number): Shape {
+  #unfold(type: Type, owner: string, depth: number): Schema {
     const checker = this.#checker;
-    const of = (inner: Type | undefined) => this.#shape(inner, owner, depth);
+    const of = (inner: Type | undefined) => this.#schema(inner, owner, depth);
     if (type.isUnionType()) return unionOf(type.getTypes().map(of));
     const symbol = type.getSymbol();
     const isForeignClass = symbol && isForeign(symbol) && !symbol.name.startsWith('__');
@@ -147,7 +147,7 @@ class Lister {
     return parts;
   }
 
-  #signature(signature: Signature, of: (type: Type | undefined) => Shape): Parts {
+  #signature(signature: Signature, of: (type: Type | undefined) => Schema): Parts {
     const parts: Parts = new Map();
     for (const [at, parameter] of signature.getParameters().entries()) {
       const node = parameter.valueDeclaration?.resolve();
@@ -161,18 +161,18 @@ class Lister {
   }
 }
 
-function addPart(parts: Parts, label: string, isOptional: boolean, shape: Shape): void {
-  if (!isOptional) parts.set(label, shape);
-  else parts.set(`${label}?`, unionOf([shape].flat().filter((it) => it !== 'undefined')));
+function addPart(parts: Parts, label: string, isOptional: boolean, schema: Schema): void {
+  if (!isOptional) parts.set(label, schema);
+  else parts.set(`${label}?`, unionOf([schema].flat().filter((it) => it !== 'undefined')));
 }
 
-function unionOf(shapes: readonly Shape[]): Shape {
-  const byText = new Map(shapes.map((shape) => [formatShape(shape), shape]));
+function unionOf(schemas: readonly Schema[]): Schema {
+  const byText = new Map(schemas.map((schema) => [formatSchema(schema), schema]));
   const [first = 'any', ...others] = byText.values();
   return others.length === 0 ? first : [first, ...others];
 }
 
-function simpleShapeOf(type: Type): string | undefined {
+function simpleSchemaOf(type: Type): string | undefined {
   if (type.isStringLiteralType() && WORD.test(type.value)) return `'${type.value}'`;
   if (type.isBooleanLiteralType()) return String(type.value);
   const primitive = PRIMITIVES.find(([flags]) => type.flags & flags)?.[1];

@@ -10,7 +10,7 @@ import {
   ENROLMENT_BYTES_MAX,
   ENROLMENT_LIFE_MAX_MS,
   enrolmentChallenge,
-  enrolmentShape,
+  enrolmentSchema,
   equalBytes,
   isRelatedOrigin,
   type Refusal,
@@ -64,7 +64,7 @@ export async function verifyEnrolment(
 /** Errors that depend only on the request may be specific: they reveal nothing about users. */
 function wrongCertificate(request: EnrolmentRequest): Refusal | undefined {
   const { certificate, clientData, nowMs } = request;
-  const decoded = decodeCbor(certificate, enrolmentShape, ENROLMENT_BYTES_MAX);
+  const decoded = decodeCbor(certificate, enrolmentSchema, ENROLMENT_BYTES_MAX);
   if (!decoded.ok) return refuse('CHAIN_MALFORMED', `certificate: ${decoded.detail}`);
   const { expiry } = decoded.value;
   if (expiry <= nowMs || expiry > nowMs + ENROLMENT_LIFE_MAX_MS + CLOCK_SKEW_MAX_MS) {

@@ -20,7 +20,7 @@ import {
   decodePush,
   encodePushPart,
   NOTIFY_PATH,
-  notifyKeysShape,
+  notifyKeysSchema,
   pushSealInfo,
 } from '@rockpool/protocol/push';
 import {
@@ -58,7 +58,7 @@ async function timesWith(members: number) {
   const { owner, others, state } = await ownerOfLargePool(setting, members - 1);
   const { rockpool, poolId, platform } = owner;
   const answer = await platform.sockets.request?.(NOTIFY_PATH);
-  const keys = answer && decodeCbor(answer, notifyKeysShape, answer.length);
+  const keys = answer && decodeCbor(answer, notifyKeysSchema, answer.length);
   const { vapid, seal } = keys?.ok ? keys.value : {};
   if (vapid === undefined || seal === undefined) throw new Error('the node sends no pushes');
 

@@ -6,7 +6,7 @@ import {
   decodeCbor,
   encodeCbor,
   fromBase64url,
-  type Shape,
+  type Schema,
   toHex,
 } from '@rockpool/protocol';
 import { MAILBOX_TICKET_LIFE_MS } from '@rockpool/protocol/limits';
@@ -168,7 +168,7 @@ export class FakeMailbox {
     const requests = { ...MAILBOX_REQUESTS, ...(this.#isBackup && BACKUP_REQUESTS) };
     try {
       if (body.length > BODY_BYTES_MAX[name]) throw new Refusal('tooLarge');
-      const read = decodeCbor(body, requests[name]?.request as Shape<object>, body.length);
+      const read = decodeCbor(body, requests[name]?.request as Schema<object>, body.length);
       if (!read.ok) throw Object.assign(new Refusal('malformed'), { cause: read.detail });
       if (name === 'put') checkedBytes((read.value as BackupRequest<'put'>).items, Infinity);
       return read.value;

@@ -5,11 +5,11 @@ import { type Bytes, decodeCbor, encodeCbor, toHex } from '@rockpool/protocol';
 import {
   decodePushPart,
   NOTIFY_REQUEST_BYTES_MAX,
-  notifyRequestShape,
+  notifyRequestSchema,
   type PushAddress,
   type PushRules,
-  pushAddressShape,
-  pushRulesShape,
+  pushAddressSchema,
+  pushRulesSchema,
   pushSealInfo,
 } from '@rockpool/protocol/push';
 import { MemoryKeys } from '../src/base/memory/memory-keys.ts';
@@ -58,7 +58,7 @@ export class FakeNotify {
   }
 
   async #forward(bytes: Bytes, path: string): Promise<object> {
-    const request = decodeCbor(bytes, notifyRequestShape, NOTIFY_REQUEST_BYTES_MAX);
+    const request = decodeCbor(bytes, notifyRequestSchema, NOTIFY_REQUEST_BYTES_MAX);
     if (!request.ok) throw new Error(request.detail);
     const { pool, device, pushes, cancels, endpoint = '' } = request.value;
     const keyOf = (to: Bytes) => [pool[1], device, to].map(toHex).join();
@@ -68,8 +68,8 @@ export class FakeNotify {
       const open = async (part: 'address' | 'rules', owner: Bytes) =>
         (await this.keys.open(this.keyName, push[part], pushSealInfo(part, pool[1], owner))) ??
         new Uint8Array(0);
-      const address = decodePushPart(await open('address', push.device), pushAddressShape);
-      const rules = decodePushPart(await open('rules', push.user[1]), pushRulesShape);
+      const address = decodePushPart(await open('address', push.device), pushAddressSchema);
+      const rules = decodePushPart(await open('rules', push.user[1]), pushRulesSchema);
       const send = () => {
         if (address.ok && rules.ok)
           this.pushes.push({ ...address.value, rules: rules.value, body: push.body });

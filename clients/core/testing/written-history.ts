@@ -10,7 +10,7 @@ import {
   recordContent,
   recordHash,
   SALT_BYTES,
-  wireRecordShape,
+  wireRecordSchema,
 } from '@rockpool/protocol';
 
 const ROW_BYTES_MAX = 64 * 1024;
@@ -18,7 +18,7 @@ export const EMPTY_SIGNATURE = new Uint8Array(64);
 const SEQ_DIGITS = 10;
 
 export function recordIn(row: Bytes) {
-  const wire = decodeCbor(row, wireRecordShape, ROW_BYTES_MAX);
+  const wire = decodeCbor(row, wireRecordSchema, ROW_BYTES_MAX);
   const signed = wire.ok ? decodeRecord(wire.value.record) : wire;
   if (!signed.ok) throw new Error('the given row does not contain a record');
   return signed.value;

@@ -1,7 +1,7 @@
 // One WebRTC connection to a verified peer. It is never repaired: the next one takes its place.
 
 import { type Bytes, encodeCbor, readFrame, utf8 } from '@rockpool/protocol';
-import { type MemberName, type RoomSignal, roomSignalShape } from '@rockpool/protocol/app';
+import { type MemberName, type RoomSignal, roomSignalSchema } from '@rockpool/protocol/app';
 import type { IcePaths, PeerConnection } from '../../core/src/base/ports.ts';
 import { Negotiation } from '../../core/src/net/mesh/negotiation.ts';
 import type { Json } from './api.ts';
@@ -202,7 +202,7 @@ export class Connection {
 }
 
 export function readSignal(plain: Bytes): RoomSignal | undefined {
-  const read = readFrame(plain, roomSignalShape, plain.length);
+  const read = readFrame(plain, roomSignalSchema, plain.length);
   return read.ok ? read.value : undefined;
 }
 

@@ -9,7 +9,7 @@ import {
   type AppErrorCode,
   type AppFrame,
   type AppNodeFrame,
-  appNodeFrameShape,
+  appNodeFrameSchema,
 } from '@rockpool/protocol/app';
 import type { Platform } from './platform.ts';
 import { RoomError } from './room-error.ts';
@@ -40,7 +40,7 @@ export class NodeSocket {
       socket.onmessage = ({ data }) => {
         clearTimeout(this.#deadline);
         this.#deadline = undefined;
-        const read = readFrame(new Uint8Array(data), appNodeFrameShape, APP_FRAME_BYTES_MAX);
+        const read = readFrame(new Uint8Array(data), appNodeFrameSchema, APP_FRAME_BYTES_MAX);
         if (!read.ok) {
           if (read.code !== 'PROTOCOL_UNKNOWN_FRAME') this.close('APP_VERSION');
         } else if (read.value.type !== 'hello') this.onFrame(read.value);

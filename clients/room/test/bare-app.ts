@@ -5,7 +5,7 @@ import {
   APP_FRAME_BYTES_MAX,
   APP_SOCKET_PATH,
   type AppNodeFrame,
-  appNodeFrameShape,
+  appNodeFrameSchema,
   appSocketSignInput,
   cardSignInput,
   peerIdOf,
@@ -38,7 +38,7 @@ export class BareApp {
       this.reason = reason;
     });
     this.#socket.on('message', (data: Buffer) => {
-      const read = decodeCbor(new Uint8Array(data), appNodeFrameShape, APP_FRAME_BYTES_MAX);
+      const read = decodeCbor(new Uint8Array(data), appNodeFrameSchema, APP_FRAME_BYTES_MAX);
       if (!read.ok) throw new Error(read.detail);
       this.frames.push(read.value);
     });

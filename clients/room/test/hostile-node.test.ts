@@ -7,8 +7,8 @@ import {
   APP_FRAME_BYTES_MAX,
   APP_SOCKET_PATH,
   type AppNodeFrame,
-  appFrameShape,
-  appNodeFrameShape,
+  appFrameSchema,
+  appNodeFrameSchema,
 } from '@rockpool/protocol/app';
 import { createTestDevice, createTestKey, createTestPool } from '@rockpool/protocol/testing';
 import { until } from '@rockpool/system/testing';
@@ -40,7 +40,7 @@ server.on('connection', (outer) => {
     inner.send(data);
   });
   inner.on('message', (data: Buffer) => {
-    const frame = decodeCbor(new Uint8Array(data), appNodeFrameShape, APP_FRAME_BYTES_MAX);
+    const frame = decodeCbor(new Uint8Array(data), appNodeFrameSchema, APP_FRAME_BYTES_MAX);
     if (frame.ok) outer.send(encodeCbor(change(frame.value)));
   });
   outer.on('close', () => inner.close());
@@ -48,7 +48,7 @@ server.on('connection', (outer) => {
 
 const signalled = () =>
   seen.flatMap((data) => {
-    const frame = decodeCbor(new Uint8Array(data), appFrameShape, data.length);
+    const frame = decodeCbor(new Uint8Array(data), appFrameSchema, data.length);
     return frame.ok && frame.value.type === 'signal' ? [toHex(frame.value.to)] : [];
   });
 

@@ -7,7 +7,7 @@ import { createServer, request } from 'node:http';
 import { buffer } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Random } from '@rockpool/cluster/testing';
-import { decodeCbor, encodeCbor, type Shape, toBase64url } from '@rockpool/protocol';
+import { decodeCbor, encodeCbor, type Schema, toBase64url } from '@rockpool/protocol';
 import {
   BACKUP_REQUESTS,
   encodeMailboxTicket,
@@ -89,7 +89,7 @@ export class Devices {
       const shapes = box === 'mailbox' ? MAILBOX_REQUESTS : BACKUP_REQUESTS;
       const ask = async <Name extends 'look' | 'read'>(name: Name, fields: object) => {
         const body = (await this.#ask(machine, `${box}/${name}`, fields)) ?? Buffer.of();
-        const read = decodeCbor(body, shapes[name].answer as Shape<MailboxAnswer<Name>>, Infinity);
+        const read = decodeCbor(body, shapes[name].answer as Schema<MailboxAnswer<Name>>, Infinity);
         return read.ok ? read.value : assert.fail(`${box}/${name} is refused`);
       };
       const asked = box === 'mailbox' ? {} : { kinds: ['records', 'file'] };

@@ -10,13 +10,13 @@ import {
   bytesUpTo,
   map,
   oneOf,
-  refShape,
-  type ShapeType,
+  refSchema,
+  type SchemaType,
   text,
   tuple,
   uint,
   union,
-} from '../encoding/shape.ts';
+} from '../encoding/schema.ts';
 import {
   CHAIN_ENTRIES_MAX,
   ENVELOPE_BYTES_MAX,
@@ -24,7 +24,7 @@ import {
   SDP_BYTES_MAX,
   SIGNAL_BODY_BYTES_MAX,
 } from '../limits.ts';
-import { appPassId, appPassShape, memberNameShape } from './pass.ts';
+import { appPassId, appPassSchema, memberNameSchema } from './pass.ts';
 
 export const APP_SOCKET_PATH = '/ws?app=1';
 /** Apps bundle the module and keep it for years, so this is apart from WIRE_VERSION. */
@@ -38,8 +38,8 @@ export const UPDATE_BYTES = 256 * 1024;
 export const APP_FRAME_BYTES_MAX = 4 * UPDATE_BYTES;
 
 /** [APP-7] `ecdh` is made for one call of `join`. The pass's key signs it for one room. */
-export const peerCardShape = map({ pass: appPassShape, ecdh: bytes(65), sig: bytes(64) });
-export type PeerCard = ShapeType<typeof peerCardShape>;
+export const peerCardSchema = map({ pass: appPassSchema, ecdh: bytes(65), sig: bytes(64) });
+export type PeerCard = SchemaType<typeof peerCardSchema>;
 
 export function roomHash(pool: Bytes, name: string): Bytes {
   return taggedHash('approom', pool, utf8(name));
@@ -69,18 +69,18 @@ const query = {
   pool: uint(),
   users: array(tuple(id, uint()), STORED_CHAINS_MAX),
   /** The passes of its peers. */
-  passes: array(appPassShape, KNOWN_PEERS_MAX),
+  passes: array(appPassSchema, KNOWN_PEERS_MAX),
 };
 
-export const appFrameShape = union('type', {
+export const appFrameSchema = union('type', {
   /** `sig` covers appSocketSignInput. The answer is `peers`, and then `update`. */
-  enter: map({ type: oneOf('enter'), room: id, card: peerCardShape, sig: bytes(64), ...query }),
+  enter: map({ type: oneOf('enter'), room: id, card: peerCardSchema, sig: bytes(64), ...query }),
   /** The answer is `update`. An app waits for it before it asks again. */
   sync: map({ type: oneOf('sync'), ...query }),
   signal: map({ type: oneOf('signal'), to: id, body }),
   ping: map({ type: oneOf('ping') }),
 });
-export type AppFrame = ShapeType<typeof appFrameShape>;
+export type AppFrame = SchemaType<typeof appFrameSchema>;
 export type AppQuery = Omit<Extract<AppFrame, { type: 'sync' }>, 'type'>;
 
 const links = array(
@@ -89,13 +89,13 @@ const links = array(
 );
 const urls = array(text(300), 16);
 
-export const appNodeFrameShape = union('type', {
+export const appNodeFrameSchema = union('type', {
   hello: map({ type: oneOf('hello'), version: uint(), nonce: bytes(32), time: uint() }),
   update: map({
     type: oneOf('update'),
     /** The links that follow those of the query. Each user's have the seq of the first one. */
     pool: links,
-    users: array(tuple(refShape, uint(), links), CHAIN_ENTRIES_MAX),
+    users: array(tuple(refSchema, uint(), links), CHAIN_ENTRIES_MAX),
     more: oneOf(0, 1),
     /** The ids of those passes of the query that have ended. */
     ended: array(id, KNOWN_PEERS_MAX),
@@ -105,7 +105,7 @@ export const appNodeFrameShape = union('type', {
   /** Who has entered or left the room since this socket's last such frame. */
   peers: map({
     type: oneOf('peers'),
-    up: array(peerCardShape, KNOWN_PEERS_MAX),
+    up: array(peerCardSchema, KNOWN_PEERS_MAX),
     down: array(id, KNOWN_PEERS_MAX),
   }),
   /** A chain has changed, or a pass may have ended. The app sends `sync`. */
@@ -113,13 +113,13 @@ export const appNodeFrameShape = union('type', {
   signal: map({ type: oneOf('signal'), from: id, body }),
   pong: map({ type: oneOf('pong') }),
 });
-export type AppNodeFrame = ShapeType<typeof appNodeFrameShape>;
+export type AppNodeFrame = SchemaType<typeof appNodeFrameSchema>;
 export type AppUpdate = Extract<AppNodeFrame, { type: 'update' }>;
 
 /** `seq` grows with each signal of a peer. `connection` is the number that the offering peer gave to the attempt. */
 const place = { seq: uint(), connection: uint() };
 
-export const roomSignalShape = union('type', {
+export const roomSignalSchema = union('type', {
   description: map(
     {
       type: oneOf('description'),
@@ -127,7 +127,7 @@ export const roomSignalShape = union('type', {
       role: oneOf('offer', 'answer'),
       /** One with several streams is far larger than one for a data channel. */
       sdp: bytesUpTo(64 * SDP_BYTES_MAX, 1),
-      member: memberNameShape,
+      member: memberNameSchema,
       /** Whether the sender can take streams. */
       media: oneOf(0, 1),
     },
@@ -137,4 +137,4 @@ export const roomSignalShape = union('type', {
   restart: map({ type: oneOf('restart'), seq: uint() }),
   candidate: map({ type: oneOf('candidate'), ...place, candidate: text(1024), mid: text(64) }),
 });
-export type RoomSignal = ShapeType<typeof roomSignalShape>;
+export type RoomSignal = SchemaType<typeof roomSignalSchema>;

@@ -10,15 +10,15 @@ import { encodeCbor } from '../encoding/cbor.ts';
 import { signInput, taggedHash } from '../encoding/hash.ts';
 import {
   bytes,
-  headShape,
+  headSchema,
   map,
   oneOf,
-  refShape,
-  type ShapeType,
+  refSchema,
+  type SchemaType,
   text,
   textThat,
   uint,
-} from '../encoding/shape.ts';
+} from '../encoding/schema.ts';
 import { APP_PASS_LIFE_MAX_MS, CLOCK_SKEW_MAX_MS, DISPLAY_NAME_BYTES_MAX } from '../limits.ts';
 import { type AppResult, refuseApp } from './errors.ts';
 import { isAppOrigin } from './origin.ts';
@@ -27,13 +27,13 @@ import { isAppOrigin } from './origin.ts';
 export const PROGRAM_ORIGIN = 'rockpool:program';
 export const NAME_SALT_BYTES = 16;
 
-export const appPassShape = map({
+export const appPassSchema = map({
   v: oneOf(1),
   realm: bytes(32),
-  pool: refShape,
+  pool: refSchema,
   /** The newest link of the pool's chain that the signing device knew. */
-  head: headShape,
-  user: refShape,
+  head: headSchema,
+  user: refSchema,
   device: bytes(32),
   origin: textThat((it) => it === PROGRAM_ORIGIN || isAppOrigin(it), 'must be an origin'),
   /** The app's ECDSA P-256 point. */
@@ -43,18 +43,18 @@ export const appPassShape = map({
   expiry: uint(),
   sig: bytes(64),
 });
-export type AppPass = ShapeType<typeof appPassShape>;
+export type AppPass = SchemaType<typeof appPassSchema>;
 
-export const memberNameShape = map({
+export const memberNameSchema = map({
   name: text(DISPLAY_NAME_BYTES_MAX),
   salt: bytes(NAME_SALT_BYTES),
 });
 /** The member's name in the pool, which the app shows to its peers only. */
-export type MemberName = ShapeType<typeof memberNameShape>;
+export type MemberName = SchemaType<typeof memberNameSchema>;
 
-export const appGrantShape = map({ pass: appPassShape, member: memberNameShape });
+export const appGrantSchema = map({ pass: appPassSchema, member: memberNameSchema });
 /** What an approval gives to the app. */
-export type AppGrant = ShapeType<typeof appGrantShape>;
+export type AppGrant = SchemaType<typeof appGrantSchema>;
 
 export function hashMemberName({ name, salt }: MemberName): Bytes {
   return taggedHash('appname', salt, utf8(name));

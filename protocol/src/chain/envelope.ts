@@ -4,17 +4,17 @@
 import type { Bytes } from '../encoding/bytes.ts';
 import { decodeCbor, encodeCbor } from '../encoding/cbor.ts';
 import { accept, type Refusal, type Result, refuse } from '../encoding/result.ts';
-import type { Ref, Shape } from '../encoding/shape.ts';
+import type { Ref, Schema } from '../encoding/schema.ts';
 import { ENVELOPE_BYTES_MAX, STATEMENT_BYTES_MAX } from '../limits.ts';
 import { chainEntryHash, poolRef, userHandle, userRef } from './ids.ts';
 import {
   type Author,
   type Envelope,
-  envelopeShape,
+  envelopeSchema,
   type PoolStatement,
-  poolStatementShape,
+  poolStatementSchema,
   type UserStatement,
-  userStatementShape,
+  userStatementSchema,
 } from './statements.ts';
 
 /** A well-formed envelope. Its signatures and authority have not been checked. */
@@ -66,7 +66,7 @@ function decodeOnce<T>(decode: (bytes: Bytes) => T): (bytes: Bytes) => T {
 }
 
 function decodeUserEnvelope(envelopeBytes: Bytes): Result<OpenUserEnvelope> {
-  const opened = decodeEnvelope(envelopeBytes, userStatementShape);
+  const opened = decodeEnvelope(envelopeBytes, userStatementSchema);
   if (!opened.ok) return opened;
   const { statement, hash } = opened.value;
   const user =
@@ -77,7 +77,7 @@ function decodeUserEnvelope(envelopeBytes: Bytes): Result<OpenUserEnvelope> {
 }
 
 function decodePoolEnvelope(envelopeBytes: Bytes): Result<OpenPoolEnvelope> {
-  const opened = decodeEnvelope(envelopeBytes, poolStatementShape);
+  const opened = decodeEnvelope(envelopeBytes, poolStatementSchema);
   if (!opened.ok) return opened;
   const { statement, hash } = opened.value;
   const pool = statement.kind === 'pool.genesis' ? poolRef(hash) : statement.pool;
@@ -86,12 +86,12 @@ function decodePoolEnvelope(envelopeBytes: Bytes): Result<OpenPoolEnvelope> {
 
 function decodeEnvelope<S extends { readonly kind: string }>(
   envelopeBytes: Bytes,
-  shape: Shape<S>,
+  schema: Schema<S>,
 ): Result<OpenEnvelope<S>> {
-  const decoded = decodeCbor(envelopeBytes, envelopeShape, ENVELOPE_BYTES_MAX);
+  const decoded = decodeCbor(envelopeBytes, envelopeSchema, ENVELOPE_BYTES_MAX);
   if (!decoded.ok) return asChainRefusal(decoded);
   const { link: chainEntry } = decoded.value;
-  const read = decodeCbor(chainEntry, shape, STATEMENT_BYTES_MAX);
+  const read = decodeCbor(chainEntry, schema, STATEMENT_BYTES_MAX);
   if (!read.ok) return asChainRefusal(read);
   const statement = read.value;
   const seq = 'seq' in statement && typeof statement.seq === 'number' ? statement.seq : 0;

@@ -2,7 +2,7 @@
 
 import { type Bytes, toHex } from '../encoding/bytes.ts';
 import { taggedHash } from '../encoding/hash.ts';
-import type { Ref } from '../encoding/shape.ts';
+import type { Ref } from '../encoding/schema.ts';
 
 /** Hash of the device's public signing key. */
 export function deviceId(signPoint: Bytes): Bytes {

@@ -4,7 +4,7 @@ import { fromBase64url, toBase64url } from '../encoding/base64url.ts';
 import { decodeCbor, encodeCbor } from '../encoding/cbor.ts';
 import { type Result, refuse } from '../encoding/result.ts';
 import { INVITE_LINK_CHARS_MAX } from '../limits.ts';
-import { type InviteLink, inviteLinkShape } from './statements.ts';
+import { type InviteLink, inviteLinkSchema } from './statements.ts';
 
 export function encodeInviteLink(link: InviteLink): string {
   return toBase64url(encodeCbor(link));
@@ -17,7 +17,7 @@ export function decodeInviteLink(fragment: string): Result<InviteLink> {
   }
   const bytes = fromBase64url(fragment);
   if (bytes === undefined) return refuse('PROTOCOL_MALFORMED', 'not base64url');
-  const decoded = decodeCbor(bytes, inviteLinkShape, bytes.length);
+  const decoded = decodeCbor(bytes, inviteLinkSchema, bytes.length);
   if (!decoded.ok || decoded.value.v === 2) return decoded;
   const { name, by } = decoded.value;
   return (name ?? by) === undefined

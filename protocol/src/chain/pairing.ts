@@ -13,47 +13,47 @@ import { type Result, refuse } from '../encoding/result.ts';
 import {
   bytes,
   bytesUpTo,
-  headShape,
+  headSchema,
   map,
   oneOf,
-  refShape,
-  type ShapeType,
+  refSchema,
+  type SchemaType,
   text,
   union,
-} from '../encoding/shape.ts';
+} from '../encoding/schema.ts';
 import {
   PAIRING_BODY_BYTES_MAX,
   PAIRING_CODE_CHARS,
   PAIRING_LINK_CHARS_MAX,
   STATEMENT_BYTES_MAX,
 } from '../limits.ts';
-import { deviceShape } from './statements.ts';
+import { deviceSchema } from './statements.ts';
 
 const v = oneOf(1);
 
-const announcementShape = map({ device: deviceShape, nonce: bytes(32) });
+const announcementSchema = map({ device: deviceSchema, nonce: bytes(32) });
 /** The new device's keys and a random number. The device sends a commitment to them first and reveals them later. */
-export type Announcement = ShapeType<typeof announcementShape>;
+export type Announcement = SchemaType<typeof announcementSchema>;
 
-const introductionShape = map({
-  user: refShape,
-  head: headShape,
+const introductionSchema = map({
+  user: refSchema,
+  head: headSchema,
   device: bytes(32),
   nonce: bytes(32),
 });
 /** The existing device introduces itself: account, newest link of its chain, device id, and a random number. */
-export type Introduction = ShapeType<typeof introductionShape>;
+export type Introduction = SchemaType<typeof introductionSchema>;
 
-const pairingBodyShape = union('step', {
+const pairingBodySchema = union('step', {
   /** New device, first message: the commitment to its announcement. */
   commit: map({ v, step: oneOf('commit'), commit: bytes(32) }),
   /** Existing device. `mac` is present exactly if the new device's link was scanned. */
   introduce: map(
-    { v, step: oneOf('introduce'), introduction: introductionShape },
+    { v, step: oneOf('introduce'), introduction: introductionSchema },
     { mac: bytes(32) },
   ),
   /** New device: the announcement that it committed to. */
-  announce: map({ v, step: oneOf('announce'), announcement: announcementShape }),
+  announce: map({ v, step: oneOf('announce'), announcement: announcementSchema }),
   /** Existing device, after the person confirmed the digits there: the device.add statement. */
   statement: map({ v, step: oneOf('statement'), link: bytesUpTo(STATEMENT_BYTES_MAX, 1) }),
   /** New device, after the person confirmed the digits there: its own signature over the statement. */
@@ -63,7 +63,7 @@ const pairingBodyShape = union('step', {
   /** Either device: the person said that the digits differ. */
   differ: map({ v, step: oneOf('differ') }),
 });
-export type PairingBody = ShapeType<typeof pairingBodyShape>;
+export type PairingBody = SchemaType<typeof pairingBodySchema>;
 export type PairingStep = PairingBody['step'];
 type Unversioned<B> = B extends PairingBody ? Omit<B, 'v'> : never;
 
@@ -73,7 +73,7 @@ export function encodePairingBody(body: Unversioned<PairingBody>): Bytes {
 
 /** Never throws. */
 export function decodePairingBody(body: Bytes): Result<PairingBody> {
-  return decodeCbor(body, pairingBodyShape, PAIRING_BODY_BYTES_MAX);
+  return decodeCbor(body, pairingBodySchema, PAIRING_BODY_BYTES_MAX);
 }
 
 export function pairingCommit(announcement: Announcement): Bytes {
@@ -105,7 +105,7 @@ export function pairingMac(
   return taggedMac('meetmac', secret, encodeCbor({ realm, commit, introduction }));
 }
 
-const pairingLinkShape = map({
+const pairingLinkSchema = map({
   v,
   realm: bytes(32),
   code: text(PAIRING_CODE_CHARS),
@@ -113,7 +113,7 @@ const pairingLinkShape = map({
   secret: bytes(32),
 });
 /** The contents of the link in a new device's QR code; they are in the URL fragment. */
-export type PairingLink = ShapeType<typeof pairingLinkShape>;
+export type PairingLink = SchemaType<typeof pairingLinkSchema>;
 
 export function encodePairingLink(link: PairingLink): string {
   return toBase64url(encodeCbor(link));
@@ -126,5 +126,5 @@ export function decodePairingLink(text: string): Result<PairingLink> {
   }
   const bytes = fromBase64url(text);
   if (bytes === undefined) return refuse('PROTOCOL_MALFORMED', 'not base64url');
-  return decodeCbor(bytes, pairingLinkShape, bytes.length);
+  return decodeCbor(bytes, pairingLinkSchema, bytes.length);
 }

@@ -4,7 +4,7 @@
 import { type Bytes, equalBytes, toHex } from '../encoding/bytes.ts';
 import { signInput } from '../encoding/hash.ts';
 import { accept, type Refusal, type Result, refuse } from '../encoding/result.ts';
-import type { Head, Ref } from '../encoding/shape.ts';
+import type { Head, Ref } from '../encoding/schema.ts';
 import {
   INVITE_LIFE_DEFAULT_MS,
   INVITE_LIFE_MAX_MS,

@@ -3,7 +3,7 @@
 
 import { equalBytes } from '../encoding/bytes.ts';
 import { accept, type Refusal, type Result, refuse } from '../encoding/result.ts';
-import type { Ref } from '../encoding/shape.ts';
+import type { Ref } from '../encoding/schema.ts';
 import { equalRefs, findDevice } from './position.ts';
 import type { FormerMember, MemberEntry, PoolState, UserState } from './state-rows.ts';
 import type { PoolEnd, PoolRoleChange, PoolWithdraw } from './statements.ts';

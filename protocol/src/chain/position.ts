@@ -3,7 +3,7 @@
 
 import { type Bytes, equalBytes } from '../encoding/bytes.ts';
 import { accept, type Refusal, type Result, refuse } from '../encoding/result.ts';
-import type { Head, Ref } from '../encoding/shape.ts';
+import type { Head, Ref } from '../encoding/schema.ts';
 import { CHAIN_BYTES_MAX, CHAIN_ENTRIES_MAX } from '../limits.ts';
 import type { OpenEnvelope } from './envelope.ts';
 import type { DeviceEntry, UserState } from './state-rows.ts';

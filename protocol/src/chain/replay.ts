@@ -1,7 +1,7 @@
 // Validates a user's chain from its genesis, or from a state that was verified before.
 
 import { accept, type Result, refuse } from '../encoding/result.ts';
-import type { Head } from '../encoding/shape.ts';
+import type { Head } from '../encoding/schema.ts';
 import type { StoredChainEntry } from '../wire/server-frames.ts';
 import type { UserState } from './state-rows.ts';
 import { validateUserChainEntry } from './user-chain.ts';

@@ -7,13 +7,13 @@ import { accept, type Result } from '../encoding/result.ts';
 import {
   array,
   bytes,
-  headShape,
+  headSchema,
   map,
   oneOf,
-  refShape,
-  type ShapeType,
+  refSchema,
+  type SchemaType,
   uint,
-} from '../encoding/shape.ts';
+} from '../encoding/schema.ts';
 import {
   CHAIN_ENTRIES_MAX,
   INVITE_USES_MAX,
@@ -22,13 +22,13 @@ import {
   STATE_ROW_BYTES_MAX,
   USER_PASSKEYS_MAX,
 } from '../limits.ts';
-import { capabilityShape, credentialShape, deviceShape, poolRoleShape } from './statements.ts';
+import { capabilitySchema, credentialSchema, deviceSchema, poolRoleSchema } from './statements.ts';
 
 /** Invites in a pool's state: open ones, and used ones for up to a week. They also name at most this many people. */
 export const POOL_INVITES_MAX = POOL_INVITES_OPEN_MAX + POOL_MEMBERS_MAX;
 
 const position = {
-  ref: refShape,
+  ref: refSchema,
   /** Seq of the newest link; the genesis has 0. */
   seq: uint(CHAIN_ENTRIES_MAX),
   /** Link hash of the newest link. */
@@ -39,11 +39,11 @@ const position = {
   chainBytes: uint(),
 };
 
-export const deviceEntryShape = map(
+export const deviceEntrySchema = map(
   {
     id: bytes(32),
-    keys: deviceShape,
-    capability: capabilityShape,
+    keys: deviceSchema,
+    capability: capabilitySchema,
     expiry: uint(),
     addedSeq: uint(),
   },
@@ -54,15 +54,15 @@ export const deviceEntryShape = map(
   { ended: map({ seq: uint(), by: oneOf('device', 'passkey', 'recovery') }) },
 );
 /** A device of a user. Former devices stay in the list, because links that they signed before remain valid. */
-export type DeviceEntry = ShapeType<typeof deviceEntryShape>;
+export type DeviceEntry = SchemaType<typeof deviceEntrySchema>;
 
 const userStateFields = {
   ...position,
   handle: bytes(32),
   policy: oneOf(0, 1),
   /** Empty only in a closed account. */
-  credentials: array(credentialShape, USER_PASSKEYS_MAX),
-  devices: array(deviceEntryShape, CHAIN_ENTRIES_MAX + 1, 1),
+  credentials: array(credentialSchema, USER_PASSKEYS_MAX),
+  devices: array(deviceEntrySchema, CHAIN_ENTRIES_MAX + 1, 1),
 };
 const userStateOptional = {
   /** Hash of the paper key. */
@@ -70,31 +70,31 @@ const userStateOptional = {
   /** Seq of the link that set the paper key, and that this key has signed. Absent if the genesis named it. */
   recoverySeq: uint(CHAIN_ENTRIES_MAX),
 };
-const userStateShape = map(userStateFields, userStateOptional);
-export type UserState = ShapeType<typeof userStateShape>;
+const userStateSchema = map(userStateFields, userStateOptional);
+export type UserState = SchemaType<typeof userStateSchema>;
 
 const membership = {
-  user: refShape,
+  user: refSchema,
   joinedSeq: uint(),
   /** Newest head of the member's own chain that a link of this pool cites. */
-  userHead: headShape,
+  userHead: headSchema,
 };
-export const memberEntryShape = map(
-  { ...membership, role: poolRoleShape },
+export const memberEntrySchema = map(
+  { ...membership, role: poolRoleSchema },
   /** Seq of the link that made the member an owner, if that was not the one with which the member joined. */
   { ownerSeq: uint() },
 );
-export type MemberEntry = ShapeType<typeof memberEntryShape>;
+export type MemberEntry = SchemaType<typeof memberEntrySchema>;
 
-export const formerMemberShape = map({ ...membership, endedSeq: uint() });
+export const formerMemberSchema = map({ ...membership, endedSeq: uint() });
 /** A membership that has ended. Who joins again has several. */
-export type FormerMember = ShapeType<typeof formerMemberShape>;
+export type FormerMember = SchemaType<typeof formerMemberSchema>;
 
-export const inviteEntryShape = map(
+export const inviteEntrySchema = map(
   {
     hash: bytes(32),
     key: bytes(65),
-    role: poolRoleShape,
+    role: poolRoleSchema,
     usesLeft: uint(INVITE_USES_MAX),
     expiry: uint(),
   },
@@ -102,29 +102,29 @@ export const inviteEntryShape = map(
   { for: array(bytes(32), INVITE_USES_MAX) },
 );
 /** An invite that had not expired when the newest link was added. Used invites stay in the list for up to a week. */
-export type InviteEntry = ShapeType<typeof inviteEntryShape>;
+export type InviteEntry = SchemaType<typeof inviteEntrySchema>;
 
 const poolStateFields = {
   ...position,
   /** Empty once the last member has left. */
-  members: array(memberEntryShape, POOL_MEMBERS_MAX),
-  invites: array(inviteEntryShape, POOL_INVITES_MAX),
+  members: array(memberEntrySchema, POOL_MEMBERS_MAX),
+  invites: array(inviteEntrySchema, POOL_INVITES_MAX),
 };
 /** Absent as long as nobody has left, as in the rows that 0.1.0 stored, whose entries must replay alike. */
-const poolStateOptional = { former: array(formerMemberShape, CHAIN_ENTRIES_MAX, 1) };
-const poolStateShape = map(poolStateFields, poolStateOptional);
-export type PoolState = ShapeType<typeof poolStateShape>;
+const poolStateOptional = { former: array(formerMemberSchema, CHAIN_ENTRIES_MAX, 1) };
+const poolStateSchema = map(poolStateFields, poolStateOptional);
+export type PoolState = SchemaType<typeof poolStateSchema>;
 
 const v = oneOf(1);
-const userRowShape = map({ v, ...userStateFields }, userStateOptional);
-const poolRowShape = map({ v, ...poolStateFields }, poolStateOptional);
+const userRowSchema = map({ v, ...userStateFields }, userStateOptional);
+const poolRowSchema = map({ v, ...poolStateFields }, poolStateOptional);
 
 export function encodeUserState(state: UserState): Bytes {
   return encodeCbor({ v: 1, ...state });
 }
 
 export function decodeUserState(row: Bytes): Result<UserState> {
-  const decoded = decodeCbor(row, userRowShape, STATE_ROW_BYTES_MAX);
+  const decoded = decodeCbor(row, userRowSchema, STATE_ROW_BYTES_MAX);
   if (!decoded.ok) return decoded;
   const { v: _version, ...state } = decoded.value;
   return accept(state);
@@ -135,7 +135,7 @@ export function encodePoolState(state: PoolState): Bytes {
 }
 
 export function decodePoolState(row: Bytes): Result<PoolState> {
-  const decoded = decodeCbor(row, poolRowShape, STATE_ROW_BYTES_MAX);
+  const decoded = decodeCbor(row, poolRowSchema, STATE_ROW_BYTES_MAX);
   if (!decoded.ok) return decoded;
   const { v: _version, ...state } = decoded.value;
   return accept(state);

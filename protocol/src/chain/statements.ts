@@ -6,17 +6,17 @@ import {
   array,
   bytes,
   bytesUpTo,
-  headShape,
+  headSchema,
   map,
   oneOf,
-  refShape,
-  type ShapeType,
+  refSchema,
+  type SchemaType,
   text,
   tuple,
   twoVersions,
   uint,
   union,
-} from '../encoding/shape.ts';
+} from '../encoding/schema.ts';
 import {
   COSE_KEY_BYTES_MAX,
   CREDENTIAL_ID_BYTES_MAX,
@@ -38,26 +38,26 @@ const point = bytes(65);
 const successorFields = { seq: uint(), prev: bytes(32), time: uint() };
 
 /** A device: its signing key, its key agreement key, and its kind. Chains hold no device names. */
-export const deviceShape = map({
+export const deviceSchema = map({
   sign: point,
   ecdh: point,
   kind: oneOf('browser', 'desktop', 'phone', 'anchor'),
 });
-export type DeviceKeys = ShapeType<typeof deviceShape>;
+export type DeviceKeys = SchemaType<typeof deviceSchema>;
 export type DeviceKind = DeviceKeys['kind'];
 
-export const capabilityShape = oneOf('full', 'temporary');
-export type Capability = ShapeType<typeof capabilityShape>;
+export const capabilitySchema = oneOf('full', 'temporary');
+export type Capability = SchemaType<typeof capabilitySchema>;
 
 /** The author of a pool link: the user, the newest link of the user's chain that the device knew, and the device. */
-export const authorShape = map({
-  user: refShape,
-  head: headShape,
+export const authorSchema = map({
+  user: refSchema,
+  head: headSchema,
   device: bytes(32),
 });
-export type Author = ShapeType<typeof authorShape>;
+export type Author = SchemaType<typeof authorSchema>;
 
-export const credentialShape = map({
+export const credentialSchema = map({
   id: bytesUpTo(CREDENTIAL_ID_BYTES_MAX, 1),
   /** COSE_Key bytes. */
   key: bytesUpTo(COSE_KEY_BYTES_MAX, 1),
@@ -65,62 +65,62 @@ export const credentialShape = map({
   /** Sorted; includes the origin of the page that registered the passkey. */
   origins: array(text(255), CREDENTIAL_ORIGINS_MAX, 1),
 });
-export type Credential = ShapeType<typeof credentialShape>;
+export type Credential = SchemaType<typeof credentialSchema>;
 
-export const enrolmentShape = map({
+export const enrolmentSchema = map({
   v,
   kind: oneOf('enrol'),
-  device: deviceShape,
-  capability: capabilityShape,
+  device: deviceSchema,
+  capability: capabilitySchema,
   expiry: uint(),
 });
 /** The certificate that a passkey signs to add a device: its hash is the WebAuthn challenge. */
-export type Enrolment = ShapeType<typeof enrolmentShape>;
+export type Enrolment = SchemaType<typeof enrolmentSchema>;
 
-export const deviceAddShape = map(
+export const deviceAddSchema = map(
   {
     v,
     kind: oneOf('device.add'),
-    user: refShape,
+    user: refSchema,
     ...successorFields,
-    device: deviceShape,
-    capability: capabilityShape,
+    device: deviceSchema,
+    capability: capabilitySchema,
     expiry: uint(),
   },
   /** Hash (tag enrol) of the enrolment certificate; present exactly if a passkey signs. */
   { enrol: bytes(32) },
 );
-export type DeviceAdd = ShapeType<typeof deviceAddShape>;
+export type DeviceAdd = SchemaType<typeof deviceAddSchema>;
 
-export const userStatementShape = union('kind', {
+export const userStatementSchema = union('kind', {
   'user.genesis': map(
     {
       v,
       kind: oneOf('user.genesis'),
       salt: bytes(16),
-      credential: credentialShape,
-      device: deviceShape,
+      credential: credentialSchema,
+      device: deviceSchema,
       expiry: uint(),
       /** Who must sign to add a device. 0: a passkey or a full device. 1: both. */
       policy: oneOf(0, 1),
     },
     { recovery: bytes(32) },
   ),
-  'device.add': deviceAddShape,
+  'device.add': deviceAddSchema,
   /** Level 4. Gives the device that signs it a later expiry. */
   'device.extend': map({
     v,
     kind: oneOf('device.extend'),
-    user: refShape,
+    user: refSchema,
     ...successorFields,
     device: bytes(32),
     expiry: uint(),
   }),
   /** Level 2. Adds a passkey, removes passkeys, shuts out devices, or replaces the paper key. At least one of these. */
   'user.change': map(
-    { v, kind: oneOf('user.change'), user: refShape, ...successorFields },
+    { v, kind: oneOf('user.change'), user: refSchema, ...successorFields },
     {
-      add: credentialShape,
+      add: credentialSchema,
       /** Credential ids of the removed passkeys. */
       passkeys: array(bytesUpTo(CREDENTIAL_ID_BYTES_MAX, 1), USER_PASSKEYS_MAX, 1),
       /** Ids of the devices that are shut out. */
@@ -130,47 +130,47 @@ export const userStatementShape = union('kind', {
     },
   ),
 });
-export type UserStatement = ShapeType<typeof userStatementShape>;
+export type UserStatement = SchemaType<typeof userStatementSchema>;
 export type UserGenesis = Extract<UserStatement, { kind: 'user.genesis' }>;
 export type DeviceExtend = Extract<UserStatement, { kind: 'device.extend' }>;
 export type UserChange = Extract<UserStatement, { kind: 'user.change' }>;
 
-export const poolRoleShape = oneOf('owner', 'member');
-export type PoolRole = ShapeType<typeof poolRoleShape>;
+export const poolRoleSchema = oneOf('owner', 'member');
+export type PoolRole = SchemaType<typeof poolRoleSchema>;
 
 /** [incarnation, number of records that count, id of the last of them]. With 0 records, the id is 32 zero bytes. */
-export const logEndShape = tuple(bytes(16), uint(), bytes(32));
-export type LogEnd = ShapeType<typeof logEndShape>;
+export const logEndSchema = tuple(bytes(16), uint(), bytes(32));
+export type LogEnd = SchemaType<typeof logEndSchema>;
 
 /** [device, incarnation, number of records that count, id of the last of them] */
-export const deviceLogEndShape = tuple(bytes(32), bytes(16), uint(), bytes(32));
-export type DeviceLogEnd = ShapeType<typeof deviceLogEndShape>;
+export const deviceLogEndSchema = tuple(bytes(32), bytes(16), uint(), bytes(32));
+export type DeviceLogEnd = SchemaType<typeof deviceLogEndSchema>;
 
 const endFields = {
   kind: oneOf('pool.end'),
-  pool: refShape,
+  pool: refSchema,
   ...successorFields,
-  author: authorShape,
-  user: refShape,
+  author: authorSchema,
+  user: refSchema,
 };
 
-export const poolStatementShape = union('kind', {
+export const poolStatementSchema = union('kind', {
   'pool.genesis': map({
     v,
     kind: oneOf('pool.genesis'),
     salt: bytes(16),
-    author: authorShape,
+    author: authorSchema,
   }),
   'pool.invite': map(
     {
       v,
       kind: oneOf('pool.invite'),
-      pool: refShape,
+      pool: refSchema,
       ...successorFields,
-      author: authorShape,
+      author: authorSchema,
       /** Public key of the invite. The private key is only in the fragment of the invite link. */
       key: point,
-      role: poolRoleShape,
+      role: poolRoleSchema,
       /** How many people it admits. More than one only from level 2 on. */
       uses: uint(INVITE_USES_MAX),
       expiry: uint(),
@@ -187,9 +187,9 @@ export const poolStatementShape = union('kind', {
   'pool.join': map({
     v,
     kind: oneOf('pool.join'),
-    pool: refShape,
+    pool: refSchema,
     ...successorFields,
-    author: authorShape,
+    author: authorSchema,
     /** Link hash of the invite. */
     invite: bytes(32),
   }),
@@ -198,9 +198,9 @@ export const poolStatementShape = union('kind', {
    * end. Version 1 belongs to level 2, and version 2 to level 4.
    */
   'pool.end': twoVersions(
-    map({ v, ...endFields, logs: array(logEndShape, EARLY_LOG_ENDS_MAX) }, { device: bytes(32) }),
+    map({ v, ...endFields, logs: array(logEndSchema, EARLY_LOG_ENDS_MAX) }, { device: bytes(32) }),
     map(
-      { v: oneOf(2), ...endFields, logs: array(deviceLogEndShape, LOG_ENDS_MAX) },
+      { v: oneOf(2), ...endFields, logs: array(deviceLogEndSchema, LOG_ENDS_MAX) },
       {
         device: bytes(32),
         /** Ids of the rulings that list the logs for which `logs` has no room. */
@@ -212,24 +212,24 @@ export const poolStatementShape = union('kind', {
   'pool.role': map({
     v,
     kind: oneOf('pool.role'),
-    pool: refShape,
+    pool: refSchema,
     ...successorFields,
-    author: authorShape,
-    user: refShape,
-    role: poolRoleShape,
+    author: authorSchema,
+    user: refSchema,
+    role: poolRoleSchema,
   }),
   /** Level 2. Nobody can use the invite any more. */
   'pool.withdraw': map({
     v,
     kind: oneOf('pool.withdraw'),
-    pool: refShape,
+    pool: refSchema,
     ...successorFields,
-    author: authorShape,
+    author: authorSchema,
     /** Link hash of the invite. */
     invite: bytes(32),
   }),
 });
-export type PoolStatement = ShapeType<typeof poolStatementShape>;
+export type PoolStatement = SchemaType<typeof poolStatementSchema>;
 export type PoolGenesis = Extract<PoolStatement, { kind: 'pool.genesis' }>;
 export type PoolInvite = Extract<PoolStatement, { kind: 'pool.invite' }>;
 export type PoolJoin = Extract<PoolStatement, { kind: 'pool.join' }>;
@@ -237,7 +237,7 @@ export type PoolEnd = Extract<PoolStatement, { kind: 'pool.end' }>;
 export type PoolRoleChange = Extract<PoolStatement, { kind: 'pool.role' }>;
 export type PoolWithdraw = Extract<PoolStatement, { kind: 'pool.withdraw' }>;
 
-export const signatureShape = union('by', {
+export const signatureSchema = union('by', {
   passkey: map(
     {
       by: oneOf('passkey'),
@@ -253,20 +253,20 @@ export const signatureShape = union('by', {
   invite: map({ by: oneOf('invite'), sig: bytes(64) }),
   device: map({ by: oneOf('device'), device: bytes(32), sig: bytes(64) }),
 });
-export type Signature = ShapeType<typeof signatureShape>;
+export type Signature = SchemaType<typeof signatureSchema>;
 export type PasskeySignature = Extract<Signature, { by: 'passkey' }>;
 
-export const envelopeShape = map(
-  { v, link: bytesUpTo(STATEMENT_BYTES_MAX, 1), sigs: array(signatureShape, 2, 1) },
+export const envelopeSchema = map(
+  { v, link: bytesUpTo(STATEMENT_BYTES_MAX, 1), sigs: array(signatureSchema, 2, 1) },
   /** The new device's own signature over the link, if the link adds a device. */
   { own: bytes(64) },
 );
-export type Envelope = ShapeType<typeof envelopeShape>;
+export type Envelope = SchemaType<typeof envelopeSchema>;
 
 /** The contents of an invite link's fragment, which is the base64url of this map's CBOR. */
-export const inviteLinkShape = map(
-  { v: oneOf(1, 2), realm: bytes(32), pool: refShape, priv: bytes(32), pub: point },
+export const inviteLinkSchema = map(
+  { v: oneOf(1, 2), realm: bytes(32), pool: refSchema, priv: bytes(32), pub: point },
   /** Only with v 2: what the sender calls the pool and themselves. Nobody has checked these names. */
   { name: text(POOL_NAME_BYTES_MAX), by: text(DISPLAY_NAME_BYTES_MAX) },
 );
-export type InviteLink = ShapeType<typeof inviteLinkShape>;
+export type InviteLink = SchemaType<typeof inviteLinkSchema>;

@@ -37,7 +37,7 @@ import {
   type DeviceAdd,
   type DeviceExtend,
   type DeviceKeys,
-  enrolmentShape,
+  enrolmentSchema,
   type PasskeySignature,
   type UserGenesis,
   type UserStatement,
@@ -251,7 +251,7 @@ function validateEnrolment(
   if (certificateBytes === undefined || statement.enrol === undefined) {
     return refuse('CHAIN_MALFORMED', 'a passkey must sign an enrolment certificate');
   }
-  const decoded = decodeCbor(certificateBytes, enrolmentShape, ENROLMENT_BYTES_MAX);
+  const decoded = decodeCbor(certificateBytes, enrolmentSchema, ENROLMENT_BYTES_MAX);
   if (!decoded.ok) return refuse('CHAIN_MALFORMED', decoded.detail);
   const certificate = decoded.value;
   const challenge = enrolmentChallenge(certificateBytes);

@@ -7,7 +7,7 @@ import type { Bytes } from './bytes.ts';
 import { isDeterministic } from './deterministic.ts';
 import { ANYTHING } from './outline.ts';
 import { accept, type Result, refuse } from './result.ts';
-import type { Shape } from './shape.ts';
+import type { Schema } from './schema.ts';
 import { ValueBuilder } from './value-builder.ts';
 
 /** The values that this protocol encodes. Maps have text keys. */
@@ -28,8 +28,8 @@ export function encodeCbor(value: Cbor | object): Bytes {
  * Decodes exactly one value of the given shape from all of `bytes`. Never throws.
  * The size limit is checked before anything is parsed, and little is built for which the shape has no room.
  */
-export function decodeCbor<T>(bytes: Bytes, shape: Shape<T>, bytesMax: number): Result<T> {
-  return decode(bytes, shape, bytesMax);
+export function decodeCbor<T>(bytes: Bytes, schema: Schema<T>, bytesMax: number): Result<T> {
+  return decode(bytes, schema, bytesMax);
 }
 
 /**
@@ -39,16 +39,16 @@ export function decodeCbor<T>(bytes: Bytes, shape: Shape<T>, bytesMax: number): 
  */
 export function decodeKnownFields<T>(
   bytes: Bytes,
-  shape: Shape<T>,
+  schema: Schema<T>,
   bytesMax: number,
   containersMax?: number,
 ): Result<T> {
-  return decode(bytes, shape, bytesMax, (value) => shape.known?.(value) ?? value, containersMax);
+  return decode(bytes, schema, bytesMax, (value) => schema.known?.(value) ?? value, containersMax);
 }
 
 function decode<T>(
   bytes: Bytes,
-  shape: Shape<T>,
+  schema: Schema<T>,
   bytesMax: number,
   read?: (value: unknown) => unknown,
   containersMax?: number,
@@ -60,14 +60,14 @@ function decode<T>(
     return refuse('PROTOCOL_MALFORMED', 'not deterministic CBOR, or nested too deeply');
   }
   const builder = new ValueBuilder(bytes, containersMax);
-  const value = builder.build(shape.outline ?? ANYTHING);
+  const value = builder.build(schema.outline ?? ANYTHING);
   if (builder.isTooLarge) return refuse('PROTOCOL_TOO_LARGE', 'too many arrays and maps');
   if (builder.isCut && read === undefined)
-    return refuse('PROTOCOL_MALFORMED', shape(value) ?? 'has an unknown field');
-  if (shape(value) === undefined) return accept(value as T);
+    return refuse('PROTOCOL_MALFORMED', schema(value) ?? 'has an unknown field');
+  if (schema(value) === undefined) return accept(value as T);
   const kept = read?.(value) ?? value;
-  const problem = shape(kept);
+  const problem = schema(kept);
   if (problem === undefined) return accept(kept as T);
   const refusal = refuse('PROTOCOL_MALFORMED', problem);
-  return shape.isNewer?.(kept) ? { ...refusal, isNewer: true } : refusal;
+  return schema.isNewer?.(kept) ? { ...refusal, isNewer: true } : refusal;
 }

@@ -3,21 +3,21 @@
 import type { Bytes } from '../encoding/bytes.ts';
 import { readFrame } from '../encoding/read-frame.ts';
 import type { Result } from '../encoding/result.ts';
-import { bytesUpTo, map, oneOf, type ShapeType, tuple, uint, union } from '../encoding/shape.ts';
+import { bytesUpTo, map, oneOf, type SchemaType, tuple, uint, union } from '../encoding/schema.ts';
 import { BOARD_DISTANCE_MAX, BOARD_PREVIEW_BYTES_MAX, LIVE_FRAME_BYTES_MAX } from '../limits.ts';
 
 /** From the left or upper edge of the board. */
 const coordinate = uint(2 * BOARD_DISTANCE_MAX);
 
-export const frameShape = union('type', {
+export const frameSchema = union('type', {
   /** Replaces the sender's frame before. */
   show: map(
     { type: oneOf('show') },
     { pointer: tuple(coordinate, coordinate), preview: bytesUpTo(BOARD_PREVIEW_BYTES_MAX, 1) },
   ),
 });
-export type BoardFrame = ShapeType<typeof frameShape>;
+export type BoardFrame = SchemaType<typeof frameSchema>;
 
 export function readBoardFrame(body: Bytes): Result<BoardFrame> {
-  return readFrame(body, frameShape, LIVE_FRAME_BYTES_MAX);
+  return readFrame(body, frameSchema, LIVE_FRAME_BYTES_MAX);
 }

@@ -11,12 +11,12 @@ import {
   bytesUpTo,
   map,
   oneOf,
-  type ShapeType,
+  type SchemaType,
   text,
   tuple,
   uint,
   union,
-} from '../encoding/shape.ts';
+} from '../encoding/schema.ts';
 import {
   ANNOUNCEMENT_BYTES_MAX,
   BROADCAST_COPIES_MAX,
@@ -41,11 +41,11 @@ const codec = text(64, 'required');
 const description = { description: bytesUpTo(1024) };
 
 /** [device, rank]: a device that takes another listener. The lower the rank, the better. */
-const placeShape = tuple(bytes(32), uint(2 * BROADCAST_DEPTH_MAX));
-export type Place = ShapeType<typeof placeShape>;
-const places = array(placeShape, BROADCAST_PLACES_MAX);
+const placeSchema = tuple(bytes(32), uint(2 * BROADCAST_DEPTH_MAX));
+export type Place = SchemaType<typeof placeSchema>;
+const places = array(placeSchema, BROADCAST_PLACES_MAX);
 
-const broadcastShape = map(
+const broadcastSchema = map(
   {
     id,
     title: text(BROADCAST_TITLE_BYTES_MAX),
@@ -63,25 +63,25 @@ const broadcastShape = map(
     film: uint(1),
   },
 );
-export type AnnouncedBroadcast = ShapeType<typeof broadcastShape>;
+export type AnnouncedBroadcast = SchemaType<typeof broadcastSchema>;
 
 /** [flags, timestamp in microseconds, data] */
-const pieceShape = tuple(uint(255), uint(), bytesUpTo(BROADCAST_PACKET_BYTES_MAX));
-export type Piece = ShapeType<typeof pieceShape>;
+const pieceSchema = tuple(uint(255), uint(), bytesUpTo(BROADCAST_PACKET_BYTES_MAX));
+export type Piece = SchemaType<typeof pieceSchema>;
 
-const packetShape = map(
+const packetSchema = map(
   {
     seq: uint(),
     /** By the source's clock. */
     time: uint(),
-    pieces: array(pieceShape, PIECES_PER_PACKET_MAX),
+    pieces: array(pieceSchema, PIECES_PER_PACKET_MAX),
   },
   /** The packet's number in its lane. It has one of the two. */
   { sound: uint(), picture: uint() },
 );
-export type Packet = ShapeType<typeof packetShape>;
+export type Packet = SchemaType<typeof packetSchema>;
 
-export const frameShape = union('type', {
+export const frameSchema = union('type', {
   /** Asks whether the other side could be this side's parent. `slots`: how many children this side can serve. */
   seek: map({ type: oneOf('seek'), id, slots }),
   /** The answer to `seek`. `seq` and `time` are those of this side's newest packet, and `loss` is in percent. */
@@ -126,18 +126,18 @@ export const frameShape = union('type', {
   /** A refusal has no signature. */
   ticket: map({ type: oneOf('ticket'), id }, { sig }),
 });
-export type BroadcastFrame = ShapeType<typeof frameShape>;
+export type BroadcastFrame = SchemaType<typeof frameSchema>;
 
 export function readBroadcast(body: Bytes): Result<AnnouncedBroadcast> {
-  return decodeKnownFields(body, broadcastShape, ANNOUNCEMENT_BYTES_MAX);
+  return decodeKnownFields(body, broadcastSchema, ANNOUNCEMENT_BYTES_MAX);
 }
 
 export function readBroadcastFrame(body: Bytes): Result<BroadcastFrame> {
-  return readFrame(body, frameShape, LIVE_FRAME_BYTES_MAX);
+  return readFrame(body, frameSchema, LIVE_FRAME_BYTES_MAX);
 }
 
 export function readPacket(body: Bytes): Result<Packet> {
-  return decodeKnownFields(body, packetShape, LIVE_FRAME_BYTES_MAX);
+  return decodeKnownFields(body, packetSchema, LIVE_FRAME_BYTES_MAX);
 }
 
 export function packetSignInput(pool: Bytes, broadcast: Bytes, body: Bytes): Bytes {

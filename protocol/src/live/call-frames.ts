@@ -4,7 +4,7 @@ import type { Bytes } from '../encoding/bytes.ts';
 import { decodeKnownFields } from '../encoding/cbor.ts';
 import { readFrame } from '../encoding/read-frame.ts';
 import type { Result } from '../encoding/result.ts';
-import { bytes, bytesUpTo, map, oneOf, type ShapeType, uint, union } from '../encoding/shape.ts';
+import { bytes, bytesUpTo, map, oneOf, type SchemaType, uint, union } from '../encoding/schema.ts';
 import { ANNOUNCEMENT_BYTES_MAX, LIVE_FRAME_BYTES_MAX, SIGNAL_BODY_BYTES_MAX } from '../limits.ts';
 
 /** Random, and new each time that a device joins. */
@@ -12,7 +12,7 @@ const session = bytes(16);
 const flag = oneOf(0, 1);
 
 /** `beat` counts up while the device is there.  */
-const callerShape = map({
+const callerSchema = map({
   session,
   since: uint(),
   microphone: flag,
@@ -20,9 +20,9 @@ const callerShape = map({
   screen: flag,
   beat: uint(),
 });
-export type AnnouncedCaller = ShapeType<typeof callerShape>;
+export type AnnouncedCaller = SchemaType<typeof callerSchema>;
 
-export const frameShape = union('type', {
+export const frameSchema = union('type', {
   /** `round` grows with each offer. `text` is UTF-8: a description or a candidate. */
   signal: map({
     type: oneOf('signal'),
@@ -35,12 +35,12 @@ export const frameShape = union('type', {
   /** Needs no signature, so a page can still send it while it closes. With `away`, its person has not hung up. */
   left: map({ type: oneOf('left'), from: session }, { away: oneOf(1) }),
 });
-export type CallFrame = ShapeType<typeof frameShape>;
+export type CallFrame = SchemaType<typeof frameSchema>;
 
 export function readCaller(body: Bytes): Result<AnnouncedCaller> {
-  return decodeKnownFields(body, callerShape, ANNOUNCEMENT_BYTES_MAX);
+  return decodeKnownFields(body, callerSchema, ANNOUNCEMENT_BYTES_MAX);
 }
 
 export function readCallFrame(body: Bytes): Result<CallFrame> {
-  return readFrame(body, frameShape, LIVE_FRAME_BYTES_MAX);
+  return readFrame(body, frameSchema, LIVE_FRAME_BYTES_MAX);
 }

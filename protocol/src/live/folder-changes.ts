@@ -10,12 +10,12 @@ import {
   bytesUpTo,
   map,
   oneOf,
-  type Shape,
-  type ShapeType,
+  type Schema,
+  type SchemaType,
   textThat,
   tuple,
   uint,
-} from '../encoding/shape.ts';
+} from '../encoding/schema.ts';
 
 /** The directory in which a device keeps its marker, bin and unfinished files. No path may contain this name. */
 export const FOLDER_OWN_NAME = '.rockpool';
@@ -65,21 +65,21 @@ function isLonger(text: string, bytesMax: number): boolean {
 const KINDS = ['deleted', 'folder', 'link', 'file', 'file'] as const;
 const EXECUTABLE = 4;
 
-const pathShape = textThat(isFolderPath, 'must be a path in the folder');
-const rowShape = tuple(
-  pathShape,
+const pathSchema = textThat(isFolderPath, 'must be a path in the folder');
+const rowSchema = tuple(
+  pathSchema,
   array(tuple(uint(), uint()), FOLDER_VECTOR_ENTRIES_MAX, 1),
   oneOf(...KINDS.keys()),
   uint(FOLDER_FILE_BYTES_MAX),
   bytesUpTo(LINK_BYTES_MAX),
   uint(),
 );
-type Row = ShapeType<typeof rowShape>;
+type Row = SchemaType<typeof rowSchema>;
 
-const changeShape: Shape<Row> = Object.assign(
-  (value: unknown) => rowShape(value) ?? rowProblem(value as Row),
+const changeSchema: Schema<Row> = Object.assign(
+  (value: unknown) => rowSchema(value) ?? rowProblem(value as Row),
   // This copies `isNewer` and `outline`.
-  { ...rowShape },
+  { ...rowSchema },
 );
 
 function rowProblem([, vector, code, size, data]: Row): string | undefined {
@@ -95,20 +95,20 @@ function rowProblem([, vector, code, size, data]: Row): string | undefined {
   return fits ? undefined : 'must have the size and data of its kind';
 }
 
-export const changesShape = array(changeShape, FOLDER_BATCH_CHANGES_MAX, 1);
-const batchShape = map({
+export const changesSchema = array(changeSchema, FOLDER_BATCH_CHANGES_MAX, 1);
+const batchSchema = map({
   author: bytes(32),
   changes: bytesUpTo(FOLDER_BATCH_BYTES_MAX),
   sig: bytes(64),
 });
-export type FolderBatch = ShapeType<typeof batchShape>;
+export type FolderBatch = SchemaType<typeof batchSchema>;
 
 export function folderBatchSignInput(pool: Bytes, folder: Bytes, changes: Bytes): Bytes {
   return signInput('folder', pool, folder, changes);
 }
 
 export function readFolderBatch(batch: Bytes): Result<FolderBatch> {
-  return decodeCbor(batch, batchShape, FOLDER_BATCH_BYTES_MAX);
+  return decodeCbor(batch, batchSchema, FOLDER_BATCH_BYTES_MAX);
 }
 
 export function encodeFolderChanges(changes: readonly FolderChange[]): Bytes {
@@ -121,7 +121,7 @@ export function encodeFolderChanges(changes: readonly FolderChange[]): Bytes {
 }
 
 export function readFolderChanges(changes: Bytes): Result<readonly FolderChange[]> {
-  const rows = decodeCbor(changes, changesShape, FOLDER_BATCH_BYTES_MAX);
+  const rows = decodeCbor(changes, changesSchema, FOLDER_BATCH_BYTES_MAX);
   if (!rows.ok) return rows;
   return accept(
     rows.value.map(([path, vector, code, size, data, modifiedMs]) => {

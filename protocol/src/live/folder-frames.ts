@@ -5,9 +5,18 @@ import { decodeCbor, encodeCbor } from '../encoding/cbor.ts';
 import { taggedHash } from '../encoding/hash.ts';
 import { readFrame } from '../encoding/read-frame.ts';
 import type { Result } from '../encoding/result.ts';
-import { array, bytes, map, oneOf, type ShapeType, tuple, uint, union } from '../encoding/shape.ts';
+import {
+  array,
+  bytes,
+  map,
+  oneOf,
+  type SchemaType,
+  tuple,
+  uint,
+  union,
+} from '../encoding/schema.ts';
 import { ANNOUNCEMENT_BYTES_MAX, LIVE_FRAME_BYTES_MAX } from '../limits.ts';
-import { definitionShape } from '../records/kinds/folders.ts';
+import { definitionSchema } from '../records/kinds/folders.ts';
 
 export const FOLDERS_PER_POOL_MAX = 32;
 export const FOLDER_IDS_PER_FRAME_MAX = 1024;
@@ -16,7 +25,7 @@ const FOLDER_CHUNKS_PER_FRAME_MAX = 256;
 export const FOLDER_CHUNK = { batch: 0, hashes: 1, firstBlock: 2 } as const;
 
 const id = bytes(32);
-export type FolderDefinition = ShapeType<typeof definitionShape>;
+export type FolderDefinition = SchemaType<typeof definitionSchema>;
 
 /** [FOLD-1] The id covers the writers, so no device can name others for the same folder. */
 export function folderIdOf(pool: Bytes, definition: FolderDefinition): Bytes {
@@ -24,7 +33,7 @@ export function folderIdOf(pool: Bytes, definition: FolderDefinition): Bytes {
 }
 
 export function readAnnouncedFolders(body: Bytes): Result<readonly FolderDefinition[]> {
-  return decodeCbor(body, array(definitionShape, FOLDERS_PER_POOL_MAX), ANNOUNCEMENT_BYTES_MAX);
+  return decodeCbor(body, array(definitionSchema, FOLDERS_PER_POOL_MAX), ANNOUNCEMENT_BYTES_MAX);
 }
 
 /** Like readAnnouncedFolders, but a definition that cannot be read does not hide the others. */
@@ -39,13 +48,13 @@ export function readKnownFolders(body: Bytes): {
   );
   const all = read.ok ? read.value : [];
   return {
-    known: all.filter((it): it is FolderDefinition => definitionShape(it) === undefined),
-    hasNewer: all.some((it) => definitionShape.isNewer?.(it)),
+    known: all.filter((it): it is FolderDefinition => definitionSchema(it) === undefined),
+    hasNewer: all.some((it) => definitionSchema.isNewer?.(it)),
   };
 }
 
 const flag = oneOf(0, 1);
-export const frameShape = union('type', {
+export const frameSchema = union('type', {
   list: map({ type: oneOf('list'), folder: id, after: uint(), hasMore: flag }),
   ids: map(
     {
@@ -86,10 +95,10 @@ export const frameShape = union('type', {
   }),
   more: map({ type: oneOf('more'), folder: id }),
 });
-export type FolderFrame = ShapeType<typeof frameShape>;
+export type FolderFrame = SchemaType<typeof frameSchema>;
 
 export function readFolderFrame(body: Bytes): Result<FolderFrame> {
-  return readFrame(body, frameShape, LIVE_FRAME_BYTES_MAX);
+  return readFrame(body, frameSchema, LIVE_FRAME_BYTES_MAX);
 }
 
 /** Begins a frame of pieces on a bulk channel. As the start of a block frame, it would reach past every block. */

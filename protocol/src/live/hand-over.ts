@@ -5,10 +5,10 @@ import type { Bytes } from '../encoding/bytes.ts';
 import { decodeCbor, encodeCbor } from '../encoding/cbor.ts';
 import { taggedHash } from '../encoding/hash.ts';
 import type { Result } from '../encoding/result.ts';
-import { bytes, bytesUpTo, map, oneOf, type ShapeType, union } from '../encoding/shape.ts';
+import { bytes, bytesUpTo, map, oneOf, type SchemaType, union } from '../encoding/schema.ts';
 import { HANDED_TEXT_BYTES_MAX, PAIRING_BODY_BYTES_MAX } from '../limits.ts';
 
-const stepShape = union('step', {
+const stepSchema = union('step', {
   /** From the sender, like `reveal` and `sealed`. */
   commit: map({ step: oneOf('commit'), commit: bytes(32) }),
   /** `key` is a new one for HPKE. */
@@ -19,22 +19,22 @@ const stepShape = union('step', {
   sealed: map({ step: oneOf('sealed'), sealed: bytesUpTo(PAIRING_BODY_BYTES_MAX) }),
   done: map({ step: oneOf('done') }),
 });
-export type HandOverStep = ShapeType<typeof stepShape>;
+export type HandOverStep = SchemaType<typeof stepSchema>;
 
 /** `value` is UTF-8: the text, or the fragment of the link. The salt keeps the hash from revealing it. */
-const contentShape = map({
+const contentSchema = map({
   salt: bytes(32),
   kind: oneOf('text', 'link'),
   value: bytesUpTo(HANDED_TEXT_BYTES_MAX, 1),
 });
-export type HandedContent = ShapeType<typeof contentShape>;
+export type HandedContent = SchemaType<typeof contentSchema>;
 
 export function decodeHandOverStep(body: Bytes): Result<HandOverStep> {
-  return decodeCbor(body, stepShape, PAIRING_BODY_BYTES_MAX);
+  return decodeCbor(body, stepSchema, PAIRING_BODY_BYTES_MAX);
 }
 
 export function decodeHandedContent(plain: Bytes): Result<HandedContent> {
-  return decodeCbor(plain, contentShape, PAIRING_BODY_BYTES_MAX);
+  return decodeCbor(plain, contentSchema, PAIRING_BODY_BYTES_MAX);
 }
 
 export function handedHash(content: HandedContent): Bytes {

@@ -19,7 +19,7 @@ export {
   type MailboxRequestName,
   type MailboxSlice,
   type MailboxStream,
-  mailboxInfoShape,
+  mailboxInfoSchema,
 } from './requests.ts';
 export {
   decodeMailboxTicket,
@@ -27,5 +27,5 @@ export {
   hashOfPools,
   MAILBOX_KEY_PATH,
   type MailboxTicket,
-  mailboxKeyShape,
+  mailboxKeySchema,
 } from './ticket.ts';

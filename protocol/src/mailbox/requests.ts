@@ -6,10 +6,10 @@ import {
   bytesUpTo,
   map,
   oneOf,
-  type ShapeType,
+  type SchemaType,
   tuple,
   uint,
-} from '../encoding/shape.ts';
+} from '../encoding/schema.ts';
 import {
   BACKUP_PEOPLE_MAX,
   BACKUP_PERSON_BYTES_MAX,
@@ -42,12 +42,12 @@ const range = { from: uint(), to: uint() };
 /** [BOX-5] `setting` is the CBOR of a signed record, which the mailbox does not read. */
 const switched = { on: flag, setting: bytesUpTo(1024, 1) };
 
-export const mailboxInfoShape = map(
+export const mailboxInfoSchema = map(
   { v, fileBytesMax: uint(), usedPercent: uint(100) },
   /** Only from a mailbox that keeps backups. */
   { backup: map({ usedPercent: uint(100), up: flag }) },
 );
-export type MailboxInfo = ShapeType<typeof mailboxInfoShape>;
+export type MailboxInfo = SchemaType<typeof mailboxInfoSchema>;
 
 const listed = {
   /** Ascending, and neither touching nor overlapping. */
@@ -55,18 +55,18 @@ const listed = {
   /** Differs after each change of the stream. */
   version: uint(),
 };
-const streamShape = map({ account, ...named, ...listed });
-export type MailboxStream = ShapeType<typeof streamShape>;
+const streamSchema = map({ account, ...named, ...listed });
+export type MailboxStream = SchemaType<typeof streamSchema>;
 
-const partShape = map({ account, ...named, ...range });
-export type MailboxSlice = ShapeType<typeof partShape>;
-const parts = array(partShape, MAILBOX_SLICES_MAX, 1);
+const partSchema = map({ account, ...named, ...range });
+export type MailboxSlice = SchemaType<typeof partSchema>;
+const parts = array(partSchema, MAILBOX_SLICES_MAX, 1);
 
-const itemShape = map({ ...named, ...range, lifeMs: uint(), data }, { reader: account });
-export type MailboxItem = ShapeType<typeof itemShape>;
+const itemSchema = map({ ...named, ...range, lifeMs: uint(), data }, { reader: account });
+export type MailboxItem = SchemaType<typeof itemSchema>;
 
 /** The boxes of a list ticket. A cursor without bytes is none. */
-const listShape = map(
+const listSchema = map(
   {
     /** [place, cursor] for each box whose cursor is no longer that in `boxes`. */
     moved: array(tuple(uint(), bytesUpTo(32)), WATCHED_POOLS_MAX),
@@ -83,7 +83,7 @@ export const MAILBOX_REQUESTS = {
     request: map({ v }, { cursor }),
     /** With `whole: 0`, the streams that are not listed are as they were at the cursor. */
     answer: map(
-      { v, cursor, whole: flag, streams: array(streamShape, MAILBOX_STREAMS_MAX) },
+      { v, cursor, whole: flag, streams: array(streamSchema, MAILBOX_STREAMS_MAX) },
       { switch: map(switched) },
     ),
   },
@@ -97,7 +97,7 @@ export const MAILBOX_REQUESTS = {
     }),
   },
   put: {
-    request: map({ v, items: array(itemShape, MAILBOX_ITEMS_PER_PUT_MAX, 1) }),
+    request: map({ v, items: array(itemSchema, MAILBOX_ITEMS_PER_PUT_MAX, 1) }),
     answer: map({ v }),
   },
   drop: { request: map({ v, parts }), answer: map({ v }) },
@@ -113,7 +113,7 @@ export const MAILBOX_REQUESTS = {
         ),
         waitMs: uint(MAILBOX_WAIT_MAX_MS),
       },
-      { list: listShape },
+      { list: listSchema },
     ),
     /**
      * The places of the boxes that have changed since their cursor, or whose ticket is not valid. A box without a cursor
@@ -125,8 +125,8 @@ export const MAILBOX_REQUESTS = {
 
 type Requests = typeof MAILBOX_REQUESTS;
 export type MailboxRequestName = keyof Requests;
-export type MailboxRequest<Name extends MailboxRequestName> = ShapeType<Requests[Name]['request']>;
-export type MailboxAnswer<Name extends MailboxRequestName> = ShapeType<Requests[Name]['answer']>;
+export type MailboxRequest<Name extends MailboxRequestName> = SchemaType<Requests[Name]['request']>;
+export type MailboxAnswer<Name extends MailboxRequestName> = SchemaType<Requests[Name]['answer']>;
 
 export const BACKUP_PATH = `${MAILBOX_PATH}/backup`;
 
@@ -201,6 +201,6 @@ export const BACKUP_REQUESTS = {
 
 type Backup = typeof BACKUP_REQUESTS;
 export type BackupRequestName = keyof Backup;
-export type BackupRequest<Name extends BackupRequestName> = ShapeType<Backup[Name]['request']>;
-export type BackupAnswer<Name extends BackupRequestName> = ShapeType<Backup[Name]['answer']>;
+export type BackupRequest<Name extends BackupRequestName> = SchemaType<Backup[Name]['request']>;
+export type BackupAnswer<Name extends BackupRequestName> = SchemaType<Backup[Name]['answer']>;
 export type BackupItem = BackupRequest<'put'>['items'][number];

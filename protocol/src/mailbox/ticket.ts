@@ -3,16 +3,16 @@
 import { type Bytes, concatBytes } from '../encoding/bytes.ts';
 import { decodeCbor, encodeCbor } from '../encoding/cbor.ts';
 import { signInput, taggedHash } from '../encoding/hash.ts';
-import { bytes, map, oneOf, type ShapeType, uint } from '../encoding/shape.ts';
+import { bytes, map, oneOf, type SchemaType, uint } from '../encoding/schema.ts';
 import { MAILBOX_TICKET_BYTES_MAX } from '../limits.ts';
 
 /** Where a node gives out the public key of its tickets. */
 export const MAILBOX_KEY_PATH = '/mailbox-key';
-export const mailboxKeyShape = map({ v: oneOf(1), key: bytes(65) });
+export const mailboxKeySchema = map({ v: oneOf(1), key: bytes(65) });
 
 const SIGNATURE_BYTES = 64;
 const id = bytes(32);
-const ticketShape = map(
+const ticketSchema = map(
   {
     v: oneOf(1),
     pool: id,
@@ -24,7 +24,7 @@ const ticketShape = map(
   /** The ticket is only for `wait`, and `pool` is the hash of a list of pools. */
   { list: oneOf(1) },
 );
-export type MailboxTicket = ShapeType<typeof ticketShape>;
+export type MailboxTicket = SchemaType<typeof ticketSchema>;
 
 export function hashOfPools(ids: readonly Bytes[]): Bytes {
   return taggedHash('mailboxlist', ...ids);
@@ -43,7 +43,7 @@ export function decodeMailboxTicket(
   | { readonly ticket: MailboxTicket; readonly message: Bytes; readonly signature: Bytes }
   | undefined {
   const encoded = signed.slice(0, -SIGNATURE_BYTES);
-  const ticket = decodeCbor(encoded, ticketShape, MAILBOX_TICKET_BYTES_MAX);
+  const ticket = decodeCbor(encoded, ticketSchema, MAILBOX_TICKET_BYTES_MAX);
   if (!ticket.ok) return undefined;
   const message = signInput('mailboxticket', encoded);
   return { ticket: ticket.value, message, signature: signed.slice(-SIGNATURE_BYTES) };

@@ -10,15 +10,15 @@ import {
   array,
   bytes,
   bytesUpTo,
-  headShape,
+  headSchema,
   map,
   oneOf,
-  type ShapeType,
+  type SchemaType,
   text,
   tuple,
   uint,
   union,
-} from '../encoding/shape.ts';
+} from '../encoding/schema.ts';
 import { PROOF_HASHES_MAX } from '../files/merkle.ts';
 import {
   ANNOUNCEMENT_BYTES_MAX,
@@ -59,33 +59,33 @@ const blockIndex = uint(FILE_BYTES_MAX / BLOCK_BYTES);
 const leaves = bytesUpTo(LEAVES_PER_FRAME_MAX * 32);
 
 /** [device, incarnation, next seq]: the first record of one device's log that this side is missing. */
-export const vectorEntryShape = tuple(bytes(32), bytes(16), uint());
-export type VectorEntry = ShapeType<typeof vectorEntryShape>;
+export const vectorEntrySchema = tuple(bytes(32), bytes(16), uint());
+export type VectorEntry = SchemaType<typeof vectorEntrySchema>;
 
-export const wireRecordShape = map(
+export const wireRecordSchema = map(
   { record: bytesUpTo(RECORD_HEADER_BYTES_MAX + 64) },
   { salt: bytes(SALT_BYTES), body: bytesUpTo(RECORD_BODY_BYTES_MAX) },
 );
-export type WireRecord = ShapeType<typeof wireRecordShape>;
+export type WireRecord = SchemaType<typeof wireRecordSchema>;
 
 /** [device, incarnation, [recipient, length]]: how much of a log each recipient has. */
-export const deliveredLogShape = tuple(
+export const deliveredLogSchema = tuple(
   bytes(32),
   bytes(16),
   array(tuple(uint(), uint()), DELIVERY_RECIPIENTS_MAX),
 );
-export type DeliveredLog = ShapeType<typeof deliveredLogShape>;
+export type DeliveredLog = SchemaType<typeof deliveredLogSchema>;
 
 const section = text(SHARED_SECTION_NAME_BYTES_MAX);
 /** [key, version, value] */
-export const sharedValueShape = tuple(
+export const sharedValueSchema = tuple(
   text(SHARED_KEY_BYTES_MAX),
   uint(),
   bytesUpTo(SHARED_VALUE_BYTES_MAX),
 );
-export type SharedValue = ShapeType<typeof sharedValueShape>;
+export type SharedValue = SchemaType<typeof sharedValueSchema>;
 
-export const channelFrameShape = union('type', {
+export const channelFrameSchema = union('type', {
   /** First frame of each side. Proves which device owns the connection, and names the pool chain's head that it knows. */
   hello: map({
     type: oneOf('hello'),
@@ -93,17 +93,17 @@ export const channelFrameShape = union('type', {
     device: bytes(32),
     /** Signature over bindingSignInput. */
     sig: bytes(64),
-    poolHead: headShape,
+    poolHead: headSchema,
   }),
   /** The next record that this side needs of each device's log. Sent after hello and again on request. */
   vector: map({
     type: oneOf('vector'),
-    entries: array(vectorEntryShape, VECTOR_ENTRIES_MAX),
+    entries: array(vectorEntrySchema, VECTOR_ENTRIES_MAX),
   }),
   /** Records, those of one log in order. */
   records: map({
     type: oneOf('records'),
-    records: array(wireRecordShape, RECORDS_PER_FRAME_MAX, 1),
+    records: array(wireRecordSchema, RECORDS_PER_FRAME_MAX, 1),
   }),
   /** Asks for the records of these logs that this side lacks, as far as they were not sent to it yet. */
   want: map({
@@ -117,38 +117,38 @@ export const channelFrameShape = union('type', {
   /** The answer to `page`: consecutive records, which need not continue what the other side has. */
   early: map({
     type: oneOf('early'),
-    records: array(wireRecordShape, RECORDS_PER_FRAME_MAX, 1),
+    records: array(wireRecordSchema, RECORDS_PER_FRAME_MAX, 1),
   }),
   /** Records that this side holds beyond a gap, and the other's vector lacks. */
   loose: map({
     type: oneOf('loose'),
-    records: array(wireRecordShape, RECORDS_PER_FRAME_MAX, 1),
+    records: array(wireRecordSchema, RECORDS_PER_FRAME_MAX, 1),
   }),
   /** For each log in which this side awaits bodies, the seq of the first such record. Replaces the frame before. */
-  awaited: map({ type: oneOf('awaited'), logs: array(vectorEntryShape, VECTOR_ENTRIES_MAX) }),
+  awaited: map({ type: oneOf('awaited'), logs: array(vectorEntrySchema, VECTOR_ENTRIES_MAX) }),
   /** What this side knows of who has these logs. */
   delivered: map({
     type: oneOf('delivered'),
-    logs: array(deliveredLogShape, DELIVERY_LOGS_PER_FRAME_MAX, 1),
+    logs: array(deliveredLogSchema, DELIVERY_LOGS_PER_FRAME_MAX, 1),
   }),
   /** A link that ends a membership or a device, for a side that may have no node to read it from. */
   removal: map({ type: oneOf('removal'), envelope: bytesUpTo(ENVELOPE_BYTES_MAX, 1) }),
   /** How much this side holds of logs that a removal has ended earlier. The other side may rule on them. */
   unconfirmed: map({
     type: oneOf('unconfirmed'),
-    logs: array(vectorEntryShape, RULING_LOGS_MAX, 1),
+    logs: array(vectorEntrySchema, RULING_LOGS_MAX, 1),
   }),
   /** Asks for the records of such a log from this seq on. */
-  askUnconfirmed: map({ type: oneOf('askUnconfirmed'), log: vectorEntryShape }),
+  askUnconfirmed: map({ type: oneOf('askUnconfirmed'), log: vectorEntrySchema }),
   /** The answer to `askUnconfirmed`: one page, or none. */
   unconfirmedRecords: map({
     type: oneOf('unconfirmedRecords'),
-    records: array(wireRecordShape, RECORDS_PER_FRAME_MAX),
+    records: array(wireRecordSchema, RECORDS_PER_FRAME_MAX),
   }),
   /** Unconfirmed settings that hide or keep more. */
   unconfirmedRules: map({
     type: oneOf('unconfirmedRules'),
-    records: array(wireRecordShape, RECORDS_PER_FRAME_MAX, 1),
+    records: array(wireRecordSchema, RECORDS_PER_FRAME_MAX, 1),
   }),
   /** In a user's own pool: a hash of each section of the shared values that this side has. */
   digests: map({
@@ -159,7 +159,7 @@ export const channelFrameShape = union('type', {
   values: map({
     type: oneOf('values'),
     section,
-    values: array(sharedValueShape, SHARED_SECTION_VALUES_MAX, 1),
+    values: array(sharedValueSchema, SHARED_SECTION_VALUES_MAX, 1),
   }),
   /** In a user's own pool: the answer to `digests` is complete. */
   valuesSent: map({ type: oneOf('valuesSent') }),
@@ -246,14 +246,14 @@ export const channelFrameShape = union('type', {
     via: device,
     key: bytes(65),
     time: uint(),
-    poolHead: headShape,
+    poolHead: headSchema,
     sig: bytes(64),
   }),
   circuitAnswer: map({
     type: oneOf('circuitAnswer'),
     circuit,
     key: bytes(65),
-    poolHead: headShape,
+    poolHead: headSchema,
     sig: bytes(64),
   }),
   /** A piece of the circuit's control lane. */
@@ -286,15 +286,15 @@ export const channelFrameShape = union('type', {
   ping: map({ type: oneOf('ping'), time: uint() }, { bulk: uint() }),
   pong: map({ type: oneOf('pong'), time: uint() }),
 });
-export type ChannelFrame = ShapeType<typeof channelFrameShape>;
+export type ChannelFrame = SchemaType<typeof channelFrameSchema>;
 
 export function decodeChannelFrame(frame: Bytes): Result<ChannelFrame> {
-  return decodeCbor(frame, channelFrameShape, CHANNEL_FRAME_BYTES_MAX);
+  return decodeCbor(frame, channelFrameSchema, CHANNEL_FRAME_BYTES_MAX);
 }
 
 /** Like decodeChannelFrame, for a frame that may come from a newer version. */
 export function readChannelFrame(frame: Bytes): Result<ChannelFrame> {
-  return readFrame(frame, channelFrameShape, CHANNEL_FRAME_BYTES_MAX);
+  return readFrame(frame, channelFrameSchema, CHANNEL_FRAME_BYTES_MAX);
 }
 
 /**

@@ -10,17 +10,17 @@ import {
   bytesUpTo,
   map,
   oneOf,
-  type ShapeType,
+  type SchemaType,
   text,
   uint,
   union,
-} from '../encoding/shape.ts';
+} from '../encoding/schema.ts';
 import { SDP_BYTES_MAX, SIGNAL_BODY_BYTES_MAX } from '../limits.ts';
 
 /** Length of an HPKE encapsulated P-256 key in front of every sealed body. */
 export const SEAL_KEY_BYTES = 65;
 
-export const peerSignalShape = union('type', {
+export const peerSignalSchema = union('type', {
   /** `sig` (tag sdp) covers descriptionSignInput of everything else in the frame. */
   description: map(
     {
@@ -55,11 +55,11 @@ export const peerSignalShape = union('type', {
     connection: bytes(16),
   }),
 });
-export type PeerSignal = ShapeType<typeof peerSignalShape>;
+export type PeerSignal = SchemaType<typeof peerSignalSchema>;
 export type SignedDescription = Extract<PeerSignal, { type: 'description' }>;
 
 export function decodePeerSignal(body: Bytes): Result<PeerSignal> {
-  return decodeCbor(body, peerSignalShape, SIGNAL_BODY_BYTES_MAX);
+  return decodeCbor(body, peerSignalSchema, SIGNAL_BODY_BYTES_MAX);
 }
 
 /** Covers every field but `type` and the signature itself. */

@@ -10,17 +10,17 @@ import {
   bytesUpTo,
   map,
   oneOf,
-  type ShapeType,
+  type SchemaType,
   text,
   uint,
   union,
-} from '../encoding/shape.ts';
+} from '../encoding/schema.ts';
 import { SDP_BYTES_MAX, SIGNAL_BODY_BYTES_MAX } from '../limits.ts';
 
 export const DIRECT_KEY_BYTES = 32;
 const number = uint(2 ** 32 - 1);
 
-const extraSignalShape = union('type', {
+const extraSignalSchema = union('type', {
   /** This side wants a direct connection. With `port` and `key`, it listens there for TLS with this pre-shared key. */
   direct: map({ type: oneOf('direct') }, { port: uint(65_535), key: bytes(DIRECT_KEY_BYTES) }),
   /** The same for further sockets, once the connection has moved. */
@@ -38,10 +38,10 @@ const extraSignalShape = union('type', {
   ),
   candidate: map({ type: oneOf('candidate'), number, candidate: text(1024), mid: text(64) }),
 });
-export type ExtraSignal = ShapeType<typeof extraSignalShape>;
+export type ExtraSignal = SchemaType<typeof extraSignalSchema>;
 
 export function readExtraSignal(body: Bytes): Result<ExtraSignal> {
-  return readFrame(body, extraSignalShape, SIGNAL_BODY_BYTES_MAX);
+  return readFrame(body, extraSignalSchema, SIGNAL_BODY_BYTES_MAX);
 }
 
 /** What the device `from` signs on a direct connection. All byte strings have 32 bytes. */

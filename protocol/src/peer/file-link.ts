@@ -10,12 +10,12 @@ import {
   map,
   oneOf,
   type Ref,
-  refShape,
-  type ShapeType,
+  refSchema,
+  type SchemaType,
   text,
   uint,
   union,
-} from '../encoding/shape.ts';
+} from '../encoding/schema.ts';
 import {
   ANONYMOUS_SESSION_BODY_BYTES_MAX,
   ANONYMOUS_SESSION_READ_BYTES_MAX,
@@ -34,8 +34,8 @@ const PREFIX = 'file=';
 const FRAGMENT = /^file=([\w-]{1,200})/;
 const MESSAGE_BYTES_MAX = 1024;
 
-const linkShape = map({ v: oneOf(1), user: refShape, key: bytes(32) });
-export type FileLink = ShapeType<typeof linkShape>;
+const linkSchema = map({ v: oneOf(1), user: refSchema, key: bytes(32) });
+export type FileLink = SchemaType<typeof linkSchema>;
 
 /** Without the `#`. */
 export function encodeFileLink(link: FileLink): string {
@@ -45,14 +45,14 @@ export function encodeFileLink(link: FileLink): string {
 export function decodeFileLink(fragment: string): Result<FileLink> {
   const encoded = fromBase64url(FRAGMENT.exec(fragment)?.[1] ?? '');
   if (encoded === undefined) return refuse('PROTOCOL_MALFORMED', 'not base64url');
-  return decodeCbor(encoded, linkShape, encoded.length);
+  return decodeCbor(encoded, linkSchema, encoded.length);
 }
 
 /** Random for each connection, so that a node cannot pass an answer to another visitor. */
 const connection = bytes(16);
 const sdp = bytesUpTo(ANONYMOUS_SESSION_BODY_BYTES_MAX);
 
-const signalShape = union('type', {
+const signalSchema = union('type', {
   /** `visitor` is random, and the same when the visitor connects again. */
   offer: map({ type: oneOf('offer'), connection, sdp, visitor: bytes(16) }),
   answer: map({ type: oneOf('answer'), connection, sdp }),
@@ -60,25 +60,25 @@ const signalShape = union('type', {
   /** `gone`: the device has the file no more. `busy`: it serves other visitors. */
   refusal: map({ type: oneOf('refusal'), connection, reason: oneOf('gone', 'busy') }),
 });
-export type AnonymousSessionSignal = ShapeType<typeof signalShape>;
+export type AnonymousSessionSignal = SchemaType<typeof signalSchema>;
 
 export function decodeAnonymousSessionSignal(plain: Bytes): Result<AnonymousSessionSignal> {
-  return decodeKnownFields(plain, signalShape, ANONYMOUS_SESSION_BODY_BYTES_MAX);
+  return decodeKnownFields(plain, signalSchema, ANONYMOUS_SESSION_BODY_BYTES_MAX);
 }
 
 /** The device's first message on the channel. All later ones are the bytes of the reads, in order. */
-const headerShape = map({
+const headerSchema = map({
   name: text(FILE_NAME_BYTES_MAX),
   size: uint(FILE_BYTES_MAX),
   type: text(MEDIA_TYPE_BYTES_MAX),
 });
-export type AnonymousSessionHeader = ShapeType<typeof headerShape>;
+export type AnonymousSessionHeader = SchemaType<typeof headerSchema>;
 
 export function decodeAnonymousSessionHeader(message: Bytes): Result<AnonymousSessionHeader> {
-  return decodeKnownFields(message, headerShape, MESSAGE_BYTES_MAX);
+  return decodeKnownFields(message, headerSchema, MESSAGE_BYTES_MAX);
 }
 
-const requestShape = union('type', {
+const requestSchema = union('type', {
   read: map({
     type: oneOf('read'),
     offset: uint(),
@@ -87,8 +87,8 @@ const requestShape = union('type', {
   /** The visitor has saved the file. */
   done: map({ type: oneOf('done') }),
 });
-export type AnonymousSessionRequest = ShapeType<typeof requestShape>;
+export type AnonymousSessionRequest = SchemaType<typeof requestSchema>;
 
 export function decodeAnonymousSessionRequest(message: Bytes): Result<AnonymousSessionRequest> {
-  return decodeKnownFields(message, requestShape, MESSAGE_BYTES_MAX);
+  return decodeKnownFields(message, requestSchema, MESSAGE_BYTES_MAX);
 }

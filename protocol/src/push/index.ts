@@ -10,15 +10,15 @@ export {
   PUSH_TEXT_BYTES_MAX,
   PUSHES_PER_REQUEST_MAX,
 } from '../limits.ts';
-export { notifyLevelShape } from '../records/kinds/notifications.ts';
+export { notifyLevelSchema } from '../records/kinds/notifications.ts';
 export {
   type ForwardRequest,
-  forwardRequestShape,
+  forwardRequestSchema,
   NOTIFY_PATH,
   type NotifyRequest,
-  notifyAnswerShape,
-  notifyKeysShape,
-  notifyRequestShape,
+  notifyAnswerSchema,
+  notifyKeysSchema,
+  notifyRequestSchema,
   notifySignInput,
   type Push,
 } from './notify.ts';
@@ -29,8 +29,8 @@ export {
   IGNORED_ID_BYTES,
   type PushAddress,
   type PushRules,
-  pushAddressShape,
-  pushRulesShape,
+  pushAddressSchema,
+  pushRulesSchema,
   pushSealInfo,
 } from './sealed.ts';
 export {
@@ -39,7 +39,7 @@ export {
   isWanted,
   type NotifyLevel,
   type QuietHours,
-  quietHoursShape,
+  quietHoursSchema,
 } from './wishes.ts';
 export {
   decodePush,

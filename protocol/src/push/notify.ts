@@ -9,11 +9,11 @@ import {
   bytesUpTo,
   map,
   oneOf,
-  refShape,
-  type ShapeType,
+  refSchema,
+  type SchemaType,
   text,
   uint,
-} from '../encoding/shape.ts';
+} from '../encoding/schema.ts';
 import {
   JOIN_HOLD_MAX_MS,
   PUSH_ENDPOINT_BYTES_MAX,
@@ -34,11 +34,11 @@ const encrypted = bytes(86 + PUSH_PAYLOAD_BYTES + 16);
  * The answer to GET. Browsers subscribe with `vapid`; devices seal to `seal`; `holder` is the name of the answering node. A
  * cluster that sends no pushes gives none of them.
  */
-export const notifyKeysShape = map({ v }, { vapid: point, seal: point, holder: text(16) });
+export const notifyKeysSchema = map({ v }, { vapid: point, seal: point, holder: text(16) });
 
-const pushShape = map(
+const pushSchema = map(
   {
-    user: refShape,
+    user: refSchema,
     device: bytes(32),
     address: sealed,
     rules: sealed,
@@ -46,17 +46,17 @@ const pushShape = map(
   },
   { holdMs: uint(JOIN_HOLD_MAX_MS), until: oneOf('join') },
 );
-export type Push = ShapeType<typeof pushShape>;
+export type Push = SchemaType<typeof pushSchema>;
 
 /** A device asks a node to wake others of one pool. */
-export const notifyRequestShape = map(
+export const notifyRequestSchema = map(
   {
     v,
-    pool: refShape,
-    user: refShape,
+    pool: refSchema,
+    user: refSchema,
     device: bytes(32),
     time: uint(),
-    pushes: array(pushShape, PUSHES_PER_REQUEST_MAX),
+    pushes: array(pushSchema, PUSHES_PER_REQUEST_MAX),
     sig: bytes(64),
   },
   {
@@ -66,23 +66,23 @@ export const notifyRequestShape = map(
     endpoint: text(PUSH_ENDPOINT_BYTES_MAX, 'required'),
   },
 );
-export type NotifyRequest = ShapeType<typeof notifyRequestShape>;
+export type NotifyRequest = SchemaType<typeof notifyRequestSchema>;
 
 export function notifySignInput(realm: Bytes, request: Omit<NotifyRequest, 'sig'>): Bytes {
   return signInput('notify', realm, encodeCbor({ ...request, sig: undefined }));
 }
 
 /** `gone`: the places in `pushes` of addresses that will never work again. `hasEnded`: nor will `endpoint`. */
-export const notifyAnswerShape = map(
+export const notifyAnswerSchema = map(
   { v, gone: array(uint(), PUSHES_PER_REQUEST_MAX) },
   { hasEnded: oneOf(1) },
 );
 
 /** A node asks `rockpool notify` to sign and forward. */
-export const forwardRequestShape = map({
+export const forwardRequestSchema = map({
   v,
   endpoint: text(PUSH_ENDPOINT_BYTES_MAX, 'required'),
   topic: bytes(16),
   body: encrypted,
 });
-export type ForwardRequest = ShapeType<typeof forwardRequestShape>;
+export type ForwardRequest = SchemaType<typeof forwardRequestSchema>;

@@ -5,12 +5,12 @@ import {
   lines,
   map,
   oneOf,
-  type Shape,
-  type ShapeType,
+  type Schema,
+  type SchemaType,
   text,
   textThat,
   uint,
-} from '../encoding/shape.ts';
+} from '../encoding/schema.ts';
 import {
   DISPLAY_NAME_BYTES_MAX,
   POOL_NAME_BYTES_MAX,
@@ -19,7 +19,7 @@ import {
 } from '../limits.ts';
 
 /** Ids become parts of an address, where other characters could open a dialog. */
-function id(pattern: RegExp): Shape<string> {
+function id(pattern: RegExp): Schema<string> {
   return textThat((text) => pattern.test(text), 'is no id');
 }
 
@@ -33,10 +33,10 @@ export const payloadFields = {
   author: text(DISPLAY_NAME_BYTES_MAX),
   text: lines(PUSH_TEXT_BYTES_MAX),
 };
-const payloadShape = map(payloadFields);
-export type PushPayload = ShapeType<typeof payloadShape>;
+const payloadSchema = map(payloadFields);
+export type PushPayload = SchemaType<typeof payloadSchema>;
 
-const storedShape = map({ v: oneOf(1), ...payloadFields });
+const storedSchema = map({ v: oneOf(1), ...payloadFields });
 
 /**
  * Reads the JSON of version 1, which release 0.5.0 stored in prepared pushes [PER-14]. Any member can send any bytes. Never
@@ -46,8 +46,8 @@ export function decodeStoredJsonPush(bytes: Bytes): PushPayload | undefined {
   if (bytes.length > PUSH_PAYLOAD_BYTES) return undefined;
   try {
     const value: unknown = JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(bytes));
-    if (storedShape(value) !== undefined) return undefined;
-    const { v: _, ...payload } = value as ShapeType<typeof storedShape>;
+    if (storedSchema(value) !== undefined) return undefined;
+    const { v: _, ...payload } = value as SchemaType<typeof storedSchema>;
     return payload;
   } catch {
     return undefined;

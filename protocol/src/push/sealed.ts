@@ -3,26 +3,26 @@
 import { type Bytes, concatBytes, utf8 } from '../encoding/bytes.ts';
 import { decodeCbor, encodeCbor } from '../encoding/cbor.ts';
 import type { Result } from '../encoding/result.ts';
-import { array, bytes, map, type Shape, type ShapeType, text } from '../encoding/shape.ts';
+import { array, bytes, map, type Schema, type SchemaType, text } from '../encoding/schema.ts';
 import { PUSH_ENDPOINT_BYTES_MAX, PUSH_IGNORED_MAX } from '../limits.ts';
-import { quietHoursShape } from './wishes.ts';
+import { quietHoursSchema } from './wishes.ts';
 
 /** Of a user's id, in the list of ignored people. */
 export const IGNORED_ID_BYTES = 8;
 
 /** Where a browser is woken, and its time zone. */
-export const pushAddressShape = map({
+export const pushAddressSchema = map({
   endpoint: text(PUSH_ENDPOINT_BYTES_MAX, 'required'),
   zone: text(64, 'required'),
 });
-export type PushAddress = ShapeType<typeof pushAddressShape>;
+export type PushAddress = SchemaType<typeof pushAddressSchema>;
 
 /** When and by whom a person does not want to be woken. */
-export const pushRulesShape = map(
+export const pushRulesSchema = map(
   { ignored: array(bytes(IGNORED_ID_BYTES), PUSH_IGNORED_MAX) },
-  { quiet: quietHoursShape },
+  { quiet: quietHoursSchema },
 );
-export type PushRules = ShapeType<typeof pushRulesShape>;
+export type PushRules = SchemaType<typeof pushRulesSchema>;
 
 const PADDED_BYTES = { address: 1152, rules: 640 } as const;
 type Part = keyof typeof PADDED_BYTES;
@@ -41,7 +41,7 @@ export function encodePushPart(part: Part, value: PushAddress | PushRules): Byte
   return padded;
 }
 
-export function decodePushPart<T>(padded: Bytes, shape: Shape<T>): Result<T> {
+export function decodePushPart<T>(padded: Bytes, schema: Schema<T>): Result<T> {
   const length = (padded[0] ?? 0) * 256 + (padded[1] ?? 0);
-  return decodeCbor(padded.subarray(2, 2 + length), shape, PADDED_BYTES.address);
+  return decodeCbor(padded.subarray(2, 2 + length), schema, PADDED_BYTES.address);
 }

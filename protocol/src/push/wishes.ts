@@ -1,14 +1,14 @@
 // Whether a person wants to be told of a message. Senders, nodes and open pages decide by the same functions.
 
-import { map, type ShapeType, uint } from '../encoding/shape.ts';
-import type { notifyLevelShape } from '../records/kinds/notifications.ts';
+import { map, type SchemaType, uint } from '../encoding/schema.ts';
+import type { notifyLevelSchema } from '../records/kinds/notifications.ts';
 
-export type NotifyLevel = ShapeType<typeof notifyLevelShape>;
+export type NotifyLevel = SchemaType<typeof notifyLevelSchema>;
 
 const minute = uint(24 * 60 - 1);
 /** Minutes since midnight. `to` is the first minute that is not quiet, and may lie on the next day. */
-export const quietHoursShape = map({ from: minute, to: minute });
-export type QuietHours = ShapeType<typeof quietHoursShape>;
+export const quietHoursSchema = map({ from: minute, to: minute });
+export type QuietHours = SchemaType<typeof quietHoursSchema>;
 
 /** For a person who has chosen no level. */
 export function defaultNotifyLevel(): 'all' | 'mentions' {

@@ -2,28 +2,28 @@
 
 import type { Bytes } from '../encoding/bytes.ts';
 import { decodeCbor, decodeKnownFields, encodeCbor } from '../encoding/cbor.ts';
-import { array, text as line, map, oneOf, type ShapeType, uint } from '../encoding/shape.ts';
+import { array, text as line, map, oneOf, type SchemaType, uint } from '../encoding/schema.ts';
 import { ALBUM_FILES_MAX, PUSH_PAYLOAD_BYTES, PUSH_RECORDS_MAX } from '../limits.ts';
-import { type WireRecord, wireRecordShape } from '../peer/channel-frames.ts';
+import { type WireRecord, wireRecordSchema } from '../peer/channel-frames.ts';
 import { decodeRecordBody } from '../records/bodies.ts';
 import { MESSAGES_KINDS } from '../records/kinds/messages.ts';
 import { decodeStoredJsonPush, type PushPayload, payloadFields } from './payload.ts';
 
 /** [RING-4] What a call is for the recipient, and until when it rings by the servers' clock. */
-const callShape = map({ state: oneOf('ringing', 'missed', 'answered'), until: uint() });
-export type PushedCall = ShapeType<typeof callShape>;
+const callSchema = map({ state: oneOf('ringing', 'missed', 'answered'), until: uint() });
+export type PushedCall = SchemaType<typeof callSchema>;
 
-const subjectShape = map({
+const subjectSchema = map({
   is: oneOf('photos', 'videos', 'voice', 'join', 'test', 'deleted', 'added'),
   count: uint(ALBUM_FILES_MAX),
 });
 /** [PUSH-14] What the recipient's browser names in its own language. */
-export type PushSubject = ShapeType<typeof subjectShape>;
+export type PushSubject = SchemaType<typeof subjectSchema>;
 
 const { text, ...fields } = payloadFields;
-const shape = map(
-  { ...fields, v: oneOf(2), records: array(wireRecordShape, PUSH_RECORDS_MAX) },
-  { text, call: callShape, subject: subjectShape, says: line(32) },
+const schema = map(
+  { ...fields, v: oneOf(2), records: array(wireRecordSchema, PUSH_RECORDS_MAX) },
+  { text, call: callSchema, subject: subjectSchema, says: line(32) },
 );
 
 export interface PushWithRecords {
@@ -67,7 +67,7 @@ function encode({ message, records, call, subject, says }: PushWithRecords): Byt
 export function decodePush(bytes: Bytes): ReadPush | undefined {
   const message = decodeStoredJsonPush(bytes);
   if (message !== undefined) return { message, records: [] };
-  const decoded = decodeKnownFields(bytes, shape, PUSH_PAYLOAD_BYTES);
+  const decoded = decodeKnownFields(bytes, schema, PUSH_PAYLOAD_BYTES);
   if (!decoded.ok) return undefined;
   const {
     v: _,

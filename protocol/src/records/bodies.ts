@@ -3,7 +3,7 @@
 import type { Bytes } from '../encoding/bytes.ts';
 import { decodeCbor } from '../encoding/cbor.ts';
 import type { Result } from '../encoding/result.ts';
-import { bytes, lines, map, oneOf, type ShapeType, text, uint } from '../encoding/shape.ts';
+import { bytes, lines, map, oneOf, type SchemaType, text, uint } from '../encoding/schema.ts';
 import {
   DISPLAY_NAME_BYTES_MAX,
   FILE_BYTES_MAX,
@@ -17,7 +17,7 @@ import type { RecordKind } from './record.ts';
 
 const v = oneOf(1);
 
-export const bodyShapes = {
+export const bodySchemas = {
   text: map({ v, text: lines(MESSAGE_TEXT_BYTES_MAX) }),
   /** A shared file: its properties, and the Merkle root that every block is verified against. */
   file: map({
@@ -34,10 +34,10 @@ export const bodyShapes = {
   pool: map({ v, name: text(POOL_NAME_BYTES_MAX) }),
 } as const;
 
-export type TextBody = ShapeType<typeof bodyShapes.text>;
-export type FileBody = ShapeType<typeof bodyShapes.file>;
-export type ProfileBody = ShapeType<typeof bodyShapes.profile>;
-export type PoolBody = ShapeType<typeof bodyShapes.pool>;
+export type TextBody = SchemaType<typeof bodySchemas.text>;
+export type FileBody = SchemaType<typeof bodySchemas.file>;
+export type ProfileBody = SchemaType<typeof bodySchemas.profile>;
+export type PoolBody = SchemaType<typeof bodySchemas.pool>;
 export interface RecordBodies {
   readonly text: TextBody;
   readonly file: FileBody;
@@ -49,6 +49,6 @@ export function decodeRecordBody<K extends RecordKind>(
   kind: K,
   body: Bytes,
 ): Result<RecordBodies[K]> {
-  const shape = bodyShapes[kind] as unknown as (value: unknown) => string | undefined;
-  return decodeCbor<RecordBodies[K]>(body, shape, RECORD_BODY_BYTES_MAX);
+  const schema = bodySchemas[kind] as unknown as (value: unknown) => string | undefined;
+  return decodeCbor<RecordBodies[K]>(body, schema, RECORD_BODY_BYTES_MAX);
 }

@@ -7,7 +7,7 @@ export {
   RULING_LOGS_MAX,
   SEEN_LOGS_MAX,
 } from '../limits.ts';
-export { ALBUM_ID_BYTES, type Preview, previewShape } from './kinds/previews.ts';
+export { ALBUM_ID_BYTES, type Preview, previewSchema } from './kinds/previews.ts';
 export { meaningOf } from './meaning-of.ts';
 export { SECOND_KINDS } from './second-bodies.ts';
 export {

@@ -6,7 +6,15 @@ import { type Bytes, concatBytes } from '../encoding/bytes.ts';
 import { decodeCbor, encodeCbor } from '../encoding/cbor.ts';
 import { signInput, taggedHash } from '../encoding/hash.ts';
 import { accept, type Result, refuse } from '../encoding/result.ts';
-import { bytes, oneOf, type Shape, type ShapeType, text, tuple, uint } from '../encoding/shape.ts';
+import {
+  bytes,
+  oneOf,
+  type Schema,
+  type SchemaType,
+  text,
+  tuple,
+  uint,
+} from '../encoding/schema.ts';
 import { LOGICAL_COUNTER_MAX, RECORD_HEADER_BYTES_MAX, RECORD_KIND_BYTES_MAX } from '../limits.ts';
 
 export const RECORD_KINDS = ['text', 'file', 'profile', 'pool'] as const;
@@ -28,15 +36,15 @@ const position = [
   uint(),
   bytes(32),
 ] as const;
-const headerShape = tuple(oneOf(1), ...position, oneOf(...RECORD_KINDS), bytes(32));
-const secondHeaderShape = tuple(
+const headerSchema = tuple(oneOf(1), ...position, oneOf(...RECORD_KINDS), bytes(32));
+const secondHeaderSchema = tuple(
   oneOf(2),
   ...position,
   text(RECORD_KIND_BYTES_MAX, 'required'),
   bytes(32),
   uint(),
 );
-type HeaderTuple = ShapeType<typeof headerShape> | ShapeType<typeof secondHeaderShape>;
+type HeaderTuple = SchemaType<typeof headerSchema> | SchemaType<typeof secondHeaderSchema>;
 /** First byte of a header in a second log: a CBOR array of 13 items. */
 const SECOND_HEADER_START = 0x8d;
 
@@ -127,26 +135,26 @@ export function isOfSecondLog(signed: Bytes): boolean {
 
 /** Decodes a record of a first log, and separates the signature, which the caller must verify. */
 export function decodeRecord(signed: Bytes): Result<SignedRecord> {
-  return decodeSigned(signed, headerShape, (f) => ({ ...fieldsOf(f), kind: f[10] }));
+  return decodeSigned(signed, headerSchema, (f) => ({ ...fieldsOf(f), kind: f[10] }));
 }
 
 /** Like decodeRecord, for a record of either log. */
 export function decodeAnyRecord(signed: Bytes): Result<SignedRecord<AnyHeader>> {
   if (!isOfSecondLog(signed)) return decodeRecord(signed);
-  return decodeSigned(signed, secondHeaderShape, (f) => {
+  return decodeSigned(signed, secondHeaderSchema, (f) => {
     return { ...fieldsOf(f), kind: f[10], flags: f[12] };
   });
 }
 
 function decodeSigned<Fields, H extends AnyHeader>(
   signed: Bytes,
-  shape: Shape<Fields>,
+  schema: Schema<Fields>,
   headerOf: (fields: Fields) => H,
 ): Result<SignedRecord<H>> {
   const split = signed.length - SIGNATURE_BYTES;
   if (split <= 0) return refuse('PROTOCOL_MALFORMED', 'the record is too short');
   const headerBytes = signed.slice(0, split);
-  const decoded = decodeCbor(headerBytes, shape, RECORD_HEADER_BYTES_MAX);
+  const decoded = decodeCbor(headerBytes, schema, RECORD_HEADER_BYTES_MAX);
   if (!decoded.ok) return decoded;
   return accept({
     headerBytes,

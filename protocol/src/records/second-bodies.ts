@@ -3,7 +3,7 @@
 import type { Bytes } from '../encoding/bytes.ts';
 import { decodeCbor, decodeKnownFields } from '../encoding/cbor.ts';
 import { accept, type Result } from '../encoding/result.ts';
-import { map, type Shape, type ShapeType, uint } from '../encoding/shape.ts';
+import { map, type Schema, type SchemaType, uint } from '../encoding/schema.ts';
 import { RECORD_BODY_BYTES_MAX } from '../limits.ts';
 import { BOARD_KINDS } from './kinds/board.ts';
 import { EVENTS_KINDS } from './kinds/events.ts';
@@ -42,13 +42,13 @@ const KINDS = {
 
 export const SECOND_KINDS: ReadonlyMap<string, SecondKindRules> = new Map(Object.entries(KINDS));
 
-export const secondBodyShapes = Object.fromEntries(
+export const secondBodySchemas = Object.fromEntries(
   [...SECOND_KINDS].map(([kind, { body }]) => [kind, body]),
 ) as { readonly [K in keyof typeof KINDS]: (typeof KINDS)[K]['body'] };
 
-export type SecondKind = keyof typeof secondBodyShapes;
+export type SecondKind = keyof typeof secondBodySchemas;
 export type SecondBodies = {
-  readonly [K in SecondKind]: ShapeType<(typeof secondBodyShapes)[K]>;
+  readonly [K in SecondKind]: SchemaType<(typeof secondBodySchemas)[K]>;
 };
 /** The body of a known kind, or `unknown` for a kind or body version that a newer version wrote. */
 export type SecondBody =
@@ -58,8 +58,10 @@ export type SecondBody =
 const withVersion = map({ v: uint() });
 
 export function decodeSecondBody(kind: string, body: Bytes): Result<SecondBody> {
-  const shape: Shape<object> | undefined = isSecondKind(kind) ? secondBodyShapes[kind] : undefined;
-  const decoded = shape && decodeCbor(body, shape, RECORD_BODY_BYTES_MAX);
+  const schema: Schema<object> | undefined = isSecondKind(kind)
+    ? secondBodySchemas[kind]
+    : undefined;
+  const decoded = schema && decodeCbor(body, schema, RECORD_BODY_BYTES_MAX);
   if (decoded?.ok) return accept({ kind, ...decoded.value } as SecondBody);
   const version = decodeKnownFields(body, withVersion, RECORD_BODY_BYTES_MAX);
   if (!version.ok) return version;
@@ -67,5 +69,5 @@ export function decodeSecondBody(kind: string, body: Bytes): Result<SecondBody> 
 }
 
 function isSecondKind(kind: string): kind is SecondKind {
-  return Object.hasOwn(secondBodyShapes, kind);
+  return Object.hasOwn(secondBodySchemas, kind);
 }

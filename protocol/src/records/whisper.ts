@@ -11,14 +11,14 @@ import {
   lines,
   map,
   oneOf,
-  type Shape,
-  type ShapeType,
+  type Schema,
+  type SchemaType,
   tuple,
   uint,
-} from '../encoding/shape.ts';
+} from '../encoding/schema.ts';
 import { MESSAGE_TEXT_BYTES_MAX, USER_DEVICES_MAX } from '../limits.ts';
-import { bodyShapes } from './bodies.ts';
-import { type Preview, previewShape } from './kinds/previews.ts';
+import { bodySchemas } from './bodies.ts';
+import { type Preview, previewSchema } from './kinds/previews.ts';
 
 export const WHISPER_KEY_BYTES = 32;
 /** HPKE's encapsulated key, the content key, and the tag. */
@@ -31,24 +31,24 @@ const PADDED_BYTES = [1024, 4096, 16_384];
 const END_OF_CONTENT = 0x80;
 
 /** Has either `text` or `file`. */
-const contentShape = map(
+const contentSchema = map(
   { v: oneOf(1), to: bytes(32) },
-  { text: lines(MESSAGE_TEXT_BYTES_MAX), file: bodyShapes.file, replyTo: bytes(32) },
+  { text: lines(MESSAGE_TEXT_BYTES_MAX), file: bodySchemas.file, replyTo: bytes(32) },
 );
-export type WhisperContent = ShapeType<typeof contentShape> & { readonly preview?: Preview };
+export type WhisperContent = SchemaType<typeof contentSchema> & { readonly preview?: Preview };
 
 /** They fill the longest size of a whisper. */
 export const GRANT_KEYS_MAX = 512;
 const TAG_BYTES = 16;
 
 /** The keys of earlier whispers between the author and `to`, each by its tag. `seq` is the newest known link of the chain of `to`. */
-const grantShape = map({
+const grantSchema = map({
   v: oneOf(1),
   to: bytes(32),
   seq: uint(),
   keys: array(tuple(bytes(TAG_BYTES), bytes(WHISPER_KEY_BYTES)), GRANT_KEYS_MAX, 1),
 });
-export type GrantContent = ShapeType<typeof grantShape>;
+export type GrantContent = SchemaType<typeof grantSchema>;
 
 /** Random bytes of its first slot. Unlike the id of its record, they stay when a whisper is written again in another log. */
 export function whisperTag(slots: Bytes): Bytes {
@@ -82,7 +82,7 @@ export function encodeWhisperContent(whole: WhisperContent | GrantContent): Byte
 }
 
 export function decodeWhisperContent(padded: Bytes): Result<WhisperContent> {
-  const content = decodePadded(padded, contentShape);
+  const content = decodePadded(padded, contentSchema);
   const preview = content.ok && content.value.file ? previewIn(padded) : undefined;
   return content.ok && preview ? accept({ ...content.value, preview }) : content;
 }
@@ -92,15 +92,15 @@ function previewIn(padded: Bytes): Preview | undefined {
   const rest = padded.subarray(padded.lastIndexOf(END_OF_CONTENT) + 1);
   const letters = rest.subarray(0, rest.includes(0) ? rest.indexOf(0) : rest.length);
   const encoded = fromBase64url(Array.from(letters, (it) => String.fromCharCode(it)).join(''));
-  const decoded = encoded?.length ? decodeCbor(encoded, previewShape, LONGEST_BYTES) : undefined;
+  const decoded = encoded?.length ? decodeCbor(encoded, previewSchema, LONGEST_BYTES) : undefined;
   return decoded?.ok ? decoded.value : undefined;
 }
 
 export function decodeGrantContent(padded: Bytes): Result<GrantContent> {
-  return decodePadded(padded, grantShape);
+  return decodePadded(padded, grantSchema);
 }
 
-function decodePadded<T>(padded: Bytes, shape: Shape<T>): Result<T> {
+function decodePadded<T>(padded: Bytes, schema: Schema<T>): Result<T> {
   const end = Math.max(0, padded.lastIndexOf(END_OF_CONTENT));
-  return decodeCbor(padded.subarray(0, end), shape, LONGEST_BYTES);
+  return decodeCbor(padded.subarray(0, end), schema, LONGEST_BYTES);
 }

@@ -1,6 +1,15 @@
 // What administrators ask a node, and what they are told.
 
-import { array, lines, map, oneOf, type ShapeType, text, uint, union } from '../encoding/shape.ts';
+import {
+  array,
+  lines,
+  map,
+  oneOf,
+  type SchemaType,
+  text,
+  uint,
+  union,
+} from '../encoding/schema.ts';
 import {
   ADMIN_ACCOUNTS_PER_PAGE_MAX,
   ADMIN_FINDING_BYTES_MAX,
@@ -27,10 +36,10 @@ export const operatorFields = {
 };
 
 /** Why no relay has helped two devices: there is none, the device got no address from it, or both got one and nothing passed. */
-export const relayFaultShape = oneOf('none', 'unreached', 'closed');
-export type RelayFault = ShapeType<typeof relayFaultShape>;
+export const relayFaultSchema = oneOf('none', 'unreached', 'closed');
+export type RelayFault = SchemaType<typeof relayFaultSchema>;
 
-export const adminRequestShape = union('op', {
+export const adminRequestSchema = union('op', {
   overview: map({ op: oneOf('overview') }),
   /** The accounts whose id begins with `prefix`, from the id `from` on. */
   accounts: map({ op: oneOf('accounts'), prefix: account }, { from: account }),
@@ -44,11 +53,11 @@ export const adminRequestShape = union('op', {
   invite: map({ op: oneOf('invite') }),
   operator: map({ op: oneOf('operator'), ...operatorFields }),
 });
-export type AdminRequest = ShapeType<typeof adminRequestShape>;
+export type AdminRequest = SchemaType<typeof adminRequestSchema>;
 
 const words = text(ADMIN_FINDING_BYTES_MAX);
 /** fair: it could be safer, or is not known. They name no secret, account or pool. */
-export const findingsShape = array(
+export const findingsSchema = array(
   map({ tone: oneOf('fair', 'bad'), words, remedy: words }),
   ADMIN_FINDINGS_MAX,
 );
@@ -56,7 +65,7 @@ export const findingsShape = array(
 const backupKey = text(90);
 
 /** What only a node itself knows. `backupMs`: time of its newest backup, 0 if none; missing if it makes none. */
-export const nodeFiguresShape = map(
+export const nodeFiguresSchema = map(
   { version: text(64), sockets: uint() },
   {
     backupMs: uint(),
@@ -68,7 +77,7 @@ export const nodeFiguresShape = map(
   },
 );
 
-const nodeShape = map(
+const nodeSchema = map(
   {
     name: text(16),
     /** silent: connected, but it sent no figures in time. */
@@ -77,17 +86,17 @@ const nodeShape = map(
     leads: uint(),
   },
   /** `lag`: committed entries that it has not applied. `machine`: where it runs, if it was told or there are several. */
-  { figures: nodeFiguresShape, lag: uint(), machine: text(255) },
+  { figures: nodeFiguresSchema, lag: uint(), machine: text(255) },
 );
 
-export const overviewShape = map(
+export const overviewSchema = map(
   {
     time: uint(),
     level: uint(),
     groups: uint(),
-    nodes: array(nodeShape, 32),
+    nodes: array(nodeSchema, 32),
     /** The most urgent one first. */
-    findings: findingsShape,
+    findings: findingsSchema,
     settings: map(settings),
   },
   {
@@ -98,9 +107,9 @@ export const overviewShape = map(
     operator: map(operatorFields),
   },
 );
-export type Overview = ShapeType<typeof overviewShape>;
+export type Overview = SchemaType<typeof overviewSchema>;
 
-const accountShape = map({
+const accountSchema = map({
   id: account,
   devices: uint(),
   pools: uint(),
@@ -112,8 +121,8 @@ const accountShape = map({
 });
 
 /** `next`: the first id of the next page. */
-export const accountPageShape = map(
-  { accounts: array(accountShape, ADMIN_ACCOUNTS_PER_PAGE_MAX) },
+export const accountPageSchema = map(
+  { accounts: array(accountSchema, ADMIN_ACCOUNTS_PER_PAGE_MAX) },
   { next: account },
 );
-export type AccountPage = ShapeType<typeof accountPageShape>;
+export type AccountPage = SchemaType<typeof accountPageSchema>;

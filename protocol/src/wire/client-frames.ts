@@ -9,17 +9,17 @@ import {
   array,
   bytes,
   bytesUpTo,
-  headShape,
+  headSchema,
   map,
   oneOf,
   type Ref,
-  refShape,
-  type ShapeType,
+  refSchema,
+  type SchemaType,
   text,
   tuple,
   uint,
   union,
-} from '../encoding/shape.ts';
+} from '../encoding/schema.ts';
 import {
   ANONYMOUS_SESSION_BODY_BYTES_MAX,
   CHAINS_PER_REQUEST_MAX,
@@ -35,8 +35,8 @@ import {
   SIGNAL_BODY_BYTES_MAX,
   WATCHED_POOLS_MAX,
 } from '../limits.ts';
-import { adminRequestShape, relayFaultShape } from './admin-frames.ts';
-import { storedChainEntryShape } from './server-frames.ts';
+import { adminRequestSchema, relayFaultSchema } from './admin-frames.ts';
+import { storedChainEntrySchema } from './server-frames.ts';
 
 /** The pool in which always-on devices offer themselves. No chain has this hash, so nobody can watch it. */
 export const ANCHOR_POOL: Ref = [0, new Uint8Array(32)];
@@ -47,12 +47,12 @@ const envelope = bytesUpTo(ENVELOPE_BYTES_MAX);
 const anonymousSessionBody = bytesUpTo(ANONYMOUS_SESSION_BODY_BYTES_MAX, 1);
 const chainName = oneOf('user', 'pool');
 
-export const clientFrameShape = union('type', {
+export const clientFrameSchema = union('type', {
   /** Authenticates the device: signature over socketProofBytes. */
   auth: map({
     type: oneOf('auth'),
     re,
-    user: refShape,
+    user: refSchema,
     device: bytes(32),
     expiry: uint(),
     sig: bytes(64),
@@ -84,14 +84,14 @@ export const clientFrameShape = union('type', {
       /** The first administrator's one-time token, from the link that the operator was shown. */
       token: bytes(32),
       /** Admission by an invite: signature (tag admit) over realm and userHandle. */
-      admission: map({ pool: refShape, key: bytes(65), sig: bytes(64) }),
+      admission: map({ pool: refSchema, key: bytes(65), sig: bytes(64) }),
     },
   ),
   /** Proves the possession of an invite key: signature over inviteProofBytes. The answer is the pool's chain. */
   prove: map({
     type: oneOf('prove'),
     re,
-    pool: refShape,
+    pool: refSchema,
     key: bytes(65),
     expiry: uint(),
     sig: bytes(64),
@@ -109,7 +109,7 @@ export const clientFrameShape = union('type', {
     type: oneOf('statement'),
     re,
     chain: chainName,
-    ref: refShape,
+    ref: refSchema,
     envelope,
   }),
   /**
@@ -122,18 +122,18 @@ export const clientFrameShape = union('type', {
       type: oneOf('offer'),
       re,
       chain: chainName,
-      ref: refShape,
-      links: array(storedChainEntryShape, OFFER_ENTRIES_MAX, 1),
-      evidence: array(storedChainEntryShape, OFFER_EVIDENCE_ENTRIES_MAX),
+      ref: refSchema,
+      links: array(storedChainEntrySchema, OFFER_ENTRIES_MAX, 1),
+      evidence: array(storedChainEntrySchema, OFFER_EVIDENCE_ENTRIES_MAX),
     },
-    { parent: bytes(32), pool: refShape },
+    { parent: bytes(32), pool: refSchema },
   ),
   /** Asks for the links of a chain, beginning with seq `from`. `fresh` = 1 asks for a linearizable read. */
   fetch: map({
     type: oneOf('fetch'),
     re,
     chain: chainName,
-    ref: refShape,
+    ref: refSchema,
     from: uint(),
     fresh: oneOf(0, 1),
   }),
@@ -141,27 +141,27 @@ export const clientFrameShape = union('type', {
   chains: map({
     type: oneOf('chains'),
     re,
-    chains: array(tuple(chainName, refShape, array(headShape, 1)), CHAINS_PER_REQUEST_MAX, 1),
+    chains: array(tuple(chainName, refSchema, array(headSchema, 1)), CHAINS_PER_REQUEST_MAX, 1),
   }),
   /** Asks for the pools that the socket's user is in. */
   pools: map({ type: oneOf('pools'), re }),
   /** Asks for the TURN servers and credentials for them. Only for authenticated devices. */
   relays: map({ type: oneOf('relays'), re }),
   /** Asks for the mailbox's tickets for these pools. Only for full devices. */
-  tickets: map({ type: oneOf('tickets'), re, pools: array(refShape, MAILBOX_TICKETS_MAX, 1) }),
+  tickets: map({ type: oneOf('tickets'), re, pools: array(refSchema, MAILBOX_TICKETS_MAX, 1) }),
   /** Asks for one ticket with which the device waits for news in the boxes of all these pools. */
-  listTicket: map({ type: oneOf('listTicket'), re, pools: array(refShape, WATCHED_POOLS_MAX, 1) }),
+  listTicket: map({ type: oneOf('listTicket'), re, pools: array(refSchema, WATCHED_POOLS_MAX, 1) }),
   /** Subscribes to presence and chain changes of these pools. Replaces the previous list. */
   watch: map({
     type: oneOf('watch'),
     re,
-    pools: array(refShape, WATCHED_POOLS_MAX),
+    pools: array(refSchema, WATCHED_POOLS_MAX),
   }),
   /** A message to one device in a pool that both devices are in. The body is encrypted for that device. */
   signal: map({
     type: oneOf('signal'),
     re,
-    pool: refShape,
+    pool: refSchema,
     to: bytes(32),
     body: bytesUpTo(SIGNAL_BODY_BYTES_MAX, 1),
   }),
@@ -178,7 +178,7 @@ export const clientFrameShape = union('type', {
   /** Ends this socket's pairing, or its wait for one. */
   part: map({ type: oneOf('part'), re }),
   /** Only for full devices of administrators. */
-  admin: map({ type: oneOf('admin'), re, request: adminRequestShape }),
+  admin: map({ type: oneOf('admin'), re, request: adminRequestSchema }),
   /** This always-on device of an administrator joins anybody's pool, as long as this socket is open. */
   anchorOffer: map({ type: oneOf('anchorOffer'), re }),
   /** Asks for a device that offers that. */
@@ -191,27 +191,27 @@ export const clientFrameShape = union('type', {
     body: bytesUpTo(ANCHOR_INVITE_BYTES_MAX, 1),
   }),
   /** A signal from somebody with a link to a file. The user's devices get it as a `signal` in ANONYMOUS_SESSION_POOL. */
-  visit: map({ type: oneOf('visit'), re, user: refShape, body: anonymousSessionBody }),
+  visit: map({ type: oneOf('visit'), re, user: refSchema, body: anonymousSessionBody }),
   /** A signal to the visitor with this address, who gets it in the same way. */
   visitAnswer: map({ type: oneOf('visitAnswer'), re, to: bytes(32), body: anonymousSessionBody }),
   /** This device has failed to connect to another one that was awake. */
-  unconnected: map({ type: oneOf('unconnected'), re, relay: relayFaultShape }),
+  unconnected: map({ type: oneOf('unconnected'), re, relay: relayFaultSchema }),
   /** Ends an app pass that this device has signed. `pass` is its id, and `expiry` its date. The answer is `ok`. */
   endAppPass: map({ type: oneOf('endAppPass'), re, pass: bytes(32), expiry: uint() }),
   ping: map({ type: oneOf('ping'), re }),
 });
-export type ClientFrame = ShapeType<typeof clientFrameShape>;
+export type ClientFrame = SchemaType<typeof clientFrameSchema>;
 export type ClientFrameType = ClientFrame['type'];
 
 export function decodeClientFrame(frame: Bytes): Result<ClientFrame> {
-  return decodeCbor(frame, clientFrameShape, FRAME_BYTES_MAX);
+  return decodeCbor(frame, clientFrameSchema, FRAME_BYTES_MAX);
 }
 
 /** The longest origin in a proof. */
 export const ORIGIN_BYTES_MAX = 255;
 
 /** What a device signs (tag ws) to authenticate one socket. */
-export const socketProofShape = map({
+export const socketProofSchema = map({
   realm: bytes(32),
   node: bytes(16),
   origin: text(ORIGIN_BYTES_MAX),
@@ -219,10 +219,10 @@ export const socketProofShape = map({
   device: bytes(32),
   expiry: uint(),
 });
-export type SocketProof = ShapeType<typeof socketProofShape>;
+export type SocketProof = SchemaType<typeof socketProofSchema>;
 
 /** What an invite key signs (tag ws) to get the pool's chain. */
-export const inviteProofShape = map({
+export const inviteProofSchema = map({
   realm: bytes(32),
   node: bytes(16),
   origin: text(ORIGIN_BYTES_MAX),
@@ -230,10 +230,10 @@ export const inviteProofShape = map({
   invite: bytes(65),
   expiry: uint(),
 });
-export type InviteProof = ShapeType<typeof inviteProofShape>;
+export type InviteProof = SchemaType<typeof inviteProofSchema>;
 
 /** What a paper key signs (tag ws) to get the chain of its account. */
-export const paperProofShape = map({
+export const paperProofSchema = map({
   realm: bytes(32),
   node: bytes(16),
   origin: text(ORIGIN_BYTES_MAX),
@@ -241,4 +241,4 @@ export const paperProofShape = map({
   paper: bytes(65),
   expiry: uint(),
 });
-export type PaperProof = ShapeType<typeof paperProofShape>;
+export type PaperProof = SchemaType<typeof paperProofSchema>;

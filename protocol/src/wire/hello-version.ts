@@ -1,12 +1,12 @@
 import type { Bytes } from '../encoding/bytes.ts';
 import { decodeKnownFields } from '../encoding/cbor.ts';
-import { map, text, uint } from '../encoding/shape.ts';
+import { map, text, uint } from '../encoding/schema.ts';
 import { FRAME_BYTES_MAX } from '../limits.ts';
 
-const versionShape = map({ type: text(FRAME_BYTES_MAX), version: uint() });
+const versionSchema = map({ type: text(FRAME_BYTES_MAX), version: uint() });
 
 /** The version in a node's hello. It is read by itself, because all other fields may differ between versions. */
 export function readHelloVersion(frame: Bytes): number | undefined {
-  const read = decodeKnownFields(frame, versionShape, FRAME_BYTES_MAX * 2);
+  const read = decodeKnownFields(frame, versionSchema, FRAME_BYTES_MAX * 2);
   return read.ok && read.value.type === 'hello' ? read.value.version : undefined;
 }

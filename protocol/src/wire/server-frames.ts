@@ -9,16 +9,16 @@ import {
   array,
   bytes,
   bytesUpTo,
-  headShape,
+  headSchema,
   map,
   oneOf,
-  refShape,
-  type ShapeType,
+  refSchema,
+  type SchemaType,
   text,
   tuple,
   uint,
   union,
-} from '../encoding/shape.ts';
+} from '../encoding/schema.ts';
 import {
   CHAIN_PAGE_ENTRIES_MAX,
   CHAINS_PER_REQUEST_MAX,
@@ -33,29 +33,29 @@ import {
   USER_POOLS_MAX,
   WATCHED_POOLS_MAX,
 } from '../limits.ts';
-import { accountPageShape, operatorFields, overviewShape } from './admin-frames.ts';
+import { accountPageSchema, operatorFields, overviewSchema } from './admin-frames.ts';
 
 const re = uint(2 ** 32 - 1);
 const chainName = oneOf('user', 'pool');
 
 /** A link as it is stored and sent: the envelope's bytes and the time of its log entry. */
-export const storedChainEntryShape = map({
+export const storedChainEntrySchema = map({
   envelope: bytesUpTo(ENVELOPE_BYTES_MAX),
   time: uint(),
 });
-export type StoredChainEntry = ShapeType<typeof storedChainEntryShape>;
+export type StoredChainEntry = SchemaType<typeof storedChainEntrySchema>;
 
 /** [user, device] of a device that is online in a pool. */
-const onlineEntry = tuple(refShape, bytes(32));
+const onlineEntry = tuple(refSchema, bytes(32));
 
-export const nodeStateShape = map({
+export const nodeStateSchema = map({
   id: bytes(16),
   name: text(16),
   up: oneOf(0, 1),
 });
-export type NodeState = ShapeType<typeof nodeStateShape>;
+export type NodeState = SchemaType<typeof nodeStateSchema>;
 
-export const serverFrameShape = union('type', {
+export const serverFrameSchema = union('type', {
   /** First frame on every socket. Every release reads `version`, so it and the other required fields must stay. Each socket has its own nonce. */
   hello: map(
     {
@@ -67,7 +67,7 @@ export const serverFrameShape = union('type', {
       name: text(16),
       nonce: bytes(32),
       time: uint(),
-      nodes: array(nodeStateShape, 32),
+      nodes: array(nodeStateSchema, 32),
       /** STUN addresses of the cluster, as `stun:host:port`. */
       stun: array(text(300), 16),
       /** Relying party id of this installation's passkeys. */
@@ -93,7 +93,7 @@ export const serverFrameShape = union('type', {
     },
   ),
   /** Success. For a statement: the chain's new head and the time of the log entry. For `auth`: whether the device may send `admin`. */
-  ok: map({ type: oneOf('ok'), re }, { head: headShape, time: uint(), admin: oneOf(1) }),
+  ok: map({ type: oneOf('ok'), re }, { head: headSchema, time: uint(), admin: oneOf(1) }),
   error: map(
     { type: oneOf('error'), re, code: text(64) },
     { detail: text(200), retryAfterMs: uint() },
@@ -104,14 +104,14 @@ export const serverFrameShape = union('type', {
       type: oneOf('chain'),
       re,
       chain: chainName,
-      ref: refShape,
+      ref: refSchema,
       from: uint(),
-      links: array(storedChainEntryShape, CHAIN_PAGE_ENTRIES_MAX),
+      links: array(storedChainEntrySchema, CHAIN_PAGE_ENTRIES_MAX),
       more: oneOf(0, 1),
     },
     {
       /** This node's head of the chain. Sent only if `from` is beyond it. */
-      head: headShape,
+      head: headSchema,
       /** The chain is that of a deleted account. */
       deleted: oneOf(1),
     },
@@ -126,7 +126,7 @@ export const serverFrameShape = union('type', {
       re,
       count: uint(CHAINS_PER_REQUEST_MAX),
       differing: array(
-        tuple(uint(), array(storedChainEntryShape, CHAIN_PAGE_ENTRIES_MAX), oneOf(0, 1)),
+        tuple(uint(), array(storedChainEntrySchema, CHAIN_PAGE_ENTRIES_MAX), oneOf(0, 1)),
         CHAINS_PER_REQUEST_MAX,
       ),
     },
@@ -136,7 +136,7 @@ export const serverFrameShape = union('type', {
   pools: map({
     type: oneOf('pools'),
     re,
-    pools: array(refShape, USER_POOLS_MAX),
+    pools: array(refSchema, USER_POOLS_MAX),
   }),
   /** The TURN servers; `urls` is empty if there is no relay. The credentials expire at `expiry` (node's clock). */
   relays: map(
@@ -166,17 +166,17 @@ export const serverFrameShape = union('type', {
   online: map(
     {
       type: oneOf('online'),
-      pool: refShape,
+      pool: refSchema,
       devices: array(onlineEntry, ONLINE_DEVICES_PER_FRAME_MAX),
       more: oneOf(0, 1),
     },
     /** Further pools in which exactly these devices are online. */
-    { also: array(refShape, WATCHED_POOLS_MAX) },
+    { also: array(refSchema, WATCHED_POOLS_MAX) },
   ),
   /** Devices that came online in a pool or went offline since the last frame. */
   onlineChanged: map({
     type: oneOf('onlineChanged'),
-    pool: refShape,
+    pool: refSchema,
     up: array(onlineEntry, ONLINE_DEVICES_PER_FRAME_MAX),
     down: array(bytes(32), ONLINE_DEVICES_PER_FRAME_MAX),
   }),
@@ -185,18 +185,21 @@ export const serverFrameShape = union('type', {
     {
       type: oneOf('changed'),
       chain: chainName,
-      ref: refShape,
-      head: headShape,
+      ref: refSchema,
+      head: headSchema,
     },
     /** The link, and the chain of the user if the link made that user a member. */
-    { link: storedChainEntryShape, evidence: array(storedChainEntryShape, CHAIN_PAGE_ENTRIES_MAX) },
+    {
+      link: storedChainEntrySchema,
+      evidence: array(storedChainEntrySchema, CHAIN_PAGE_ENTRIES_MAX),
+    },
   ),
   /** The account of a member of a watched pool was deleted. */
-  deleted: map({ type: oneOf('deleted'), user: refShape }),
+  deleted: map({ type: oneOf('deleted'), user: refSchema }),
   signal: map({
     type: oneOf('signal'),
-    pool: refShape,
-    user: refShape,
+    pool: refSchema,
+    user: refSchema,
     from: bytes(32),
     body: bytesUpTo(SIGNAL_BODY_BYTES_MAX, 1),
   }),
@@ -218,29 +221,29 @@ export const serverFrameShape = union('type', {
   /** To every device of a user: this device of theirs is being paired with a new device. */
   meets: map({ type: oneOf('meets'), device: bytes(32) }),
   /** Which nodes are up. Sent after every change. */
-  nodes: map({ type: oneOf('nodes'), nodes: array(nodeStateShape, 32) }),
+  nodes: map({ type: oneOf('nodes'), nodes: array(nodeStateSchema, 32) }),
   /** This node is shutting down. `to` has the names of other nodes to connect to. */
   drain: map({ type: oneOf('drain'), to: array(text(16), 32) }),
   /** Answers to `admin`. */
-  overview: map({ type: oneOf('overview'), re, overview: overviewShape }),
-  accounts: map({ type: oneOf('accounts'), re, page: accountPageShape }),
+  overview: map({ type: oneOf('overview'), re, overview: overviewSchema }),
+  accounts: map({ type: oneOf('accounts'), re, page: accountPageSchema }),
   accountInvite: map({ type: oneOf('accountInvite'), re, link: text(512), expiry: uint() }),
   /** An always-on device that joins anybody's pool, with its ECDH point. Without `offer` there is none. */
   anchor: map(
     { type: oneOf('anchor'), re },
-    { offer: map({ user: refShape, device: bytes(32), ecdh: bytes(65) }) },
+    { offer: map({ user: refSchema, device: bytes(32), ecdh: bytes(65) }) },
   ),
   pong: map({ type: oneOf('pong'), re }),
 });
-export type ServerFrame = ShapeType<typeof serverFrameShape>;
+export type ServerFrame = SchemaType<typeof serverFrameSchema>;
 export type ServerFrameType = ServerFrame['type'];
 export type ServerHello = Extract<ServerFrame, { type: 'hello' }>;
 
 export function decodeServerFrame(frame: Bytes): Result<ServerFrame> {
-  return decodeCbor(frame, serverFrameShape, FRAME_BYTES_MAX * 2);
+  return decodeCbor(frame, serverFrameSchema, FRAME_BYTES_MAX * 2);
 }
 
 /** Like decodeServerFrame, for a frame that may come from a newer version. */
 export function readServerFrame(frame: Bytes): Result<ServerFrame> {
-  return readFrame(frame, serverFrameShape, FRAME_BYTES_MAX * 2);
+  return readFrame(frame, serverFrameSchema, FRAME_BYTES_MAX * 2);
 }

@@ -20,7 +20,7 @@ import {
   type AppPass,
   type AppQuery,
   type AppUpdate,
-  appFrameShape,
+  appFrameSchema,
   appPassId,
   appSocketSignInput,
   cardCheck,
@@ -105,7 +105,7 @@ export class AppSocket {
   receive(message: Bytes): void {
     if (!this.countFrame()) return;
     this.#ports.counters.received(message.length);
-    const read = readFrame(message, appFrameShape, FRAME_BYTES_MAX);
+    const read = readFrame(message, appFrameSchema, FRAME_BYTES_MAX);
     if (read.ok) this.#handle(read.value);
     else this.end(read.code === 'PROTOCOL_TOO_LARGE' ? 'APP_TOO_LARGE' : 'APP_VERSION');
   }

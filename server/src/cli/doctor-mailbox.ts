@@ -3,7 +3,7 @@
 import { get } from 'node:https';
 import { mailboxVerdict } from '@rockpool/cli';
 import { decodeKnownFields } from '@rockpool/protocol';
-import { MAILBOX_PATH, mailboxInfoShape } from '@rockpool/protocol/mailbox';
+import { MAILBOX_PATH, mailboxInfoSchema } from '@rockpool/protocol/mailbox';
 import type { Finding } from '../findings/finding.ts';
 import { healthFindings } from '../findings/service-findings.ts';
 import type { Place } from '../health/ask-front-door.ts';
@@ -42,7 +42,7 @@ export async function mailboxFindings(
   const check = 'mailbox';
   const answers = await Promise.all(places.map((place) => ask(place, ca)));
   const verdicts = answers.map(({ status = 502, body }) => {
-    const info = decodeKnownFields(body, mailboxInfoShape, ANSWER_BYTES_MAX);
+    const info = decodeKnownFields(body, mailboxInfoSchema, ANSWER_BYTES_MAX);
     return mailboxVerdict(status < 500 && status !== 429, info.ok ? info.value : undefined);
   });
   const living = answers.filter((_, place) => verdicts[place]?.state !== 'down');

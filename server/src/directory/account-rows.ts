@@ -5,7 +5,7 @@ import {
   map,
   oneOf,
   operatorFields,
-  type ShapeType,
+  type SchemaType,
   USER_DEVICES_MAX,
   USER_POOLS_MAX,
   uint,
@@ -16,7 +16,7 @@ import { type Unversioned, versioned } from './rows.ts';
 const v = oneOf(1);
 export const DAY_MS = 24 * 3600 * 1000;
 
-const accountShape = map(
+const accountSchema = map(
   { v },
   {
     /** Day of the last use, counted from 1970 (UTC). */
@@ -27,8 +27,8 @@ const accountShape = map(
     deleted: oneOf(1),
   },
 );
-export type AccountRow = Unversioned<ShapeType<typeof accountShape>>;
-export const accountRow = versioned(accountShape);
+export type AccountRow = Unversioned<SchemaType<typeof accountSchema>>;
+export const accountRow = versioned(accountSchema);
 
 export function isDeletedIn(row: Uint8Array | undefined): boolean {
   return row !== undefined && accountRow.decode(row).deleted === 1;
@@ -45,13 +45,13 @@ export const accountSettingsFields = {
   pools: uint(USER_POOLS_MAX),
 };
 /** `level`: that of the cluster when the row was written, from level 3 on. */
-const accountSettingsShape = map(
+const accountSettingsSchema = map(
   { v, ...accountSettingsFields },
   { level: uint(), ...operatorFields },
 );
-export type StoredSettings = Omit<ShapeType<typeof accountSettingsShape>, 'v' | 'level'>;
+export type StoredSettings = Omit<SchemaType<typeof accountSettingsSchema>, 'v' | 'level'>;
 export type AccountSettings = Omit<StoredSettings, 'contact' | 'notice'>;
-export const accountSettingsRow = versioned(accountSettingsShape);
+export const accountSettingsRow = versioned(accountSettingsSchema);
 
 export const MANY_POOLS_LEVEL = 3;
 

@@ -18,7 +18,7 @@ import {
   map,
   oneOf,
   type PoolState,
-  type ShapeType,
+  type SchemaType,
   STATE_ROW_BYTES_MAX,
   toHex,
   type UserState,
@@ -32,7 +32,7 @@ const SIGNERS_MAX = 64;
 const v = oneOf(1);
 const signerId = bytesUpTo(CREDENTIAL_ID_BYTES_MAX, 1);
 
-const branchEntryShape = map(
+const branchEntrySchema = map(
   {
     hash: bytes(32),
     prev: bytes(32),
@@ -46,28 +46,28 @@ const branchEntryShape = map(
   { joined: bytes(32) },
 );
 /** One collected link. */
-export type BranchEntry = ShapeType<typeof branchEntryShape> & BranchChainEntry;
+export type BranchEntry = SchemaType<typeof branchEntrySchema> & BranchChainEntry;
 
 /** A stored state: the hash of the newest link that it includes, and its size. */
-const keptStateShape = map({ hash: bytes(32), bytes: uint(BRANCH_BYTES_MAX) });
-export type KeptState = ShapeType<typeof keptStateShape>;
+const keptStateSchema = map({ hash: bytes(32), bytes: uint(BRANCH_BYTES_MAX) });
+export type KeptState = SchemaType<typeof keptStateSchema>;
 
-const branchesShape = map(
+const branchesSchema = map(
   {
     v,
     chain: oneOf('user', 'pool'),
     /** Total size of the envelopes. */
     bytes: uint(BRANCH_BYTES_MAX),
-    links: array(branchEntryShape, BRANCH_ENTRIES_MAX),
+    links: array(branchEntrySchema, BRANCH_ENTRIES_MAX),
     /** The newest state is the last. */
-    states: array(keptStateShape, BRANCH_ENTRIES_MAX),
+    states: array(keptStateSchema, BRANCH_ENTRIES_MAX),
   },
   /** Present if the rule could not choose: the newest links of the branches from which the operator may choose. */
   { open: array(bytes(32), BRANCH_ENTRIES_MAX, 2) },
 );
-export type BranchesRow = Unversioned<ShapeType<typeof branchesShape>>;
+export type BranchesRow = Unversioned<SchemaType<typeof branchesSchema>>;
 
-export const branchesRow = versioned(branchesShape);
+export const branchesRow = versioned(branchesSchema);
 
 /** A pool's state, and the states of authors whose newer links came with the branch. */
 export interface PoolBranchState {
@@ -75,7 +75,7 @@ export interface PoolBranchState {
   readonly authors: readonly UserState[];
 }
 
-const poolBranchShape = map({
+const poolBranchSchema = map({
   v,
   state: bytesUpTo(STATE_ROW_BYTES_MAX, 1),
   authors: array(bytesUpTo(STATE_ROW_BYTES_MAX, 1), BRANCH_ENTRIES_MAX),
@@ -85,7 +85,7 @@ export const poolBranchRow: RowCodec<PoolBranchState> = codec(
   ({ state, authors }) =>
     encodeCbor({ v: 1, state: encodePoolState(state), authors: authors.map(encodeUserState) }),
   (row) => {
-    const decoded = decodeCbor(row, poolBranchShape, BRANCH_BYTES_MAX);
+    const decoded = decodeCbor(row, poolBranchSchema, BRANCH_BYTES_MAX);
     if (!decoded.ok) return decoded;
     const state = decodePoolState(decoded.value.state);
     if (!state.ok) return state;
@@ -105,13 +105,13 @@ interface BranchEvidence {
   readonly author: UserState;
 }
 
-const branchEvidenceShape = map({ v, link: bytes(32), author: bytesUpTo(STATE_ROW_BYTES_MAX, 1) });
+const branchEvidenceSchema = map({ v, link: bytes(32), author: bytesUpTo(STATE_ROW_BYTES_MAX, 1) });
 
 export const branchEvidenceRow: RowCodec<BranchEvidence> = codec(
   ({ link: chainEntry, author }) =>
     encodeCbor({ v: 1, link: chainEntry, author: encodeUserState(author) }),
   (row) => {
-    const decoded = decodeCbor(row, branchEvidenceShape, BRANCH_BYTES_MAX);
+    const decoded = decodeCbor(row, branchEvidenceSchema, BRANCH_BYTES_MAX);
     if (!decoded.ok) return decoded;
     const author = decodeUserState(decoded.value.author);
     return author.ok

@@ -16,10 +16,10 @@ import {
   oneOf,
   operatorFields,
   type Result,
-  refShape,
+  refSchema,
   refuse,
-  type ShapeType,
-  storedChainEntryShape,
+  type SchemaType,
+  storedChainEntrySchema,
   uint,
   union,
 } from '@rockpool/protocol';
@@ -36,49 +36,49 @@ export const EVIDENCE_ENTRIES_MAX = 256;
 export const COMMAND_BYTES_MAX = EVIDENCE_BYTES_MAX + (OFFER_ENTRIES_MAX + 1) * ENVELOPE_BYTES_MAX;
 
 /** The signer's user links after the head that the pool's shard keeps for them, in order. */
-const evidence = array(storedChainEntryShape, EVIDENCE_ENTRIES_MAX);
+const evidence = array(storedChainEntrySchema, EVIDENCE_ENTRIES_MAX);
 
 /** Links of one branch, in order, as clients keep them: with the time of their first log entry. */
-const offered = array(storedChainEntryShape, OFFER_ENTRIES_MAX, 1);
+const offered = array(storedChainEntrySchema, OFFER_ENTRIES_MAX, 1);
 const hash = bytes(32);
 const grace = bytes(16);
 
-const admittedByShape = union('by', {
+const admittedBySchema = union('by', {
   /** By the operator: with the first-admin link, or because everybody may create an account. It is never dropped. */
   admin: map({ by: oneOf('admin') }),
   /** By an invite of this pool: the account is dropped unless a join follows within an hour. */
-  pool: map({ by: oneOf('pool'), pool: refShape }),
+  pool: map({ by: oneOf('pool'), pool: refSchema }),
 });
 
-export const commandShape = union('kind', {
+export const commandSchema = union('kind', {
   /** Sent to the user's slot. A new account. */
-  putUserGenesis: map({ v, kind: oneOf('putUserGenesis'), envelope, admittedBy: admittedByShape }),
+  putUserGenesis: map({ v, kind: oneOf('putUserGenesis'), envelope, admittedBy: admittedBySchema }),
   /** Sent to the user's slot. */
-  appendUserLink: map({ v, kind: oneOf('appendUserLink'), ref: refShape, envelope }),
+  appendUserLink: map({ v, kind: oneOf('appendUserLink'), ref: refSchema, envelope }),
   /** Sent to the user's slot. A device of the user tries the code of a new device. */
-  tryMeeting: map({ v, kind: oneOf('tryMeeting'), user: refShape, device: bytes(32) }),
+  tryMeeting: map({ v, kind: oneOf('tryMeeting'), user: refSchema, device: bytes(32) }),
   /** Sent to the pool's slot. */
   putPoolGenesis: map({ v, kind: oneOf('putPoolGenesis'), envelope, evidence }),
   /** Sent to the pool's slot. */
   appendPoolLink: map(
-    { v, kind: oneOf('appendPoolLink'), ref: refShape, envelope, evidence },
+    { v, kind: oneOf('appendPoolLink'), ref: refSchema, envelope, evidence },
     /** Log time from which the link is refused: its author's account may be dropped after that. */
     { joinBy: uint() },
   ),
   /** Level 4. Sent to the pool's slot: a piece of evidence that is too long for the command of this link, which follows. */
-  addEvidence: map({ v, kind: oneOf('addEvidence'), ref: refShape, envelope, evidence }),
+  addEvidence: map({ v, kind: oneOf('addEvidence'), ref: refSchema, envelope, evidence }),
   /** Sent to the user's slot, from a pool's outbox: the user is a member now. */
   memberJoined: map(
-    { v, kind: oneOf('memberJoined'), user: refShape, pool: refShape },
+    { v, kind: oneOf('memberJoined'), user: refSchema, pool: refSchema },
     /** Seq of the join, if the user had been a member before. */
     { seq: uint() },
   ),
   /** Sent to the user's slot, from a pool's outbox: the link with this seq ended the user's membership. */
-  memberLeft: map({ v, kind: oneOf('memberLeft'), user: refShape, pool: refShape, seq: uint() }),
+  memberLeft: map({ v, kind: oneOf('memberLeft'), user: refSchema, pool: refSchema, seq: uint() }),
   /** Sent to the pool's slot: the outbox row has been delivered. */
   outboxDone: map({ v, kind: oneOf('outboxDone'), id: bytes(32) }),
   /** Sent to the user's slot: drops an account that was admitted by an invite and never joined. */
-  dropPending: map({ v, kind: oneOf('dropPending'), user: refShape }),
+  dropPending: map({ v, kind: oneOf('dropPending'), user: refSchema }),
   /** Sent to any slot of a group, as the first command after a restore or recovery, or by the operator. Until the grace period ends, chains only collect lost links. */
   openGrace: map({ v, kind: oneOf('openGrace'), grace, lengthMs: uint(GRACE_MAX_MS) }),
   /** Sent to any slot of the group: it has a leader, so the grace period starts. */
@@ -87,13 +87,13 @@ export const commandShape = union('kind', {
   endGrace: map({ v, kind: oneOf('endGrace'), grace }),
   /** Sent to the user's slot: links that the nodes lost. They follow the link `parent`, or begin with the genesis. */
   collectUserLinks: map(
-    { v, kind: oneOf('collectUserLinks'), ref: refShape, links: offered },
+    { v, kind: oneOf('collectUserLinks'), ref: refSchema, links: offered },
     /** `pool`: the pool whose invite admitted the account, if the whole account was lost. */
-    { parent: hash, pool: refShape },
+    { parent: hash, pool: refSchema },
   ),
   /** Sent to the pool's slot: links of the pool that the nodes lost. They follow `parent`, or begin with the genesis. */
   collectPoolLinks: map(
-    { v, kind: oneOf('collectPoolLinks'), ref: refShape, links: offered, evidence },
+    { v, kind: oneOf('collectPoolLinks'), ref: refSchema, links: offered, evidence },
     { parent: hash },
   ),
   /** Sent to the user's or pool's slot after the grace period: chooses a branch. Lists all links that were collected for the chain. */
@@ -102,7 +102,7 @@ export const commandShape = union('kind', {
       v,
       kind: oneOf('settleChain'),
       chain: oneOf('user', 'pool'),
-      ref: refShape,
+      ref: refSchema,
       links: array(hash, BRANCH_ENTRIES_MAX, 1),
       /** The newest link of each branch. */
       tips: array(hash, BRANCH_ENTRIES_MAX, 1),
@@ -111,12 +111,12 @@ export const commandShape = union('kind', {
     { tip: hash },
   ),
   /** Sent to the user's slot: a device of the user connected. Written once a day. Level 2, like the commands below. */
-  useAccount: map({ v, kind: oneOf('useAccount'), user: refShape }),
+  useAccount: map({ v, kind: oneOf('useAccount'), user: refSchema }),
   /** Sent to the user's slot: the operator suspends the account (1), or lets it in again (0). */
   suspendAccount: map({
     v,
     kind: oneOf('suspendAccount'),
-    user: refShape,
+    user: refSchema,
     suspended: oneOf(0, 1),
   }),
   /** Sent to META: changes the settings that it names. */
@@ -129,23 +129,23 @@ export const commandShape = union('kind', {
   endAppPass: map({
     v,
     kind: oneOf('endAppPass'),
-    user: refShape,
+    user: refSchema,
     device: hash,
     pass: hash,
     expiry: uint(),
   }),
   /** Level 3. Sent to the user's slot. */
-  deleteAccount: map({ v, kind: oneOf('deleteAccount'), user: refShape }),
+  deleteAccount: map({ v, kind: oneOf('deleteAccount'), user: refSchema }),
   /** Level 3. Sent to META. */
   setOperator: map({ v, kind: oneOf('setOperator'), ...operatorFields }),
   /** Sent to META: the operator makes the user an administrator (1), or ends that (0). */
-  setAdmin: map({ v, kind: oneOf('setAdmin'), user: refShape, admin: oneOf(0, 1) }),
+  setAdmin: map({ v, kind: oneOf('setAdmin'), user: refSchema, admin: oneOf(0, 1) }),
   /** Sent to META: creates or replaces the operator's one-time link. The token itself is never in the log. */
   setFirstAdmin: map({ v, kind: oneOf('setFirstAdmin'), tokenHash: bytes(32), expiry: uint() }),
   /** Sent to META: this user uses the link. */
-  claimAdmin: map({ v, kind: oneOf('claimAdmin'), tokenHash: bytes(32), user: refShape }),
+  claimAdmin: map({ v, kind: oneOf('claimAdmin'), tokenHash: bytes(32), user: refSchema }),
 });
-export type Command = ShapeType<typeof commandShape>;
+export type Command = SchemaType<typeof commandSchema>;
 export type CommandKind = Command['kind'];
 export type CommandOf<K extends CommandKind> = Extract<Command, { kind: K }>;
 
@@ -158,7 +158,7 @@ export function encodeCommand(command: Unversioned<Command>): Bytes {
 
 /** Never throws. */
 export function decodeCommand(command: Bytes): Result<Command> {
-  const decoded = decodeCbor(command, commandShape, COMMAND_BYTES_MAX);
+  const decoded = decodeCbor(command, commandSchema, COMMAND_BYTES_MAX);
   if (!decoded.ok || !('evidence' in decoded.value)) return decoded;
   let evidenceBytes = 0;
   for (const chainEntry of decoded.value.evidence) evidenceBytes += chainEntry.envelope.length;

@@ -5,12 +5,12 @@ import {
   bytes,
   decodeCbor,
   encodeCbor,
-  headShape,
+  headSchema,
   map,
   oneOf,
   type Result,
-  refShape,
-  type ShapeType,
+  refSchema,
+  type SchemaType,
   union,
 } from '@rockpool/protocol';
 import type { Bytes } from './ports.ts';
@@ -18,32 +18,32 @@ import type { Bytes } from './ports.ts';
 const v = oneOf(1);
 const EVENT_BYTES_MAX = 1024;
 
-const eventShape = union('event', {
+const eventSchema = union('event', {
   /** A link was added to the user's chain (seq 0: a new account). */
-  userChanged: map({ v, event: oneOf('userChanged'), user: refShape, head: headShape }),
+  userChanged: map({ v, event: oneOf('userChanged'), user: refSchema, head: headSchema }),
   /** A device of the user tried the code of a new device. */
-  userMeets: map({ v, event: oneOf('userMeets'), user: refShape, device: bytes(32) }),
+  userMeets: map({ v, event: oneOf('userMeets'), user: refSchema, device: bytes(32) }),
   /** The account was dropped because it never joined a pool. Its sockets must be closed. */
-  userDropped: map({ v, event: oneOf('userDropped'), user: refShape }),
+  userDropped: map({ v, event: oneOf('userDropped'), user: refSchema }),
   /** The operator suspended the account. Its sockets must be closed. */
-  accountSuspended: map({ v, event: oneOf('accountSuspended'), user: refShape }),
+  accountSuspended: map({ v, event: oneOf('accountSuspended'), user: refSchema }),
   /** A device of the user ended an app pass. */
-  appPassEnded: map({ v, event: oneOf('appPassEnded'), user: refShape }),
+  appPassEnded: map({ v, event: oneOf('appPassEnded'), user: refSchema }),
   /** The operator changed who may create an account, or how much each may have. */
   accountSettingsChanged: map({ v, event: oneOf('accountSettingsChanged') }),
   /** A link was added to the pool's chain. `joined` is the user that it made a member, if any. */
   poolChanged: map(
-    { v, event: oneOf('poolChanged'), pool: refShape, head: headShape },
-    { joined: refShape },
+    { v, event: oneOf('poolChanged'), pool: refSchema, head: headSchema },
+    { joined: refSchema },
   ),
   /** A pool was added to the user's list, on the user's shard. */
-  memberJoined: map({ v, event: oneOf('memberJoined'), user: refShape, pool: refShape }),
+  memberJoined: map({ v, event: oneOf('memberJoined'), user: refSchema, pool: refSchema }),
   /** In the grace period, a link was collected that ends somebody's authority, or makes them a member. */
   authorityCollected: map({
     v,
     event: oneOf('authorityCollected'),
     chain: oneOf('user', 'pool'),
-    ref: refShape,
+    ref: refSchema,
   }),
   /** A message was added to this shard's outbox. */
   outboxAdded: map({ v, event: oneOf('outboxAdded'), id: bytes(32) }),
@@ -52,9 +52,9 @@ const eventShape = union('event', {
   adminsChanged: map({ v, event: oneOf('adminsChanged') }),
   pushKeyChanged: map({ v, event: oneOf('pushKeyChanged') }),
   /** The first-admin link was used. */
-  adminClaimed: map({ v, event: oneOf('adminClaimed'), user: refShape }),
+  adminClaimed: map({ v, event: oneOf('adminClaimed'), user: refSchema }),
 });
-export type DirectoryEvent = ShapeType<typeof eventShape>;
+export type DirectoryEvent = SchemaType<typeof eventSchema>;
 
 type Unversioned<E> = E extends DirectoryEvent ? Omit<E, 'v'> : never;
 
@@ -64,5 +64,5 @@ export function encodeEvent(event: Unversioned<DirectoryEvent>): Bytes {
 
 /** Never throws. */
 export function decodeEvent(event: Bytes): Result<DirectoryEvent> {
-  return decodeCbor(event, eventShape, EVENT_BYTES_MAX);
+  return decodeCbor(event, eventSchema, EVENT_BYTES_MAX);
 }

@@ -2,12 +2,12 @@
 // appended, and the links that clients bring back are collected. Each group has its own row. The period starts when the group has a leader,
 // by the times of its log, so that it does not pass while the cluster is stopped.
 
-import { bytes, GRACE_MAX_MS, map, oneOf, type ShapeType, uint } from '@rockpool/protocol';
+import { bytes, GRACE_MAX_MS, map, oneOf, type SchemaType, uint } from '@rockpool/protocol';
 import { GRACE_KEY } from './keys.ts';
 import type { Rows } from './outcome.ts';
 import { type Unversioned, versioned } from './rows.ts';
 
-const graceShape = map(
+const graceSchema = map(
   {
     v: oneOf(1),
     /** A random id for each restore or recovery. */
@@ -19,9 +19,9 @@ const graceShape = map(
   /** Log times of start and end. Lost links are older than the start. */
   { begun: uint(), until: uint() },
 );
-export type GraceRow = Unversioned<ShapeType<typeof graceShape>>;
+export type GraceRow = Unversioned<SchemaType<typeof graceSchema>>;
 
-export const graceRow = versioned(graceShape);
+export const graceRow = versioned(graceSchema);
 
 /** Undefined if the group was never restored. */
 export function graceIn(rows: Rows): GraceRow | undefined {

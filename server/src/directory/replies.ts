@@ -5,13 +5,13 @@ import {
   type ErrorCode,
   encodeCbor,
   type Head,
-  headShape,
+  headSchema,
   isErrorCode,
   map,
   oneOf,
   type Result,
   refuse,
-  type ShapeType,
+  type SchemaType,
   text,
   uint,
   union,
@@ -23,18 +23,18 @@ const REPLY_BYTES_MAX = 1024;
 /** A longer `detail` is cut. */
 const DETAIL_BYTES_MAX = 200;
 
-const replyShape = union('reply', {
+const replySchema = union('reply', {
   /** For links: the position in the chain and the time of the log entry. */
-  ok: map({ v, reply: oneOf('ok') }, { head: headShape, time: uint() }),
+  ok: map({ v, reply: oneOf('ok') }, { head: headSchema, time: uint() }),
   /** `head`: the chain's newest link, so that the client knows that it has to read newer links. */
   error: map(
     { v, reply: oneOf('error'), code: text(64), detail: text(DETAIL_BYTES_MAX) },
     {
-      head: headShape,
+      head: headSchema,
     },
   ),
 });
-type WireReply = ShapeType<typeof replyShape>;
+type WireReply = SchemaType<typeof replySchema>;
 
 export type Reply =
   | { readonly ok: true; readonly head?: Head; readonly time?: number }
@@ -55,7 +55,7 @@ export function encodeReply(reply: Reply): Bytes {
 
 /** Never throws. */
 export function decodeReply(reply: Bytes): Result<Reply> {
-  const decoded = decodeCbor(reply, replyShape, REPLY_BYTES_MAX);
+  const decoded = decodeCbor(reply, replySchema, REPLY_BYTES_MAX);
   if (!decoded.ok) return decoded;
   const value: WireReply = decoded.value;
   const head = value.head === undefined ? {} : { head: value.head };

@@ -15,12 +15,12 @@ import {
   PAIRING_TRIES_MAX,
   type PoolState,
   type Result,
-  refShape,
-  type Shape,
-  type ShapeType,
+  refSchema,
+  type Schema,
+  type SchemaType,
   STATE_ROW_BYTES_MAX,
   type StoredChainEntry,
-  storedChainEntryShape,
+  storedChainEntrySchema,
   tuple,
   USER_POOLS_MAX,
   type UserState,
@@ -34,48 +34,50 @@ const v = oneOf(1);
 
 export const ADMINS_MAX = 64;
 
-const userPoolsShape = map({ v, pools: array(refShape, USER_POOLS_MAX) });
+const userPoolsSchema = map({ v, pools: array(refSchema, USER_POOLS_MAX) });
 
-const pendingAccountShape = map({ v, since: uint(), pool: refShape });
-export type PendingAccountRow = Unversioned<ShapeType<typeof pendingAccountShape>>;
+const pendingAccountSchema = map({ v, since: uint(), pool: refSchema });
+export type PendingAccountRow = Unversioned<SchemaType<typeof pendingAccountSchema>>;
 
-const pairingTriesShape = map({ v, since: uint(), count: uint(PAIRING_TRIES_MAX) });
-export type PairingTriesRow = Unversioned<ShapeType<typeof pairingTriesShape>>;
+const pairingTriesSchema = map({ v, since: uint(), count: uint(PAIRING_TRIES_MAX) });
+export type PairingTriesRow = Unversioned<SchemaType<typeof pairingTriesSchema>>;
 
 /** A message to the user's shard, which becomes the command of the same name. */
-const outboxShape = union('kind', {
+const outboxSchema = union('kind', {
   memberJoined: map(
-    { v, kind: oneOf('memberJoined'), user: refShape, pool: refShape },
+    { v, kind: oneOf('memberJoined'), user: refSchema, pool: refSchema },
     { seq: uint() },
   ),
-  memberLeft: map({ v, kind: oneOf('memberLeft'), user: refShape, pool: refShape, seq: uint() }),
+  memberLeft: map({ v, kind: oneOf('memberLeft'), user: refSchema, pool: refSchema, seq: uint() }),
 });
-export type OutboxRow = Unversioned<ShapeType<typeof outboxShape>>;
+export type OutboxRow = Unversioned<SchemaType<typeof outboxSchema>>;
 
 /** Changes of memberships that a user's shard remembers. */
 export const MEMBERSHIP_CHANGES_MAX = 128;
 /** [pool, seq of the newest link that ended or renewed the user's membership]. */
-const membershipChangeShape = tuple(refShape, uint());
-export type MembershipChange = ShapeType<typeof membershipChangeShape>;
-const membershipChangesShape = map({
+const membershipChangeSchema = tuple(refSchema, uint());
+export type MembershipChange = SchemaType<typeof membershipChangeSchema>;
+const membershipChangesSchema = map({
   v,
-  changes: array(membershipChangeShape, MEMBERSHIP_CHANGES_MAX),
+  changes: array(membershipChangeSchema, MEMBERSHIP_CHANGES_MAX),
 });
 
-const firstAdminShape = map({ v, tokenHash: bytes(32), expiry: uint() }, { claimed: refShape });
-export type FirstAdminRow = Unversioned<ShapeType<typeof firstAdminShape>>;
+const firstAdminSchema = map({ v, tokenHash: bytes(32), expiry: uint() }, { claimed: refSchema });
+export type FirstAdminRow = Unversioned<SchemaType<typeof firstAdminSchema>>;
 
-const adminsShape = map({ v, users: array(refShape, ADMINS_MAX) });
+const adminsSchema = map({ v, users: array(refSchema, ADMINS_MAX) });
 
-const handleShape = map({ v, id: bytes(32) });
-const paperKeyShape = map({ v, user: refShape });
+const handleSchema = map({ v, id: bytes(32) });
+const paperKeySchema = map({ v, user: refSchema });
 
 export type Unversioned<T> = T extends unknown ? Omit<T, 'v'> : never;
 
-export function versioned<T extends { readonly v: 1 }>(shape: Shape<T>): RowCodec<Unversioned<T>> {
+export function versioned<T extends { readonly v: 1 }>(
+  schema: Schema<T>,
+): RowCodec<Unversioned<T>> {
   return codec(
     (value) => encodeCbor({ v: 1, ...value }),
-    (row) => decodeCbor(row, shape, STATE_ROW_BYTES_MAX) as Result<Unversioned<T>>,
+    (row) => decodeCbor(row, schema, STATE_ROW_BYTES_MAX) as Result<Unversioned<T>>,
   );
 }
 
@@ -86,14 +88,14 @@ export const poolStateRow: RowCodec<PoolState> = withRecentRows(
   codec(encodePoolState, decodePoolState),
 );
 export const chainEntryRow: RowCodec<StoredChainEntry> = codec(encodeCbor, (row) =>
-  decodeCbor(row, storedChainEntryShape, STATE_ROW_BYTES_MAX),
+  decodeCbor(row, storedChainEntrySchema, STATE_ROW_BYTES_MAX),
 );
-export const userPoolsRow = versioned(userPoolsShape);
-export const pendingAccountRow = versioned(pendingAccountShape);
-export const pairingTriesRow = versioned(pairingTriesShape);
-export const outboxRow = versioned(outboxShape);
-export const membershipChangesRow = versioned(membershipChangesShape);
-export const firstAdminRow = versioned(firstAdminShape);
-export const adminsRow = versioned(adminsShape);
-export const handleRow = versioned(handleShape);
-export const paperKeyRow = versioned(paperKeyShape);
+export const userPoolsRow = versioned(userPoolsSchema);
+export const pendingAccountRow = versioned(pendingAccountSchema);
+export const pairingTriesRow = versioned(pairingTriesSchema);
+export const outboxRow = versioned(outboxSchema);
+export const membershipChangesRow = versioned(membershipChangesSchema);
+export const firstAdminRow = versioned(firstAdminSchema);
+export const adminsRow = versioned(adminsSchema);
+export const handleRow = versioned(handleSchema);
+export const paperKeyRow = versioned(paperKeySchema);

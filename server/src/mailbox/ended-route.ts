@@ -14,7 +14,7 @@ import type { FastifyInstance } from 'fastify';
 import type { CommandContext } from '../commands/command-context.ts';
 import { accountPages } from '../control/accounts-control.ts';
 import { sendError } from '../http/error-answer.ts';
-import { ENDED_BYTES_MAX, ENDED_PATH, endedShape } from '../node-messages/ended-backups.ts';
+import { ENDED_BYTES_MAX, ENDED_PATH, endedSchema } from '../node-messages/ended-backups.ts';
 import { isMailboxToken } from '../node-messages/mailbox-heartbeat.ts';
 import { acceptOnlyCbor, readBody, sendCbor } from '../push/cbor-routes.ts';
 
@@ -49,7 +49,7 @@ export async function endedRoute(app: FastifyInstance, deps: Deps): Promise<void
   acceptOnlyCbor(app);
   app.post(ENDED_PATH, { bodyLimit: ENDED_BYTES_MAX }, async (request, reply) => {
     if (!isMailboxToken(request.headers.authorization, secret)) return reply.code(403).send();
-    const asked = readBody(request, endedShape);
+    const asked = readBody(request, endedSchema);
     if (!asked.ok) return sendError(reply, 'PROTOCOL_MALFORMED');
     const all = new Map(asked.value.ids.map((id) => [toHex(id), id]));
     const ids: Bytes[] = [];

@@ -2,7 +2,7 @@
 
 import { randomUUID } from 'node:crypto';
 import { stringify } from 'node:querystring';
-import { decodeKnownFields, encodeCbor, fromBase64url, type Shape } from '@rockpool/protocol';
+import { decodeKnownFields, encodeCbor, fromBase64url, type Schema } from '@rockpool/protocol';
 import { MAILBOX_TICKETS_MAX } from '@rockpool/protocol/limits';
 import {
   BACKUP_PATH,
@@ -116,10 +116,10 @@ function backupRoutes(app: FastifyInstance, deps: RouteDeps, backups: Backups): 
     name: Name,
     answer: (body: BackupRequest<Name>, admitted: AdmittedRequest) => Promise<unknown>,
   ) => {
-    const shape = BACKUP_REQUESTS[name].request as Shape<BackupRequest<Name>>;
+    const schema = BACKUP_REQUESTS[name].request as Schema<BackupRequest<Name>>;
     add(
       name,
-      async (request, admitted) => (await answer(decode(shape, request), admitted)) ?? DONE,
+      async (request, admitted) => (await answer(decode(schema, request), admitted)) ?? DONE,
     );
   };
   route('look', (body, admitted) => {
@@ -261,11 +261,11 @@ function announcedBytes(name: RequestName, { headers }: FastifyRequest): number 
 }
 
 function bodyOf<Name extends MailboxRequestName>(name: Name, request: FastifyRequest) {
-  return decode(MAILBOX_REQUESTS[name].request as Shape<MailboxRequest<Name>>, request);
+  return decode(MAILBOX_REQUESTS[name].request as Schema<MailboxRequest<Name>>, request);
 }
 
-function decode<Body>(shape: Shape<Body>, { body }: FastifyRequest): Body {
-  const read = decodeKnownFields(body instanceof Buffer ? body : Buffer.of(), shape, Infinity);
+function decode<Body>(schema: Schema<Body>, { body }: FastifyRequest): Body {
+  const read = decodeKnownFields(body instanceof Buffer ? body : Buffer.of(), schema, Infinity);
   if (!read.ok) throw new Refusal('malformed');
   return read.value;
 }

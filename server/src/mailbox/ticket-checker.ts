@@ -8,7 +8,7 @@ import {
   decodeMailboxTicket,
   MAILBOX_KEY_PATH,
   type MailboxTicket,
-  mailboxKeyShape,
+  mailboxKeySchema,
 } from '@rockpool/protocol/mailbox';
 import { readShortBody } from '../http/short-body.ts';
 import { Refusal } from './refusal.ts';
@@ -125,7 +125,7 @@ async function askForKey(node: string): Promise<Bytes> {
   const signal = AbortSignal.timeout(ASK_TIMEOUT_MS);
   const answer = await fetch(node + MAILBOX_KEY_PATH, { signal, redirect: 'manual' });
   const body = await readShortBody(answer, ANSWER_BYTES_MAX);
-  const read = body && decodeKnownFields(body, mailboxKeyShape, ANSWER_BYTES_MAX);
+  const read = body && decodeKnownFields(body, mailboxKeySchema, ANSWER_BYTES_MAX);
   if (!read?.ok) throw new Error(`its answer to ${MAILBOX_KEY_PATH} has status ${answer.status}`);
   return read.value.key;
 }

@@ -7,4 +7,4 @@ export const ENDED_IDS_MAX = 256;
 export const ENDED_BYTES_MAX = 16 * 1024;
 
 /** The question has the ids of pools and users, and the answer those of them that have ended. */
-export const endedShape = map({ v: oneOf(1), ids: array(bytes(32), ENDED_IDS_MAX) });
+export const endedSchema = map({ v: oneOf(1), ids: array(bytes(32), ENDED_IDS_MAX) });

@@ -1,7 +1,7 @@
 // [STBY-1] What the mailboxes of several machines and their nodes tell each other.
 
 import { createHmac, timingSafeEqual } from 'node:crypto';
-import { array, map, oneOf, type ShapeType, text, uint } from '@rockpool/protocol';
+import { array, map, oneOf, type SchemaType, text, uint } from '@rockpool/protocol';
 import { mailboxHealthFields } from '../observability/service-health.ts';
 
 export const HEARTBEAT_PATH = '/mailbox-heartbeat';
@@ -19,34 +19,34 @@ const address = text(262);
 /** The id belongs to the data directory, so a mailbox that has lost its disk is another one. */
 const mailbox = { id: text(36), address };
 
-export const choiceShape = map({ term: uint(), ...mailbox });
-export type Choice = ShapeType<typeof choiceShape>;
+export const choiceSchema = map({ term: uint(), ...mailbox });
+export type Choice = SchemaType<typeof choiceSchema>;
 
 /** The term in which a mailbox's newest change was made, and the count of its changes. */
-export const positionShape = map({ term: uint(), index: uint() });
-export type Position = ShapeType<typeof positionShape>;
+export const positionSchema = map({ term: uint(), index: uint() });
+export type Position = SchemaType<typeof positionSchema>;
 export const NO_POSITION: Position = { term: 0, index: 0 };
 
 /**
  * The mailboxes that have all that was acknowledged: the active one and the standbys in step. `since` is the position at which it
  * began to serve, and `count` numbers its reports from then on.
  */
-export const holdersShape = map({
-  since: positionShape,
+export const holdersSchema = map({
+  since: positionSchema,
   count: uint(),
   ids: array(mailbox.id, MAILBOXES_MAX),
 });
-export type Holders = ShapeType<typeof holdersShape>;
+export type Holders = SchemaType<typeof holdersSchema>;
 
 /**
  * `percent`: how far a standby has compared. `needsLeader`: the leader must hear this heartbeat before it is answered.
  * `hasSurplus`: whether it has mail or objects for which the active mailbox had no room; absent until it has compared.
  * `isInDoubt`: it compares again, because it or the active mailbox has found damage. `isRefused`: the active mailbox's port is closed.
  */
-const copyShape = map(
-  { position: positionShape, percent: uint(100) },
+const copySchema = map(
+  { position: positionSchema, percent: uint(100) },
   {
-    holders: holdersShape,
+    holders: holdersSchema,
     needsLeader: oneOf(1),
     hasSurplus: uint(1),
     isInDoubt: oneOf(1),
@@ -54,7 +54,7 @@ const copyShape = map(
   },
 );
 
-export const heartbeatShape = map(
+export const heartbeatSchema = map(
   {
     ...mailbox,
     /** `cutOff`: it does not reach the active mailbox. `behind`: it fails to copy. `broken`: its disk fails. */
@@ -63,15 +63,15 @@ export const heartbeatShape = map(
     copiedMs: uint(),
   },
   /** [STBY-8] A node of 0.5.0 may pass a heartbeat on without `copy`. */
-  { choice: choiceShape, copy: copyShape, ...mailboxHealthFields },
+  { choice: choiceSchema, copy: copySchema, ...mailboxHealthFields },
 );
-export type Heartbeat = ShapeType<typeof heartbeatShape>;
+export type Heartbeat = SchemaType<typeof heartbeatSchema>;
 
-export const heartbeatAnswerShape = map(
+export const heartbeatAnswerSchema = map(
   { others: array(address, MAILBOXES_MAX) },
-  { choice: choiceShape },
+  { choice: choiceSchema },
 );
-export type HeartbeatAnswer = ShapeType<typeof heartbeatAnswerShape>;
+export type HeartbeatAnswer = SchemaType<typeof heartbeatAnswerSchema>;
 
 export function termAfter(choice: Choice | undefined): number {
   return choice ? Math.max(choice.term, TERMS.servedAlone) + 1 : TERMS.first;

@@ -7,25 +7,25 @@ import {
   bytes,
   bytesUpTo,
   encodeCbor,
-  findingsShape,
+  findingsSchema,
   map,
-  nodeFiguresShape,
+  nodeFiguresSchema,
   oneOf,
   PAIRING_BODY_BYTES_MAX,
   PAIRING_CODE_CHARS,
   type Result,
   readFrame,
-  refShape,
-  relayFaultShape,
-  type ShapeType,
+  refSchema,
+  relayFaultSchema,
+  type SchemaType,
   SIGNAL_BODY_BYTES_MAX,
   text,
   tuple,
   uint,
   union,
 } from '@rockpool/protocol';
-import { KNOWN_PEERS_MAX, peerCardShape } from '@rockpool/protocol/app';
-import { choiceShape, heartbeatShape, holdersShape } from './mailbox-heartbeat.ts';
+import { KNOWN_PEERS_MAX, peerCardSchema } from '@rockpool/protocol/app';
+import { choiceSchema, heartbeatSchema, holdersSchema } from './mailbox-heartbeat.ts';
 
 export const NODE_MESSAGE_BYTES_MAX = 64 * 1024;
 /** Entries in one message: about 130 bytes each. */
@@ -43,11 +43,11 @@ const v = oneOf(1);
 /** Identifies the sender's data directory (incarnation) and its current run (boot). */
 const source = { incarnation: bytes(16), boot: uint() };
 /** [pool, user, device, since]: a device is online in a pool, at the sender, since this time (ms). */
-const onlineEntry = tuple(refShape, refShape, bytes(32), uint());
+const onlineEntry = tuple(refSchema, refSchema, bytes(32), uint());
 /** The same, and 1 if the device came online or 0 if it went offline. */
-const changeEntry = tuple(refShape, refShape, bytes(32), uint(), oneOf(0, 1));
+const changeEntry = tuple(refSchema, refSchema, bytes(32), uint(), oneOf(0, 1));
 
-const nodeMessageShape = union('type', {
+const nodeMessageSchema = union('type', {
   /** All devices that are online at the sender, after delta `seq`. Replaces what the receiver knew. */
   reset: map({
     v,
@@ -73,8 +73,8 @@ const nodeMessageShape = union('type', {
   signal: map({
     v,
     type: oneOf('signal'),
-    pool: refShape,
-    user: refShape,
+    pool: refSchema,
+    user: refSchema,
     from: bytes(32),
     to: bytes(32),
     body: bytesUpTo(SIGNAL_BODY_BYTES_MAX, 1),
@@ -97,7 +97,7 @@ const nodeMessageShape = union('type', {
     v,
     type: oneOf('room'),
     room: bytes(32),
-    cards: array(peerCardShape, KNOWN_PEERS_MAX),
+    cards: array(peerCardSchema, KNOWN_PEERS_MAX),
   }),
   /** Asks for that of each room. */
   askRooms: map({ v, type: oneOf('askRooms') }),
@@ -121,13 +121,13 @@ const nodeMessageShape = union('type', {
       away: uint(),
       committed: uint(),
       applied: uint(),
-      figures: nodeFiguresShape,
-      findings: findingsShape,
+      figures: nodeFiguresSchema,
+      findings: findingsSchema,
     },
     {
-      unconnected: array(tuple(text(16), relayFaultShape), UNCONNECTED_MAX),
+      unconnected: array(tuple(text(16), relayFaultSchema), UNCONNECTED_MAX),
       /** Of a node with a webhook: what was open after the newest alert, and its own failed deliveries in a row. */
-      alerts: map({ sentMs: uint(), open: findingsShape, failures: uint() }),
+      alerts: map({ sentMs: uint(), open: findingsSchema, failures: uint() }),
     },
   ),
   /** A client has shown the sender a link of this chain that the cluster lacks. */
@@ -143,10 +143,10 @@ const nodeMessageShape = union('type', {
   /** A heartbeat that the sender has got from a mailbox, and the newest choice that it knows. With neither: the sender takes `copy` and `holders`. */
   mailbox: map(
     { v, type: oneOf('mailbox') },
-    { beat: heartbeatShape, choice: choiceShape, holders: holdersShape },
+    { beat: heartbeatSchema, choice: choiceSchema, holders: holdersSchema },
   ),
 });
-export type NodeMessage = ShapeType<typeof nodeMessageShape>;
+export type NodeMessage = SchemaType<typeof nodeMessageSchema>;
 /** What a node sends about the devices that are connected to it. */
 export type PresenceUpdate = Extract<NodeMessage, { type: 'reset' | 'delta' | 'lease' }>;
 export type PresenceMessage = PresenceUpdate | Extract<NodeMessage, { type: 'ask' }>;
@@ -156,8 +156,8 @@ export type RoomMessage = Extract<NodeMessage, { type: 'room' | 'askRooms' | 'ro
 export type ReportMessage = Extract<NodeMessage, { type: 'askReport' | 'report' }>;
 export type LostMessage = Extract<NodeMessage, { type: 'lost' | 'lostDismissed' }>;
 export type MailboxMessage = Extract<NodeMessage, { type: 'mailbox' }>;
-export type OnlineEntry = ShapeType<typeof onlineEntry>;
-export type ChangeEntry = ShapeType<typeof changeEntry>;
+export type OnlineEntry = SchemaType<typeof onlineEntry>;
+export type ChangeEntry = SchemaType<typeof changeEntry>;
 
 export function encodeNodeMessage(message: NodeMessage): Bytes {
   return encodeCbor(message);
@@ -165,5 +165,5 @@ export function encodeNodeMessage(message: NodeMessage): Bytes {
 
 /** Ignores unknown fields, and refuses an unknown type with PROTOCOL_UNKNOWN_FRAME. Never throws. */
 export function decodeNodeMessage(message: Bytes): Result<NodeMessage> {
-  return readFrame(message, nodeMessageShape, NODE_MESSAGE_BYTES_MAX);
+  return readFrame(message, nodeMessageSchema, NODE_MESSAGE_BYTES_MAX);
 }

@@ -1,6 +1,6 @@
 // Requests and answers of /notify are CBOR. A page of another origin cannot send that type without asking first.
 
-import { decodeCbor, encodeCbor, type Result, type Shape } from '@rockpool/protocol';
+import { decodeCbor, encodeCbor, type Result, type Schema } from '@rockpool/protocol';
 import { NOTIFY_REQUEST_BYTES_MAX } from '@rockpool/protocol/push';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { CBOR_TYPE } from './signers.ts';
@@ -14,9 +14,9 @@ export function acceptOnlyCbor(app: FastifyInstance): void {
   );
 }
 
-export function readBody<T>({ body }: FastifyRequest, shape: Shape<T>): Result<T> {
+export function readBody<T>({ body }: FastifyRequest, schema: Schema<T>): Result<T> {
   const bytes = new Uint8Array(body instanceof Buffer ? body : []);
-  return decodeCbor(bytes, shape, NOTIFY_REQUEST_BYTES_MAX);
+  return decodeCbor(bytes, schema, NOTIFY_REQUEST_BYTES_MAX);
 }
 
 export async function sendCbor(reply: FastifyReply, value: object): Promise<void> {

@@ -20,13 +20,13 @@ import {
   isQuiet,
   NOTIFY_PATH,
   type NotifyRequest,
-  notifyRequestShape,
+  notifyRequestSchema,
   notifySignInput,
   PUSH_HOLD_MAX_MS,
   type Push,
   type PushRules,
-  pushAddressShape,
-  pushRulesShape,
+  pushAddressSchema,
+  pushRulesSchema,
   pushSealInfo,
 } from '@rockpool/protocol/push';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
@@ -107,7 +107,7 @@ export async function notifyRoute(app: FastifyInstance, options: NotifyRouteOpti
     });
   });
   const post = async (http: FastifyRequest, reply: FastifyReply) => {
-    const read = readBody(http, notifyRequestShape);
+    const read = readBody(http, notifyRequestSchema);
     if (!read.ok) return sendError(reply, read.code);
     const request = read.value;
     const refusal = await refusalOf(request, options);
@@ -176,8 +176,8 @@ async function start(push: Push, request: NotifyRequest, deps: Deps): Promise<bo
     open(keys.seal, push.address, pushSealInfo('address', pool[1], push.device)),
     open(keys.seal, push.rules, pushSealInfo('rules', pool[1], push.user[1])),
   ]);
-  const address = openAddress && decodePushPart(openAddress, pushAddressShape);
-  const rules = openRules && decodePushPart(openRules, pushRulesShape);
+  const address = openAddress && decodePushPart(openAddress, pushAddressSchema);
+  const rules = openRules && decodePushPart(openRules, pushRulesSchema);
   if (!address?.ok || !rules?.ok || forwarder.isGone(address.value.endpoint)) {
     counted('gone');
     return false;

@@ -1,7 +1,7 @@
 // The service of `rockpool notify`: it signs and forwards for the nodes of any cluster, and keeps nothing but its key.
 
 import type { Bytes } from '@rockpool/protocol';
-import { forwardRequestShape, NOTIFY_PATH } from '@rockpool/protocol/push';
+import { forwardRequestSchema, NOTIFY_PATH } from '@rockpool/protocol/push';
 import type { FastifyInstance } from 'fastify';
 import { type AppSettings, createApp, type LogSink } from '../http/create-app.ts';
 import { sendError } from '../http/error-answer.ts';
@@ -41,7 +41,7 @@ export function createNotifyService(
   app.get('/livez', async () => ({ status: 'alive' }));
   app.get(NOTIFY_PATH, async (_request, reply) => sendCbor(reply, { vapid: await signer.key() }));
   app.post(NOTIFY_PATH, WITH_BODY, async (request, reply) => {
-    const read = readBody(request, forwardRequestShape);
+    const read = readBody(request, forwardRequestSchema);
     if (!read.ok) return sendError(reply, read.code);
     // The node that asks would not wait for further attempts, so it makes them itself.
     const { outcome, retryAfterMs } = await forwarder.attempt(signer, read.value);

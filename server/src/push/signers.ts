@@ -3,7 +3,7 @@
 
 import { sign } from 'node:crypto';
 import { type Bytes, decodeKnownFields, encodeCbor, toBase64url, utf8 } from '@rockpool/protocol';
-import { type ForwardRequest, NOTIFY_PATH, notifyKeysShape } from '@rockpool/protocol/push';
+import { type ForwardRequest, NOTIFY_PATH, notifyKeysSchema } from '@rockpool/protocol/push';
 import { readShortBody } from '../http/short-body.ts';
 import { isListed, MOZILLA_AND_APPLE } from '../push-services.ts';
 import type { KeyPair } from './seals.ts';
@@ -98,7 +98,7 @@ const limits = () => ({ redirect: 'manual', signal: AbortSignal.timeout(TIMEOUT_
 
 async function serviceKey(request: typeof fetch, url: string): Promise<Bytes | undefined> {
   const answer = await readShortBody(await request(url, limits()), SERVICE_ANSWER_BYTES_MAX);
-  const keys = answer && decodeKnownFields(answer, notifyKeysShape, SERVICE_ANSWER_BYTES_MAX);
+  const keys = answer && decodeKnownFields(answer, notifyKeysSchema, SERVICE_ANSWER_BYTES_MAX);
   return keys?.ok ? keys.value.vapid : undefined;
 }
 

@@ -5,7 +5,7 @@ import {
   accept,
   type Bytes,
   type ClientFrame,
-  clientFrameShape,
+  clientFrameSchema,
   decodeKnownFields,
   FRAME_BYTES_MAX,
   map,
@@ -18,7 +18,7 @@ import { readClientSignal } from '../node-messages/signal-codec.ts';
 /** Ignores the fields that this node does not know. Never throws. */
 export function readClientFrame(message: Bytes): Result<ClientFrame> {
   const signal = readClientSignal(message);
-  return signal ? accept(signal) : readFrame(message, clientFrameShape, FRAME_BYTES_MAX);
+  return signal ? accept(signal) : readFrame(message, clientFrameSchema, FRAME_BYTES_MAX);
 }
 
 /** The number of a request that this node does not know. */

@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import t from 'tap';
 import {
   COMMAND_BYTES_MAX,
-  commandShape,
+  commandSchema,
   decodeCommand,
   encodeCommand,
 } from '../../src/directory/commands.ts';
@@ -70,7 +70,7 @@ t.test('every command can be encoded and decoded', (t) => {
     fc.property(anyCommand, (command) => {
       const bytes = encodeCommand(command);
       const decoded = decodeCommand(bytes);
-      if (!decoded.ok || commandShape(decoded.value) !== undefined) return false;
+      if (!decoded.ok || commandSchema(decoded.value) !== undefined) return false;
       return decoded.value.kind === command.kind && equalBytes(encodeCommand(decoded.value), bytes);
     }),
     { numRuns: 100 },

@@ -13,7 +13,7 @@ import { createTestPerson, createTestPool, type TestPerson } from '@rockpool/pro
 import { until } from '@rockpool/system/testing';
 import t, { type Test } from 'tap';
 import { askBranches, askStatus } from '../../src/control/control-client.ts';
-import { endedShape } from '../../src/node-messages/ended-backups.ts';
+import { endedSchema } from '../../src/node-messages/ended-backups.ts';
 import { run } from '../kit/run-command.ts';
 import type { TestClient } from '../kit/test-client.ts';
 import { ORIGIN, TestCluster } from '../kit/test-cluster.ts';
@@ -256,7 +256,7 @@ t.test('[BKP-18] no pool counts as ended while lost links may come back', async 
     const body = new Uint8Array(encodeCbor({ v: 1, ids: [pool.ref[1]] }));
     const post = { method: 'POST', headers, body };
     const answer = await fetch(`http://127.0.0.1:${cluster.port('1')}/mailbox-ended`, post);
-    return decodeCbor(new Uint8Array(await answer.arrayBuffer()), endedShape, Infinity);
+    return decodeCbor(new Uint8Array(await answer.arrayBuffer()), endedSchema, Infinity);
   };
   const end = pool.change(anna, { v: 2, kind: 'pool.end', user: anna.ref, logs: [] });
   await client.statement('pool', pool.ref, end);

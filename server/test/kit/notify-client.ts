@@ -5,8 +5,8 @@ import { type Bytes, decodeCbor, encodeCbor, type Ref } from '@rockpool/protocol
 import {
   encodePushPart,
   type NotifyRequest,
-  notifyAnswerShape,
-  notifyKeysShape,
+  notifyAnswerSchema,
+  notifyKeysSchema,
   notifySignInput,
   type Push,
   type PushRules,
@@ -30,7 +30,7 @@ export class NotifyClient {
   /** Waits until the node has them. */
   async keys() {
     return until('the node has keys', async () => {
-      const keys = decodeCbor(await (await fetch(this.url)).bytes(), notifyKeysShape, 1024);
+      const keys = decodeCbor(await (await fetch(this.url)).bytes(), notifyKeysSchema, 1024);
       return keys.ok && keys.value;
     });
   }
@@ -75,7 +75,7 @@ export class NotifyClient {
     const headers = { 'content-type': type };
     const answer = await fetch(this.url, { method: 'POST', headers, body: new Uint8Array(body) });
     if (!answer.ok) return ((await answer.json()) as { code: string }).code;
-    const read = decodeCbor(await answer.bytes(), notifyAnswerShape, 1024);
+    const read = decodeCbor(await answer.bytes(), notifyAnswerSchema, 1024);
     if (!read.ok) return read.code;
     return read.value.hasEnded ? 'ended' : read.value.gone;
   }

@@ -1,6 +1,6 @@
 // A device that speaks to the backups of a mailbox, and a mailbox that can be started again.
 
-import { decodeCbor, type Shape } from '@rockpool/protocol';
+import { decodeCbor, type Schema } from '@rockpool/protocol';
 import { MAILBOX_ANSWER_BYTES_MAX } from '@rockpool/protocol/limits';
 import {
   BACKUP_REQUESTS,
@@ -27,10 +27,10 @@ export function item(from: number, to: number, more: Partial<BackupItem> = {}): 
 export function deviceOf(caller: Caller) {
   const ask = async <Name extends BackupRequestName>(name: Name, body: object) => {
     const answer = await caller.post(`backup/${name}`, body);
-    const shape = BACKUP_REQUESTS[name].answer as Shape<BackupAnswer<Name>>;
+    const schema = BACKUP_REQUESTS[name].answer as Schema<BackupAnswer<Name>>;
     const read = decodeCbor(
       new Uint8Array(await answer.arrayBuffer()),
-      shape,
+      schema,
       MAILBOX_ANSWER_BYTES_MAX,
     );
     if (!read.ok) throw new Error(`${name}: ${answer.status} ${read.detail}`);

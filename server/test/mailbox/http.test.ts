@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { request } from 'node:http';
 import { decodeCbor, toHex } from '@rockpool/protocol';
 import { MAILBOX_ITEM_BYTES_MAX } from '@rockpool/protocol/limits';
-import { mailboxInfoShape } from '@rockpool/protocol/mailbox';
+import { mailboxInfoSchema } from '@rockpool/protocol/mailbox';
 import { until } from '@rockpool/system/testing';
 import t from 'tap';
 import { freeTcpPort } from '../../src/index.ts';
@@ -16,7 +16,7 @@ const block = (at: number) => item(at, at + 1, { kind: 'file', data: LARGE });
 
 async function infoAt(origin: string) {
   const bytes = new Uint8Array(await (await fetch(`${origin}/mailbox`)).arrayBuffer());
-  const read = decodeCbor(bytes, mailboxInfoShape, 100);
+  const read = decodeCbor(bytes, mailboxInfoSchema, 100);
   return read.ok ? read.value : undefined;
 }
 

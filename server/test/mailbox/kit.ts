@@ -11,7 +11,7 @@ import {
   decodeCbor,
   decodeKnownFields,
   encodeCbor,
-  type Shape,
+  type Schema,
   toBase64url,
 } from '@rockpool/protocol';
 import { MAILBOX_ANSWER_BYTES_MAX } from '@rockpool/protocol/limits';
@@ -30,7 +30,7 @@ import { MAILBOX_OPTIONS, readMailboxSettings } from '../../src/mailbox/settings
 import { type MailboxOptions, startMailbox } from '../../src/mailbox/start-mailbox.ts';
 import {
   type Heartbeat,
-  heartbeatShape,
+  heartbeatSchema,
   mailboxToken,
 } from '../../src/node-messages/mailbox-heartbeat.ts';
 import { deriveKeyPair } from '../../src/push/seals.ts';
@@ -58,7 +58,7 @@ export class KeyServer {
   readonly #server = createServer((request, response) => {
     this.asked += 1;
     request.on('data', (bytes) => {
-      const beat = decodeKnownFields(bytes, heartbeatShape, Infinity);
+      const beat = decodeKnownFields(bytes, heartbeatSchema, Infinity);
       if (beat.ok) this.beats.set(beat.value.address, beat.value);
     });
     if (this.isDown) response.writeHead(503).end();
@@ -119,9 +119,9 @@ export class Caller {
   /** Rejects unless the answer is a success with the shape that devices accept. */
   async ask<Name extends MailboxRequestName>(name: Name, body: Omit<MailboxRequest<Name>, 'v'>) {
     const answer = await this.post(name, body);
-    const shape = MAILBOX_REQUESTS[name].answer as Shape<MailboxAnswer<Name>>;
+    const schema = MAILBOX_REQUESTS[name].answer as Schema<MailboxAnswer<Name>>;
     const bytes = new Uint8Array(await answer.arrayBuffer());
-    const read = decodeCbor(bytes, shape, MAILBOX_ANSWER_BYTES_MAX);
+    const read = decodeCbor(bytes, schema, MAILBOX_ANSWER_BYTES_MAX);
     if (!read.ok) throw new Error(`${name}: ${answer.status} ${read.detail}`);
     return read.value;
   }

@@ -5,7 +5,7 @@ import { request } from 'node:http';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { decodeCbor, encodeCbor } from '@rockpool/protocol';
-import { mailboxInfoShape } from '@rockpool/protocol/mailbox';
+import { mailboxInfoSchema } from '@rockpool/protocol/mailbox';
 import { until } from '@rockpool/system/testing';
 import t from 'tap';
 import { freeTcpPort } from '../../src/index.ts';
@@ -29,7 +29,7 @@ t.test('the front door leads to the mailbox, and says 502 while it is down', asy
   // A node that had got the mailbox's variable would not start.
   await until(() => cluster.mailboxLine()?.isReady && cluster.readyNodes() !== 0);
   const info = new Uint8Array(await (await fetch(`${cluster.origin}/mailbox`)).arrayBuffer());
-  t.match(decodeCbor(info, mailboxInfoShape, 100), { value: { fileBytesMax: 7e6 } });
+  t.match(decodeCbor(info, mailboxInfoSchema, 100), { value: { fileBytesMax: 7e6 } });
   t.equal((await fetch(`${cluster.origin}/mailbox-key`)).status, 200, 'a node has this path');
   const secret = await readFile(join(dataDir, 'cluster-secret'), 'utf8');
   const askEnded = async (authorization: string) => {

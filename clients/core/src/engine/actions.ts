@@ -167,8 +167,8 @@ function handlerOf(part: object, name: string): Call {
 }
 
 function fitsInput({ input }: Action<unknown>, args: readonly unknown[]): boolean {
-  const fits = (shape: ActionInput, at: number) =>
-    shape === 'entry' ? typeof args[at] === 'string' : shape(args[at]) === undefined;
+  const fits = (schema: ActionInput, at: number) =>
+    schema === 'entry' ? typeof args[at] === 'string' : schema(args[at]) === undefined;
   return input === undefined || input.every(fits);
 }
 

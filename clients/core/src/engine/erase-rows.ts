@@ -10,7 +10,7 @@ import {
   oneOf,
   type Ref,
   type WireRecord,
-  wireRecordShape,
+  wireRecordSchema,
 } from '@rockpool/protocol';
 import { meaningOf } from '@rockpool/protocol/conversation';
 import type { StorePort } from '../base/ports.ts';
@@ -26,7 +26,7 @@ interface Deps {
 const PAGE_DIGITS = 3;
 const PAGE_ROWS = 10 ** PAGE_DIGITS;
 const ROW_BYTES_MAX = 64 * 1024;
-const markShape = map({ v: oneOf(1), keepsWhispers: oneOf(0, 1) });
+const markSchema = map({ v: oneOf(1), keepsWhispers: oneOf(0, 1) });
 
 /** If some whispers are kept, so are the second logs, in which the other records lose their bodies. */
 export async function beginErasing(deps: Deps, [, pool]: Ref, whispers: ReadonlySet<string>) {
@@ -49,7 +49,7 @@ export async function beginErasing(deps: Deps, [, pool]: Ref, whispers: Readonly
 
 /** Undefined if the row stays as it is. */
 function withoutBody(row: Bytes): Bytes | undefined {
-  const wire = decodeCbor<WireRecord>(row, wireRecordShape, ROW_BYTES_MAX);
+  const wire = decodeCbor<WireRecord>(row, wireRecordSchema, ROW_BYTES_MAX);
   if (!wire.ok || wire.value.body === undefined) return undefined;
   const { record } = wire.value;
   const signed = decodeAnyRecord(record);
@@ -61,7 +61,7 @@ function withoutBody(row: Bytes): Bytes | undefined {
 export async function finishErasing({ platform: { store }, writer }: Deps, [, pool]: Ref) {
   const row = await store.get(rowKeys.erasing(pool));
   if (row === undefined) return;
-  const mark = decodeCbor(row, markShape, ROW_BYTES_MAX);
+  const mark = decodeCbor(row, markSchema, ROW_BYTES_MAX);
   const prefixes = poolPrefixes(pool, mark.ok && mark.value.keepsWhispers === 1);
   const logs = (['first', 'second'] as const).map((log) => logKeys(pool, log).records);
   for (const prefix of prefixes) {

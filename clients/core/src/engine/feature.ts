@@ -2,7 +2,7 @@
 // Its texts.ts, if it has one, declares its other texts for people.
 // Its code makes the part that runs on this device, and that makes a part for each open pool.
 
-import type { ServerFrame, Shape } from '@rockpool/protocol';
+import type { Schema, ServerFrame } from '@rockpool/protocol';
 import type { ErrorTable } from '../base/errors.ts';
 import { loadOnce } from '../base/load-once.ts';
 import type { ActionResult } from '../base/result.ts';
@@ -18,7 +18,7 @@ import type { ActionCall, FeatureContext, SignIn } from './context.ts';
 export type Acted<Value = undefined> = Promise<ActionResult<Value>>;
 
 /** An argument as a program gives it: the id of an entry of the pool, or a value of this shape. */
-export type ActionInput = 'entry' | Shape<unknown>;
+export type ActionInput = 'entry' | Schema<unknown>;
 
 export interface ActionRules {
   /**

@@ -6,7 +6,7 @@ import { rowKeys } from '../base/store/row-keys.ts';
 import type { PoolInstance } from '../pool/pool-instance.ts';
 import { LOG_END_LAST_WAIT_MS, LOG_END_WAIT_MS } from './limits.ts';
 
-const rowShape = map({ v: oneOf(1), sinceMs: uint() });
+const rowSchema = map({ v: oneOf(1), sinceMs: uint() });
 const ROW_BYTES_MAX = 64;
 
 interface Wait {
@@ -28,7 +28,7 @@ export class LogEndWaits {
     let wait = waits.get(key);
     if (wait === undefined) {
       const row = await deps.platform.store.get(key);
-      const stored = row && decodeCbor(row, rowShape, ROW_BYTES_MAX);
+      const stored = row && decodeCbor(row, rowSchema, ROW_BYTES_MAX);
       if (!stored?.ok) deps.writer.putUnawaited(key, encodeCbor({ v: 1, sinceMs: nowMs }));
       wait = { untilMs: (stored?.ok ? stored.value.sinceMs : nowMs) + LOG_END_WAIT_MS };
     }

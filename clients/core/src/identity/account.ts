@@ -8,8 +8,8 @@ import {
   FULL_NAME_BYTES_MAX,
   map,
   oneOf,
-  refShape,
-  type ShapeType,
+  refSchema,
+  type SchemaType,
   text,
   uint,
 } from '@rockpool/protocol';
@@ -17,21 +17,21 @@ import type { StorePort } from '../base/ports.ts';
 import { rowKeys } from '../base/store/row-keys.ts';
 import type { RowWriter } from '../base/store/row-writer.ts';
 
-export const accountShape = map({
+export const accountSchema = map({
   v: oneOf(1),
   realm: bytes(32),
-  user: refShape,
+  user: refSchema,
   device: bytes(32),
   /** Name of the key pairs in the platform's key store. */
   keys: text(64),
   expiry: uint(),
 });
-export type Account = Omit<ShapeType<typeof accountShape>, 'v'>;
+export type Account = Omit<SchemaType<typeof accountSchema>, 'v'>;
 
 const ACCOUNT_BYTES_MAX = 1024;
 
 export function decodeAccount(row: Bytes) {
-  return decodeCbor(row, accountShape, ACCOUNT_BYTES_MAX);
+  return decodeCbor(row, accountSchema, ACCOUNT_BYTES_MAX);
 }
 
 export async function loadAccount(store: StorePort): Promise<Account | undefined> {
@@ -47,7 +47,7 @@ export function saveAccount(writer: RowWriter, account: Account): Promise<void> 
   return writer.put(rowKeys.account, encodeCbor({ v: 1, ...account }));
 }
 
-export const profileShape = map({ v: oneOf(1), name: text(64), hue: uint(359) });
+export const profileSchema = map({ v: oneOf(1), name: text(64), hue: uint(359) });
 
 /** The name and colour that the person chose. */
 export interface Profile {
@@ -55,13 +55,13 @@ export interface Profile {
   readonly hue: number;
 }
 
-const deviceNameShape = map({ v: oneOf(1), name: text(FULL_NAME_BYTES_MAX, 'required') });
+const deviceNameSchema = map({ v: oneOf(1), name: text(FULL_NAME_BYTES_MAX, 'required') });
 const DEVICE_NAME_ROW_BYTES_MAX = FULL_NAME_BYTES_MAX + 64;
 
 export async function loadProfile(store: StorePort): Promise<Profile | undefined> {
   const row: Bytes | undefined = await store.get(rowKeys.profile);
   if (row === undefined) return undefined;
-  const decoded = decodeCbor(row, profileShape, ACCOUNT_BYTES_MAX);
+  const decoded = decodeCbor(row, profileSchema, ACCOUNT_BYTES_MAX);
   return decoded.ok ? { name: decoded.value.name, hue: decoded.value.hue } : undefined;
 }
 
@@ -72,7 +72,7 @@ export function saveProfile(writer: RowWriter, profile: Profile): Promise<void> 
 /** The name that the person gave this device. */
 export async function loadDeviceName(store: StorePort): Promise<string | undefined> {
   const row = await store.get(rowKeys.deviceName);
-  const decoded = row && decodeCbor(row, deviceNameShape, DEVICE_NAME_ROW_BYTES_MAX);
+  const decoded = row && decodeCbor(row, deviceNameSchema, DEVICE_NAME_ROW_BYTES_MAX);
   return decoded?.ok ? decoded.value.name : undefined;
 }
 

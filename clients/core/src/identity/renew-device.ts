@@ -23,7 +23,7 @@ import type { AccountContext } from './context.ts';
 import { encodeDeviceAdd } from './pairing/device-add-statement.ts';
 import { type Submitted, submitUserChainEntry } from './submit-chain-entry.ts';
 
-const renewalShape = map({ v: oneOf(1), keys: text(64) });
+const renewalSchema = map({ v: oneOf(1), keys: text(64) });
 const ROW_BYTES_MAX = 128;
 
 /** Whether this device has become an always-on device, or is one no more, since it got its keys. */
@@ -76,7 +76,7 @@ function isFinal(submitted: Submitted): submitted is Exclude<Submitted, { ok: tr
  */
 async function newKeys({ platform, writer }: AccountContext): Promise<string> {
   const row: Bytes | undefined = await platform.store.get(rowKeys.renewal);
-  const begun = row && decodeCbor(row, renewalShape, ROW_BYTES_MAX);
+  const begun = row && decodeCbor(row, renewalSchema, ROW_BYTES_MAX);
   if (begun?.ok && (await platform.keys.load(begun.value.keys)) !== undefined) {
     return begun.value.keys;
   }

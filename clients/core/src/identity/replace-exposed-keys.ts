@@ -24,7 +24,7 @@ export interface ExposedKeysDeps extends AccountContext {
   replaceDevice(account: Account): Promise<void>;
 }
 
-const formerShape = map({ v: oneOf(1), keys: text(64), device: bytes(32) });
+const formerSchema = map({ v: oneOf(1), keys: text(64), device: bytes(32) });
 const ROW_BYTES_MAX = 256;
 
 /** What cannot be done now, because the device is offline, is done at the next call. */
@@ -51,7 +51,7 @@ export async function replaceExposedKeys(deps: ExposedKeysDeps): Promise<void> {
 async function endFormerKeys(context: AccountContext): Promise<void> {
   const { platform, session, writer } = context;
   const row: Bytes | undefined = await platform.store.get(rowKeys.formerKeys);
-  const former = row && decodeCbor(row, formerShape, ROW_BYTES_MAX);
+  const former = row && decodeCbor(row, formerSchema, ROW_BYTES_MAX);
   const account = context.account();
   if (!former?.ok || account === undefined) return;
   const { keys, device } = former.value;

@@ -9,12 +9,12 @@ import { type Account, loadAccount } from './account.ts';
 
 type Keys = Pick<Account, 'keys' | 'device'>;
 
-const rowShape = map({ v: oneOf(1), keys: text(64), device: bytes(32) });
+const rowSchema = map({ v: oneOf(1), keys: text(64), device: bytes(32) });
 const ROW_BYTES_MAX = 256;
 
 export async function loadRetiredKeys(store: StorePort): Promise<Keys | undefined> {
   const row = await store.get(rowKeys.retiredKeys);
-  const decoded = row && decodeCbor(row, rowShape, ROW_BYTES_MAX);
+  const decoded = row && decodeCbor(row, rowSchema, ROW_BYTES_MAX);
   return decoded?.ok ? decoded.value : undefined;
 }
 

@@ -7,7 +7,7 @@ import type { StorePort } from '../base/ports.ts';
 import { rowKeys } from '../base/store/row-keys.ts';
 import { decodeAccount } from './account.ts';
 
-const versionShape = map({ v: oneOf(1) });
+const versionSchema = map({ v: oneOf(1) });
 
 /** Whether a newer version has written this store, so that this one must neither read nor change it. */
 export async function isNewerStore(store: StorePort): Promise<boolean> {
@@ -16,7 +16,7 @@ export async function isNewerStore(store: StorePort): Promise<boolean> {
     store.get(rowKeys.account),
   ]);
   const rows = [
-    version && decodeCbor(version, versionShape, version.length),
+    version && decodeCbor(version, versionSchema, version.length),
     account && decodeAccount(account),
   ];
   return rows.some((row) => row?.ok === false && row.isNewer);

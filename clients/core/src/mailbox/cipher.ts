@@ -3,7 +3,7 @@
 import { type Bytes, concatBytes, encodeCbor, utf8 } from '@rockpool/protocol';
 import { type BackupItem, type MailboxItem, taggedMac } from '@rockpool/protocol/mailbox';
 import type { Platform } from '../base/ports.ts';
-import { decoded, type Label, labelShape, SHORT_ID_BYTES } from './forms.ts';
+import { decoded, type Label, labelSchema, SHORT_ID_BYTES } from './forms.ts';
 
 /** The part of SubtleCrypto that is needed here. */
 interface Subtle {
@@ -81,7 +81,7 @@ export class Cipher {
   async labelOf(name: Bytes): Promise<Label | undefined> {
     return decoded(
       await this.#decrypt('label', NO_BYTES, name.subarray(SHORT_ID_BYTES)),
-      labelShape,
+      labelSchema,
     );
   }
 

@@ -10,7 +10,7 @@ import {
   FLAG_ROUTINE,
   map,
   oneOf,
-  type ShapeType,
+  type SchemaType,
   toHex,
 } from '@rockpool/protocol';
 import type { OpenPool } from '../pool/open-pool.ts';
@@ -23,12 +23,12 @@ import { DUE_DROPS_MAX } from './limits.ts';
 import type { UploadDeps } from './upload-records.ts';
 
 /** `isOwn`: this device has written the record that makes it due. `of` is the id of a retracted record. */
-const dueShape = map(
+const dueSchema = map(
   { what: oneOf('retracted', 'moved', 'all'), isOwn: oneOf(0, 1) },
   { of: bytes(32) },
 );
-const rowShape = map({ v: oneOf(1), due: array(dueShape, DUE_DROPS_MAX) });
-type Due = ShapeType<typeof dueShape>;
+const rowSchema = map({ v: oneOf(1), due: array(dueSchema, DUE_DROPS_MAX) });
+type Due = SchemaType<typeof dueSchema>;
 
 export class DueDrops {
   readonly #openPool: OpenPool;
@@ -41,7 +41,7 @@ export class DueDrops {
   }
 
   async load(): Promise<void> {
-    const row = decoded(await this.#openPool.deps.platform.store.get(this.#rowKey), rowShape);
+    const row = decoded(await this.#openPool.deps.platform.store.get(this.#rowKey), rowSchema);
     this.#add(row?.due ?? []);
   }
 

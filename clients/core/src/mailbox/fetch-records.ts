@@ -12,7 +12,7 @@ import { mergeRanges, type Range, rangesWithout } from '@rockpool/protocol/mailb
 import type { OpenPool } from '../pool/open-pool.ts';
 import { deviceOf, logKeyOf, type StoredRecord } from '../records/logs/device-log.ts';
 import { type Box, endOf, type Item, type Slice, type SliceAnswer, type Stream } from './box.ts';
-import { decoded, recordsShape } from './forms.ts';
+import { decoded, recordsSchema } from './forms.ts';
 import { FreshChains } from './fresh-chains.ts';
 import { RECORDS_STORED_AT_ONCE, STATUS_FAULTS_MAX } from './limits.ts';
 import type { Source, StreamIndex } from './stream-index.ts';
@@ -316,7 +316,7 @@ export class RecordFetcher {
 
 /** Undefined unless the item opens, and has what its place says. */
 export async function recordsIn(item: Item, slice: LogSlice) {
-  const records = decoded(await slice.key.cipher.open(item, item.data), recordsShape);
+  const records = decoded(await slice.key.cipher.open(item, item.data), recordsSchema);
   const isInPlace =
     records?.length === item.to - item.from && isAt(records[0], slice.logKey, item.from);
   return isInPlace ? records : undefined;

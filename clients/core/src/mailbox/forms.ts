@@ -6,18 +6,18 @@ import {
   bytes,
   bytesUpTo,
   decodeCbor,
-  headShape,
+  headSchema,
   map,
   oneOf,
   POOL_MEMBERS_MAX,
   RECORD_HEADER_BYTES_MAX,
-  refShape,
-  type Shape,
-  type ShapeType,
+  refSchema,
+  type Schema,
+  type SchemaType,
   text,
   tuple,
   uint,
-  wireRecordShape,
+  wireRecordSchema,
 } from '@rockpool/protocol';
 import { MAILBOX_ITEM_BYTES_MAX, MAILBOX_ITEM_SPAN_MAX } from '@rockpool/protocol/limits';
 import {
@@ -40,26 +40,26 @@ const content = bytesUpTo(MAILBOX_ITEM_BYTES_MAX, 1);
 const signature = bytes(64);
 
 /** [BOX-6] */
-export const statementShape = map(
+export const statementSchema = map(
   {
     v,
     pool: id,
     /** The hash of the key. */
     secret: id,
-    user: refShape,
+    user: refSchema,
     device: id,
     ms: uint(),
-    head: headShape,
+    head: headSchema,
     before: uint(),
     /** Each is [member, seq, the beginning of that link's hash]. */
     endings: array(tuple(id, uint(), shortId), POOL_MEMBERS_MAX),
   },
   { backup: oneOf(1) },
 );
-export type KeyStatement = ShapeType<typeof statementShape>;
+export type KeyStatement = SchemaType<typeof statementSchema>;
 
 /** [BOX-8] Each grant is [the beginning of the device's id, the sealed key]. */
-export const grantsShape = map({
+export const grantsSchema = map({
   v,
   statement: content,
   sig: signature,
@@ -67,7 +67,7 @@ export const grantsShape = map({
 });
 
 /** [BKP-16] A key in a device's own store. Each of `streams` is [its id, its version, the devices for which it has grants]. */
-const storedKeyShape = map(
+const storedKeySchema = map(
   {
     statement: content,
     sig: signature,
@@ -76,22 +76,22 @@ const storedKeyShape = map(
   },
   { secret: id },
 );
-export const storedKeysShape = array(storedKeyShape, STORED_GRANTS_MAX);
+export const storedKeysSchema = array(storedKeySchema, STORED_GRANTS_MAX);
 
 /** What a stream has: [layer, device, incarnation, seq]. The seq is that of a file's offer, and 0 for records. */
-export const labelShape = tuple(oneOf('whole', 'headers', 'file'), id, bytes(16), uint());
-export type Label = ShapeType<typeof labelShape>;
+export const labelSchema = tuple(oneOf('whole', 'headers', 'file'), id, bytes(16), uint());
+export type Label = SchemaType<typeof labelSchema>;
 export type Layer = Exclude<Label[0], 'file'>;
 
-export const recordsShape = array(wireRecordShape, MAILBOX_ITEM_SPAN_MAX, 1);
+export const recordsSchema = array(wireRecordSchema, MAILBOX_ITEM_SPAN_MAX, 1);
 
 /** [BOX-15] A device that has no key yet leaves out `sealed`. */
-export const statusItemShape = map(
+export const statusItemSchema = map(
   { v, lacks: array(shortId, STATUS_FAULTS_MAX) },
   { sealed: tuple(shortId, content) },
 );
-export const signedStatusShape = tuple(content, signature);
-export const statusShape = map(
+export const signedStatusSchema = tuple(content, signature);
+export const statusSchema = map(
   {
     v,
     pool: id,
@@ -108,10 +108,10 @@ export const statusShape = map(
     lacksBackup: oneOf(1),
   },
 );
-export type Status = ShapeType<typeof statusShape>;
+export type Status = SchemaType<typeof statusSchema>;
 
 /** Undefined unless the bytes have this form. */
-export function decoded<T>(data: Bytes | undefined, shape: Shape<T>): T | undefined {
-  const result = data && decodeCbor(data, shape, MAILBOX_ITEM_BYTES_MAX);
+export function decoded<T>(data: Bytes | undefined, schema: Schema<T>): T | undefined {
+  const result = data && decodeCbor(data, schema, MAILBOX_ITEM_BYTES_MAX);
   return result?.ok ? result.value : undefined;
 }

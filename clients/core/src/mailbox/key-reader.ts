@@ -21,10 +21,10 @@ import type { Box, Stream } from './box.ts';
 import { Cipher } from './cipher.ts';
 import {
   decoded,
-  grantsShape,
+  grantsSchema,
   type KeyStatement,
   SHORT_ID_BYTES,
-  statementShape,
+  statementSchema,
 } from './forms.ts';
 import { FreshChains, type PoolForChains } from './fresh-chains.ts';
 import { BACKUP_KEYS_PER_ACCOUNT_MAX, GRANTS_TRIED_MAX, KEYS_PER_ACCOUNT_MAX } from './limits.ts';
@@ -131,8 +131,8 @@ export class KeyReader {
 
   /** Returns the devices (hex, short) for which the item has a grant. */
   #addGrants(stream: Stream, data: Bytes, holders: ReadonlyMap<string, Holder>): readonly string[] {
-    const item = decoded(data, grantsShape);
-    const statement = decoded(item?.statement, statementShape);
+    const item = decoded(data, grantsSchema);
+    const statement = decoded(item?.statement, statementSchema);
     if (item === undefined || statement === undefined) return [];
     const id = idOf(item.statement);
     if (toHex(id) !== shortHex(stream.name)) return [];

@@ -25,8 +25,8 @@ import {
   decoded,
   type KeyStatement,
   SHORT_ID_BYTES,
-  statementShape,
-  storedKeysShape,
+  statementSchema,
+  storedKeysSchema,
 } from './forms.ts';
 import {
   grantInfo,
@@ -148,9 +148,9 @@ export class Keys extends KeyReader {
     const open = async (holder?: { keys: string }) =>
       holder && keys.open(holder.keys, sealed, STORED_INFO);
     const bytes = (await open(openPool.self)) ?? (await open(await loadRetiredKeys(store)));
-    const all = bytes && decodeCbor(bytes, storedKeysShape, bytes.length);
+    const all = bytes && decodeCbor(bytes, storedKeysSchema, bytes.length);
     for (const { statement: encoded, sig, links, secret, streams } of all?.ok ? all.value : []) {
-      const [id, statement] = [idOf(encoded), decoded(encoded, statementShape)];
+      const [id, statement] = [idOf(encoded), decoded(encoded, statementSchema)];
       const listed = streams.filter(([stream]) => box.streams.has(stream));
       if (statement === undefined || listed.length === 0) continue;
       this.byId.set(toHex(id), {

@@ -14,7 +14,7 @@ import { lifeOf } from './upload-records.ts';
 
 const NAMES_STORED_MAX = 512;
 const name = text(128);
-const rowShape = map({
+const rowSchema = map({
   v: oneOf(1),
   ms: uint(),
   logs: array(tuple(name, array(tuple(uint(), uint()), MAILBOX_RANGES_MAX)), NAMES_STORED_MAX),
@@ -40,7 +40,7 @@ export class OwnItems {
 
   async load(): Promise<void> {
     const { platform } = this.#openPool.deps;
-    const row = decoded(await platform.store.get(this.#rowKey), rowShape);
+    const row = decoded(await platform.store.get(this.#rowKey), rowSchema);
     if (
       row === undefined ||
       this.#isCurrent ||

@@ -21,7 +21,7 @@ import { decoded, TAG_BYTES } from './forms.ts';
 import { tagOf } from './statuses.ts';
 import type { Source, StreamIndex } from './stream-index.ts';
 
-const rowShape = map({ v: oneOf(1), streams: array(bytes(TAG_BYTES), MAILBOX_STREAMS_MAX) });
+const rowSchema = map({ v: oneOf(1), streams: array(bytes(TAG_BYTES), MAILBOX_STREAMS_MAX) });
 
 export class Removals {
   readonly #openPool: OpenPool;
@@ -122,7 +122,7 @@ export class Removals {
   async #listedBefore(logKey: string): Promise<readonly Source[]> {
     const { deps, authors } = this.#openPool;
     const row = await deps.platform.store.get(this.#rowKey(authors.userOf(deviceOf(logKey)) ?? ''));
-    const listed = new Set(decoded(row, rowShape)?.streams.map(toHex));
+    const listed = new Set(decoded(row, rowSchema)?.streams.map(toHex));
     return this.#index.ofLog(logKey).filter(({ stream }) => listed.has(toHex(stateOf(stream))));
   }
 

@@ -8,7 +8,7 @@ import {
   equalBytes,
   equalRefs,
   type Ref,
-  type Shape,
+  type Schema,
   toBase64url,
   toHex,
 } from '@rockpool/protocol';
@@ -29,7 +29,7 @@ import {
   type MailboxAnswer,
   type MailboxRequest,
   type MailboxRequestName,
-  mailboxInfoShape,
+  mailboxInfoSchema,
 } from '@rockpool/protocol/mailbox';
 import type { HttpExchange, HttpRequest } from '../base/ports.ts';
 import { reuseIfSameFields } from '../base/reuse-if-equal.ts';
@@ -238,8 +238,8 @@ export class MailboxService {
     const others = open.filter((it) => it.isMember && !it.isPassive && it.id !== toHex(pool[1]));
     const [ticket] = await this.#ticketsFor([pool, ...others.map(({ ref }) => ref)]);
     if (!ticket?.length) throw new NotNow('later');
-    const shape = BACKUP_REQUESTS[name].answer as Shape<BackupAnswer<Name>>;
-    const answer = await this.#exchange([BACKUP_PATH, name], request as object, ticket, shape);
+    const schema = BACKUP_REQUESTS[name].answer as Schema<BackupAnswer<Name>>;
+    const answer = await this.#exchange([BACKUP_PATH, name], request as object, ticket, schema);
     if (answer?.value !== undefined) return answer.value;
     if (answer?.status === 401 || answer?.status === 403) this.#dropTickets();
     if (answer?.status === 404) this.#infoMs = Number.NEGATIVE_INFINITY;
@@ -260,7 +260,7 @@ export class MailboxService {
       throw this.#failed(answer?.status);
     }
     // Servers without a mailbox answer with no content, and a reverse proxy may answer with a page or with 404.
-    const info = decodeKnownFields(answer.body, mailboxInfoShape, MAILBOX_ANSWER_BYTES_MAX);
+    const info = decodeKnownFields(answer.body, mailboxInfoSchema, MAILBOX_ANSWER_BYTES_MAX);
     this.#infoMs = platform.clock.nowMs();
     if (!info.ok) this.#setOffer('none');
     else
@@ -432,8 +432,8 @@ export class MailboxService {
     request: MailboxRequest<Name>,
     ticket: Bytes,
   ): Promise<MailboxAnswer<Name> | undefined> {
-    const shape = MAILBOX_REQUESTS[name].answer as Shape<MailboxAnswer<Name>>;
-    const answer = await this.#exchange([MAILBOX_PATH, name], request as object, ticket, shape);
+    const schema = MAILBOX_REQUESTS[name].answer as Schema<MailboxAnswer<Name>>;
+    const answer = await this.#exchange([MAILBOX_PATH, name], request as object, ticket, schema);
     if (answer === undefined) return undefined;
     if (answer.value === undefined) throw this.#failed(answer.status);
     this.#unanswered = 0;
@@ -445,7 +445,7 @@ export class MailboxService {
     [path, name]: readonly [string, MailboxRequestName | BackupRequestName],
     request: object,
     ticket: Bytes,
-    shape: Shape<Answer>,
+    schema: Schema<Answer>,
   ) {
     const body = encodeCbor(request);
     const uploadMs = Math.ceil(body.length / UPLOAD_BYTES_PER_MS_MIN);
@@ -461,7 +461,7 @@ export class MailboxService {
     if (!this.#exchanges.delete(exchange)) return undefined;
     const read =
       answer?.status === 200
-        ? decodeKnownFields(answer.body, shape, MAILBOX_ANSWER_BYTES_MAX, ANSWER_CONTAINERS_MAX)
+        ? decodeKnownFields(answer.body, schema, MAILBOX_ANSWER_BYTES_MAX, ANSWER_CONTAINERS_MAX)
         : undefined;
     return { status: answer?.status, value: read?.ok ? read.value : undefined };
   }

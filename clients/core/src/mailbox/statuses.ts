@@ -14,9 +14,9 @@ import { allItemsOf, type Box, type Item, type Stream } from './box.ts';
 import {
   decoded,
   type Status,
-  signedStatusShape,
-  statusItemShape,
-  statusShape,
+  signedStatusSchema,
+  statusItemSchema,
+  statusSchema,
   TAG_BYTES,
 } from './forms.ts';
 import { FOR_ALL } from './key-rules.ts';
@@ -134,7 +134,7 @@ export class Statuses {
     const user = members.all().get(toHex(stream.account))?.entry.user;
     // In a large pool, this is how the others learn of a member's new device.
     if (user && members.device(device) === undefined) await deps.refreshChains(ref, user);
-    const { lacks = [], sealed } = decoded(item.data, statusItemShape) ?? {};
+    const { lacks = [], sealed } = decoded(item.data, statusItemSchema) ?? {};
     const key = sealed && this.#keys.of(sealed[0]);
     this.#read.set(stream.id, {
       version: stream.version,
@@ -143,8 +143,8 @@ export class Statuses {
     const author = members.device(device);
     if (author === undefined || !equalBytes(author.user[1], stream.account)) return undefined;
     const [content, sig] =
-      decoded(sealed && (await key?.cipher.open(item, sealed[1])), signedStatusShape) ?? [];
-    const status = decoded(content, statusShape);
+      decoded(sealed && (await key?.cipher.open(item, sealed[1])), signedStatusSchema) ?? [];
+    const status = decoded(content, statusSchema);
     const isSigned =
       content &&
       sig &&

@@ -10,7 +10,7 @@ import {
   equalBytes,
   map,
   oneOf,
-  type ShapeType,
+  type SchemaType,
   tuple,
   uint,
 } from '@rockpool/protocol';
@@ -19,7 +19,7 @@ import type { OpenPool } from '../pool/open-pool.ts';
 import { type Box, type Item, idOf, type Stream, UNLISTED } from './box.ts';
 import { STORED_BOX_BYTES_MAX as MAX } from './limits.ts';
 
-export const streamShape = map(
+export const streamSchema = map(
   {
     account: bytesUpTo(32),
     kind: oneOf('key', 'status', 'records', 'file'),
@@ -32,11 +32,11 @@ export const streamShape = map(
     items: array(tuple(uint(), uint(), bytesUpTo(MAILBOX_ITEM_BYTES_MAX)), MAX),
   },
 );
-export const listingShape = map({
+export const listingSchema = map({
   v: oneOf(1),
   user: bytesUpTo(32),
   cursor: bytesUpTo(32),
-  streams: array(streamShape, MAX),
+  streams: array(streamSchema, MAX),
   keys: bytesUpTo(MAX),
 });
 
@@ -51,7 +51,7 @@ export class StoredBox {
   readonly #box: Box;
   readonly #rowKey: string;
   /** By id. */
-  #streams = new Map<string, ShapeType<typeof streamShape>>();
+  #streams = new Map<string, SchemaType<typeof streamSchema>>();
   #keys: Bytes | undefined;
   #cursor: Bytes | undefined;
   #isSaved = false;
@@ -66,7 +66,7 @@ export class StoredBox {
   async #load() {
     const { deps, self } = this.#openPool;
     const bytes = await deps.platform.store.get(this.#rowKey);
-    const row = bytes && decodeCbor(bytes, listingShape, MAX);
+    const row = bytes && decodeCbor(bytes, listingSchema, MAX);
     // Another person may sign in here after a sign-in has expired, and may be a late member.
     if (!row?.ok || !equalBytes(row.value.user, self.user[1])) return undefined;
     const { cursor, keys, streams } = row.value;

@@ -1,6 +1,6 @@
 // [BOX-5] Whether an owner has turned the mailbox, or the backup, on. Only a signed setting counts; the box merely carries the newest one.
 
-import { type Bytes, encodeCbor, equalBytes, toHex, wireRecordShape } from '@rockpool/protocol';
+import { type Bytes, encodeCbor, equalBytes, toHex, wireRecordSchema } from '@rockpool/protocol';
 import { membershipChange } from '../pool/members/membership-change.ts';
 import type { OpenPool } from '../pool/open-pool.ts';
 import { BACKUP_SETTING, MAILBOX_SETTING } from '../pool/rules/rules.ts';
@@ -111,7 +111,7 @@ export class Switch {
     const { setting } = this.#box.switch ?? {};
     if (setting === undefined || (this.#received && equalBytes(setting, this.#received)))
       return true;
-    const wire = decoded(setting, wireRecordShape);
+    const wire = decoded(setting, wireRecordSchema);
     if (wire !== undefined && (await this.#openPool.peers.sync.receive([wire])).needsChains)
       return false;
     this.#received = setting;

@@ -20,15 +20,15 @@ import type { Ignored } from '../view/pool.ts';
 
 /** Hex digits of a random id that are enough to tell it from the others of one person. */
 export const SHORT_ID_DIGITS = 16;
-const listedShape = map({ name: text(FULL_NAME_BYTES_MAX) });
-const placeShape = map({ v: oneOf(1), place: oneOf('pinned', 'archived') });
-const ignoredShape = oneOf('muted', 'blocked');
-const bitShape = oneOf(0, 1);
+const listedSchema = map({ name: text(FULL_NAME_BYTES_MAX) });
+const placeSchema = map({ v: oneOf(1), place: oneOf('pinned', 'archived') });
+const ignoredSchema = oneOf('muted', 'blocked');
+const bitSchema = oneOf(0, 1);
 /** This many runs of read messages fit into a shared value. Further ones stay unread on the other devices. */
 const READ_RUNS_MAX = 300;
 /** [OWN-13] The rest of a section is for the marks that other devices add at the same time. */
 const READ_MARKERS_PER_SECTION = 0.9 * SHARED_SECTION_VALUES_MAX;
-const readRunsShape = array(tuple(text(128), uint(), uint()), READ_RUNS_MAX);
+const readRunsSchema = array(tuple(text(128), uint(), uint()), READ_RUNS_MAX);
 
 type ReadRuns = readonly (readonly [logKey: string, from: number, to: number])[];
 
@@ -44,7 +44,7 @@ export function orderKey(pool: string): string {
 export function listedPools(values: SharedValues): readonly Ref[] {
   return values.keys('pool').flatMap((key) => {
     const id = fromHex(key);
-    const isListed = id?.length === 32 && values.get('pool', key, listedShape) !== undefined;
+    const isListed = id?.length === 32 && values.get('pool', key, listedSchema) !== undefined;
     return isListed ? [[slotOf(id), id] as const] : [];
   });
 }
@@ -73,7 +73,7 @@ export class PoolValues {
 
   /** The name under which another device knows the pool. */
   get listedName(): string | undefined {
-    return this.shared.get('pool', this.#pool, listedShape)?.name || undefined;
+    return this.shared.get('pool', this.#pool, listedSchema)?.name || undefined;
   }
 
   /** Sorts the pool among the others while it has no entries here. 0 if no device has saved a time. */
@@ -83,12 +83,12 @@ export class PoolValues {
 
   /** [OWN-12] */
   get listPlace(): 'pinned' | 'archived' | undefined {
-    return this.shared.get('list', this.#pool, placeShape)?.place;
+    return this.shared.get('list', this.#pool, placeSchema)?.place;
   }
 
   /** Puts the pool on the person's list, or takes it off. */
   async list(isMember: boolean, name = this.listedName ?? ''): Promise<void> {
-    const listed = this.shared.get('pool', this.#pool, listedShape);
+    const listed = this.shared.get('pool', this.#pool, listedSchema);
     if (listed?.name === (isMember ? name : undefined)) return;
     await this.shared.set('pool', this.#pool, isMember ? { name } : undefined);
     if (!isMember && this.listedMs > 0)
@@ -97,7 +97,7 @@ export class PoolValues {
 
   /** Whether the person's always-on devices take part in the pool. */
   get isKept(): boolean {
-    return this.shared.get('keep', this.#pool, bitShape) !== 0;
+    return this.shared.get('keep', this.#pool, bitSchema) !== 0;
   }
 
   setKept(isKept: boolean): Promise<void> {
@@ -109,7 +109,10 @@ export class PoolValues {
     const prefix = `${this.#pool}.`;
     const ignored = new Map<string, Ignored>();
     for (const key of this.shared.keys('ignored').toSorted()) {
-      const [user, how] = [key.slice(prefix.length), this.shared.get('ignored', key, ignoredShape)];
+      const [user, how] = [
+        key.slice(prefix.length),
+        this.shared.get('ignored', key, ignoredSchema),
+      ];
       const isMuted = how === 'muted' && key.startsWith(prefix) && !ignored.has(user);
       if (isMuted || how === 'blocked') ignored.set(user, how);
     }
@@ -118,7 +121,7 @@ export class PoolValues {
 
   /** Whether the person has muted or blocked the user in this very pool. */
   wasIgnoredHere(user: string): boolean {
-    return this.shared.get('ignored', `${this.#pool}.${user}`, ignoredShape) !== undefined;
+    return this.shared.get('ignored', `${this.#pool}.${user}`, ignoredSchema) !== undefined;
   }
 
   /** A block is stored under the pool in which it was made. It is lifted from any pool. */
@@ -129,7 +132,7 @@ export class PoolValues {
       how !== 'blocked' &&
       key !== own &&
       key.endsWith(`.${user}`) &&
-      shared.get('ignored', key, ignoredShape) === 'blocked';
+      shared.get('ignored', key, ignoredSchema) === 'blocked';
     const lifted = shared
       .keys('ignored')
       .filter(isLifted)
@@ -162,12 +165,12 @@ export class PoolValues {
   /** What the person has read beyond the marks. Each device has a value of its own, so that none replaces another's. */
   readRuns(): ReadRuns {
     const keys = this.shared.keys('shown').filter((key) => key.startsWith(this.#pool));
-    return keys.flatMap((key) => this.shared.get('shown', key, readRunsShape) ?? []);
+    return keys.flatMap((key) => this.shared.get('shown', key, readRunsSchema) ?? []);
   }
 
   async setReadRuns(runs: ReadRuns): Promise<void> {
     const key = `${this.#pool}.${this.#device.slice(0, SHORT_ID_DIGITS)}`;
-    if (runs.length === 0 && !this.shared.get('shown', key, readRunsShape)) return;
+    if (runs.length === 0 && !this.shared.get('shown', key, readRunsSchema)) return;
     await this.shared.set('shown', key, runs.length > 0 ? runs.slice(-READ_RUNS_MAX) : undefined);
   }
 }

@@ -1,7 +1,7 @@
 import {
   BLOCK_BYTES,
   type Bytes,
-  bodyShapes,
+  bodySchemas,
   encodeInviteLink,
   FILE_NAME_BYTES_MAX,
   LOGICAL_COUNTER_MAX,
@@ -190,7 +190,7 @@ t.test('any typed text becomes valid content of a record', (t) => {
   const anything = fc.string({ unit: 'binary', maxLength: 300 });
   fc.assert(
     fc.property(anything, (typed) => {
-      const text = bodyShapes.text({ v: 1, text: cleanLines(typed) });
+      const text = bodySchemas.text({ v: 1, text: cleanLines(typed) });
       const file = cleanFileName(typed, FILE_NAME_BYTES_MAX);
       return (
         text === undefined && toCleanLine(file) !== '' && utf8(file).length <= FILE_NAME_BYTES_MAX

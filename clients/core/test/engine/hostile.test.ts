@@ -12,7 +12,7 @@ import {
   signInput,
   toHex,
   type WireRecord,
-  wireRecordShape,
+  wireRecordSchema,
 } from '@rockpool/protocol';
 import {
   type createTestPasskey,
@@ -375,7 +375,7 @@ t.test(
 );
 
 function decodeRow(row: Uint8Array) {
-  const wire = decodeCbor(row, wireRecordShape, 65_536);
+  const wire = decodeCbor(row, wireRecordSchema, 65_536);
   const signed = wire.ok ? decodeRecord(wire.value.record) : wire;
   if (!wire.ok || !signed.ok) throw new Error('bad row');
   return { wire: wire.value, signed: signed.value };

@@ -1,7 +1,7 @@
 import {
   type Bytes,
   decodeCbor,
-  deviceAddShape,
+  deviceAddSchema,
   encodeCbor,
   encodePairingBody,
   PAIRING_LIFE_MS,
@@ -345,7 +345,7 @@ t.test(
 );
 
 function changed(link: Bytes, field: string): Bytes {
-  const decoded = decodeCbor(link, deviceAddShape, link.length);
+  const decoded = decodeCbor(link, deviceAddSchema, link.length);
   if (!decoded.ok) throw new Error(decoded.detail);
   const statement = decoded.value;
   const mallory = createTestDevice();

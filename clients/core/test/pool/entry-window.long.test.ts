@@ -1,7 +1,7 @@
 // A device holds only the newest messages of a pool in memory, and reads older ones from its store when it needs them.
 
 import { queryObjects } from 'node:v8';
-import { decodeCbor, encodeCbor, fromHex, wireRecordShape } from '@rockpool/protocol';
+import { decodeCbor, encodeCbor, fromHex, wireRecordSchema } from '@rockpool/protocol';
 import { createTestPerson } from '@rockpool/protocol/testing';
 import t, { type Test } from 'tap';
 import { changePool } from '../../src/identity/submit-chain-entry.ts';
@@ -220,7 +220,7 @@ t.test('[REC-9] an old body that was missing is fetched after a restart', async 
   await sendAll(a, ['withheld', ...LATER]);
   await a.stop();
   const [[key, row] = ['', new Uint8Array()]] = rowsWith(placeA.store, 'withheld');
-  const wire = decodeCbor(row, wireRecordShape, row.length);
+  const wire = decodeCbor(row, wireRecordSchema, row.length);
   await placeA.store.write([[key, encodeCbor({ record: wire.ok && wire.value.record })]]);
   for (const expected of [0, 1]) {
     const clients = [await openNarrow(placeA), await openNarrow(placeB)];

@@ -5,7 +5,7 @@ import {
   decodeCbor,
   decodeChannelFrame,
   encodeCbor,
-  wireRecordShape,
+  wireRecordSchema,
 } from '@rockpool/protocol';
 import t from 'tap';
 import { BODY_BYTES_PER_DAY_MAX } from '../../src/records/limits.ts';
@@ -102,7 +102,7 @@ t.test('[REC-9] a missing body is asked for once, and filled in', async (t) => {
   await world.time.until('told', () => b.texts.length === 2);
   await b.stop();
   for (const [key, row] of await placeB.store.list('record/')) {
-    const wire = decodeCbor(row, wireRecordShape, 100_000);
+    const wire = decodeCbor(row, wireRecordSchema, 100_000);
     if (!wire.ok || !Buffer.from(row).toString('latin1').includes('one')) continue;
     await placeB.store.write([[key, encodeCbor({ record: wire.value.record })]]);
   }

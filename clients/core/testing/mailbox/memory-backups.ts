@@ -6,7 +6,7 @@ import { BACKUP_PERSON_BYTES_MAX, BACKUP_UNDO_MS } from '@rockpool/protocol/limi
 import type { BackupItem, BackupRequest, BackupRequestName } from '@rockpool/protocol/mailbox';
 import type { Item } from '../../../../server/src/mailbox/backup/listings.ts';
 import { itemName, parseName, ROOT } from '../../../../server/src/mailbox/backup/names.ts';
-import { deletedShape, stateShape } from '../../../../server/src/mailbox/backup/notes.ts';
+import { deletedSchema, stateSchema } from '../../../../server/src/mailbox/backup/notes.ts';
 import { PoolBackup } from '../../../../server/src/mailbox/backup/pool-backup.ts';
 import { Usage } from '../../../../server/src/mailbox/backup/usage.ts';
 import {
@@ -174,8 +174,8 @@ function objectOf(name: string, data: Bytes) {
     ...(stream.reader && { reader: bytes(stream.reader) }),
     ...(facts.writtenMs > 0 && { writtenMs: facts.writtenMs }),
   };
-  const deleted = (note === 'deleted' && decoded(data, deletedShape)) || [];
-  const state = note === 'state' ? decoded(data, stateShape) : undefined;
+  const deleted = (note === 'deleted' && decoded(data, deletedSchema)) || [];
+  const state = note === 'state' ? decoded(data, stateSchema) : undefined;
   return { parsed, data, item, deleted, state };
 }
 

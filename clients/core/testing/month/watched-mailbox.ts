@@ -1,7 +1,7 @@
 // The mailbox of a run: its faults, and what somebody could open with a copy of all that it has ever held.
 
 import { toHex } from '@rockpool/protocol';
-import { decoded, grantsShape, SHORT_ID_BYTES } from '../../src/mailbox/forms.ts';
+import { decoded, grantsSchema, SHORT_ID_BYTES } from '../../src/mailbox/forms.ts';
 import type { FakeMailbox, MailboxDisk } from '../fake-mailbox.ts';
 import type { Disk } from './device.ts';
 import { labelsIn } from './labels.ts';
@@ -41,7 +41,7 @@ export class WatchedMailbox {
       const id = toHex(name.subarray(0, SHORT_ID_BYTES));
       const key = this.#keys.get(id) ?? { devices: new Set(), labels: new Set() };
       this.#keys.set(id, key);
-      const grants = kind === 'key' ? decoded(data, grantsShape)?.grants : [];
+      const grants = kind === 'key' ? decoded(data, grantsSchema)?.grants : [];
       if (grants === undefined) throw new Error('a device has uploaded malformed grants');
       for (const [device] of grants) key.devices.add(toHex(device));
       for (const label of labelsIn(data)) key.labels.add(label);

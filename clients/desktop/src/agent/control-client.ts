@@ -3,7 +3,7 @@
 import type { Socket } from 'node:net';
 import { join } from 'node:path';
 import { freeBuffer } from '@rockpool/client-core/free-buffer';
-import type { Bytes, Shape } from '@rockpool/protocol';
+import type { Bytes, Schema } from '@rockpool/protocol';
 import { connectLocally } from '@rockpool/system/local-socket';
 import { AgentError } from '../platform/agent-errors.ts';
 import { ReportedError } from '../platform/failure.ts';
@@ -68,14 +68,14 @@ export class AgentConnection {
 
   /** Rejects with AgentError or ReportedError. */
   request<Input, Result>(
-    { op, input: shape }: Request<Input, Result>,
+    { op, input: schema }: Request<Input, Result>,
     input: NoInfer<Given<Input>>,
     callbacks: RequestCallbacks = {},
   ): Promise<Result> {
     if (this.#pending !== undefined) throw new Error('another request is still running');
     const given = Object.entries(input ?? {}).filter(([, value]) => value !== undefined);
     const fields = Object.fromEntries(given);
-    const wrong = wrongField(shape, fields);
+    const wrong = wrongField(schema, fields);
     if (wrong !== undefined) return Promise.reject(new AgentError('ARGUMENT_WRONG', wrong));
     return new Promise((resolve, reject) => {
       const frame = requestFrame({ op, ...fields });
@@ -121,10 +121,10 @@ export class AgentConnection {
 }
 
 /** The name of the first field for which the agent would refuse the request. */
-function wrongField(shape: Shape<unknown>, fields: object): string | undefined {
-  const problem = shape(fields);
+function wrongField(schema: Schema<unknown>, fields: object): string | undefined {
+  const problem = schema(fields);
   if (problem === undefined) return undefined;
-  const known = Object.keys(shape.known?.(fields) ?? {});
+  const known = Object.keys(schema.known?.(fields) ?? {});
   const unknown = Object.keys(fields).find((name) => !known.includes(name));
   return unknown ?? problem.replace(/^lacks /, '').split(' ')[0];
 }

@@ -2,7 +2,7 @@
 
 import type { ActionInput, ActionResult } from '@rockpool/client-core';
 import { PROGRAM_ACTIONS, type ProgramActionName } from '@rockpool/client-core';
-import type { Shape } from '@rockpool/protocol';
+import type { Schema } from '@rockpool/protocol';
 import { array, map, oneOf } from '@rockpool/protocol/shape';
 import { AgentError } from '../platform/agent-errors.ts';
 import { chooseRecipient, noPool } from './choose.ts';
@@ -11,7 +11,7 @@ import { request, requestTable, unwrap } from './request.ts';
 
 const ARGUMENTS_MAX = 16;
 /** The engine checks each argument. */
-const anything: Shape<unknown> = () => undefined;
+const anything: Schema<unknown> = () => undefined;
 
 export const ACTION_NAMES = Object.keys(PROGRAM_ACTIONS) as readonly ProgramActionName[];
 

@@ -2,7 +2,7 @@
 // a caller gets all follow from that one declaration.
 
 import type { ActionResult, ClientView, Log, Platform, Rockpool } from '@rockpool/client-core';
-import type { Shape, ShapeType } from '@rockpool/protocol';
+import type { Schema, SchemaType } from '@rockpool/protocol';
 import { map } from '@rockpool/protocol/shape';
 import { ReportedError } from '../platform/failure.ts';
 import type { Caller } from './control-server.ts';
@@ -34,7 +34,7 @@ export interface RequestContext extends Services, Pick<Platform, 'clock' | 'blob
 export interface Request<Input = unknown, Result = unknown> {
   /** Its name on the socket. */
   readonly op: string;
-  readonly input: Shape<Input>;
+  readonly input: Schema<Input>;
   /** Runs in the agent. A result that consists of bytes travels as a slice, and any other as JSON. */
   run(input: Input, context: RequestContext): Result | Promise<Result>;
 }
@@ -42,7 +42,7 @@ export interface Request<Input = unknown, Result = unknown> {
 type Unnamed = Omit<Request, 'op'>;
 
 export function request<Input, Result>(
-  input: Shape<Input>,
+  input: Schema<Input>,
   run: (input: Input, context: RequestContext) => Result | Promise<Result>,
 ): Omit<Request<Input, Result>, 'op'> {
   return { input, run };
@@ -60,9 +60,9 @@ type ValueOf<Name extends keyof Actions> = Extract<
   { ok: true }
 >['value'];
 type FieldsFor<Args> = {
-  readonly [At in keyof Args]: readonly [name: string, shape: Shape<Args[At]>];
+  readonly [At in keyof Args]: readonly [name: string, schema: Schema<Args[At]>];
 };
-type Field = readonly [name: string, shape: Shape<unknown>];
+type Field = readonly [name: string, schema: Schema<unknown>];
 
 /**
  * A request that only runs an action. `fields` name its arguments, and the compiler compares them with the action's declaration.
@@ -72,8 +72,8 @@ export function passOn<
   Name extends keyof Actions,
   const Fields extends FieldsFor<Parameters<Actions[Name]>> & readonly Field[],
 >(action: Name, ...fields: Fields) {
-  type Input = { readonly [It in Fields[number] as It[0]]: ShapeType<It[1]> };
-  return request(map(Object.fromEntries(fields)) as Shape<Input>, async (input, { rockpool }) => {
+  type Input = { readonly [It in Fields[number] as It[0]]: SchemaType<It[1]> };
+  return request(map(Object.fromEntries(fields)) as Schema<Input>, async (input, { rockpool }) => {
     const run = rockpool[action] as (...args: unknown[]) => Promise<ActionResult<ValueOf<Name>>>;
     return unwrap(await run(...fields.map(([name]) => input[name as keyof Input])));
   });
@@ -91,18 +91,18 @@ export const NAME_CHARACTERS_MAX = 1024;
 export const URL_CHARACTERS_MAX = 8192;
 
 /** Any string, as a person may have typed it. The protocol's `text` would refuse some that the engine corrects or explains. */
-export function typedText(charactersMax: number): Shape<string> {
+export function typedText(charactersMax: number): Schema<string> {
   return (value) =>
     typeof value === 'string' && value.length <= charactersMax
       ? undefined
       : `must be text of at most ${charactersMax} characters`;
 }
 
-export function orNull<T>(shape: Shape<T>): Shape<T | null> {
-  return (value) => (value === null ? undefined : shape(value));
+export function orNull<T>(schema: Schema<T>): Schema<T | null> {
+  return (value) => (value === null ? undefined : schema(value));
 }
 
-export const flag: Shape<boolean> = (value) =>
+export const flag: Schema<boolean> = (value) =>
   typeof value === 'boolean' ? undefined : 'must be true or false';
 export const anyId = typedText(ID_CHARACTERS_MAX);
 export const noInput = map({});

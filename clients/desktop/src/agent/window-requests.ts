@@ -1,12 +1,12 @@
 // How a feature declares what a window may ask for. A window reaches only these requests, not those of the control socket,
 // which take paths.
 
-import type { Shape } from '@rockpool/protocol';
+import type { Schema } from '@rockpool/protocol';
 import { type Request, type RequestContext, requestTable } from './request.ts';
 
 type Declared<Call> = Call extends (input: infer Input) => infer Result
   ? {
-      readonly input: Shape<Input>;
+      readonly input: Schema<Input>;
       run(input: Input, context: RequestContext): Result | Promise<Result>;
     }
   : never;
@@ -21,6 +21,6 @@ export function windowRequests<Contract>(
 }
 
 /** A function of the page. Calling it returns a promise. */
-export function pageFunction<Call>(): Shape<Call> {
+export function pageFunction<Call>(): Schema<Call> {
   return (value) => (typeof value === 'function' ? undefined : 'must be a function');
 }

@@ -1,6 +1,6 @@
 // The whiteboard.
 
-import { bytesUpTo, map } from '../../encoding/shape.ts';
+import { bytesUpTo, map } from '../../encoding/schema.ts';
 import { BOARD_UPDATE_BYTES_MAX } from '../../limits.ts';
 import { v } from './kind.ts';
 import { CHANGE } from './meaning.ts';

@@ -1,6 +1,6 @@
 // Events. An event is a poll whose question has its title and time. These notes say the rest.
 
-import { lines, map, oneOf, text, textThat } from '../../encoding/shape.ts';
+import { lines, map, oneOf, text, textThat } from '../../encoding/schema.ts';
 import { id, on, v } from './kind.ts';
 import { CHANGE, RESPONSE } from './meaning.ts';
 

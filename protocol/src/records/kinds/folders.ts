@@ -1,6 +1,6 @@
 // Shared folders: which computers have them, and the parcels in which changes wait for a computer or stay in the backup.
 
-import { array, bytes, map, oneOf, text, uint } from '../../encoding/shape.ts';
+import { array, bytes, map, oneOf, text, uint } from '../../encoding/schema.ts';
 import { FILE_BYTES_MAX, PARCEL_BATCHES_MAX, PARCEL_RECIPIENTS_MAX } from '../../limits.ts';
 import { id, on, v } from './kind.ts';
 import { BOOKKEEPING, CHANGE } from './meaning.ts';
@@ -9,7 +9,7 @@ const FOLDER_NAME_BYTES_MAX = 100;
 export const FOLDER_WRITERS_MAX = 32;
 
 /** Without `writers`, which are users, all members may write. Folders from 0.5.0 and earlier have no `starter` and no `gitignore`. */
-export const definitionShape = map(
+export const definitionSchema = map(
   { name: text(FOLDER_NAME_BYTES_MAX, 'required'), nonce: bytes(16) },
   { writers: array(id, FOLDER_WRITERS_MAX, 1), starter: id, gitignore: oneOf(1) },
 );
@@ -24,7 +24,7 @@ export const FOLDERS_KINDS = {
     // It may be the record by which a person shares the folder.
     afterRemoval: 'asked',
     body: map(
-      { v, definition: definitionShape },
+      { v, definition: definitionSchema },
       { copy: map({ number: uint(), ms: uint(), writes: on }), backedUp: on },
     ),
     isState: true,
@@ -52,7 +52,7 @@ export const FOLDERS_KINDS = {
   /** Whether the pool's backup keeps the folder, which then needs no computer. */
   folderBackup: {
     ...CHANGE,
-    body: map({ v, definition: definitionShape, on }),
+    body: map({ v, definition: definitionSchema, on }),
     isState: true,
   },
   /**

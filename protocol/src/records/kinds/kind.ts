@@ -1,10 +1,10 @@
 // How a kind of record in second logs is declared.
 
-import { bytes, oneOf, type Shape } from '../../encoding/shape.ts';
+import { bytes, oneOf, type Schema } from '../../encoding/schema.ts';
 import type { Meaning } from './meaning.ts';
 
 export interface SecondKindRules extends Meaning {
-  readonly body: Shape<object>;
+  readonly body: Schema<object>;
   /** It says something about the message that its `of` names, and expires with that message. */
   readonly isRelation?: true;
   /** It is a note about the day in its `date`. Such notes pile up, so they are read by the month, and not with their message. */

@@ -1,6 +1,6 @@
 // What an author says about a message, and its deletion.
 
-import { array, lines, map } from '../../encoding/shape.ts';
+import { array, lines, map } from '../../encoding/schema.ts';
 import { MESSAGE_TEXT_BYTES_MAX, POOL_MEMBERS_MAX } from '../../limits.ts';
 import { id, v } from './kind.ts';
 import { DETAIL, REVISION } from './meaning.ts';

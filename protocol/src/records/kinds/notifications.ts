@@ -1,12 +1,12 @@
 // What members need to wake each other.
 
-import { bytes, bytesUpTo, map, oneOf, uint } from '../../encoding/shape.ts';
+import { bytes, bytesUpTo, map, oneOf, uint } from '../../encoding/schema.ts';
 import { PUSH_SEALED_BYTES_MAX } from '../../limits.ts';
 import { id, v } from './kind.ts';
 import { BOOKKEEPING } from './meaning.ts';
 
 const sealed = bytesUpTo(PUSH_SEALED_BYTES_MAX, 1);
-export const notifyLevelShape = oneOf('all', 'mentions', 'none');
+export const notifyLevelSchema = oneOf('all', 'mentions', 'none');
 
 export const NOTIFICATIONS_KINDS = {
   /**
@@ -19,7 +19,7 @@ export const NOTIFICATIONS_KINDS = {
     body: map(
       { v, service: bytes(8), version: uint(), rules: sealed },
       {
-        level: notifyLevelShape,
+        level: notifyLevelSchema,
         target: map({ address: sealed, key: bytes(65), auth: bytes(16) }),
       },
     ),

@@ -1,6 +1,6 @@
 // What the devices of one person say about their messages in "My devices". Elsewhere these kinds have no effect.
 
-import { map } from '../../encoding/shape.ts';
+import { map } from '../../encoding/schema.ts';
 import { id, on, v } from './kind.ts';
 import { DETAIL } from './meaning.ts';
 

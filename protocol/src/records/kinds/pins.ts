@@ -1,6 +1,6 @@
 // What owners say about a message.
 
-import { map } from '../../encoding/shape.ts';
+import { map } from '../../encoding/schema.ts';
 import { id, on, v } from './kind.ts';
 import { CHANGE } from './meaning.ts';
 

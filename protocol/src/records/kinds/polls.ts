@@ -1,6 +1,6 @@
 // Polls. The question and its options are a text, so that they are shown, searched, hidden and deleted like any other.
 
-import { array, map, uint } from '../../encoding/shape.ts';
+import { array, map, uint } from '../../encoding/schema.ts';
 import { id, on, v } from './kind.ts';
 import { CHANGE, DETAIL, RESPONSE } from './meaning.ts';
 

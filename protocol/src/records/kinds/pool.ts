@@ -1,7 +1,7 @@
 // The rules of a pool, and the records that say how other records are read.
 
-import { deviceLogEndShape, logEndShape } from '../../chain/statements.ts';
-import { array, bytes, bytesUpTo, lines, map, text, tuple, uint } from '../../encoding/shape.ts';
+import { deviceLogEndSchema, logEndSchema } from '../../chain/statements.ts';
+import { array, bytes, bytesUpTo, lines, map, text, tuple, uint } from '../../encoding/schema.ts';
 import {
   CLOSED_LOGS_MAX,
   MOVED_RECORDS_MAX,
@@ -52,14 +52,14 @@ export const POOL_KINDS = {
   ruling: {
     ...LOG_STRUCTURE,
     isSent: true,
-    body: map({ v, keeps: on, logs: array(deviceLogEndShape, RULING_LOGS_MAX, 1) }),
+    body: map({ v, keeps: on, logs: array(deviceLogEndSchema, RULING_LOGS_MAX, 1) }),
     isState: true,
   },
   /** The last record of a device. Its other logs end as named here; those that are not named do not count. */
   closed: {
     ...LOG_STRUCTURE,
     afterRemoval: 'ignored',
-    body: map({ v, logs: array(logEndShape, CLOSED_LOGS_MAX) }),
+    body: map({ v, logs: array(logEndSchema, CLOSED_LOGS_MAX) }),
     isState: true,
   },
 } as const;

@@ -1,6 +1,6 @@
 // What a conversation shows of a photo, video or recording before its content is there, and the album that it belongs to.
 
-import { bytes, bytesUpTo, map, type ShapeType, tuple, uint } from '../../encoding/shape.ts';
+import { bytes, bytesUpTo, map, type SchemaType, tuple, uint } from '../../encoding/schema.ts';
 import { ALBUM_FILES_MAX, PREVIEW_IMAGE_BYTES_MAX, WAVEFORM_BARS_MAX } from '../../limits.ts';
 import { id, v } from './kind.ts';
 import { DETAIL } from './meaning.ts';
@@ -24,8 +24,8 @@ const fields = {
   caption: uint(),
 };
 
-export const previewShape = map({ v }, fields);
-export type Preview = ShapeType<typeof previewShape>;
+export const previewSchema = map({ v }, fields);
+export type Preview = SchemaType<typeof previewSchema>;
 
 export const PREVIEWS_KINDS = {
   /** Counts if it comes from the author of the file `of`. */

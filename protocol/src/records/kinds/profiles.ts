@@ -1,6 +1,6 @@
 // Names and pictures.
 
-import { array, bytesUpTo, map, oneOf, text } from '../../encoding/shape.ts';
+import { array, bytesUpTo, map, oneOf, text } from '../../encoding/schema.ts';
 import {
   ABILITIES_MAX,
   FULL_NAME_BYTES_MAX,

@@ -1,6 +1,6 @@
 // Reactions to messages.
 
-import { map, text } from '../../encoding/shape.ts';
+import { map, text } from '../../encoding/schema.ts';
 import { REACTION_BYTES_MAX } from '../../limits.ts';
 import { id, on, v } from './kind.ts';
 import { RESPONSE } from './meaning.ts';

@@ -1,6 +1,6 @@
 // Read receipts.
 
-import { array, bytes, map, tuple, uint } from '../../encoding/shape.ts';
+import { array, bytes, map, tuple, uint } from '../../encoding/schema.ts';
 import { SEEN_LOGS_MAX } from '../../limits.ts';
 import { id, v } from './kind.ts';
 import { BOOKKEEPING } from './meaning.ts';

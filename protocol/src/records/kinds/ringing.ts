@@ -1,6 +1,6 @@
 // Calls that ring. Each is stored as a text message, so it is delivered, counted, hidden and deleted like any message.
 
-import { map, oneOf, uint } from '../../encoding/shape.ts';
+import { map, oneOf, uint } from '../../encoding/schema.ts';
 import { CALL_SECONDS_MAX } from '../../limits.ts';
 import { id, v } from './kind.ts';
 import { RESPONSE } from './meaning.ts';

@@ -1,6 +1,6 @@
 // Messages for one member. Their content is in ../whisper.ts.
 
-import { bytes, bytesUpTo, map } from '../../encoding/shape.ts';
+import { bytes, bytesUpTo, map } from '../../encoding/schema.ts';
 import { RECORD_BODY_BYTES_MAX } from '../../limits.ts';
 import { WHISPER_SLOT_BYTES, WHISPER_SLOTS } from '../whisper.ts';
 import { v } from './kind.ts';

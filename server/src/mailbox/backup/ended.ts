@@ -7,7 +7,7 @@ import {
   ENDED_BYTES_MAX,
   ENDED_IDS_MAX,
   ENDED_PATH,
-  endedShape,
+  endedSchema,
 } from '../../node-messages/ended-backups.ts';
 import { mailboxToken } from '../../node-messages/mailbox-heartbeat.ts';
 import { CBOR_TYPE } from '../../push/signers.ts';
@@ -106,7 +106,7 @@ function askNodes({ nodes, secret }: Options, ids: readonly Bytes[], stopped: Ab
     });
     const body = await readShortBody(answer, ENDED_BYTES_MAX);
     if (answer.status === 403) throw new Refused(node);
-    const read = body && decodeKnownFields(body, endedShape, ENDED_BYTES_MAX);
+    const read = body && decodeKnownFields(body, endedSchema, ENDED_BYTES_MAX);
     if (!answer.ok || !read?.ok) throw new Error(`${node} has answered with ${answer.status}`);
     return new Set(read.value.ids.map(hex));
   };

@@ -6,14 +6,14 @@ import {
   decodeCbor,
   map,
   oneOf,
-  type Shape,
-  type ShapeType,
+  type Schema,
+  type SchemaType,
   uint,
 } from '@rockpool/protocol';
 import { BACKUP_REQUESTS } from '@rockpool/protocol/mailbox';
 import { OBJECT_BYTES_MAX, parseName } from './names.ts';
 
-export const stateShape = map(
+export const stateSchema = map(
   {},
   {
     switch: BACKUP_REQUESTS.switch.request,
@@ -22,14 +22,14 @@ export const stateShape = map(
     ended: oneOf(0, 1),
   },
 );
-export type State = ShapeType<typeof stateShape>;
-export const deletedShape = array(uint(), OBJECT_BYTES_MAX);
+export type State = SchemaType<typeof stateSchema>;
+export const deletedSchema = array(uint(), OBJECT_BYTES_MAX);
 
 /** The notes that 0.5.0 stored have no checksum, but only their shape. */
 export function isIntact(name: string, data: Uint8Array): boolean {
   const { facts, note, crc } = parseName(name) ?? {};
   if (facts) return facts.bytes === data.length && facts.crc === crc32(data);
   if (crc !== undefined) return crc === crc32(data);
-  const shape: Shape<unknown> = note === 'state' ? stateShape : deletedShape;
-  return note !== undefined && decodeCbor(data, shape, OBJECT_BYTES_MAX).ok;
+  const schema: Schema<unknown> = note === 'state' ? stateSchema : deletedSchema;
+  return note !== undefined && decodeCbor(data, schema, OBJECT_BYTES_MAX).ok;
 }

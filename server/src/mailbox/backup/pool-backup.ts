@@ -1,7 +1,7 @@
 // [BKP-2] to [BKP-5] The backup of one pool, with its index. A change reaches the index once it is durable. Changes must not overlap.
 
 import { crc32 } from 'node:zlib';
-import { decodeCbor, encodeCbor, type Shape } from '@rockpool/protocol';
+import { decodeCbor, encodeCbor, type Schema } from '@rockpool/protocol';
 import { BACKUP_PERSON_STREAMS_MAX, BACKUP_UNDO_MS } from '@rockpool/protocol/limits';
 import {
   type BackupAnswer,
@@ -22,7 +22,7 @@ import {
   ROOT,
   type StreamName,
 } from './names.ts';
-import { deletedShape, type State, stateShape } from './notes.ts';
+import { deletedSchema, type State, stateSchema } from './notes.ts';
 import type { Objects } from './objects.ts';
 import {
   type Charge,
@@ -86,7 +86,7 @@ export class PoolBackup {
   async load(): Promise<void> {
     const [order, newest] = [...this.#states].sort(([a], [b]) => a - b).at(-1) ?? [];
     this.#stateOrder = order;
-    if (newest) this.#state = (await this.#decode(newest, stateShape)) ?? {};
+    if (newest) this.#state = (await this.#decode(newest, stateSchema)) ?? {};
     // 0.5.0 stored an end in place of the owner's switch.
     const { switch: switched, ...others } = this.#state;
     if (switched?.on === 0 && hex(switched.setting) === hex(ENDED.setting))
@@ -94,7 +94,7 @@ export class PoolBackup {
     const deletable = this.#deletions.size > 0 ? this.#items() : [].values();
     const byOrder = new Map(deletable.map((item) => [item.order, item]));
     for (const [deletion, name] of this.#deletions) {
-      const orders = (await this.#decode(name, deletedShape)) ?? [];
+      const orders = (await this.#decode(name, deletedSchema)) ?? [];
       this.#mark(
         orders.flatMap((order) => byOrder.get(order) ?? []),
         deletion,
@@ -409,9 +409,9 @@ export class PoolBackup {
   }
 
   /** One that is damaged deletes and hides nothing. An owner's device sends the switch and the limit again. */
-  async #decode<T>(name: string, shape: Shape<T>): Promise<T | undefined> {
+  async #decode<T>(name: string, schema: Schema<T>): Promise<T | undefined> {
     const data = await this.#deps.objects.get(name);
-    const read = data && decodeCbor(data, shape, OBJECT_BYTES_MAX);
+    const read = data && decodeCbor(data, schema, OBJECT_BYTES_MAX);
     return read?.ok ? read.value : undefined;
   }
 

@@ -4,7 +4,7 @@ import { decodeKnownFields, encodeCbor } from '@rockpool/protocol';
 import type { Backups } from '../backup/backups.ts';
 import { parseName, ROOT } from '../backup/names.ts';
 import { Refusal } from '../refusal.ts';
-import { followShape } from './changes.ts';
+import { followSchema } from './changes.ts';
 import type { Feed } from './feed.ts';
 
 export interface PeerRequest {
@@ -28,7 +28,7 @@ export async function answerPeer(
 ): Promise<Uint8Array | undefined> {
   if (path === 'active') return undefined;
   if (path === 'follow') {
-    const request = decodeKnownFields(body ?? Buffer.of(), followShape, Infinity);
+    const request = decodeKnownFields(body ?? Buffer.of(), followSchema, Infinity);
     if (!request.ok) throw new Refusal('malformed');
     return encodeCbor(await feed.follow(request.value, whenGone));
   }

@@ -4,7 +4,7 @@
 import { decodeCbor } from '@rockpool/protocol';
 import type { Journal } from '../backup/journal.ts';
 import { OBJECT_BYTES_MAX, parseName, ROOT } from '../backup/names.ts';
-import { deletedShape, isIntact } from '../backup/notes.ts';
+import { deletedSchema, isIntact } from '../backup/notes.ts';
 import type { StoreOptions } from '../store.ts';
 import type { Clock } from './clock.ts';
 import type { Replica } from './replica.ts';
@@ -131,7 +131,7 @@ export class BackupCopy {
       // Reads the copies that 0.4.0 stored, which have no record of erasures. If the active mailbox has all the items but not their
       // deletion, an owner may have undone that.
       const isInDoubt = isDeletion(name) && replica.position.term === 0;
-      const deleted = isInDoubt ? decodeCbor(data, deletedShape, OBJECT_BYTES_MAX) : undefined;
+      const deleted = isInDoubt ? decodeCbor(data, deletedSchema, OBJECT_BYTES_MAX) : undefined;
       if (deleted?.ok && !deleted.value.some((order) => orders.has(order)))
         await objects.remove(name);
       else await transport.ask(`objects/${name}`, TIMEOUT_MS, data).catch(keep);

@@ -5,12 +5,12 @@ import {
   bytesUpTo,
   map,
   oneOf,
-  type ShapeType,
+  type SchemaType,
   text,
   uint,
   union,
 } from '@rockpool/protocol';
-import { positionShape } from '../../node-messages/mailbox-heartbeat.ts';
+import { positionSchema } from '../../node-messages/mailbox-heartbeat.ts';
 import { OBJECT_BYTES_MAX } from '../backup/names.ts';
 
 /** An answer ends with the change that passes this size, so that a slow link still shows progress in time. */
@@ -25,35 +25,35 @@ const flag = oneOf(0, 1);
 /** A change without `data` deletes its row, block or object. */
 const content = { data: bytesUpTo(OBJECT_BYTES_MAX) };
 
-const changeShape = union('type', {
+const changeSchema = union('type', {
   /** One batch of LevelDB. */
   rows: map(
     { type: oneOf('rows'), rows: array(map({ key }, content), Infinity) },
-    { position: positionShape },
+    { position: positionSchema },
   ),
   block: map({ type: oneOf('block'), id: uint() }, content),
   object: map({ type: oneOf('object'), name: text(1024) }, content),
 });
-export type Change = ShapeType<typeof changeShape>;
+export type Change = SchemaType<typeof changeSchema>;
 
 /** All keys that the standby has from `from` up to `to`, without that. */
-const pageShape = map({ from: key, to: key, keys });
-export type Page = ShapeType<typeof pageShape>;
+const pageSchema = map({ from: key, to: key, keys });
+export type Page = SchemaType<typeof pageSchema>;
 
 /** Each request of a session acknowledges the answer before it. One without `session` begins a new one. */
-export const followShape = map(
-  { id: text(36), term: uint(), position: positionShape, isWhole: flag },
+export const followSchema = map(
+  { id: text(36), term: uint(), position: positionSchema, isWhole: flag },
   /** `isComparing`: the standby has more to do, so the answer does not wait for a change. */
-  { session: uint(), page: pageShape, isComparing: oneOf(1) },
+  { session: uint(), page: pageSchema, isComparing: oneOf(1) },
 );
-export type Follow = ShapeType<typeof followShape>;
+export type Follow = SchemaType<typeof followSchema>;
 
-export const followAnswerShape = map(
+export const followAnswerSchema = map(
   {
     session: uint(),
-    changes: array(changeShape, Infinity),
+    changes: array(changeSchema, Infinity),
     /** That of a whole copy after these changes. */
-    position: positionShape,
+    position: positionSchema,
     hasMore: flag,
     isInStep: flag,
     /** Items and objects. */
@@ -66,16 +66,16 @@ export const followAnswerShape = map(
     compareAgain: oneOf(1),
   },
 );
-export type FollowAnswer = ShapeType<typeof followAnswerShape>;
+export type FollowAnswer = SchemaType<typeof followAnswerSchema>;
 
 /** A row, with the bytes of its item if they are read. */
-const storedRowShape = map({ key, payload: content.data }, content);
-export type StoredRow = ShapeType<typeof storedRowShape>;
+const storedRowSchema = map({ key, payload: content.data }, content);
+export type StoredRow = SchemaType<typeof storedRowSchema>;
 
 /** [STBY-9] A standby's surplus. What the answer does not name, the active mailbox has now. */
-export const offerShape = array(storedRowShape, KEYS_PER_PAGE);
-export const offerAnswerShape = map({ wanted: keys, unwanted: keys });
-export type OfferAnswer = ShapeType<typeof offerAnswerShape>;
+export const offerSchema = array(storedRowSchema, KEYS_PER_PAGE);
+export const offerAnswerSchema = map({ wanted: keys, unwanted: keys });
+export type OfferAnswer = SchemaType<typeof offerAnswerSchema>;
 
 export function bytesOfRow({ payload, data }: StoredRow): number {
   return 128 + payload.length + (data?.length ?? 0);

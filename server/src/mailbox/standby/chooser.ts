@@ -8,7 +8,7 @@ import {
   HEARTBEAT_PATH,
   type Heartbeat,
   type HeartbeatAnswer,
-  heartbeatShape,
+  heartbeatSchema,
   isMailboxToken,
 } from '../../node-messages/mailbox-heartbeat.ts';
 import { encodeNodeMessage, type MailboxMessage } from '../../node-messages/node-messages.ts';
@@ -118,7 +118,7 @@ export class MailboxChooser {
     acceptOnlyCbor(app);
     app.post<{ Body?: Buffer }>(HEARTBEAT_PATH, async ({ headers, body }, reply) => {
       if (!isMailboxToken(headers.authorization, secret)) return reply.code(403).send();
-      const beat = decodeKnownFields(body ?? Buffer.of(), heartbeatShape, Infinity);
+      const beat = decodeKnownFields(body ?? Buffer.of(), heartbeatSchema, Infinity);
       if (!beat.ok) return reply.code(422).send();
       const answer = await this.answer(beat.value);
       return answer ? sendCbor(reply, answer) : reply.code(503).send();

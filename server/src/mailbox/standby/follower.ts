@@ -12,7 +12,7 @@ import {
   type Change,
   FOLLOW_WAIT_MS,
   type FollowAnswer,
-  followAnswerShape,
+  followAnswerSchema,
   type Page,
 } from './changes.ts';
 import { type Clock, Waiters } from './clock.ts';
@@ -217,7 +217,7 @@ export class Follower {
     const asked = { id, term, position: replica.position, isWhole: Number(this.isWhole) };
     const more = { session, page, isComparing: this.isInDoubt ? 1 : undefined };
     const body = await transport.ask('follow', TIMEOUT_MS, encodeCbor({ ...asked, ...more }));
-    const read = decodeKnownFields(body ?? Buffer.of(), followAnswerShape, Infinity);
+    const read = decodeKnownFields(body ?? Buffer.of(), followAnswerSchema, Infinity);
     if (!read.ok) throw new Error('the answer of the active mailbox cannot be read');
     this.#answer = read.value;
     if (read.value.compareAgain) this.compareAgain();

@@ -2,7 +2,7 @@
 
 import { decodeKnownFields, encodeCbor } from '@rockpool/protocol';
 import { asBuffer } from '../rows.ts';
-import { ANSWER_BYTES, bytesOfRow, offerAnswerShape, type StoredRow } from './changes.ts';
+import { ANSWER_BYTES, bytesOfRow, offerAnswerSchema, type StoredRow } from './changes.ts';
 import type { Replica } from './replica.ts';
 import { type Transport, UnknownRequest } from './transport.ts';
 
@@ -39,7 +39,7 @@ async function offer({ transport, prune, progress }: Deps, rows: readonly Stored
     if (!(error instanceof UnknownRequest)) throw error;
     return encodeCbor({ wanted: [], unwanted: rows.map(({ key }) => key) });
   });
-  const answer = decodeKnownFields(body ?? Buffer.of(), offerAnswerShape, Infinity);
+  const answer = decodeKnownFields(body ?? Buffer.of(), offerAnswerSchema, Infinity);
   if (!answer.ok) throw new Error('the answer of the active mailbox cannot be read');
   await prune(answer.value.unwanted);
   await progress();

@@ -8,28 +8,28 @@ import {
   encodeCbor,
   map,
   oneOf,
-  type ShapeType,
+  type SchemaType,
   text,
   uint,
 } from '@rockpool/protocol';
-import { choiceShape, TERMS, termAfter } from '../../node-messages/mailbox-heartbeat.ts';
+import { choiceSchema, TERMS, termAfter } from '../../node-messages/mailbox-heartbeat.ts';
 import { replaceFile } from '../../replace-file.ts';
 import { databaseIn } from '../open-store.ts';
 
 const FILE = 'standby.json';
 /** `copiedMs` and `joinedMs` are there once nodes that choose have answered. */
-const shape = map(
+const schema = map(
   { v: oneOf(1), id: text(36) },
-  { choice: choiceShape, copiedMs: uint(), joinedMs: uint() },
+  { choice: choiceSchema, copiedMs: uint(), joinedMs: uint() },
 );
-export type RoleFile = ShapeType<typeof shape>;
+export type RoleFile = SchemaType<typeof schema>;
 
 /** To be called before the store is opened: a store without this file has served alone. */
 export function openRoleFile(dataDir: string, address: string): RoleFile {
   const path = join(dataDir, FILE);
   if (existsSync(path)) {
     const stored = encodeCbor(JSON.parse(readFileSync(path, 'utf8')));
-    const read = decodeKnownFields(stored, shape, Infinity);
+    const read = decodeKnownFields(stored, schema, Infinity);
     if (!read.ok) throw new Error(`${FILE} is damaged, or a newer version wrote it`);
     return read.value;
   }

@@ -9,7 +9,7 @@ import {
   type Heartbeat,
   type HeartbeatAnswer,
   type Holders,
-  heartbeatAnswerShape,
+  heartbeatAnswerSchema,
   newerChoice,
 } from '../../node-messages/mailbox-heartbeat.ts';
 import type { MailboxHealth } from '../../observability/service-health.ts';
@@ -18,7 +18,7 @@ import { Refusal } from '../refusal.ts';
 import type { StoreOptions } from '../store.ts';
 import type { StoreKeeper } from '../store-keeper.ts';
 import { answerPeer, type PeerRequest } from './answer-peer.ts';
-import { offerShape } from './changes.ts';
+import { offerSchema } from './changes.ts';
 import { type Clock, Waiters } from './clock.ts';
 import { Feed } from './feed.ts';
 import { Follower } from './follower.ts';
@@ -142,7 +142,7 @@ export class Role<L extends Transport> {
     const feed = this.#feed;
     if (this.target !== 'here' || !feed) throw new Refusal('noActive');
     if (request.path === 'mail') {
-      const rows = decodeKnownFields(request.body ?? Buffer.of(), offerShape, Infinity);
+      const rows = decodeKnownFields(request.body ?? Buffer.of(), offerSchema, Infinity);
       if (!rows.ok) throw new Refusal('malformed');
       return encodeCbor(await keeper.adopt(rows.value));
     }
@@ -296,7 +296,7 @@ export class Role<L extends Transport> {
     const body = await this.#askNodes(beat).catch((error) =>
       Promise.any(this.#others.map(askPeer)).catch(() => Promise.reject(error)),
     );
-    const read = body && decodeKnownFields(body, heartbeatAnswerShape, HEARTBEAT_ANSWER_BYTES_MAX);
+    const read = body && decodeKnownFields(body, heartbeatAnswerSchema, HEARTBEAT_ANSWER_BYTES_MAX);
     if (!read?.ok) throw new Error('the answer to a heartbeat cannot be read');
     return read.value;
   }

@@ -11,7 +11,7 @@ import { ASK_TIMEOUT_MS, Role } from '../../../src/mailbox/standby/role.ts';
 import type { RoleFile } from '../../../src/mailbox/standby/role-file.ts';
 import { PortClosed, type Transport } from '../../../src/mailbox/standby/transport.ts';
 import { Store } from '../../../src/mailbox/store.ts';
-import { heartbeatShape } from '../../../src/node-messages/mailbox-heartbeat.ts';
+import { heartbeatSchema } from '../../../src/node-messages/mailbox-heartbeat.ts';
 import type { MailboxHealth } from '../../../src/observability/service-health.ts';
 import { MemoryDisk, Stored } from './memory-disk.ts';
 import { Node, type Nodes } from './nodes.ts';
@@ -165,7 +165,7 @@ export class Machine {
   }
 
   #askNode(process: Process, bytes: Uint8Array): Promise<Uint8Array> {
-    const beat = decodeKnownFields(bytes, heartbeatShape, Infinity);
+    const beat = decodeKnownFields(bytes, heartbeatSchema, Infinity);
     return new Promise((resolve, reject) => {
       const refuse = () => reject(new Error('the node is not ready'));
       const { node } = this;

@@ -5,7 +5,7 @@ import type { StorePort } from '../ports.ts';
 import { rowKeys } from './row-keys.ts';
 import type { RowWriter } from './row-writer.ts';
 
-const settingsShape = map({ v: oneOf(1), hidesAddress: oneOf(0, 1) });
+const settingsSchema = map({ v: oneOf(1), hidesAddress: oneOf(0, 1) });
 const SETTINGS_BYTES_MAX = 256;
 
 export interface DeviceSettings {
@@ -17,7 +17,7 @@ export interface DeviceSettings {
 export async function loadDeviceSettings(store: StorePort): Promise<DeviceSettings> {
   const row = await store.get(rowKeys.settings);
   if (row === undefined) return { hidesAddress: false };
-  const decoded = decodeCbor(row, settingsShape, SETTINGS_BYTES_MAX);
+  const decoded = decodeCbor(row, settingsSchema, SETTINGS_BYTES_MAX);
   return { hidesAddress: !decoded.ok || decoded.value.hidesAddress === 1 };
 }
 

@@ -27,7 +27,7 @@ export interface FileSettings {
 
 const POOLS_MAX = 1024;
 const ROW_BYTES_MAX = 128 * 1024;
-const rowShape = map({
+const rowSchema = map({
   v: oneOf(1),
   cacheBytes: uint(),
   askAboveBytes: uint(),
@@ -71,7 +71,7 @@ export class StoredFileSettings {
     const keys = [rowKeys.fileSettings, rowKeys.fileCacheFull];
     const [row, full] = await Promise.all(keys.map((key) => store.get(key)));
     this.isFull = full !== undefined;
-    const decoded = row && decodeCbor(row, rowShape, ROW_BYTES_MAX);
+    const decoded = row && decodeCbor(row, rowSchema, ROW_BYTES_MAX);
     if (!decoded?.ok) return;
     const { v: _, pools, ...limits } = decoded.value;
     this.current = { ...limits, askAboveBytesByPool: Object.fromEntries(pools) };
@@ -82,7 +82,7 @@ export class StoredFileSettings {
     const settings = { ...this.current, ...changes };
     const { askAboveBytesByPool, ...limits } = settings;
     const row = { v: 1, ...limits, pools: Object.entries(askAboveBytesByPool) };
-    if (rowShape(row) !== undefined) return false;
+    if (rowSchema(row) !== undefined) return false;
     await this.#deps.writer.put(rowKeys.fileSettings, encodeCbor(row));
     this.current = settings;
     return true;

@@ -8,7 +8,7 @@ import type { RowWriter } from '../../base/store/row-writer.ts';
 import { FILES_READ_AT_START_MAX } from '../limits.ts';
 
 const ROW_BYTES_MAX = 128;
-const rowShape = map({ v: oneOf(1), files: uint(), bytes: uint(), spare: uint() });
+const rowSchema = map({ v: oneOf(1), files: uint(), bytes: uint(), spare: uint() });
 
 /** `spare` counts the files that the cache has left to other devices. */
 export type Totals = Readonly<Record<'files' | 'bytes' | 'spare', number>>;
@@ -31,7 +31,7 @@ export class FileTotals {
   /** Resolves with whether there are too many files to read them all. */
   async load(store: StorePort): Promise<boolean> {
     const bytes = await store.get(rowKeys.fileTotals);
-    const row = bytes && decodeCbor(bytes, rowShape, ROW_BYTES_MAX);
+    const row = bytes && decodeCbor(bytes, rowSchema, ROW_BYTES_MAX);
     if (row?.ok) this.unread = row.value;
     this.#hasRow = bytes !== undefined;
     return row?.ok === true;

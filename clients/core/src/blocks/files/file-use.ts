@@ -30,7 +30,7 @@ const REQUEST_FLAG = 'for:';
 const REQUEST_ID_DIGITS = 24;
 /** With `FLAGS`, they must fit into the row's list. */
 const REQUESTS_STORED_MAX = 8;
-const rowShape = map(
+const rowSchema = map(
   {
     v: oneOf(1),
     flags: array(text(32), 16),
@@ -125,7 +125,7 @@ export function encodeFileUse(use: FileUse): Bytes {
 
 /** Without a valid row, the file is not deleted by itself. */
 export function decodeFileUse(row: Bytes | undefined): FileUse {
-  const decoded = row && decodeCbor(row, rowShape, ROW_BYTES_MAX);
+  const decoded = row && decodeCbor(row, rowSchema, ROW_BYTES_MAX);
   if (!decoded?.ok) return { ...newFileUse(), isOlderThanCache: true };
   const { flags, usedMs, offeredMs = 0, offers } = decoded.value;
   const requests = new Set(flags.filter((flag) => flag.startsWith(REQUEST_FLAG)));

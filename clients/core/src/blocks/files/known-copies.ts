@@ -20,7 +20,7 @@ import { COPIES_KNOWN_MAX, COPY_RENEWED_MS, COPY_TRUSTED_MS } from '../limits.ts
 import type { FileStores, SharedFile } from './shared-file.ts';
 
 const ROW_BYTES_MAX = 4096;
-const rowShape = map({ v: oneOf(1), copies: array(tuple(bytes(32), uint()), COPIES_KNOWN_MAX) });
+const rowSchema = map({ v: oneOf(1), copies: array(tuple(bytes(32), uint()), COPIES_KNOWN_MAX) });
 
 export class KnownCopies {
   readonly #stores: Pick<FileStores, 'store' | 'writer'>;
@@ -39,7 +39,7 @@ export class KnownCopies {
     const complete = new Set(files.flatMap(({ id, complete }) => (complete ? id : [])));
     for (const [key, row] of rows) {
       const id = key.slice(prefix.length);
-      const decoded = decodeCbor(row, rowShape, ROW_BYTES_MAX);
+      const decoded = decodeCbor(row, rowSchema, ROW_BYTES_MAX);
       if (decoded.ok && complete.has(id))
         this.#confirmedMs.set(id, new Map(decoded.value.copies.map(([it, ms]) => [toHex(it), ms])));
       else this.#stores.writer.putUnawaited(key, undefined);

@@ -35,7 +35,7 @@ import { type ProofVerifier, proofVerifier } from './proof-verifier.ts';
 const USERS_STORED_MAX = 32;
 const POOLS_STORED_MAX = 64;
 const flag = oneOf(0, 1);
-const rowShape = map({
+const rowSchema = map({
   v: oneOf(1),
   size: uint(FILE_BYTES_MAX),
   blob: text(64),
@@ -301,7 +301,7 @@ export class SharedFile {
     stores: FileStores,
     hasContent: (blob: string) => Promise<boolean>,
   ): Promise<SharedFile | undefined> {
-    const decoded = decodeCbor(row, rowShape, ROW_BYTES_MAX);
+    const decoded = decodeCbor(row, rowSchema, ROW_BYTES_MAX);
     const [root = ''] = key.slice(rowKeys.files.length).split('/');
     const hash = fromHex(root);
     if (!decoded.ok || hash === undefined) return undefined;

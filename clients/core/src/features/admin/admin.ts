@@ -20,13 +20,13 @@ import type { AdminAnswer, admin } from './api.ts';
 
 const LABELS = 'label';
 const ACCOUNT_ID = /^[0-9a-f]{16}$/;
-const labelShape = map({ v: oneOf(1), label: text(ACCOUNT_LABEL_BYTES_MAX) });
+const labelSchema = map({ v: oneOf(1), label: text(ACCOUNT_LABEL_BYTES_MAX) });
 
 export function start(engine: FeatureContext, { values }: SignIn): DevicePluginOf<typeof admin> {
   let shown: Pick<Me, 'accountLabels'> | undefined;
   const read = () => {
     const labels = values.keys(LABELS).flatMap((id) => {
-      const value = values.get(LABELS, id, labelShape);
+      const value = values.get(LABELS, id, labelSchema);
       return value ? [[id, value.label] as const] : [];
     });
     return labels.length === 0 ? {} : { accountLabels: Object.fromEntries(labels) };
@@ -37,7 +37,7 @@ export function start(engine: FeatureContext, { values }: SignIn): DevicePluginO
       accountNames: async () => succeeded(accountNames(engine)),
       labelAccount: async (id, typed) => {
         const value = { v: 1, label: toCleanLine(typed) };
-        if (!ACCOUNT_ID.test(id) || labelShape(value) !== undefined) return failed('ACTION_INPUT');
+        if (!ACCOUNT_ID.test(id) || labelSchema(value) !== undefined) return failed('ACTION_INPUT');
         await values.set(LABELS, id, value.label === '' ? undefined : value);
         return succeeded();
       },

@@ -6,14 +6,14 @@ import {
   equalBytes,
   map,
   oneOf,
-  type ShapeType,
+  type SchemaType,
   toHex,
   uint,
 } from '@rockpool/protocol';
 import {
   type AppPass,
   appPassId,
-  appPassShape,
+  appPassSchema,
   PROGRAM_ORIGIN,
   validateAppPass,
 } from '@rockpool/protocol/app';
@@ -28,8 +28,8 @@ import { type AppPassView, failed } from './api.ts';
 import { APP_END_RETRY_MS } from './limits.ts';
 
 const ROW_BYTES_MAX = 2048;
-const rowShape = map({ v: oneOf(1), pass: appPassShape, ms: uint(), isEnding: oneOf(0, 1) });
-type Row = ShapeType<typeof rowShape>;
+const rowSchema = map({ v: oneOf(1), pass: appPassSchema, ms: uint(), isEnding: oneOf(0, 1) });
+type Row = SchemaType<typeof rowSchema>;
 
 export class KeptPasses {
   readonly #engine: FeatureContext;
@@ -47,7 +47,7 @@ export class KeptPasses {
   async load(): Promise<void> {
     const { platform } = this.#engine;
     for (const [key, row] of await platform.store.list(this.#prefix)) {
-      const read = decodeCbor(row, rowShape, ROW_BYTES_MAX);
+      const read = decodeCbor(row, rowSchema, ROW_BYTES_MAX);
       if (read.ok) this.#rows.set(key.slice(this.#prefix.length), read.value);
       else logOf(platform, 'apps').error('A stored app pass is damaged.', read.code);
     }

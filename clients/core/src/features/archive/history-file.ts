@@ -10,11 +10,11 @@ import {
   map,
   oneOf,
   RECORDS_PER_FRAME_MAX,
-  refShape,
-  type ShapeType,
-  storedChainEntryShape,
+  refSchema,
+  type SchemaType,
+  storedChainEntrySchema,
   union,
-  wireRecordShape,
+  wireRecordSchema,
 } from '@rockpool/protocol';
 import type { ArchiveReader } from './api.ts';
 
@@ -23,21 +23,21 @@ export const PART_ITEMS_MAX = RECORDS_PER_FRAME_MAX;
 const PART_BYTES_MAX = 4 * 1024 * 1024;
 const LENGTH_BYTES = 4;
 
-const partShape = union('kind', {
-  pool: map({ kind: oneOf('pool'), v: oneOf(1), pool: refShape }),
+const partSchema = union('kind', {
+  pool: map({ kind: oneOf('pool'), v: oneOf(1), pool: refSchema }),
   links: map({
     kind: oneOf('links'),
     chain: oneOf('user', 'pool'),
-    ref: refShape,
-    links: array(storedChainEntryShape, PART_ITEMS_MAX, 1),
+    ref: refSchema,
+    links: array(storedChainEntrySchema, PART_ITEMS_MAX, 1),
   }),
   records: map({
     kind: oneOf('records'),
-    records: array(wireRecordShape, PART_ITEMS_MAX, 1),
+    records: array(wireRecordSchema, PART_ITEMS_MAX, 1),
   }),
   end: map({ kind: oneOf('end') }),
 });
-export type HistoryPart = ShapeType<typeof partShape>;
+export type HistoryPart = SchemaType<typeof partSchema>;
 
 export function encodePart(part: HistoryPart): Bytes {
   const body = encodeCbor(part);
@@ -56,6 +56,6 @@ export async function readPart(
   const length = new DataView(head.buffer, head.byteOffset).getUint32(0);
   if (length > PART_BYTES_MAX) return undefined;
   const body = await read(length);
-  const decoded = body.length < length ? undefined : decodeCbor(body, partShape, PART_BYTES_MAX);
+  const decoded = body.length < length ? undefined : decodeCbor(body, partSchema, PART_BYTES_MAX);
   return decoded?.ok ? decoded.value : decoded?.isNewer && { kind: 'newer' };
 }

@@ -1,6 +1,6 @@
 // Events and series, to whose dates the members answer yes, maybe or no. Everybody sees the answers.
 
-import { map, oneOf, type Shape, uint } from '@rockpool/protocol';
+import { map, oneOf, type Schema, uint } from '@rockpool/protocol';
 import { failuresOf } from '../../base/result.ts';
 import type { Acted } from '../../engine/feature.ts';
 import { forPrograms, inPool } from '../../engine/feature.ts';
@@ -145,8 +145,8 @@ declare module '../../base/errors.ts' {
 
 export const failed = failuresOf(ERRORS);
 
-function optional<T>(shape: Shape<T>): Shape<T | undefined> {
-  return (value) => (value === undefined ? undefined : shape(value));
+function optional<T>(schema: Schema<T>): Schema<T | undefined> {
+  return (value) => (value === undefined ? undefined : schema(value));
 }
 
 const text = optional(anyText);

@@ -24,7 +24,7 @@ import { failed } from './api.ts';
 import { ANONYMOUS_SESSIONS_MAX, FILE_LINK_LIFE_MAX_MS, FILE_LINKS_MAX } from './limits.ts';
 import { LinkKey } from './link-key.ts';
 import { ServedSession } from './served-session.ts';
-import { type FileLinkValue, linkShape, type SharedLinks } from './shared-links.ts';
+import { type FileLinkValue, linkSchema, type SharedLinks } from './shared-links.ts';
 
 const ROW_BYTES_MAX = 2048;
 /** Signals that wait to be opened. Anybody can send them. */
@@ -59,7 +59,7 @@ export class ServedLinks {
 
   async load(): Promise<void> {
     for (const [, row] of await this.#engine.platform.store.list(this.#prefix)) {
-      const decoded = decodeCbor(row, linkShape, ROW_BYTES_MAX);
+      const decoded = decodeCbor(row, linkSchema, ROW_BYTES_MAX);
       if (decoded.ok) this.#links.set(decoded.value.id, decoded.value);
     }
   }

@@ -6,7 +6,7 @@ import {
   FILE_NAME_BYTES_MAX,
   map,
   oneOf,
-  type ShapeType,
+  type SchemaType,
   text,
   uint,
 } from '@rockpool/protocol';
@@ -31,12 +31,12 @@ const FIELDS = {
   once: oneOf(0, 1),
   downloads: uint(),
 };
-export const linkShape = map(FIELDS);
-const sharedShape = map({ ...FIELDS, device: text(64) }, { offeredMs: uint() });
+export const linkSchema = map(FIELDS);
+const sharedSchema = map({ ...FIELDS, device: text(64) }, { offeredMs: uint() });
 
-export type FileLinkValue = ShapeType<typeof linkShape>;
+export type FileLinkValue = SchemaType<typeof linkSchema>;
 /** A link together with the id (hex) of the device that made it. Only that device serves its file. `offeredMs` is for devices that lack the offer. */
-export type SharedLink = ShapeType<typeof sharedShape>;
+export type SharedLink = SchemaType<typeof sharedSchema>;
 
 export class SharedLinks {
   readonly #values: SharedValues;
@@ -51,7 +51,7 @@ export class SharedLinks {
   }
 
   get(id: Id): SharedLink | undefined {
-    return this.#values.get(LINKS_SECTION, id, sharedShape);
+    return this.#values.get(LINKS_SECTION, id, sharedSchema);
   }
 
   /** Also true of a link that has ended. */

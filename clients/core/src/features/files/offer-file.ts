@@ -8,7 +8,7 @@ import {
   toCleanLine,
   utf8,
 } from '@rockpool/protocol';
-import { type Preview, previewShape } from '@rockpool/protocol/conversation';
+import { type Preview, previewSchema } from '@rockpool/protocol/conversation';
 import { logOf } from '../../base/log.ts';
 import type { ActionResult } from '../../base/result.ts';
 import { succeeded } from '../../base/result.ts';
@@ -50,7 +50,7 @@ export async function offerFile(
   if (earlier !== undefined) return succeeded({ entryId: earlier, isEarlier: true });
   if ((source.size ?? 0) > FILE_BYTES_MAX) return failed('FILE_TOO_LARGE');
   const preview = previewToSend(openPool, options.preview, options.album);
-  if (preview && previewShape(preview) !== undefined) return failed('PROTOCOL_MALFORMED');
+  if (preview && previewSchema(preview) !== undefined) return failed('PROTOCOL_MALFORMED');
   const write = await prepareMessage(
     openPool,
     { whisperTo: undefined, ...options },

@@ -32,7 +32,7 @@ const KEY_DIGITS = 16;
 const id = text(128);
 const PEOPLE_MAX = 3;
 const SAVED_AS_BYTES_MAX = 1024;
-const transferShape = map(
+const transferSchema = map(
   {
     direction: oneOf('sent', 'received'),
     name: text(FILE_NAME_BYTES_MAX),
@@ -81,7 +81,7 @@ export class OwnTransfers {
   /** Another device has added transfers, whose files may be deleted already. Only their rooms can tell. */
   onReceived(keys: readonly string[]): void {
     for (const key of keys)
-      this.#engine.sleep.outdate(this.#values.get('transfer', key, transferShape)?.poolId ?? '');
+      this.#engine.sleep.outdate(this.#values.get('transfer', key, transferSchema)?.poolId ?? '');
     this.forgetting.request();
   }
 
@@ -161,7 +161,7 @@ export function trackTransfer(
   return values.raise('transfer', key, Math.max(offeredMs, values.version('transfer', key) + 1), {
     direction: 'received',
     ...place,
-    ...values.get('transfer', key, transferShape),
+    ...values.get('transfer', key, transferSchema),
     ...facts,
     entryId,
     name: folder?.name ?? name,
@@ -181,7 +181,7 @@ async function forgetTransfers(
 ): Promise<void> {
   const deleted: string[] = [];
   for (const key of values.keys('transfer')) {
-    const transfer = values.get('transfer', key, transferShape);
+    const transfer = values.get('transfer', key, transferSchema);
     const offeredMs = values.version('transfer', key);
     if (transfer !== undefined && (await isDeleted(transfer, offeredMs))) deleted.push(key);
   }
@@ -194,6 +194,6 @@ async function forgetTransfers(
 function transfersOf(values: SharedValues): readonly Transfer[] {
   return values
     .keys('transfer')
-    .flatMap((key) => values.get('transfer', key, transferShape) ?? [])
+    .flatMap((key) => values.get('transfer', key, transferSchema) ?? [])
     .sort((a, b) => b.timeMs - a.timeMs);
 }

@@ -4,7 +4,7 @@ import { decodeCbor, encodeCbor, map, oneOf, uint } from '@rockpool/protocol';
 import { rowKeys } from '../../base/store/row-keys.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 
-const shape = map({ v: oneOf(1), sinceMs: uint() });
+const schema = map({ v: oneOf(1), sinceMs: uint() });
 const ROW_BYTES_MAX = 64;
 
 export class DueRow {
@@ -24,7 +24,7 @@ export class DueRow {
   /** The time from which this device's messages may lack their pushes. Undefined if none does. */
   async load(): Promise<number | undefined> {
     const row = await this.#engine.platform.store.get(this.#key);
-    const read = row && decodeCbor(row, shape, ROW_BYTES_MAX);
+    const read = row && decodeCbor(row, schema, ROW_BYTES_MAX);
     this.#isStored ||= read?.ok === true;
     return read?.ok ? read.value.sinceMs : undefined;
   }

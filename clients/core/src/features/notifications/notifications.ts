@@ -1,4 +1,4 @@
-import { notifyLevelShape, pushAddressShape, quietHoursShape } from '@rockpool/protocol/push';
+import { notifyLevelSchema, pushAddressSchema, quietHoursSchema } from '@rockpool/protocol/push';
 import { logOf } from '../../base/log.ts';
 import { failed, succeeded } from '../../base/result.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
@@ -57,7 +57,7 @@ export function start(
   return {
     actions: {
       setQuietHours: async (hours) => {
-        if (hours !== undefined && quietHoursShape(hours)) return failed('PROTOCOL_MALFORMED');
+        if (hours !== undefined && quietHoursSchema(hours)) return failed('PROTOCOL_MALFORMED');
         await values.set('quiet', 'hours', hours);
         return succeeded();
       },
@@ -139,7 +139,7 @@ function poolPlugin(
     ...(openPool.isOwn && { aggregator: OWN_POOL_MARKER }),
     actions: {
       setNotifyLevel: async (level) => {
-        if (level !== undefined && notifyLevelShape(level)) return failed('PROTOCOL_MALFORMED');
+        if (level !== undefined && notifyLevelSchema(level)) return failed('PROTOCOL_MALFORMED');
         await values.set('notify', openPool.id, level);
         return succeeded();
       },
@@ -193,5 +193,5 @@ function poolPlugin(
 
 function isValid({ endpoint, zone, key, auth }: BrowserSubscription): boolean {
   const hasKeys = key.length === 65 && auth.length === 16;
-  return hasKeys && pushAddressShape({ endpoint, zone }) === undefined;
+  return hasKeys && pushAddressSchema({ endpoint, zone }) === undefined;
 }

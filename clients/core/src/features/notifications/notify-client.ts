@@ -4,8 +4,8 @@ import { type Bytes, decodeKnownFields, encodeCbor, type Ref } from '@rockpool/p
 import {
   NOTIFY_PATH,
   type NotifyRequest,
-  notifyAnswerShape,
-  notifyKeysShape,
+  notifyAnswerSchema,
+  notifyKeysSchema,
   notifySignInput,
 } from '@rockpool/protocol/push';
 import type { FeatureContext } from '../../engine/context.ts';
@@ -40,7 +40,7 @@ export class NotifyClient {
 
   async #askKeys(): Promise<ServerKeys | undefined> {
     const answer = await this.#engine.platform.sockets.request?.(NOTIFY_PATH);
-    const keys = answer && decodeKnownFields(answer, notifyKeysShape, NOTIFY_ANSWER_BYTES_MAX);
+    const keys = answer && decodeKnownFields(answer, notifyKeysSchema, NOTIFY_ANSWER_BYTES_MAX);
     if (keys?.ok) return keys.value;
     this.#keys = undefined;
     return undefined;
@@ -90,7 +90,7 @@ export class NotifyClient {
   async #postTo(node: string | undefined, body: Bytes) {
     const prefix = node === undefined ? '' : `/n/${encodeURIComponent(node)}`;
     const bytes = await this.#engine.platform.sockets.request?.(prefix + NOTIFY_PATH, body);
-    const answer = bytes && decodeKnownFields(bytes, notifyAnswerShape, NOTIFY_ANSWER_BYTES_MAX);
+    const answer = bytes && decodeKnownFields(bytes, notifyAnswerSchema, NOTIFY_ANSWER_BYTES_MAX);
     return answer?.ok ? answer.value : undefined;
   }
 }

@@ -5,9 +5,9 @@ import type { SecondBodies } from '@rockpool/protocol';
 import { equalBytes, toHex } from '@rockpool/protocol';
 import {
   type NotifyLevel,
-  notifyLevelShape,
+  notifyLevelSchema,
   type QuietHours,
-  quietHoursShape,
+  quietHoursSchema,
 } from '@rockpool/protocol/push';
 import type { SharedValues } from '../../identity/values/shared-values.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
@@ -55,12 +55,12 @@ export function newestWishes(record: PushRecord, all: readonly PushRecord[]): Pu
 }
 
 export function quietHoursOf(values: SharedValues): QuietHours | undefined {
-  return values.get('quiet', 'hours', quietHoursShape);
+  return values.get('quiet', 'hours', quietHoursSchema);
 }
 
 /** Undefined unless the person has chosen one. */
 export function notifyLevelOf({ values, id }: OpenPool): NotifyLevel | undefined {
-  return values.shared.get('notify', id, notifyLevelShape);
+  return values.shared.get('notify', id, notifyLevelSchema);
 }
 
 /** The newest version among the wishes that the person has made in this very pool. */

@@ -1,7 +1,7 @@
 // The unsent text of one pool, which the person's devices share. A draft travels only between those, and its message
 // through any member. So a device may have the message, and not yet know that the draft has ended.
 
-import type { ShapeType } from '@rockpool/protocol';
+import type { SchemaType } from '@rockpool/protocol';
 import { lines, MESSAGE_TEXT_BYTES_MAX, map, text, uint, utf8 } from '@rockpool/protocol';
 import { failed, succeeded } from '../../base/result.ts';
 import { cleanLines } from '../../base/text/clean-text.ts';
@@ -15,11 +15,11 @@ type PoolForDrafts = Pick<OpenPool, 'values' | 'id' | 'deviceId'>;
 
 const ENTRY_ID_BYTES_MAX = 200;
 /** `after`: the version of the newest draft of another device that `device` knew. */
-const draftShape = map({ text: lines(MESSAGE_TEXT_BYTES_MAX), device: text(64), after: uint() });
+const draftSchema = map({ text: lines(MESSAGE_TEXT_BYTES_MAX), device: text(64), after: uint() });
 /** `draft`: the version of the draft that answers the entry `to`. */
-const replyShape = map({ to: text(ENTRY_ID_BYTES_MAX), draft: uint() });
+const replySchema = map({ to: text(ENTRY_ID_BYTES_MAX), draft: uint() });
 
-type Draft = ShapeType<typeof draftShape> & { readonly version: number };
+type Draft = SchemaType<typeof draftSchema> & { readonly version: number };
 
 export class Drafts {
   readonly #values: SharedValues;
@@ -50,7 +50,7 @@ export class Drafts {
   view(entries: readonly Entry[]): Pick<PoolView, 'draft' | 'draftReplyTo'> {
     const draft = this.#read();
     if (!draft?.text || wasSent(draft.text, draft.version, entries)) return {};
-    const reply = this.#values.get('draft', `${this.#pool}.reply`, replyShape);
+    const reply = this.#values.get('draft', `${this.#pool}.reply`, replySchema);
     // A stored reply may belong to an earlier text, because early releases stored a draft without one.
     const isOfDraft = reply !== undefined && reply.draft === draft.version;
     return { draft: draft.text, ...(isOfDraft && { draftReplyTo: reply.to }) };
@@ -97,7 +97,7 @@ export class Drafts {
   }
 
   #read(): Draft | undefined {
-    const draft = this.#values.get('draft', this.#pool, draftShape);
+    const draft = this.#values.get('draft', this.#pool, draftSchema);
     return draft && { ...draft, version: this.#values.version('draft', this.#pool) };
   }
 }

@@ -11,7 +11,7 @@ import type { FirstSync } from './api.ts';
 const POOLS_DONE_MAX = 1024;
 const ROW_BYTES_MAX = 128 * 1024;
 /** The row exists while the first sync runs. `done`: the pools (hex) that have caught up, also the person's own. */
-const rowShape = map({ v: oneOf(1), done: array(text(64), POOLS_DONE_MAX) });
+const rowSchema = map({ v: oneOf(1), done: array(text(64), POOLS_DONE_MAX) });
 /** In `done`: the backup has opened. Only the run that opened it is told so. */
 const RESTORED = 'restored';
 
@@ -62,7 +62,7 @@ export class FirstSyncState {
 
   async load(): Promise<void> {
     const row = await this.#deps.platform.store.get(this.#key);
-    const decoded = row && decodeCbor(row, rowShape, ROW_BYTES_MAX);
+    const decoded = row && decodeCbor(row, rowSchema, ROW_BYTES_MAX);
     this.#isRunning = decoded?.ok === true;
     if (decoded?.ok) this.#done = new Set(decoded.value.done);
   }

@@ -24,7 +24,7 @@ import { LAST_SEEN_INTERVAL_MS, WRITER_SEEN_STEP_MS } from './limits.ts';
 import { saveDraft } from './own-pool.ts';
 import { ValueSync } from './value-sync.ts';
 
-const timeShape = uint();
+const timeSchema = uint();
 
 export function start(engine: FeatureContext, signIn: SignIn): DevicePluginOf<typeof ownDevices> {
   return new OwnDevices(engine, signIn);
@@ -83,7 +83,7 @@ class OwnDevices implements DevicePluginOf<typeof ownDevices> {
   }
 
   #withLastSeen(device: OwnDeviceView): OwnDeviceView {
-    const lastSeenMs = this.#values.get('seen', device.deviceId, timeShape);
+    const lastSeenMs = this.#values.get('seen', device.deviceId, timeSchema);
     return device.online || lastSeenMs === undefined ? device : { ...device, lastSeenMs };
   }
 

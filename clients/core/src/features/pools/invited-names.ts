@@ -17,7 +17,7 @@ import { namesOfInvite } from '../../identity/arrival.ts';
 import type { InviteNames } from '../../view/client.ts';
 
 const ROW_BYTES_MAX = 256;
-const rowShape = map(
+const rowSchema = map(
   { v: oneOf(1) },
   { pool: text(POOL_NAME_BYTES_MAX), by: text(DISPLAY_NAME_BYTES_MAX) },
 );
@@ -42,7 +42,7 @@ class InvitedNames {
   /** A row that is damaged or newer counts as absent: the pool then says that its name is not known. */
   async load(): Promise<void> {
     for (const [key, row] of await this.#engine.platform.store.list(rowKeys.invitedAs)) {
-      const decoded = decodeCbor(row, rowShape, ROW_BYTES_MAX);
+      const decoded = decodeCbor(row, rowSchema, ROW_BYTES_MAX);
       if (!decoded.ok) continue;
       const { v: _, ...names } = decoded.value;
       this.#byPool.set(key.slice(rowKeys.invitedAs.length), names);

@@ -31,7 +31,7 @@ declare module '../../pool/sleep/summary.ts' {
 
 /** The section of the shared values with the pools in which the person has declined a second owner. */
 const SOLE = 'sole';
-const soleShape = oneOf(1);
+const soleSchema = oneOf(1);
 
 export function start(engine: FeatureContext, { values }: SignIn): DevicePluginOf<typeof pools> {
   const notices = new RemovalNotices(values, (cause) =>
@@ -75,7 +75,7 @@ export function start(engine: FeatureContext, { values }: SignIn): DevicePluginO
       const asksForOwner = () =>
         openPool.isOwner &&
         openPool.members.all().size >= SECOND_OWNER_FROM_MEMBERS &&
-        values.get(SOLE, openPool.id, soleShape) === undefined &&
+        values.get(SOLE, openPool.id, soleSchema) === undefined &&
         isOnlyOwner(engine, openPool, openPool.userId);
       return {
         summary: () => ({ memos: { pools: { hasLeft: left.has(openPool.id) } } }),

@@ -8,7 +8,7 @@ import type { RemovalNotice } from './api.ts';
 
 const SECTION = 'removed';
 const name = text(2 * FULL_NAME_BYTES_MAX);
-const noticeShape = map({ pool: name, by: name, timeMs: uint() });
+const noticeSchema = map({ pool: name, by: name, timeMs: uint() });
 
 export class RemovalNotices {
   readonly #values: SharedValues;
@@ -21,7 +21,7 @@ export class RemovalNotices {
 
   all(): readonly RemovalNotice[] {
     return this.#values.keys(SECTION).flatMap((poolId) => {
-      const notice = this.#values.get(SECTION, poolId, noticeShape);
+      const notice = this.#values.get(SECTION, poolId, noticeSchema);
       return notice === undefined ? [] : { poolId, ...notice };
     });
   }
@@ -32,7 +32,7 @@ export class RemovalNotices {
   }
 
   dismiss(poolId: Id): void {
-    if (this.#values.get(SECTION, poolId, noticeShape) === undefined) return;
+    if (this.#values.get(SECTION, poolId, noticeSchema) === undefined) return;
     this.#values
       .raise(SECTION, poolId, this.#values.version(SECTION, poolId) + 1)
       .catch(this.#onStoreFailed);

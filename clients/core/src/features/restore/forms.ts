@@ -6,18 +6,18 @@ import {
   bytes,
   bytesUpTo,
   concatBytes,
-  headShape,
+  headSchema,
   map,
   oneOf,
-  refShape,
-  type ShapeType,
-  sharedValueShape,
+  refSchema,
+  type SchemaType,
+  sharedValueSchema,
   text,
   tuple,
   USER_DEVICES_MAX,
   uint,
   utf8,
-  wireRecordShape,
+  wireRecordSchema,
 } from '@rockpool/protocol';
 import { MAILBOX_ITEM_BYTES_MAX, SHARED_SECTION_VALUES_MAX } from '@rockpool/protocol/limits';
 import {
@@ -36,17 +36,17 @@ const v = oneOf(1);
 const [id, point] = [bytes(32), bytes(65)];
 const content = bytesUpTo(MAILBOX_ITEM_BYTES_MAX);
 
-export const signedShape = tuple(content, bytes(64));
-export const statementShape = map({
+export const signedSchema = tuple(content, bytes(64));
+export const statementSchema = map({
   v,
   user: id,
   device: id,
-  head: headShape,
+  head: headSchema,
   point,
   since: uint(),
   ring: id,
 });
-export type Statement = ShapeType<typeof statementShape>;
+export type Statement = SchemaType<typeof statementSchema>;
 
 const assertion = map({
   authData: bytesUpTo(2048),
@@ -56,42 +56,42 @@ const assertion = map({
 const credential = bytesUpTo(1023);
 const opener = map({ credential, point, wrapped: id, check: id }, { assertion });
 const openers = array(opener, OPENERS_MAX);
-export const pairsShape = array(map({ priv: id, pub: point }), PAIRS_MAX);
-export const keyringShape = map({
+export const pairsSchema = array(map({ priv: id, pub: point }), PAIRS_MAX);
+export const keyringSchema = map({
   v,
   slots: array(tuple(bytes(16), bytesUpTo(256)), USER_DEVICES_MAX + OPENERS_MAX + 1),
   older: content,
   openers,
 });
-export type Keyring = ShapeType<typeof keyringShape>;
+export type Keyring = SchemaType<typeof keyringSchema>;
 
 /** `own` is the key in use, with the seqs at which it was made and at which it last counted. */
-export const rowShape = map(
-  { v, pairs: pairsShape, openers },
+export const rowSchema = map(
+  { v, pairs: pairsSchema, openers },
   { own: map({ point, since: uint(), seq: uint() }), isRestoring: oneOf(1), checkedMs: uint() },
 );
-export type Row = ShapeType<typeof rowShape>;
+export type Row = SchemaType<typeof rowSchema>;
 
-export const trialsShape = map({
+export const trialsSchema = map({
   v,
   trials: array(map({ credential, timeMs: uint() }, { opener }), TRIALS_MAX),
 });
-export type TrialsRow = ShapeType<typeof trialsShape>;
+export type TrialsRow = SchemaType<typeof trialsSchema>;
 
-const pushShape = map({
-  user: refShape,
+const pushSchema = map({
+  user: refSchema,
   device: id,
   address: content,
   rules: content,
   body: content,
 });
 
-export const savedShape = map(
+export const savedSchema = map(
   { v, device: id },
   {
-    section: tuple(text(32), array(sharedValueShape, SHARED_SECTION_VALUES_MAX)),
-    records: array(wireRecordShape, STANDING_RECORDS_MAX),
-    pushes: array(pushShape, POOL_PUSHES_MAX),
+    section: tuple(text(32), array(sharedValueSchema, SHARED_SECTION_VALUES_MAX)),
+    records: array(wireRecordSchema, STANDING_RECORDS_MAX),
+    pushes: array(pushSchema, POOL_PUSHES_MAX),
   },
 );
-export type Saved = ShapeType<typeof savedShape>;
+export type Saved = SchemaType<typeof savedSchema>;

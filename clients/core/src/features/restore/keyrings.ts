@@ -22,10 +22,10 @@ import type { OpenPool } from '../../pool/open-pool.ts';
 import {
   type Keyring,
   keyringInfo,
-  keyringShape,
-  pairsShape,
+  keyringSchema,
+  pairsSchema,
   type Row,
-  rowShape,
+  rowSchema,
 } from './forms.ts';
 import { OPENERS_PER_PASSKEY_MAX, PAIRS_MAX, READ_BACK_INTERVAL_MS } from './limits.ts';
 import {
@@ -75,7 +75,7 @@ export class Keyrings {
   }
 
   async load(): Promise<void> {
-    this.#use(decoded(await this.#engine.platform.store.get(this.#rowKey), rowShape) ?? this.#row);
+    this.#use(decoded(await this.#engine.platform.store.get(this.#rowKey), rowSchema) ?? this.#row);
   }
 
   openers(chain: UserChain): readonly Opener[] {
@@ -180,7 +180,7 @@ export class Keyrings {
     const statement = await verified(crypto, chain, 'personkey', items[0]?.data);
     const item =
       statement && items.find(({ data }) => equalBytes(taggedHash('person', data), statement.ring));
-    const keyring = decoded(item?.data, keyringShape);
+    const keyring = decoded(item?.data, keyringSchema);
     // A device that has missed an ending would seal the new key to an old one.
     if (statement === undefined || keyring === undefined || !knowsHead(statement, chain)) return [];
     const { point, since, head } = statement;
@@ -188,7 +188,7 @@ export class Keyrings {
     const pair = priv?.length === 32 ? { priv, pub: point } : undefined;
     const older = decoded(
       pair && (await crypto.open?.(pair, keyring.older, this.#info)),
-      pairsShape,
+      pairsSchema,
     );
     if (pair === undefined || older === undefined) {
       await this.add(chain, { openers: keyring.openers });

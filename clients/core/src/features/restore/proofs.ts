@@ -16,9 +16,9 @@ import { newestState, type UserChain } from '../../identity/chains/stored-chain.
 import { type Opener, openerChallenge, openerSalt } from '../../identity/person/opener.ts';
 import { stillCounts } from '../../identity/person/person-keys.ts';
 import { decoded } from '../../mailbox/forms.ts';
-import { type Saved, type Statement, savedShape, signedShape, statementShape } from './forms.ts';
+import { type Saved, type Statement, savedSchema, signedSchema, statementSchema } from './forms.ts';
 
-const SHAPES = { personkey: statementShape, personvalues: savedShape };
+const SCHEMAS = { personkey: statementSchema, personvalues: savedSchema };
 type Signed = { personkey: Statement; personvalues: Saved };
 
 /** Undefined unless a full device of the chain has signed it, which may have ended since. */
@@ -28,8 +28,8 @@ export async function verified<Tag extends keyof Signed>(
   tag: Tag,
   data: Bytes | undefined,
 ): Promise<Signed[Tag] | undefined> {
-  const [encoded, sig] = decoded(data, signedShape) ?? [];
-  const content = decoded<Statement | Saved>(encoded, SHAPES[tag]);
+  const [encoded, sig] = decoded(data, signedSchema) ?? [];
+  const content = decoded<Statement | Saved>(encoded, SCHEMAS[tag]);
   const signer = content && findDevice(newestState(chain), content.device);
   if (!encoded || !sig || signer?.capability !== 'full') return undefined;
   const isSigned = await crypto.verifyP256(signer.keys.sign, signInput(tag, encoded), sig);

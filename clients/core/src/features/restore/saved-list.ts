@@ -24,7 +24,7 @@ import type { AwaitedPool, NewestMessage } from './api.ts';
 import { NEWEST_AT_ONCE_POOLS, NEWEST_WAIT_MAX_MS } from './limits.ts';
 import { readNewestMessage } from './newest-message.ts';
 
-const chatShape = map({ v: oneOf(1), name: text(FULL_NAME_BYTES_MAX), hue: uint() });
+const chatSchema = map({ v: oneOf(1), name: text(FULL_NAME_BYTES_MAX), hue: uint() });
 
 export class SavedList {
   /** This device is new, and no node has named its pools yet. */
@@ -117,7 +117,7 @@ export class SavedList {
     return listedPools(values).flatMap((ref) => {
       const id = toHex(ref[1]);
       const { listedName, listedMs, listPlace } = new PoolValues(values, ref, account.device);
-      const chat = values.get(ORDER_SECTION, orderKey(id), chatShape);
+      const chat = values.get(ORDER_SECTION, orderKey(id), chatSchema);
       const name = chat?.name ?? listedName;
       if (name === undefined) return [];
       const { hue } = chat ?? friendlyName(ref[1]);
@@ -137,7 +137,7 @@ export class SavedList {
       const [key, partner] = [orderKey(id), chat?.partner];
       const savedMs = values.version(ORDER_SECTION, key);
       const isInOrder = savedMs > (dated[at - 1]?.ms ?? 0);
-      const isNamed = !partner || values.get(ORDER_SECTION, key, chatShape)?.name === partner.name;
+      const isNamed = !partner || values.get(ORDER_SECTION, key, chatSchema)?.name === partner.name;
       if (ms <= savedMs || (isInOrder && isNamed)) return [];
       const value = partner && { v: 1, name: partner.name, hue: partner.hue };
       return values.raise(ORDER_SECTION, key, ms, value);

@@ -14,7 +14,7 @@ import {
   wrapOpener,
 } from '../../identity/person/opener.ts';
 import { decoded } from '../../mailbox/forms.ts';
-import { type TrialsRow, trialsShape } from './forms.ts';
+import { type TrialsRow, trialsSchema } from './forms.ts';
 import { NO_SECRET_LIFE_MS, TRIALS_MAX } from './limits.ts';
 import { passkeyOf } from './proofs.ts';
 
@@ -63,7 +63,7 @@ export class Trials {
   }
 
   async load(): Promise<void> {
-    const row = decoded(await this.#engine.platform.store.get(this.#key), trialsShape);
+    const row = decoded(await this.#engine.platform.store.get(this.#key), trialsSchema);
     this.#all = row?.trials ?? this.#all;
   }
 

@@ -26,7 +26,7 @@ import { blockBytesOf, blockCountOf, bytesOf, HASH_BYTES, lengthOf } from './fil
 import { MANIFEST_BYTES_MAX } from './limits.ts';
 
 const LENGTH_BYTES = 4;
-const manifestShape = map(
+const manifestSchema = map(
   {
     v: oneOf(1),
     batches: array(bytesUpTo(FOLDER_BATCH_BYTES_MAX), PARCEL_BATCHES_MAX),
@@ -122,7 +122,7 @@ export async function unpackParcel({
   const start = await read(0, LENGTH_BYTES);
   const length = new DataView(start.buffer, start.byteOffset).getUint32(0);
   if (length > MANIFEST_BYTES_MAX) return undefined;
-  const manifest = decodeCbor(await read(LENGTH_BYTES, length), manifestShape, MANIFEST_BYTES_MAX);
+  const manifest = decodeCbor(await read(LENGTH_BYTES, length), manifestSchema, MANIFEST_BYTES_MAX);
   if (!manifest.ok) return undefined;
   const [files, offsets] = [new Map<string, number>(), new Map<string, number>()];
   let end = LENGTH_BYTES + length;

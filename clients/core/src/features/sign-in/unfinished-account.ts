@@ -9,33 +9,33 @@ import {
   equalRefs,
   map,
   oneOf,
-  type ShapeType,
+  type SchemaType,
 } from '@rockpool/protocol';
 import { type ActionResult, failedBy, succeeded } from '../../base/result.ts';
 import { rowKeys } from '../../base/store/row-keys.ts';
 import type { FeatureContext } from '../../engine/context.ts';
-import { accountShape, profileShape, saveProfile } from '../../identity/account.ts';
+import { accountSchema, profileSchema, saveProfile } from '../../identity/account.ts';
 import { askOver, authenticateDevice } from '../../net/session/authenticate-device.ts';
 import type { NodeConnection } from '../../net/session/node-connection.ts';
 import { openNodeConnection } from '../../net/session/open-node-connection.ts';
 import { requestWithRetries } from './create-account.ts';
 
 const ROW_BYTES_MAX = 8192;
-const rowShape = map({
+const rowSchema = map({
   v: oneOf(1),
-  account: accountShape,
-  profile: profileShape,
+  account: accountSchema,
+  profile: profileSchema,
   isRestorable: oneOf(0, 1),
   /** The envelope of the link that names the paper key. A genesis that no node has is not sent again, because it has spent nothing. */
   change: bytesUpTo(ROW_BYTES_MAX),
 });
-export type UnfinishedAccount = ShapeType<typeof rowShape>;
+export type UnfinishedAccount = SchemaType<typeof rowSchema>;
 
 const resuming = new WeakMap<FeatureContext, Promise<ActionResult>>();
 
 async function load({ platform }: FeatureContext): Promise<UnfinishedAccount | undefined> {
   const row = await platform.store.get(rowKeys.unfinishedAccount);
-  const decoded = row && decodeCbor(row, rowShape, ROW_BYTES_MAX);
+  const decoded = row && decodeCbor(row, rowSchema, ROW_BYTES_MAX);
   return decoded?.ok ? decoded.value : undefined;
 }
 

@@ -12,7 +12,7 @@ import { TYPING_IDLE_MS, TYPING_MEMBERS_MAX } from './limits.ts';
 type PoolForTyping = Pick<OpenPool, 'changed' | 'isOwn' | 'members' | 'authors' | 'userId'>;
 
 const BODY_BYTES_MAX = 16;
-const bodyShape = map({ v: oneOf(1) });
+const bodySchema = map({ v: oneOf(1) });
 
 export function start(
   { openPools, session }: FeatureContext,
@@ -80,7 +80,7 @@ class Typing implements Topic {
     const { authors, userId } = this.#openPool;
     const users = [...announced()]
       .filter(([device]) => mayWrite(device) && !isBlocked(device))
-      .filter(([, body]) => decodeCbor(body, bodyShape, BODY_BYTES_MAX).ok)
+      .filter(([, body]) => decodeCbor(body, bodySchema, BODY_BYTES_MAX).ok)
       .flatMap(([device]) => authors.userOf(device) ?? [])
       .filter((user) => user !== userId);
     this.#users = reuseIfEqual(this.#users, [...new Set(users)]);

@@ -7,14 +7,14 @@ import {
   isOfSecondLog,
   toHex,
   type WireRecord,
-  wireRecordShape,
+  wireRecordSchema,
 } from '@rockpool/protocol';
 import type { Platform } from '../../base/ports.ts';
 import type { Item } from '../../mailbox/box.ts';
 import { Cipher } from '../../mailbox/cipher.ts';
 import { decoded } from '../../mailbox/forms.ts';
 import type { Components } from '../../mailbox/mail/components.ts';
-import { itemShape, type Layer, SECRET_BYTES, secretInfo, welcomesIn } from './forms.ts';
+import { itemSchema, type Layer, SECRET_BYTES, secretInfo, welcomesIn } from './forms.ts';
 import { givesHistory, type Invite, inviteAt, inviteWithKey } from './invites.ts';
 import type { KeptLink } from './kept-links.ts';
 import { SECRETS_TRIED_MAX, WELCOME_READ_BYTES_MAX } from './limits.ts';
@@ -115,7 +115,7 @@ export function openerOf(
 ): Opener {
   const ciphers = new Map<string, Promise<Cipher | undefined>>();
   return async (item) => {
-    const [sealedSecret, sealed] = decoded(item.data, itemShape) ?? [];
+    const [sealedSecret, sealed] = decoded(item.data, itemSchema) ?? [];
     if (sealedSecret === undefined || sealed === undefined) return undefined;
     const id = toHex(sealedSecret);
     if (!ciphers.has(id) && ciphers.size < SECRETS_TRIED_MAX) {
@@ -124,7 +124,7 @@ export function openerOf(
       );
       ciphers.set(id, cipher);
     }
-    return decoded(await (await ciphers.get(id))?.open(item, sealed), wireRecordShape);
+    return decoded(await (await ciphers.get(id))?.open(item, sealed), wireRecordSchema);
   };
 }
 

@@ -9,7 +9,7 @@ import {
   equalBytes,
   map,
   oneOf,
-  type ShapeType,
+  type SchemaType,
   toHex,
   tuple,
   uint,
@@ -25,7 +25,7 @@ const PREFIX = utf8('rockpool/welcome');
 /** A stream has at most 256 ranges, and the records of a welcome are not consecutive. */
 const PAGE_SEQS = 256;
 
-const labelShape = map(
+const labelSchema = map(
   {
     invite: uint(),
     layer: oneOf('standing', 'headers', 'messages', 'deleted'),
@@ -34,11 +34,11 @@ const labelShape = map(
   },
   { of: tuple(bytes(TAG_BYTES), uint()) },
 );
-export type Label = ShapeType<typeof labelShape>;
+export type Label = SchemaType<typeof labelSchema>;
 export type Layer = Label['layer'];
 
 /** [the sealed secret, the sealed record] */
-export const itemShape = tuple(bytesUpTo(256), bytesUpTo(MAILBOX_ITEM_BYTES_MAX));
+export const itemSchema = tuple(bytesUpTo(256), bytesUpTo(MAILBOX_ITEM_BYTES_MAX));
 
 export interface WelcomeStream extends Label {
   readonly stream: Stream;
@@ -55,7 +55,7 @@ export function placeOf(label: Omit<Label, 'page'>, seq: number) {
 
 export function labelOf(name: Bytes): Label | undefined {
   const isWelcome = equalBytes(name.subarray(0, PREFIX.length), PREFIX);
-  return isWelcome ? decoded(name.subarray(PREFIX.length), labelShape) : undefined;
+  return isWelcome ? decoded(name.subarray(PREFIX.length), labelSchema) : undefined;
 }
 
 /** By the seq of their invite. */

@@ -8,7 +8,7 @@ import {
   type InviteLink,
   map,
   oneOf,
-  type ShapeType,
+  type SchemaType,
   toHex,
   uint,
 } from '@rockpool/protocol';
@@ -16,8 +16,8 @@ import { rowKeys } from '../../base/store/row-keys.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 
 const ROW_BYTES_MAX = 256;
-const rowShape = map({ v: oneOf(1), priv: bytes(32), pub: bytes(65), ms: uint() });
-export type KeptLink = ShapeType<typeof rowShape>;
+const rowSchema = map({ v: oneOf(1), priv: bytes(32), pub: bytes(65), ms: uint() });
+export type KeptLink = SchemaType<typeof rowSchema>;
 
 const kept = new WeakMap<FeatureContext, KeptLinks>();
 
@@ -39,7 +39,7 @@ export class KeptLinks {
     const { store, clock } = this.#engine.platform;
     for (const [key, row] of await store.list(rowKeys.welcomeLinks)) {
       const poolId = key.slice(rowKeys.welcomeLinks.length);
-      const read = decodeCbor(row, rowShape, ROW_BYTES_MAX);
+      const read = decodeCbor(row, rowSchema, ROW_BYTES_MAX);
       this.#byPool.set(poolId, read.ok ? read.value : undefined);
       if (!read.ok || clock.nowMs() > read.value.ms + INVITE_LIFE_MAX_MS) this.forget(poolId);
     }

@@ -12,7 +12,7 @@ export const TAIL_BYTES = 8;
 
 export type Secrets = readonly (readonly [tail: Bytes, secret: Bytes])[];
 
-const shape = map({
+const schema = map({
   v: oneOf(1),
   invite: uint(),
   /** Each with the tail of its sealed form. */
@@ -22,7 +22,7 @@ const shape = map({
 });
 
 export function sharedSecrets({ values, id, self }: OpenPool) {
-  const value = values.shared.get(SECTION, id, shape);
+  const value = values.shared.get(SECTION, id, schema);
   const isRead = value?.readers.some((it) => equalBytes(it, self.device.subarray(-TAIL_BYTES)));
   return value && { ...value, isRead };
 }

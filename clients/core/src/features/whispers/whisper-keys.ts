@@ -40,8 +40,8 @@ import { type OpenedWhisper, type Seal, WhisperReaders } from './whisper-readers
 
 type Sealed = SecondBodies['whisper'];
 
-const keyShape = bytes(WHISPER_KEY_BYTES);
-const sealedForShape = map({ v: oneOf(1), seq: uint() });
+const keySchema = bytes(WHISPER_KEY_BYTES);
+const sealedForSchema = map({ v: oneOf(1), seq: uint() });
 const ROW_BYTES_MAX = 64;
 
 export class WhisperKeys {
@@ -226,7 +226,7 @@ export class WhisperKeys {
 
   /** The key of the whisper with this record id (hex), if a device of the person has opened it. */
   #sharedKey(id: string): Bytes | undefined {
-    return this.#openPool.values.shared.get('whisper', this.#sharedName(id), keyShape);
+    return this.#openPool.values.shared.get('whisper', this.#sharedName(id), keySchema);
   }
 
   #sharedName(id: string): string {
@@ -245,7 +245,7 @@ export class WhisperKeys {
   ): Promise<Omit<Seal, 'position'>> {
     const { authors, members, programs, deviceId, userId } = this.#openPool;
     const row = await this.#platform.store.get(rowKeys.sealedFor(tag));
-    const decoded = row && decodeCbor(row, sealedForShape, ROW_BYTES_MAX);
+    const decoded = row && decodeCbor(row, sealedForSchema, ROW_BYTES_MAX);
     if (decoded?.ok) return { seq: decoded.value.seq, timeMs: header.ms };
     const chainEntries = authors.chainOf(other)?.entries ?? [];
     const writer = members.newestId(toHex(header.device));

@@ -9,7 +9,7 @@ import {
   map,
   type Ref,
   type Result,
-  refShape,
+  refSchema,
   type StoredChainEntry,
   uint,
 } from '@rockpool/protocol';
@@ -17,7 +17,7 @@ import { idOf } from '../../base/id-of.ts';
 import type { ChainPosition, StoredChain } from './stored-chain.ts';
 
 const ROW_BYTES_MAX = 16 * 1024;
-const rowShape = map({ ref: refShape, envelope: bytesUpTo(ENVELOPE_BYTES_MAX), time: uint() });
+const rowSchema = map({ ref: refSchema, envelope: bytesUpTo(ENVELOPE_BYTES_MAX), time: uint() });
 
 type Validate<State> = (
   state: State | undefined,
@@ -63,7 +63,7 @@ export class StoredChains<State extends ChainPosition> {
   refs(): readonly Ref[] {
     return [...this.#chains.values()].flatMap((stored) => {
       if (!Array.isArray(stored)) return [stored.ref];
-      const first = decodeCbor(stored[0], rowShape, ROW_BYTES_MAX);
+      const first = decodeCbor(stored[0], rowSchema, ROW_BYTES_MAX);
       return first.ok ? [first.value.ref] : [];
     });
   }
@@ -72,7 +72,7 @@ export class StoredChains<State extends ChainPosition> {
   #replay(id: string, rows: readonly Bytes[]): StoredChain<State> | undefined {
     let chain: StoredChain<State> | undefined;
     for (const row of rows) {
-      const decoded = decodeCbor(row, rowShape, ROW_BYTES_MAX);
+      const decoded = decodeCbor(row, rowSchema, ROW_BYTES_MAX);
       if (!decoded.ok) break;
       const { ref, ...chainEntry } = decoded.value;
       const validated = this.#validate(chain?.states.at(-1), chainEntry);

@@ -6,7 +6,7 @@ import {
   type DeviceAdd,
   type DeviceKeys,
   decodeCbor,
-  deviceAddShape,
+  deviceAddSchema,
   EXPIRY_MARGIN_MS,
   encodeCbor,
   type Result,
@@ -30,5 +30,5 @@ export function encodeDeviceAdd(state: UserState, device: DeviceKeys, nowMs: num
 }
 
 export function decodeDeviceAdd(link: Bytes): Result<DeviceAdd> {
-  return decodeCbor(link, deviceAddShape, STATEMENT_BYTES_MAX);
+  return decodeCbor(link, deviceAddSchema, STATEMENT_BYTES_MAX);
 }

@@ -9,10 +9,10 @@ import {
   map,
   oneOf,
   type Ref,
+  type Schema,
   SHARED_SECTIONS_MAX,
   SHARED_VALUE_BYTES_MAX,
   SHARED_VERSION_AHEAD_MAX_MS,
-  type Shape,
   type SharedValue,
   uint,
 } from '@rockpool/protocol';
@@ -21,7 +21,7 @@ import { rowKeys } from '../../base/store/row-keys.ts';
 import type { RowWriter } from '../../base/store/row-writer.ts';
 import { Section } from './section.ts';
 
-const rowShape = map({ v: oneOf(1), version: uint(), value: bytesUpTo(SHARED_VALUE_BYTES_MAX) });
+const rowSchema = map({ v: oneOf(1), version: uint(), value: bytesUpTo(SHARED_VALUE_BYTES_MAX) });
 const ROW_BYTES_MAX = SHARED_VALUE_BYTES_MAX + 64;
 /** Names of sections and keys become parts of the keys of rows. */
 const NAME = /^[0-9a-z.]+$/;
@@ -52,7 +52,7 @@ export class SharedValues {
   async load(): Promise<void> {
     for (const [rowKey, row] of await this.#deps.store.list(this.#prefix)) {
       const [section = '', key = ''] = rowKey.slice(this.#prefix.length).split('/');
-      const decoded = decodeCbor(row, rowShape, ROW_BYTES_MAX);
+      const decoded = decodeCbor(row, rowSchema, ROW_BYTES_MAX);
       if (!decoded.ok) continue;
       this.#sectionOf(section).merge([key, decoded.value.version, decoded.value.value]);
     }
@@ -68,9 +68,9 @@ export class SharedValues {
   }
 
   /** Undefined if the value was removed, or has another shape. */
-  get<T>(section: string, key: string, shape: Shape<T>): T | undefined {
+  get<T>(section: string, key: string, schema: Schema<T>): T | undefined {
     const value = this.sections.get(section)?.values.get(key)?.[2];
-    const decoded = value && decodeCbor(value, shape, SHARED_VALUE_BYTES_MAX);
+    const decoded = value && decodeCbor(value, schema, SHARED_VALUE_BYTES_MAX);
     return decoded?.ok ? decoded.value : undefined;
   }
 

@@ -7,12 +7,12 @@ import { decoded } from '../forms.ts';
 const ROW_NAMES = { foundEmpty: 'backup', lackedKey: 'backupKey' } as const;
 type Moment = keyof typeof ROW_NAMES;
 
-const rowShape = map({ v: oneOf(1), ms: uint() });
+const rowSchema = map({ v: oneOf(1), ms: uint() });
 const keyOf = ({ id }: OpenPool, moment: Moment) => `mailboxLeft/${id}/${ROW_NAMES[moment]}`;
 
 /** Undefined unless it is noted. */
 export async function msSince(openPool: OpenPool, moment: Moment): Promise<number | undefined> {
-  const row = decoded(await openPool.deps.platform.store.get(keyOf(openPool, moment)), rowShape);
+  const row = decoded(await openPool.deps.platform.store.get(keyOf(openPool, moment)), rowSchema);
   return row && Math.abs(openPool.deps.session.nowMs() - row.ms);
 }
 

@@ -16,10 +16,10 @@ import type { Id } from '../../view/entries.ts';
 import { type Box, idOf, type Stream, UNLISTED } from '../box.ts';
 import { decoded } from '../forms.ts';
 import { STORED_BOX_BYTES_MAX } from '../limits.ts';
-import { listingShape, streamShape } from '../stored-box.ts';
+import { listingSchema, streamSchema } from '../stored-box.ts';
 import type { StreamIndex } from '../stream-index.ts';
 
-const cursorShape = map({ v: oneOf(1), user: bytesUpTo(32), cursor: bytesUpTo(32) });
+const cursorSchema = map({ v: oneOf(1), user: bytesUpTo(32), cursor: bytesUpTo(32) });
 
 export class StoredListing {
   /** The backup has been listed anew, so any settled file may be missing from it. */
@@ -79,7 +79,7 @@ export class StoredListing {
   async #load() {
     const { deps, self, history } = this.#openPool;
     const { store } = deps.platform;
-    const row = decoded(await store.get(this.#cursorKey), cursorShape);
+    const row = decoded(await store.get(this.#cursorKey), cursorSchema);
     const isPartial = history.hasUnreadFiles && row !== undefined;
     const streams = await this.#read(isPartial ? '/open/' : '/');
     if (!isPartial) this.#entries = undefined;
@@ -93,7 +93,7 @@ export class StoredListing {
   /** Reads the one row in which releases up to 0.5.0 stored the whole list. `save` replaces it. */
   async #readRowOf050() {
     const bytes = await this.#openPool.deps.platform.store.get(`${this.#prefix}files`);
-    const row = bytes && decodeCbor(bytes, listingShape, STORED_BOX_BYTES_MAX);
+    const row = bytes && decodeCbor(bytes, listingSchema, STORED_BOX_BYTES_MAX);
     if (bytes) this.#versions.set(`${this.#prefix}files`, undefined);
     if (!row?.ok) return undefined;
     return { ...row.value, streams: row.value.streams.map((it) => ({ ...it, id: idOf(it) })) };
@@ -102,7 +102,7 @@ export class StoredListing {
   async #read(part: string): Promise<Stream[]> {
     const rows = await this.#openPool.deps.platform.store.list(`${this.#prefix}file${part}`);
     return rows.flatMap(([key, row]) => {
-      const stream = decoded(row, streamShape);
+      const stream = decoded(row, streamSchema);
       this.#versions.set(key, stream?.version);
       return stream ? { ...stream, id: idOf(stream) } : [];
     });

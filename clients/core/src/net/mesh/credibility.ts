@@ -29,7 +29,7 @@ const SAVE_MS = 60_000;
 /** The counts are stored in these parts of one. */
 const UNIT = 1_000;
 /** Each is [device, kept, broken, the time of these counts]. */
-const rowShape = map({
+const rowSchema = map({
   v: oneOf(1),
   devices: array(tuple(bytes(32), uint(), uint(), uint()), DEVICES_MAX),
 });
@@ -59,7 +59,7 @@ export class Credibility {
 
   async load(): Promise<void> {
     const row = await this.#platform.store.get(rowKeys.credibility);
-    const decoded = row && decodeCbor(row, rowShape, row.length);
+    const decoded = row && decodeCbor(row, rowSchema, row.length);
     for (const [device, kept, broken, ms] of decoded?.ok ? decoded.value.devices : [])
       this.#counts.set(toHex(device), { kept: kept / UNIT, broken: broken / UNIT, ms });
   }

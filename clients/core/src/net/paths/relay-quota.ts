@@ -19,7 +19,7 @@ const DAY_MS = 24 * 60 * 60_000;
 const CHECK_MS = 10_000;
 const ROW_BYTES_MAX = 256;
 /** `bytesPerDay` is missing until the person sets it. */
-const rowShape = map({ v: oneOf(1), day: uint(), usedBytes: uint() }, { bytesPerDay: uint() });
+const rowSchema = map({ v: oneOf(1), day: uint(), usedBytes: uint() }, { bytesPerDay: uint() });
 
 const DEFAULT_BYTES_PER_DAY: Readonly<Record<Platform['deviceKind'], number>> = {
   browser: RELAY_BYTES_PER_DAY,
@@ -52,7 +52,7 @@ export class RelayQuota {
 
   async load(): Promise<void> {
     const row = await this.#platform.store.get(rowKeys.relayQuota);
-    const decoded = row && decodeCbor(row, rowShape, ROW_BYTES_MAX);
+    const decoded = row && decodeCbor(row, rowSchema, ROW_BYTES_MAX);
     if (decoded?.ok) {
       this.#chosenBytes = decoded.value.bytesPerDay;
       this.#day = decoded.value.day;

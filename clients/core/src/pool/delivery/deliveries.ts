@@ -7,7 +7,7 @@ import {
   DELIVERY_LOGS_PER_FRAME_MAX,
   type DeliveredLog,
   decodeCbor,
-  deliveredLogShape,
+  deliveredLogSchema,
   encodeCbor,
   type Ref,
 } from '@rockpool/protocol';
@@ -77,7 +77,7 @@ export class Deliveries {
   async load(): Promise<void> {
     const { platform, pool } = this.#deps;
     for (const [, row] of await platform.store.list(rowKeys.deliveries(pool[1]))) {
-      const decoded = decodeCbor(row, deliveredLogShape, ROW_BYTES_MAX);
+      const decoded = decodeCbor(row, deliveredLogSchema, ROW_BYTES_MAX);
       if (!decoded.ok) continue;
       const [device, incarnation, lengths] = decoded.value;
       const claims = lengths.map(([id, length]) => [id, { length, change: 0 }] as const);

@@ -13,7 +13,7 @@ import {
   toHex,
   uint,
   VECTOR_ENTRIES_MAX,
-  vectorEntryShape,
+  vectorEntrySchema,
 } from '@rockpool/protocol';
 import type { Platform } from '../../base/ports.ts';
 import { countBefore } from '../../base/sorted-index.ts';
@@ -25,9 +25,9 @@ import { HEARD_STEP_MS, SILENT_DEVICE_MS } from '../limits.ts';
 
 const SAVE_DELAY_MS = 2_000;
 const ROW_BYTES_MAX = 128 * 1024;
-const rowShape = array(vectorEntryShape, VECTOR_ENTRIES_MAX);
+const rowSchema = array(vectorEntrySchema, VECTOR_ENTRIES_MAX);
 /** The first row of a device. Releases up to 0.5.0 wrote it like the others. */
-const firstRowShape = map({ v: oneOf(1), heardMs: uint(), lengths: rowShape });
+const firstRowSchema = map({ v: oneOf(1), heardMs: uint(), lengths: rowSchema });
 /** Entries per row, so that a new message rewrites one small row, whatever the number of logs. */
 const PAGE_ENTRIES = 16;
 
@@ -318,9 +318,9 @@ export class RecordHolders {
 }
 
 function readRow(row: Bytes) {
-  const first = decodeCbor(row, firstRowShape, ROW_BYTES_MAX);
+  const first = decodeCbor(row, firstRowSchema, ROW_BYTES_MAX);
   if (first.ok) return first.value;
-  const plain = decodeCbor(row, rowShape, ROW_BYTES_MAX);
+  const plain = decodeCbor(row, rowSchema, ROW_BYTES_MAX);
   return plain.ok ? { heardMs: undefined, lengths: plain.value } : undefined;
 }
 

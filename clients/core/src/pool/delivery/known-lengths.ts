@@ -9,7 +9,7 @@ import { RECORD_LOGS_MAX } from '../../records/limits.ts';
 import type { StoredRecord } from '../../records/logs/device-log.ts';
 import type { PoolLogs } from '../../records/logs/pool-logs.ts';
 
-const rowShape = array(tuple(text(128), uint()), RECORD_LOGS_MAX);
+const rowSchema = array(tuple(text(128), uint()), RECORD_LOGS_MAX);
 const ROW_BYTES_MAX = 2 * 1024 * 1024;
 const SAVE_DELAY_MS = 300;
 
@@ -32,7 +32,7 @@ export class KnownLengths {
 
   async load(): Promise<void> {
     const row = await this.#deps.platform.store.get(rowKeys.knownLengths(this.#deps.pool[1]));
-    const decoded = row && decodeCbor(row, rowShape, ROW_BYTES_MAX);
+    const decoded = row && decodeCbor(row, rowSchema, ROW_BYTES_MAX);
     if (decoded?.ok) this.#lengths = new Map(decoded.value);
   }
 

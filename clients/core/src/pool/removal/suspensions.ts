@@ -32,7 +32,7 @@ export interface SuspensionsDeps {
   readonly session: { readonly online: boolean; nowMs(): number };
 }
 
-const rowShape = map({ v: oneOf(1), envelope: bytesUpTo(ENVELOPE_BYTES_MAX) });
+const rowSchema = map({ v: oneOf(1), envelope: bytesUpTo(ENVELOPE_BYTES_MAX) });
 const ROW_BYTES_MAX = 2 * ENVELOPE_BYTES_MAX;
 
 export class Suspensions {
@@ -49,7 +49,7 @@ export class Suspensions {
   async load(): Promise<void> {
     const { platform, chains } = this.#deps;
     for (const [, row] of await platform.store.list(rowKeys.suspensions)) {
-      const decoded = decodeCbor(row, rowShape, ROW_BYTES_MAX);
+      const decoded = decodeCbor(row, rowSchema, ROW_BYTES_MAX);
       const removal = decoded.ok ? readRemoval(chains, decoded.value.envelope) : undefined;
       if (removal !== undefined) this.#stored.set(removal.id, removal);
     }

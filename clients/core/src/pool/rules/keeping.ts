@@ -33,7 +33,7 @@ import type { Absence, RecordAuthors } from '../members/record-authors.ts';
 import { DAY_MS, type Rules, type Written } from './rules.ts';
 
 /** `done`: by log, the number of records at its start whose bodies are deleted. */
-const rowShape = map({
+const rowSchema = map({
   v: oneOf(1),
   days: uint(),
   hereBeforeMs: uint(),
@@ -87,7 +87,7 @@ export class Keeping {
 
   async load(): Promise<void> {
     const row = await this.#deps.scope.platform.store.get(rowKeys.keeping(this.#deps.pool[1]));
-    const decoded = row && decodeCbor(row, rowShape, ROW_BYTES_MAX);
+    const decoded = row && decodeCbor(row, rowSchema, ROW_BYTES_MAX);
     if (!decoded?.ok) return;
     this.daysHere = decoded.value.days;
     this.#hereBeforeMs = decoded.value.hereBeforeMs;

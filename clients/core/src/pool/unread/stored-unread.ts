@@ -7,7 +7,7 @@ import {
   encodeCbor,
   map,
   oneOf,
-  type Shape,
+  type Schema,
   text,
   tuple,
   uint,
@@ -21,13 +21,16 @@ import { type Runs, withRun } from './runs.ts';
 /** Each whisper is a run of its own. If a log has more runs than this, the oldest count as read after a restart. */
 const RUNS_MAX = 10_000;
 const ROW_BYTES_MAX = 16 * 1024 * 1024;
-const runsShape = array(tuple(uint(), uint()), RUNS_MAX);
-const logsShape = array(tuple(text(128), runsShape), 2 * RECORD_LOGS_MAX);
-const rowShape = map({ v: oneOf(1), logs: logsShape }, { readHere: logsShape, reused: logsShape });
-const absentShape = map({ v: oneOf(1), logs: logsShape });
-const totalShape = map({ v: oneOf(1), unread: uint() });
+const runsSchema = array(tuple(uint(), uint()), RUNS_MAX);
+const logsSchema = array(tuple(text(128), runsSchema), 2 * RECORD_LOGS_MAX);
+const rowSchema = map(
+  { v: oneOf(1), logs: logsSchema },
+  { readHere: logsSchema, reused: logsSchema },
+);
+const absentSchema = map({ v: oneOf(1), logs: logsSchema });
+const totalSchema = map({ v: oneOf(1), unread: uint() });
 /** Log key, count, and the seq after the newest unread entry. */
-const countsShape = array(tuple(text(128), uint(), uint()), RECORD_LOGS_MAX);
+const countsSchema = array(tuple(text(128), uint(), uint()), RECORD_LOGS_MAX);
 
 type RunsByLog = readonly (readonly [logKey: string, runs: Runs])[];
 
@@ -38,16 +41,16 @@ export interface FormerCounts {
 }
 
 export async function loadUnread(store: StorePort, pool: Bytes) {
-  const read = async <T>(key: string, shape: Shape<T>) => {
+  const read = async <T>(key: string, schema: Schema<T>) => {
     const row = await store.get(key);
-    const decoded = row && decodeCbor(row, shape, ROW_BYTES_MAX);
+    const decoded = row && decodeCbor(row, schema, ROW_BYTES_MAX);
     return decoded?.ok ? decoded.value : undefined;
   };
   const [row, absent, counted, byLog = []] = await Promise.all([
-    read(rowKeys.unreadRuns(pool), rowShape),
-    read(rowKeys.absentRuns(pool), absentShape),
-    read(rowKeys.pool(pool), totalShape),
-    read(rowKeys.unread(pool), countsShape),
+    read(rowKeys.unreadRuns(pool), rowSchema),
+    read(rowKeys.absentRuns(pool), absentSchema),
+    read(rowKeys.pool(pool), totalSchema),
+    read(rowKeys.unread(pool), countsSchema),
   ]);
   const former: FormerCounts | undefined = counted && { total: counted.unread, byLog };
   const sorted = (logs: RunsByLog = []): RunsByLog =>

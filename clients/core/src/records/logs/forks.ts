@@ -20,7 +20,7 @@ import type { End } from './log-ends.ts';
 import type { PoolLogDeps } from './pool-log-deps.ts';
 
 /** The first `count` records, up to the one with the id `id`, lead to the record with the id `end`. */
-const rowShape = map({ v: oneOf(1), count: uint(), id: bytes(32), end: bytes(32) });
+const rowSchema = map({ v: oneOf(1), count: uint(), id: bytes(32), end: bytes(32) });
 const ROW_BYTES_MAX = 256;
 
 export interface ForksDeps extends Pick<PoolLogDeps, 'platform' | 'writer' | 'pool'> {
@@ -54,7 +54,7 @@ export class Forks {
   /** How many records of a forked log are known to lead to its end. Until that is known, it is 0 and the other branch is sought. */
   async sharedCount(logKey: string, end: End): Promise<number> {
     const row = await this.#deps.platform.store.get(this.#keyOf(logKey));
-    const known = row && decodeCbor(row, rowShape, ROW_BYTES_MAX);
+    const known = row && decodeCbor(row, rowSchema, ROW_BYTES_MAX);
     if (known?.ok && equalBytes(known.value.end, end.id) && (await this.#has(logKey, known.value)))
       return known.value.count;
     this.#searches.set(logKey, { end });

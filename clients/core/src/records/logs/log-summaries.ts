@@ -9,7 +9,7 @@ import {
   FLAG_SHOWN,
   map,
   oneOf,
-  type Shape,
+  type Schema,
   toHex,
 } from '@rockpool/protocol';
 import type { StorePort } from '../../base/ports.ts';
@@ -44,7 +44,7 @@ export interface Summaries {
 const ROW_BYTES_MAX = 512 * 1024;
 /** The rows of one read: those whose keys differ in the last two digits. */
 const ROWS_PER_READ = 100;
-const anyText: Shape<string> = (value) =>
+const anyText: Schema<string> = (value) =>
   typeof value === 'string' ? undefined : 'must be a text';
 /** These numbers must be raised when `foldText` changes. */
 const VERSIONS = { first: 2, second: 2 + KINDS_VERSION } as const;
@@ -122,12 +122,12 @@ export class LogSummaries {
     const byStart = new Map(
       rows.map(([key, row]) => [positionIn(key)[1] * RECORDS_PER_SUMMARY, row]),
     );
-    const rowShape = map({ v: oneOf(this.#version), lines: anyText });
+    const rowSchema = map({ v: oneOf(this.#version), lines: anyText });
     const pages: string[] = [];
     let start = to;
     for (; start - RECORDS_PER_SUMMARY >= from; start -= RECORDS_PER_SUMMARY) {
       const row = byStart.get(start - RECORDS_PER_SUMMARY);
-      const decoded = row && decodeCbor(row, rowShape, ROW_BYTES_MAX);
+      const decoded = row && decodeCbor(row, rowSchema, ROW_BYTES_MAX);
       if (!decoded?.ok) break;
       pages.unshift(decoded.value.lines);
     }

@@ -16,7 +16,7 @@ import {
   toHex,
   uint,
   type WireRecord,
-  wireRecordShape,
+  wireRecordSchema,
 } from '@rockpool/protocol';
 import { meaningOf } from '@rockpool/protocol/conversation';
 import { logOf } from '../../base/log.ts';
@@ -27,7 +27,7 @@ import { isPartOfMessage, messageOf } from './expiring-relations.ts';
 import type { PoolLogDeps } from './pool-log-deps.ts';
 import { validateInPool } from './validate-record.ts';
 
-const rowShape = map({ v: oneOf(1), wire: wireRecordShape }, { arrivedMs: uint() });
+const rowSchema = map({ v: oneOf(1), wire: wireRecordSchema }, { arrivedMs: uint() });
 const ROW_BYTES_MAX = 64 * 1024;
 
 /** A record beyond a gap, whose signature is valid if its author is known. */
@@ -72,7 +72,7 @@ export class LooseRecords {
   async load(): Promise<void> {
     const stale: string[] = [];
     for (const [key, row] of await this.#deps.platform.store.list(this.#keys.looseRecords)) {
-      const decoded = decodeCbor(row, rowShape, ROW_BYTES_MAX);
+      const decoded = decodeCbor(row, rowSchema, ROW_BYTES_MAX);
       const record = decoded.ok ? recordIn(decoded.value) : undefined;
       if (record && record.header.seq >= this.#lengthOf(record.logKey)) this.#keep(record);
       // A row of a newer version is left to that version.

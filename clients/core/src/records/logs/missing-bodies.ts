@@ -19,7 +19,7 @@ import { MISSING_BODIES_MAX } from '../limits.ts';
 import { type Position, positionOf, type StoredRecord } from './device-log.ts';
 import type { PoolLogDeps } from './pool-log-deps.ts';
 
-const rowShape = tuple(text(128), uint());
+const rowSchema = tuple(text(128), uint());
 const ROW_BYTES_MAX = 256;
 
 export interface MissingBodiesDeps extends Pick<PoolLogDeps, 'writer' | 'pool'> {
@@ -46,7 +46,7 @@ export class MissingBodies {
     const prefix = rowKeys.awaitedBodies(this.#deps.pool);
     for (const [key, row] of await store.list(prefix)) {
       const id = fromHex(key.slice(prefix.length));
-      const position = decodeCbor(row, rowShape, ROW_BYTES_MAX);
+      const position = decodeCbor(row, rowSchema, ROW_BYTES_MAX);
       if (id === undefined || !position.ok) continue;
       this.#all.set(toHex(id), { id, position: position.value });
       this.#awaited.set(toHex(id), position.value);

@@ -11,7 +11,7 @@ import {
   map,
   toHex,
   uint,
-  vectorEntryShape,
+  vectorEntrySchema,
 } from '@rockpool/protocol';
 import { meaningOf } from '@rockpool/protocol/conversation';
 import type { StorePort } from '../../base/ports.ts';
@@ -58,10 +58,10 @@ const VERSIONS = { first: 7, second: 9 + KINDS_VERSION } as const;
 const SECOND_VERSION_OF_020 = 7;
 /** 9, and the version of that release's kinds. */
 const SECOND_VERSION_OF_030 = 26_581_013;
-const lengthShape = map({ v: uint(), length: uint() });
+const lengthSchema = map({ v: uint(), length: uint() });
 const TAG_ROW = encodeCbor({ v: 1 });
 const ROW_BYTES_MAX = 128;
-const firstReleaseNamesShape = array(vectorEntryShape, 2_000);
+const firstReleaseNamesSchema = array(vectorEntrySchema, 2_000);
 const FIRST_RELEASE_NAMES_BYTES_MAX = 256 * 1024;
 
 export function tagOf({ header, wire }: StoredRecord): Tag | undefined {
@@ -73,7 +73,7 @@ export function tagOf({ header, wire }: StoredRecord): Tag | undefined {
 /** Whether a release up to 0.3.0 was the last to open pools with this store. Later ones index a record of their own in each. */
 export async function isStoreBefore040(store: StorePort): Promise<boolean> {
   const isNewer = (await store.list('indexed2/')).some(([, row]) => {
-    const decoded = decodeCbor(row, lengthShape, ROW_BYTES_MAX);
+    const decoded = decodeCbor(row, lengthSchema, ROW_BYTES_MAX);
     return !decoded.ok || ![SECOND_VERSION_OF_020, SECOND_VERSION_OF_030].includes(decoded.value.v);
   });
   return !isNewer && (await store.list('log/')).length > 0;
@@ -97,7 +97,7 @@ export class RecordIndex {
   async load(): Promise<void> {
     const { indexed } = this.#keys;
     for (const [key, row] of await this.#store.list(indexed)) {
-      const decoded = decodeCbor(row, lengthShape, ROW_BYTES_MAX);
+      const decoded = decodeCbor(row, lengthSchema, ROW_BYTES_MAX);
       if (!decoded.ok) continue;
       const { v, length } = decoded.value;
       if (v === this.#version) this.lengths.set(key.slice(indexed.length), length);
@@ -179,7 +179,7 @@ export class RecordIndex {
 
   async #positionsAt(prefix: string): Promise<readonly Position[]> {
     return (await this.#store.list(prefix)).flatMap(([, row]): Position[] => {
-      const decoded = decodeCbor(row, vectorEntryShape, ROW_BYTES_MAX);
+      const decoded = decodeCbor(row, vectorEntrySchema, ROW_BYTES_MAX);
       return decoded.ok ? [[logKeyOf(decoded.value[0], decoded.value[1]), decoded.value[2]]] : [];
     });
   }
@@ -187,7 +187,7 @@ export class RecordIndex {
   /** Reads the positions of the records with current names that 0.1.0 stored. They serve until the index is complete. */
   async firstReleaseNames(): Promise<readonly Position[]> {
     const row = await this.#store.get(this.#keys.names);
-    const decoded = row && decodeCbor(row, firstReleaseNamesShape, FIRST_RELEASE_NAMES_BYTES_MAX);
+    const decoded = row && decodeCbor(row, firstReleaseNamesSchema, FIRST_RELEASE_NAMES_BYTES_MAX);
     if (!decoded?.ok) return [];
     return decoded.value.map(([device, incarnation, seq]) => [logKeyOf(device, incarnation), seq]);
   }

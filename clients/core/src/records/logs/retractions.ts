@@ -6,7 +6,7 @@ import type { StorePort } from '../../base/ports.ts';
 import { rowKeys } from '../../base/store/row-keys.ts';
 import type { RowWriter } from '../../base/store/row-writer.ts';
 
-const rowShape = map({ v: oneOf(1), byOwner: oneOf(0, 1) });
+const rowSchema = map({ v: oneOf(1), byOwner: oneOf(0, 1) });
 const ROW_BYTES_MAX = 64;
 
 export class Retractions {
@@ -23,7 +23,7 @@ export class Retractions {
   async load(store: StorePort): Promise<void> {
     for (const [key, row] of await store.list(this.#prefix)) {
       const [id = '', user = ''] = key.slice(this.#prefix.length).split('/');
-      const decoded = decodeCbor(row, rowShape, ROW_BYTES_MAX);
+      const decoded = decodeCbor(row, rowSchema, ROW_BYTES_MAX);
       if (decoded.ok) this.#remember(id, user, decoded.value.byOwner === 1);
     }
   }

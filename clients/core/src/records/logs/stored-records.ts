@@ -12,7 +12,7 @@ import {
   recordHash,
   uint,
   type WireRecord,
-  wireRecordShape,
+  wireRecordSchema,
 } from '@rockpool/protocol';
 import type { StorePort } from '../../base/ports.ts';
 import { type LogKeys, positionIn } from '../../base/store/row-keys.ts';
@@ -29,8 +29,8 @@ import {
 
 const ROW_BYTES_MAX = 64 * 1024;
 export const INCARNATION_BYTES = 16;
-const timeShape = map({ v: oneOf(1), ms: uint() });
-const ownLogShape = map({ v: oneOf(1), incarnation: bytes(INCARNATION_BYTES) });
+const timeSchema = map({ v: oneOf(1), ms: uint() });
+const ownLogSchema = map({ v: oneOf(1), incarnation: bytes(INCARNATION_BYTES) });
 
 export class StoredRecords {
   readonly #store: StorePort;
@@ -46,7 +46,7 @@ export class StoredRecords {
   /** Finds the logs by their last rows. To be called before anything else is read. */
   async load(): Promise<readonly DeviceLog[]> {
     for (const [key, row] of await this.#store.list(this.#keys.arrivals)) {
-      const decoded = decodeCbor(row, timeShape, ROW_BYTES_MAX);
+      const decoded = decodeCbor(row, timeSchema, ROW_BYTES_MAX);
       if (decoded.ok) this.#arrivals.set(key, decoded.value.ms);
     }
     const { records } = this.#keys;
@@ -95,7 +95,7 @@ export class StoredRecords {
   /** The incarnation that this device writes; undefined if it has not written yet. */
   async readOwnIncarnation(): Promise<Bytes | undefined> {
     const row = await this.#store.get(this.#keys.ownLog);
-    const own = row && decodeCbor(row, ownLogShape, ROW_BYTES_MAX);
+    const own = row && decodeCbor(row, ownLogSchema, ROW_BYTES_MAX);
     return own?.ok ? own.value.incarnation : undefined;
   }
 
@@ -106,7 +106,7 @@ export class StoredRecords {
   /** The time at which this device hid the records after the end of a log. They are deleted some weeks later. */
   async readHiddenSince(logKey: string): Promise<number | undefined> {
     const row = await this.#store.get(this.#keys.hidden(logKey));
-    const since = row && decodeCbor(row, timeShape, ROW_BYTES_MAX);
+    const since = row && decodeCbor(row, timeSchema, ROW_BYTES_MAX);
     return since?.ok ? since.value.ms : undefined;
   }
 
@@ -115,7 +115,7 @@ export class StoredRecords {
   }
 
   #decode([logKey, seq]: Position, row: Bytes | undefined): StoredRecord | undefined {
-    const wire = row && decodeCbor<WireRecord>(row, wireRecordShape, ROW_BYTES_MAX);
+    const wire = row && decodeCbor<WireRecord>(row, wireRecordSchema, ROW_BYTES_MAX);
     const signed = wire?.ok ? decodeAnyRecord(wire.value.record) : undefined;
     if (!wire?.ok || !signed?.ok) return undefined;
     const { header, headerBytes } = signed.value;

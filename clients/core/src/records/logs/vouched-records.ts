@@ -7,7 +7,7 @@ import {
   encodeCbor,
   map,
   oneOf,
-  type ShapeType,
+  type SchemaType,
   uint,
 } from '@rockpool/protocol';
 import { logOf } from '../../base/log.ts';
@@ -21,8 +21,8 @@ import type { StoredLogs } from './stored-logs.ts';
 
 const ROW_BYTES_MAX = 256;
 /** All such records of a log are from seq `from` up to, but without, seq `to`. `spoiled`: one had an invalid signature. */
-const spanShape = map({ v: oneOf(1), from: uint(), to: uint() }, { spoiled: oneOf(1) });
-type Span = ShapeType<typeof spanShape>;
+const spanSchema = map({ v: oneOf(1), from: uint(), to: uint() }, { spoiled: oneOf(1) });
+type Span = SchemaType<typeof spanSchema>;
 const NONE: Span = { v: 1, from: 0, to: 0 };
 const ALL: Span = { v: 1, from: 0, to: Number.MAX_SAFE_INTEGER };
 
@@ -112,7 +112,7 @@ export class VouchedRecords {
   async #spanOf(logKey: string): Promise<Span> {
     this.#spans ??= new Map(
       (await this.#deps.platform.store.list(this.#prefix)).map(([key, row]) => {
-        const span = decodeCbor(row, spanShape, ROW_BYTES_MAX);
+        const span = decodeCbor(row, spanSchema, ROW_BYTES_MAX);
         return [key, span.ok ? span.value : ALL];
       }),
     );

@@ -1,6 +1,6 @@
 // A device's `Box` against the server's listings, without an engine around them, so that backups can be large.
 
-import { type Bytes, decodeKnownFields, encodeCbor, type Shape, toHex } from '@rockpool/protocol';
+import { type Bytes, decodeKnownFields, encodeCbor, type Schema, toHex } from '@rockpool/protocol';
 import {
   BACKUP_PAGE_RANGES,
   MAILBOX_ANSWER_BYTES_MAX,
@@ -62,9 +62,9 @@ class Server {
 
   readonly ask: Ask = async (name, request) => {
     const answer = await this.store.answer(name, request as never, { pool, user, owner: 1 });
-    const shape = BACKUP_REQUESTS[name].answer as Shape<object>;
+    const schema = BACKUP_REQUESTS[name].answer as Schema<object>;
     const bytes = encodeCbor({ v: 1, ...answer });
-    const read = decodeKnownFields(bytes, shape, MAILBOX_ANSWER_BYTES_MAX, ANSWER_CONTAINERS_MAX);
+    const read = decodeKnownFields(bytes, schema, MAILBOX_ANSWER_BYTES_MAX, ANSWER_CONTAINERS_MAX);
     if (!read.ok) throw new Error(read.detail);
     if (name === 'look') this.looks.push(read.value as BackupAnswer<'look'>);
     return read.value;

@@ -2,7 +2,7 @@
 
 import { type Bytes, encodeCbor, toHex } from '@rockpool/protocol';
 import type { MailboxItem, MailboxRequest, MailboxSlice } from '@rockpool/protocol/mailbox';
-import { decoded, grantsShape, type KeyStatement } from '../../../src/mailbox/forms.ts';
+import { decoded, grantsSchema, type KeyStatement } from '../../../src/mailbox/forms.ts';
 import { KeyRules } from '../../../src/mailbox/key-rules.ts';
 import { createComponents } from '../../../src/mailbox/mail/components.ts';
 import { boxesOf } from '../../../src/mailbox/pool-boxes.ts';
@@ -62,7 +62,7 @@ export class LocalBox {
   hasGrant({ id }: { readonly id: Bytes }, device: string): boolean {
     return this.ofKind('key')
       .filter(({ name }) => toHex(name).startsWith(toHex(id)))
-      .flatMap(({ data }) => decoded(data, grantsShape)?.grants ?? [])
+      .flatMap(({ data }) => decoded(data, grantsSchema)?.grants ?? [])
       .some(([short]) => device.startsWith(toHex(short)));
   }
 

@@ -3,7 +3,7 @@
 import { type Bytes, concatBytes, encodeCbor, toHex, utf8 } from '@rockpool/protocol';
 import t from 'tap';
 import { Cipher, paddedLength } from '../../../src/mailbox/cipher.ts';
-import { decoded, grantsShape } from '../../../src/mailbox/forms.ts';
+import { decoded, grantsSchema } from '../../../src/mailbox/forms.ts';
 import {
   isLeft,
   joinApart,
@@ -31,7 +31,7 @@ const grantInfo = (keyId: Bytes, device: Bytes) =>
   concatBytes(utf8('rockpool/mailbox-grant/v1\0'), keyId, device);
 const grantsIn = (items: readonly StoredItem[]) =>
   items.flatMap((item) => {
-    const read = item.kind === 'key' ? decoded(item.data, grantsShape) : undefined;
+    const read = item.kind === 'key' ? decoded(item.data, grantsSchema) : undefined;
     return read === undefined ? [] : [{ item, keyId: item.name.slice(0, 16), ...read }];
   });
 

@@ -5,9 +5,9 @@ import t from 'tap';
 import { rowKeys } from '../../../src/base/store/row-keys.ts';
 import {
   decoded,
-  signedStatusShape,
-  statusItemShape,
-  statusShape,
+  signedStatusSchema,
+  statusItemSchema,
+  statusSchema,
 } from '../../../src/mailbox/forms.ts';
 import { boxesOf } from '../../../src/mailbox/pool-boxes.ts';
 import { deviceOf } from '../../../src/records/logs/device-log.ts';
@@ -36,9 +36,9 @@ async function entriesOfStatus({ openPool, world }: TestClient): Promise<number 
   const read = async () => {
     await box.look();
     for await (const [, [item]] of box.readAll([box.own('status', openPool.self.device)!])) {
-      const [key, sealed] = decoded(item?.data, statusItemShape)!.sealed!;
-      const signed = decoded(await keys.of(key)?.cipher.open(item!, sealed), signedStatusShape);
-      return decoded(signed?.[0], statusShape)?.logs.length;
+      const [key, sealed] = decoded(item?.data, statusItemSchema)!.sealed!;
+      const signed = decoded(await keys.of(key)?.cipher.open(item!, sealed), signedStatusSchema);
+      return decoded(signed?.[0], statusSchema)?.logs.length;
     }
     return undefined;
   };

@@ -11,11 +11,11 @@ import {
 } from '@rockpool/protocol';
 import t from 'tap';
 import type { KeyPair } from '../../../src/base/ports.ts';
-import { rowShape } from '../../../src/features/restore/forms.ts';
+import { rowSchema } from '../../../src/features/restore/forms.ts';
 import type { Account } from '../../../src/identity/account.ts';
 import { type Opener, wrapOpener } from '../../../src/identity/person/opener.ts';
 import { pointId } from '../../../src/identity/person/person-keys.ts';
-import { decoded, grantsShape, statementShape } from '../../../src/mailbox/forms.ts';
+import { decoded, grantsSchema, statementSchema } from '../../../src/mailbox/forms.ts';
 import { DAY_MS } from '../../../testing/apart.ts';
 import { act, say, userOf } from '../../../testing/conversation.ts';
 import { addPaperKey, Club, replacePasskey } from '../../../testing/losses/club.ts';
@@ -67,7 +67,7 @@ t.test('[PER-1] a removed passkey opens nothing that is written afterwards', asy
 /** Gives the device's ring two openers of the thief's: one without a proof, and one with that of another opener. */
 async function plantOpeners(place: TestDevice, userId: string) {
   const key = `personKeys/${userId}`;
-  const row = decoded(place.store.rows.get(key), rowShape);
+  const row = decoded(place.store.rows.get(key), rowSchema);
   const { credential = new Uint8Array(), assertion } =
     row?.openers.findLast((it) => it.assertion) ?? {};
   if (row === undefined || assertion === undefined) throw new Error('no opener has an assertion');
@@ -112,7 +112,7 @@ t.test('[PER-8] the endings of a key name an id that no member has', async (t) =
   const { club } = await withTwoDevices();
   const items = club.mailbox.disk.items.filter(({ kind }) => kind === 'key');
   const statements = items.flatMap(
-    ({ data }) => decoded(decoded(data, grantsShape)?.statement, statementShape) ?? [],
+    ({ data }) => decoded(decoded(data, grantsSchema)?.statement, statementSchema) ?? [],
   );
   t.same(
     new Set(statements.map(({ endings }) => endings.map(([id]) => toHex(id)).join())),
@@ -187,7 +187,8 @@ t.test(
     await writeLater();
     await club.visit(ben, draft('after-removal'));
     // An empty device reads this one before the true ring.
-    const [opener] = decoded(stolen.store.rows.get(`personKeys/${benId}`), rowShape)?.openers ?? [];
+    const [opener] =
+      decoded(stolen.store.rows.get(`personKeys/${benId}`), rowSchema)?.openers ?? [];
     await plantKeyring(club, stolen, expired, head, [{ pub, priv }], opener as Opener);
     const loot = club.sealed.lootOf(stolen);
     const opened = club.sealed.openedWith({

@@ -1,7 +1,7 @@
 // Lets a connected program be the source of a broadcast. It lasts as long as the connection.
 
 import type { Broadcast, BroadcastOptions, Rockpool } from '@rockpool/client-core';
-import type { Shape, ShapeType } from '@rockpool/protocol';
+import type { Schema, SchemaType } from '@rockpool/protocol';
 import { map, oneOf, uint } from '@rockpool/protocol';
 import type { Caller } from '../../agent/control-server.ts';
 import type { Named } from '../../agent/pool-events.ts';
@@ -40,10 +40,10 @@ interface Running {
 const running = new WeakMap<Caller, Running & { readonly broadcast: Broadcast }>();
 
 /** `description` is in base64. The engine checks the rest. */
-const trackWith = <Facts extends Record<string, Shape<number>>>(facts: Facts) =>
+const trackWith = <Facts extends Record<string, Schema<number>>>(facts: Facts) =>
   map({ ...facts, codec: anyId }, { description: typedText(URL_CHARACTERS_MAX) });
 
-const startShape = map(
+const startSchema = map(
   { pool: anyId, isClosed: flag },
   {
     title: typedText(NAME_CHARACTERS_MAX),
@@ -54,7 +54,7 @@ const startShape = map(
     video: trackWith({ width: uint(), height: uint() }),
   },
 );
-const chunkShape = map({
+const chunkSchema = map({
   track: oneOf('audio', 'video'),
   isKey: flag,
   timestampUs: uint(),
@@ -62,9 +62,9 @@ const chunkShape = map({
 });
 
 export const BROADCASTS = requestTable({
-  broadcast: request(startShape, (input, { rockpool, caller }) => start(rockpool, input, caller)),
+  broadcast: request(startSchema, (input, { rockpool, caller }) => start(rockpool, input, caller)),
   /** The agent reads the chunk's data as one slice. */
-  broadcastChunk: request(chunkShape, async ({ bytes, ...chunk }, { caller }) => {
+  broadcastChunk: request(chunkSchema, async ({ bytes, ...chunk }, { caller }) => {
     const { broadcast } = runningOf(caller);
     unwrap(await broadcast.push([{ ...chunk, data: await caller.read(0, bytes) }]));
   }),
@@ -94,7 +94,7 @@ function runningOf(caller: Caller) {
 
 async function start(
   rockpool: Rockpool,
-  { pool, isClosed, audio, video, ...options }: ShapeType<typeof startShape>,
+  { pool, isClosed, audio, video, ...options }: SchemaType<typeof startSchema>,
   caller: Caller,
 ): Promise<void> {
   if (running.has(caller)) throw new AgentError('AGENT_VERSION');

@@ -11,7 +11,7 @@ import {
   VERSION,
 } from '@rockpool/cli';
 import { decodeKnownFields } from '@rockpool/protocol';
-import { MAILBOX_PATH, mailboxInfoShape } from '@rockpool/protocol/mailbox';
+import { MAILBOX_PATH, mailboxInfoSchema } from '@rockpool/protocol/mailbox';
 import { type AgentOptions, EXIT, showFailure } from '../../cli/with-agent.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
 import { failureOf } from '../../platform/failure.ts';
@@ -142,7 +142,7 @@ export async function askMailbox(origin: string, signal: AbortSignal, timeoutMs 
     const either = AbortSignal.any([signal, timeOver]);
     const got = await download(new URL(MAILBOX_PATH, origin), INFO_BYTES_MAX, either);
     const body = got instanceof Buffer ? got : Buffer.of();
-    const info = decodeKnownFields(body, mailboxInfoShape, INFO_BYTES_MAX);
+    const info = decodeKnownFields(body, mailboxInfoSchema, INFO_BYTES_MAX);
     return mailboxVerdict(true, info.ok ? info.value : undefined);
   } catch (error) {
     signal.throwIfAborted();

@@ -1,7 +1,7 @@
 // The requests that offer, fetch, list and manage files, the cache and links.
 
 import type { FileLinkView, FileSource, Id, Rockpool } from '@rockpool/client-core';
-import type { ShapeType } from '@rockpool/protocol';
+import type { SchemaType } from '@rockpool/protocol';
 import {
   array,
   FILE_BYTES_MAX,
@@ -48,13 +48,13 @@ const offer = {
 };
 /** `again` makes a new offer even if this device already offers the same file. */
 const offerOptions = { replyTo: anyId, whisperTo: anyId, again: flag };
-const changeShape = map({ ...file, action: oneOf(...FILE_ACTIONS) }, { keepsLastCopy: flag });
-const sliceShape = map(
+const changeSchema = map({ ...file, action: oneOf(...FILE_ACTIONS) }, { keepsLastCopy: flag });
+const sliceSchema = map(
   { ...file, offset: uint(FILE_BYTES_MAX), length: uint(SLICE_BYTES_MAX) },
   { isEarly: flag },
 );
 /** `pool` applies to `askAboveBytes` and `freeBytes`. Null removes the limit of that pool. */
-const cacheShape = map(
+const cacheSchema = map(
   {},
   {
     pool: anyId,
@@ -109,7 +109,7 @@ export const FILES = requestTable({
     return wholeFile(context, await findPresent(context, choice), context.gone, onProgress);
   }),
   /** With `isEarly`, the file need not be complete, and the agent downloads this slice. */
-  slice: request(sliceShape, readSlice),
+  slice: request(sliceSchema, readSlice),
   /** Returns the part of a file that can be copied already, or null if the file is complete. */
   verified: request(map(file), async ({ pool, entry }, { rockpool }) => {
     return unwrap(await rockpool.openFile(pool, entry, { isEarly: true })).verified ?? null;
@@ -135,9 +135,9 @@ export const FILES = requestTable({
     map({ choice: typedText(NAME_CHARACTERS_MAX) }, { pool: anyId }),
     (input, { rockpool, gone }) => findFile(rockpool, gone, input),
   ),
-  changeFile: request(changeShape, changeFile),
+  changeFile: request(changeSchema, changeFile),
   /** Makes the given changes, and returns the state after them. */
-  cache: request(cacheShape, changeCache),
+  cache: request(cacheSchema, changeCache),
   link: request(
     map({ ...file, lifeMs: uint(), isOnce: flag }),
     async ({ pool, entry, ...options }, { rockpool }) =>
@@ -164,7 +164,7 @@ export async function listOf<Name extends keyof typeof LISTS>(
 const opened = new WeakMap<Caller, { readonly key: string; readonly file: FileSource }>();
 
 async function readSlice(
-  { pool, entry, offset, length, isEarly = false }: ShapeType<typeof sliceShape>,
+  { pool, entry, offset, length, isEarly = false }: SchemaType<typeof sliceSchema>,
   { rockpool, caller }: RequestContext,
 ): Promise<Uint8Array> {
   const open = async () => unwrap(await rockpool.openFile(pool, entry, { isEarly }));
@@ -187,7 +187,7 @@ function listedLink(rockpool: Rockpool, { poolId, entryId, ...link }: FileLinkVi
 }
 
 async function changeFile(
-  { action, pool, entry, keepsLastCopy = false }: ShapeType<typeof changeShape>,
+  { action, pool, entry, keepsLastCopy = false }: SchemaType<typeof changeSchema>,
   { rockpool, saved }: RequestContext,
 ): Promise<void> {
   if (action === 'get') return unwrap(await rockpool.fetchFile(pool, entry));
@@ -200,7 +200,7 @@ async function changeFile(
 }
 
 async function changeCache(
-  { pool, limitBytes, askAboveBytes, freeBytes: toFree, withSent }: ShapeType<typeof cacheShape>,
+  { pool, limitBytes, askAboveBytes, freeBytes: toFree, withSent }: SchemaType<typeof cacheSchema>,
   { rockpool, fileLimits }: RequestContext,
 ): Promise<CacheUse> {
   if (limitBytes !== undefined) unwrap(await rockpool.setFileSettings({ cacheBytes: limitBytes }));

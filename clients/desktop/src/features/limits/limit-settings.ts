@@ -1,6 +1,6 @@
 // The person's limits for the transfers of this device, and what follows from them at a given moment.
 
-import type { ShapeType } from '@rockpool/protocol';
+import type { SchemaType } from '@rockpool/protocol';
 import { map, oneOf, tuple, uint } from '@rockpool/protocol/shape';
 
 export const MINUTES_PER_DAY = 24 * 60;
@@ -11,14 +11,14 @@ const minute = uint(MINUTES_PER_DAY);
 const flag = oneOf(0, 1);
 
 /** A rate of 0 means no limit. `hours` has the start (inclusive) and the end (exclusive), in minutes after local midnight. */
-export const limitsShape = map({
+export const limitsSchema = map({
   up: uint(),
   down: uint(),
   hours: tuple(minute, minute),
   pauseMetered: flag,
   pauseBattery: flag,
 });
-export type LimitSettings = ShapeType<typeof limitsShape>;
+export type LimitSettings = SchemaType<typeof limitsSchema>;
 
 export const NO_LIMITS: LimitSettings = {
   up: 0,

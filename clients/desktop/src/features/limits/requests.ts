@@ -1,19 +1,19 @@
 // The requests of `rockpool limits`, and of the commands that must obey the limits.
 
-import type { Shape } from '@rockpool/protocol';
+import type { Schema } from '@rockpool/protocol';
 import { map, oneOf } from '@rockpool/protocol/shape';
 import { request, requestTable } from '../../agent/request.ts';
 import type { LimitSettings } from './limit-settings.ts';
-import { limitsShape, NO_LIMITS } from './limit-settings.ts';
+import { limitsSchema, NO_LIMITS } from './limit-settings.ts';
 
 /** A grant is what a rate allows in this time. */
 const GRANT_SECONDS = 0.1;
 /** If no rate is set, a command asks again after this many bytes, so that it notices a new limit. */
 export const UNLIMITED_GRANT_BYTES = 64 * 1024 * 1024;
 
-const changes: Shape<Partial<LimitSettings>> = (value) =>
+const changes: Schema<Partial<LimitSettings>> = (value) =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
-    ? limitsShape({ ...NO_LIMITS, ...value })
+    ? limitsSchema({ ...NO_LIMITS, ...value })
     : 'must be a map';
 
 export const LIMITS = requestTable({

@@ -5,7 +5,7 @@ import { decodeCbor, encodeCbor, map, oneOf } from '@rockpool/protocol';
 import {
   type LimitSettings,
   type LimitsSummary,
-  limitsShape,
+  limitsSchema,
   NO_LIMITS,
   pauseOf,
 } from './limit-settings.ts';
@@ -15,7 +15,7 @@ type Deps = Pick<Platform, 'clock' | 'network' | 'store'>;
 
 const ROW = 'agent/limits';
 const ROW_BYTES_MAX = 256;
-const rowShape = map({ v: oneOf(1), limits: limitsShape });
+const rowSchema = map({ v: oneOf(1), limits: limitsSchema });
 /** No event signals the end of a pause, so it is checked at this interval. */
 const PAUSE_CHECK_MS = 5_000;
 /** Timers fire late, so a lane may catch up on this much. */
@@ -47,7 +47,7 @@ export class TransferLimits implements TransferLimitPort {
 
   static async load(deps: Deps): Promise<TransferLimits> {
     const row = await deps.store.get(ROW);
-    const decoded = row && decodeCbor(row, rowShape, ROW_BYTES_MAX);
+    const decoded = row && decodeCbor(row, rowSchema, ROW_BYTES_MAX);
     return new TransferLimits(deps, decoded?.ok ? decoded.value.limits : NO_LIMITS);
   }
 

@@ -2,7 +2,7 @@
 // command asks for each page, so that a slow reader does not fill the socket's buffer.
 
 import type { ClientView, Id } from '@rockpool/client-core';
-import type { ShapeType } from '@rockpool/protocol';
+import type { SchemaType } from '@rockpool/protocol';
 import { map, uint } from '@rockpool/protocol/shape';
 import { eventOf } from '../../agent/event-of.ts';
 import {
@@ -28,7 +28,7 @@ const PAGE_BYTES_MAX = 128 * 1024;
 const UNREAD_EVENTS_MAX = 200_000;
 const WORDS_CHARACTERS_MAX = 1024;
 
-export const feedShape = map(
+export const feedSchema = map(
   /** `follow` goes on with what happens later. */
   { follow: flag },
   /**
@@ -44,7 +44,7 @@ export const feedShape = map(
     words: typedText(WORDS_CHARACTERS_MAX),
   },
 );
-export type FeedOptions = ShapeType<typeof feedShape>;
+export type FeedOptions = SchemaType<typeof feedSchema>;
 
 export class EventFeed {
   readonly #context: RequestContext;

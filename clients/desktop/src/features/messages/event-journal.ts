@@ -3,7 +3,7 @@
 
 import type { Entry, Platform } from '@rockpool/client-core';
 import { SerialQueue } from '@rockpool/client-core/turns';
-import type { ShapeType } from '@rockpool/protocol';
+import type { SchemaType } from '@rockpool/protocol';
 import { array, decodeCbor, encodeCbor, map, oneOf, tuple, uint } from '@rockpool/protocol';
 import type { News } from '../../agent/report-entries.ts';
 import { anyId, NAME_CHARACTERS_MAX, typedText } from '../../agent/request.ts';
@@ -20,7 +20,7 @@ const READ_NOTES_KEPT = 1_000;
 
 const word = typedText(NAME_CHARACTERS_MAX);
 
-const noteShape = map(
+const noteSchema = map(
   {
     v: oneOf(1),
     kind: oneOf('entry', 'received', 'edited', 'changed', 'reacted'),
@@ -32,9 +32,9 @@ const noteShape = map(
   },
   { event: word, userId: anyId, emoji: word, isOn: oneOf(0, 1) },
 );
-export type Note = ShapeType<typeof noteShape>;
+export type Note = SchemaType<typeof noteSchema>;
 
-const stateShape = map({
+const stateSchema = map({
   v: oneOf(1),
   /** The position of the oldest note. Positions count from 0 and are never used twice. */
   first: uint(),
@@ -67,13 +67,13 @@ export class EventJournal {
   static async load(store: Store, notesMax = NOTES_MAX): Promise<EventJournal> {
     const journal = new EventJournal(store, notesMax);
     const row = await store.get(STATE_ROW);
-    const state = row && decodeCbor(row, stateShape, ROW_BYTES_MAX);
+    const state = row && decodeCbor(row, stateSchema, ROW_BYTES_MAX);
     if (!state?.ok) return journal;
     journal.#first = state.value.first;
     journal.#coversFromMs = state.value.coversFromMs;
     journal.#readers = new Map(state.value.readers);
     journal.#notes = (await store.list(NOTE_PREFIX)).map(([, bytes]) => {
-      const note = decodeCbor(bytes, noteShape, ROW_BYTES_MAX);
+      const note = decodeCbor(bytes, noteSchema, ROW_BYTES_MAX);
       return note.ok ? note.value : undefined;
     });
     return journal;

@@ -30,7 +30,7 @@ import { versionText } from '../../agent/version-warning.ts';
 import { unlessRefused, waitForView } from '../../agent/wait-for-view.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
 import type { FeedOptions } from './event-feed.ts';
-import { EventFeed, feedShape } from './event-feed.ts';
+import { EventFeed, feedSchema } from './event-feed.ts';
 
 /** How many messages are listed unless a time or a number is given. */
 export const LAST_MESSAGES = 20;
@@ -69,7 +69,7 @@ export const MESSAGES = requestTable({
     ),
   ),
   /** Opens a feed; a connection can have only one. */
-  feed: request(feedShape, async (options, context) => {
+  feed: request(feedSchema, async (options, context) => {
     if (feeds.has(context.caller)) throw new AgentError('AGENT_VERSION');
     feeds.set(context.caller, await EventFeed.open(context, options));
   }),

@@ -22,7 +22,7 @@ import type { Pace } from './wire.ts';
 
 const ROW = 'agent/nearby';
 const ROW_BYTES_MAX = 20_000;
-const rowShape = map({ v: oneOf(1), directory: lines(ROW_BYTES_MAX) });
+const rowSchema = map({ v: oneOf(1), directory: lines(ROW_BYTES_MAX) });
 
 type NearbyNews = { readonly from: string } & (
   | { readonly path: string }
@@ -57,7 +57,7 @@ export class OwnReceiver {
   /** To be called after the sign-in. */
   async load(): Promise<void> {
     const row = await this.#platform.store.get(ROW);
-    const decoded = row && decodeCbor(row, rowShape, ROW_BYTES_MAX);
+    const decoded = row && decodeCbor(row, rowSchema, ROW_BYTES_MAX);
     if (decoded?.ok) await this.#use(decoded.value.directory);
   }
 
@@ -69,7 +69,7 @@ export class OwnReceiver {
   async answer({ directory }: { readonly directory?: string | null }): Promise<NearbyState> {
     if (directory !== undefined) {
       const row = directory === null ? undefined : { v: 1, directory };
-      if (row && rowShape(row)) throw new AgentError('SAVE_FAILED', directory ?? '');
+      if (row && rowSchema(row)) throw new AgentError('SAVE_FAILED', directory ?? '');
       await this.#platform.store.write([[ROW, row && encodeCbor(row)]]);
       await this.#use(directory);
     }

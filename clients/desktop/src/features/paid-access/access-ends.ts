@@ -5,7 +5,7 @@ import { decodeCbor, encodeCbor, map, oneOf, uint } from '@rockpool/protocol';
 import type { AccessEnd } from './access-end.ts';
 
 const PREFIX = 'accessEnd/';
-const rowShape = map({ v: oneOf(1), untilMs: uint() });
+const rowSchema = map({ v: oneOf(1), untilMs: uint() });
 
 export class AccessEnds {
   onChanged: (() => void) | undefined;
@@ -21,7 +21,7 @@ export class AccessEnds {
     const ends = new AccessEnds(store);
     for (const [key, bytes] of await store.list(PREFIX)) {
       const [, pool = '', invite = ''] = key.split('/');
-      const row = decodeCbor(bytes, rowShape, bytes.length);
+      const row = decodeCbor(bytes, rowSchema, bytes.length);
       if (!row.ok) throw new Error(`the row ${key} cannot be read`);
       ends.#all.set(key, { pool, invite, untilMs: row.value.untilMs });
     }

@@ -7,7 +7,7 @@ import { readFolderBatch } from '@rockpool/protocol/live';
 import type { DatedBatch } from './folder-index/past.ts';
 import { BIN_DAYS, DAY_MS, HISTORY_BATCHES_MAX, HISTORY_BYTES_MAX } from './limits.ts';
 import { pace } from './pace.ts';
-import { timesShape } from './row-shapes.ts';
+import { timesSchema } from './row-schemas.ts';
 import type { Rows } from './rows.ts';
 
 const [CURRENT, REPLACED, TIMES] = ['b/', 'r/', 't/'];
@@ -47,7 +47,7 @@ export class Batches {
 
   /** Yields the current batches from the store. Those that 0.2.0 stored have no time. */
   async *stored(): AsyncGenerator<{ bytes: Bytes; madeMs: number | undefined }> {
-    const times = new Map(await this.#rows.listJson(TIMES, timesShape));
+    const times = new Map(await this.#rows.listJson(TIMES, timesSchema));
     for (const [id, bytes] of await this.#rows.list(CURRENT)) {
       yield { bytes, madeMs: times.get(id)?.madeMs };
     }
@@ -55,13 +55,13 @@ export class Batches {
 
   /** Takes these as the current batches, without reading them. */
   async load(ids: Iterable<string>): Promise<void> {
-    const times = new Map(await this.#rows.listJson(TIMES, timesShape));
+    const times = new Map(await this.#rows.listJson(TIMES, timesSchema));
     for (const id of ids) {
       const {
         madeMs,
         size = 0,
         author = '',
-      } = times.get(id) ?? this.#rows.requireJson(TIMES + id, timesShape);
+      } = times.get(id) ?? this.#rows.requireJson(TIMES + id, timesSchema);
       this.#current.set(id, { size, author, seq: ++lastSeq, madeMs });
       this.newestSeq = lastSeq;
     }
@@ -148,7 +148,7 @@ export class Batches {
 
   /** The replaced batches. Those that have not been written to the store yet are missing. */
   async replaced(): Promise<ReadonlyMap<string, ReplacedBatch>> {
-    const times = new Map(await this.#rows.listJson(TIMES, timesShape));
+    const times = new Map(await this.#rows.listJson(TIMES, timesSchema));
     const rows = (await this.#rows.list(REPLACED)).map(([id, bytes]) => {
       const { madeMs = 0, replacedMs = 0 } = times.get(id) ?? {};
       return [id, { bytes, madeMs, replacedMs }] as const;
@@ -172,7 +172,7 @@ export class Batches {
 
   /** Deletes old history. `nowMs` is undefined while the clock may be wrong. */
   async prune(nowMs: number | undefined): Promise<void> {
-    const rows = await this.#rows.listJson(TIMES, timesShape);
+    const rows = await this.#rows.listJson(TIMES, timesSchema);
     const lifeOf = ({ madeMs, replacedMs = madeMs }: Times) => replacedMs - madeMs;
     const replaced = rows.filter(([id]) => !this.#current.has(id));
     let [count, bytes] = [0, 0];

@@ -9,7 +9,7 @@ import type { Ledger } from './ledger.ts';
 import { BIN_DAYS, BIN_WATCH_MS, BINNED_BYTES_MIN, DAY_MS } from './limits.ts';
 import { pace } from './pace.ts';
 import { reasonOf } from './problem.ts';
-import { binnedShape } from './row-shapes.ts';
+import { binnedSchema } from './row-schemas.ts';
 import type { Tree } from './tree.ts';
 
 const BIN_PATH = `${FOLDER_OWN_NAME}/bin`;
@@ -111,7 +111,7 @@ export class Bin {
 
   /** Lists the files, newest first. It reads the bin's directory, because a person may have deleted something there. */
   async list(top: string, stop: AbortSignal): Promise<readonly BinnedFile[]> {
-    const stored = this.#isRead ? [] : await this.#ledger.rows.listJson(BIN_ROWS, binnedShape);
+    const stored = this.#isRead ? [] : await this.#ledger.rows.listJson(BIN_ROWS, binnedSchema);
     for (const [, file] of stored) if (!this.#files.has(binPathOf(file))) this.#remember(file);
     const found = new Map<string, BinnedFile>();
     const walk = async (version: number, folder: string) => {

@@ -1,7 +1,7 @@
 // The paths of a folder's held files, by the beginning of their hash. Hashes lie anywhere in a sorted map, so that each new file would
 // rewrite a page. One path of a hash therefore has a row of its own, and only the others are in a map.
 
-import { pathShape } from './row-shapes.ts';
+import { pathSchema } from './row-schemas.ts';
 import type { Rows } from './rows.ts';
 import type { StoredMap } from './stored-map.ts';
 
@@ -20,7 +20,7 @@ export class ContentPaths {
   /** The caller must compare the whole hash. */
   *of(data: string): Generator<string> {
     const key = keyOf(data);
-    const first = this.#rows.getJson(key, pathShape);
+    const first = this.#rows.getJson(key, pathSchema);
     if (first !== undefined) yield first;
     for (const it of this.#twins.keys(`${key} `)) yield it.slice(key.length + 1);
   }
@@ -34,7 +34,7 @@ export class ContentPaths {
 
   delete(data: string, path: string): void {
     const key = keyOf(data);
-    if (this.#rows.getJson(key, pathShape) === path) this.#rows.put(key, undefined);
+    if (this.#rows.getJson(key, pathSchema) === path) this.#rows.put(key, undefined);
     else this.#twins.delete(`${key} ${path}`);
   }
 }

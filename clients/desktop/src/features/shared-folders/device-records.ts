@@ -2,7 +2,7 @@
 
 import type { Ledger } from './ledger.ts';
 import { PROGRESS_SAVE_MS } from './limits.ts';
-import { deviceShape } from './row-shapes.ts';
+import { deviceSchema } from './row-schemas.ts';
 
 const PREFIX = 'd/';
 
@@ -31,7 +31,7 @@ export class DeviceRecords {
   }
 
   async load(): Promise<void> {
-    for (const [device, record] of await this.#ledger.rows.listJson(PREFIX, deviceShape)) {
+    for (const [device, record] of await this.#ledger.rows.listJson(PREFIX, deviceSchema)) {
       this.#records.set(device, record);
       this.#stored.set(device, record);
     }

@@ -1,6 +1,6 @@
 // What `rockpool folders` and the library ask the agent.
 
-import type { ShapeType } from '@rockpool/protocol';
+import type { SchemaType } from '@rockpool/protocol';
 import { array, map, oneOf, uint } from '@rockpool/protocol';
 import { FOLDER_WRITERS_MAX } from '@rockpool/protocol/live';
 import { typedChoice } from '../../agent/agent-requests.ts';
@@ -39,7 +39,7 @@ const FOLDER_ACTIONS = [
   'page',
 ] as const;
 
-export const folderRequestShape = map(
+export const folderRequestSchema = map(
   { action: oneOf(...FOLDER_ACTIONS) },
   {
     /** Names the folder, as a person has typed it. */
@@ -70,4 +70,4 @@ export const folderRequestShape = map(
   },
 );
 
-export type FolderRequest = ShapeType<typeof folderRequestShape>;
+export type FolderRequest = SchemaType<typeof folderRequestSchema>;

@@ -7,7 +7,7 @@ import { encodeCbor } from '@rockpool/protocol';
 import { type FolderDefinition, readAnnouncedFolders } from '@rockpool/protocol/live';
 import { AgentError } from '../../platform/agent-errors.ts';
 import { isGitignore } from './folder-index/git-rules.ts';
-import { decodeRow, settingsShape } from './row-shapes.ts';
+import { decodeRow, settingsSchema } from './row-schemas.ts';
 import { Rows } from './rows.ts';
 
 const PREFIX = 'shared-folders/';
@@ -99,7 +99,7 @@ export async function loadSettings(store: StorePort): Promise<readonly FolderSet
   const rows = await store.list(PREFIX);
   for (const [key] of rows) await new Rows(store, key.slice(PREFIX.length)).requireKnownVersion();
   return rows.map(([key, row]) => {
-    const stored = decodeRow(key, row, settingsShape);
+    const stored = decodeRow(key, row, settingsSchema);
     const read = readAnnouncedFolders(Buffer.from(stored.definition, 'base64'));
     const [definition] = read.ok ? read.value : [];
     if (definition === undefined)

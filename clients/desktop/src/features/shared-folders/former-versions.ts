@@ -4,7 +4,7 @@
 
 import type { FolderContent } from '@rockpool/protocol/live';
 import { sha256 } from './blocks.ts';
-import { formerShape } from './row-shapes.ts';
+import { formerSchema } from './row-schemas.ts';
 import type { Rows } from './rows.ts';
 
 const PREFIX = 'f/';
@@ -18,7 +18,7 @@ export class FormerVersions {
   }
 
   async load(): Promise<void> {
-    for (const [, [path, key]] of await this.#rows.listJson(PREFIX, formerShape)) {
+    for (const [, [path, key]] of await this.#rows.listJson(PREFIX, formerSchema)) {
       this.#byPath.set(path, [key]);
     }
   }

@@ -12,7 +12,7 @@ import { type Continuity, continuityOf, type Marker } from './folder-index/conti
 import { drawWriter } from './folder-settings.ts';
 import { DAY_MS } from './limits.ts';
 import { reasonOf } from './problem.ts';
-import { markerShape } from './row-shapes.ts';
+import { markerSchema } from './row-schemas.ts';
 import type { Rows } from './rows.ts';
 import type { Tree } from './tree.ts';
 
@@ -39,7 +39,7 @@ export class Generation {
   }
 
   static async load(tree: Tree, rows: Rows, firstWriter: number): Promise<Generation> {
-    const [stored] = await rows.listJson(ROW, markerShape);
+    const [stored] = await rows.listJson(ROW, markerSchema);
     const first = { writer: firstWriter, generation: 0, identity: '' };
     return new Generation(tree, rows, stored?.[1] ?? first);
   }

@@ -1,9 +1,9 @@
 // [FOLD-31] The stored maps of a ledger. A value is stored as a list of its fields, because their names would take a third of a page.
 
 import type { Version } from '@rockpool/client-core/folders';
-import type { Shape } from '@rockpool/protocol';
+import type { Schema } from '@rockpool/protocol';
 import type { Known } from './folder-index/decide.ts';
-import { countShape, storedHeldShape, storedVersionsShape } from './row-shapes.ts';
+import { countSchema, storedHeldSchema, storedVersionsSchema } from './row-schemas.ts';
 import type { Rows } from './rows.ts';
 import { type Codec, StoredMap } from './stored-map.ts';
 
@@ -21,17 +21,17 @@ export interface Held extends Known {
 
 const PAGE_ROWS = 'i/';
 
-type Of<S> = S extends Shape<infer T> ? T : never;
+type Of<S> = S extends Schema<infer T> ? T : never;
 
 const COUNT: Codec<number, number> = {
-  shape: countShape,
+  shape: countSchema,
   encode: (it) => it,
   decode: (it) => it,
   bytesOf: () => 6,
 };
 
-const VERSIONS: Codec<readonly Version[], Of<typeof storedVersionsShape>> = {
-  shape: storedVersionsShape,
+const VERSIONS: Codec<readonly Version[], Of<typeof storedVersionsSchema>> = {
+  shape: storedVersionsSchema,
   encode: (all) =>
     all.map((it) => [
       it.kind,
@@ -49,8 +49,8 @@ const VERSIONS: Codec<readonly Version[], Of<typeof storedVersionsShape>> = {
   bytesOf: (all) => all.reduce((sum, it) => sum + 110 + it.data.length + 27 * it.vector.length, 0),
 };
 
-const HELD: Codec<Held, Of<typeof storedHeldShape>> = {
-  shape: storedHeldShape,
+const HELD: Codec<Held, Of<typeof storedHeldSchema>> = {
+  shape: storedHeldSchema,
   encode: ({ kind, size, data, isExecutable, modifiedMs, vector, stamp, ...it }) => {
     const { hashes, birth, since } = it;
     const rare = {

@@ -19,7 +19,7 @@ import { FormerVersions } from './former-versions.ts';
 import type { Generation } from './generation.ts';
 import { asStored, type Held, ledgerMaps } from './ledger-maps.ts';
 import { Owed } from './parcels/owed.ts';
-import { heldRowShape, totalsShape } from './row-shapes.ts';
+import { heldRowSchema, totalsSchema } from './row-schemas.ts';
 import type { Rows } from './rows.ts';
 
 const TOTALS_ROW = 'totals';
@@ -50,7 +50,7 @@ export class Ledger {
   #saving: Promise<unknown> | undefined;
 
   private constructor(rows: Rows, generation: Generation) {
-    const totals = rows.getJson(TOTALS_ROW, totalsShape);
+    const totals = rows.getJson(TOTALS_ROW, totalsSchema);
     this.rows = rows;
     this.generation = generation;
     this.batches = new Batches(rows);
@@ -88,7 +88,7 @@ export class Ledger {
   async #buildMaps(undatedMs: number): Promise<void> {
     for await (const { bytes, madeMs = undatedMs } of this.batches.stored())
       this.addBatch(bytes, decoded(bytes).changes, { madeMs, isStored: true });
-    const rows = await this.rows.listJson('h/', heldRowShape);
+    const rows = await this.rows.listJson('h/', heldRowSchema);
     // In the order of their paths, they fill one page after another.
     for (const [key, [path, held]] of rows.sort(([, [a]], [, [b]]) => (a < b ? -1 : 1))) {
       this.#remember(path, held);

@@ -8,7 +8,7 @@ import type { AgentConnection, Given } from '../../agent/control-client.ts';
 import { Pages, request, requestTable } from '../../agent/request.ts';
 import { GITIGNORE, GitRules, patternsIn } from './folder-index/git-rules.ts';
 import type { FolderRequest } from './folder-request.ts';
-import { folderRequestShape } from './folder-request.ts';
+import { folderRequestSchema } from './folder-request.ts';
 import type { FolderRow } from './folder-rows.ts';
 import { IGNORE_FILE_BYTES_MAX } from './limits.ts';
 
@@ -19,7 +19,7 @@ const pages = new Pages<FolderRow>();
 
 export const FOLDERS = requestTable({
   /** Each action returns the first of its rows. `page` returns the next ones, and none at the end. */
-  folders: request(folderRequestShape, async (input, { folderRows, rockpool, caller }) => {
+  folders: request(folderRequestSchema, async (input, { folderRows, rockpool, caller }) => {
     if (input.action !== 'page') pages.open(caller, await folderRows(rockpool, input, caller.gone));
     return pages.next(caller);
   }),

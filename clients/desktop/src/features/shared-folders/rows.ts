@@ -1,10 +1,10 @@
 // The rows of one shared folder in the agent's store. Changes are gathered, and written together.
 
 import type { StorePort } from '@rockpool/client-core';
-import type { Bytes, Shape } from '@rockpool/protocol';
+import type { Bytes, Schema } from '@rockpool/protocol';
 import { AgentError } from '../../platform/agent-errors.ts';
 import { Problem } from './problem.ts';
-import { decodeRow, INDEX_VERSION, versionShape } from './row-shapes.ts';
+import { decodeRow, INDEX_VERSION, versionSchema } from './row-schemas.ts';
 
 const VERSION_ROW = 'version';
 const VERSION = Buffer.from(JSON.stringify({ v: INDEX_VERSION }));
@@ -24,7 +24,7 @@ export class Rows {
 
   /** Rejects with AgentError if a newer version has written the rows. To be called before anything is read or changed. */
   async requireKnownVersion(): Promise<void> {
-    await this.listJson(VERSION_ROW, versionShape);
+    await this.listJson(VERSION_ROW, versionSchema);
   }
 
   get hasUnwritten(): boolean {
@@ -59,13 +59,13 @@ export class Rows {
     });
   }
 
-  getJson<T>(key: string, shape: Shape<T>): T | undefined {
+  getJson<T>(key: string, schema: Schema<T>): T | undefined {
     const row = this.get(key);
-    return row && this.#reading(() => decodeRow(this.#prefix + key, row, shape));
+    return row && this.#reading(() => decodeRow(this.#prefix + key, row, schema));
   }
 
-  requireJson<T>(key: string, shape: Shape<T>): T {
-    return this.#reading(() => decodeRow(this.#prefix + key, this.require(key), shape));
+  requireJson<T>(key: string, schema: Schema<T>): T {
+    return this.#reading(() => decodeRow(this.#prefix + key, this.require(key), schema));
   }
 
   /** [FOLD-31] A read that fails may have interrupted a change of several rows, which must never be stored. */
@@ -90,9 +90,9 @@ export class Rows {
     return (await this.#store.list(whole)).map(([key, row]) => [key.slice(whole.length), row]);
   }
 
-  async listJson<T>(prefix: string, shape: Shape<T>): Promise<(readonly [string, T])[]> {
+  async listJson<T>(prefix: string, schema: Schema<T>): Promise<(readonly [string, T])[]> {
     const rows = await this.list(prefix);
-    return rows.map(([key, row]) => [key, decodeRow(this.#prefix + prefix + key, row, shape)]);
+    return rows.map(([key, row]) => [key, decodeRow(this.#prefix + prefix + key, row, schema)]);
   }
 
   /**

@@ -1,14 +1,14 @@
 // A sorted map in a folder's rows: a B+ tree with one row for each page. A lookup or a change reads only the pages on its way.
 // LevelDB can read one row synchronously but cannot list rows that way, and a folder decides without awaiting.
 
-import type { Shape } from '@rockpool/protocol';
+import type { Schema } from '@rockpool/protocol';
 import { CACHED_PAGES_MAX, PAGE_BYTES } from './limits.ts';
-import { pageShape } from './row-shapes.ts';
+import { pageSchema } from './row-schemas.ts';
 import type { Rows } from './rows.ts';
 
 /** How the values of a map are stored. */
 export interface Codec<V, Stored> {
-  readonly shape: Shape<Stored>;
+  readonly shape: Schema<Stored>;
   encode(value: V): Stored;
   decode(stored: Stored, key: string): V;
   /** About how long its JSON is. */
@@ -38,7 +38,7 @@ export class StoredMap<V, Stored = V> {
   readonly #rows: MapPlace['rows'];
   readonly #prefix: string;
   readonly #codec: Codec<V, Stored>;
-  readonly #shape: ReturnType<typeof pageShape<Stored>>;
+  readonly #shape: ReturnType<typeof pageSchema<Stored>>;
   readonly #cached = new Map<number, Page<V>>();
   readonly #changed = new Set<Page<V>>();
   /** The root's row has it. */
@@ -48,7 +48,7 @@ export class StoredMap<V, Stored = V> {
     this.#rows = rows;
     this.#prefix = prefix;
     this.#codec = codec;
-    this.#shape = pageShape(codec.shape);
+    this.#shape = pageSchema(codec.shape);
   }
 
   get(key: string): V | undefined {

@@ -9,7 +9,7 @@ import type {
   OnProgress,
 } from '@rockpool/client-core/window';
 import { WINDOW_FILES_PATH } from '@rockpool/client-core/window';
-import { map, oneOf, type Shape } from '@rockpool/protocol';
+import { map, oneOf, type Schema } from '@rockpool/protocol';
 import { choosePaths, NoChooser, type Question } from '@rockpool/system/chooser';
 import { showInFolder } from '@rockpool/system/show-in-folder';
 import { askSelfToStop } from '@rockpool/system/stopping';
@@ -35,7 +35,7 @@ import { openedFilesOf } from './opened-files.ts';
 
 const title = typedText(NAME_CHARACTERS_MAX);
 /** The engine checks the options of an offer. */
-const anyOptions: Shape<object> = (value) =>
+const anyOptions: Schema<object> = (value) =>
   typeof value === 'object' && value !== null ? undefined : 'must be a map';
 
 export const CHOICES = windowRequests<ChoiceRequests & AccountRequests>({

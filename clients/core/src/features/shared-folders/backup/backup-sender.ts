@@ -20,7 +20,7 @@ import type { BackupDeps, Copy } from './copy.ts';
 import { BEGUN_ROW, type StoredFolder } from './stored-folder.ts';
 import { planTidying } from './tidying.ts';
 
-export const begunShape = map({
+export const begunSchema = map({
   v: oneOf(1),
   name: bytes(32),
   secret: bytes(32),
@@ -149,7 +149,7 @@ export class BackupSender {
 
   async #resume(): Promise<void> {
     const [copy, row] = [this.#copy, this.#stored.begunRow];
-    const read = row && decodeCbor(row, begunShape, row.length);
+    const read = row && decodeCbor(row, begunSchema, row.length);
     const { head, size = 0 } = read?.ok ? read.value : {};
     const content =
       head &&

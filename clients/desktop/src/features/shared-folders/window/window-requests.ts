@@ -8,7 +8,7 @@ import {
   IGNORE_RULES_CHARACTERS_MAX,
   type RestoredFiles,
 } from '@rockpool/client-core/window';
-import { array, map, oneOf, type Shape, uint } from '@rockpool/protocol';
+import { array, map, oneOf, type Schema, uint } from '@rockpool/protocol';
 import { isFolderPath } from '@rockpool/protocol/live';
 import { showDirectory } from '@rockpool/system/show-in-folder';
 import { chosenPath } from '../../../agent/chosen-paths.ts';
@@ -41,7 +41,7 @@ import { changeList, deletedList, momentList, versionList } from './past-lists.t
 import { directoryFor, nearestOnDisk } from './places.ts';
 import { detailsOf, nextSummaries, summariesOf } from './summaries.ts';
 
-const path: Shape<string> = (value) =>
+const path: Schema<string> = (value) =>
   typeof value === 'string' && isFolderPath(value) ? undefined : 'must be a path in the folder';
 const [folder, name] = [anyId, typedText(NAME_CHARACTERS_MAX)];
 const place = { choice: anyId, isInside: flag };

@@ -4,7 +4,7 @@ import { Switch } from '../../../ui/switch.tsx';
 import { t } from './texts.ts';
 
 /** [BOX-2] Only servers that keep backups answer in this form. */
-const infoShape = map({ v: uint(), backup: map({ usedPercent: uint() }) });
+const infoSchema = map({ v: uint(), backup: map({ usedPercent: uint() }) });
 const INFO_BYTES_MAX = 1024;
 /** The form waits this long for the answer, so that a quick person gets the same default as a slow one. */
 const ANSWER_WAIT_MS = 5_000;
@@ -17,7 +17,7 @@ export function useRestoreChoice(isNeeded: boolean) {
     if (!isNeeded) return;
     const ask = async () => {
       const body = new Uint8Array(await (await fetch('/mailbox')).arrayBuffer());
-      if (decodeKnownFields(body, infoShape, INFO_BYTES_MAX).ok) setOn((chosen) => chosen ?? true);
+      if (decodeKnownFields(body, infoSchema, INFO_BYTES_MAX).ok) setOn((chosen) => chosen ?? true);
     };
     // Without an answer, the list of pools makes the offer later.
     void ask()

@@ -4,10 +4,10 @@
 import {
   array,
   bytesUpTo,
-  type Shape as Check,
+  type Schema as Check,
   map,
   oneOf,
-  type ShapeType,
+  type SchemaType,
   tuple,
   uint,
   union,
@@ -55,7 +55,7 @@ const body = union('kind', {
 const box = tuple(position, position, length, length);
 const style = tuple(uint(COLORS.length - 1), uint(SIZES.length - 1), oneOf(0, 1));
 
-export type Body = ShapeType<typeof body>;
+export type Body = SchemaType<typeof body>;
 export type Point = readonly [x: number, y: number];
 /** A line or arrow runs from (x, y) to (x + width, y + height). Width and height may be negative. */
 export type Box = readonly [x: number, y: number, width: number, height: number];

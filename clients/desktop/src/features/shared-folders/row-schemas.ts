@@ -1,10 +1,10 @@
 // Reads the shared folders' rows, which are JSON, in the forms that all releases have stored.
 
-import { array, type Bytes, map, oneOf, type Shape, tuple } from '@rockpool/protocol';
+import { array, type Bytes, map, oneOf, type Schema, tuple } from '@rockpool/protocol';
 import { AgentError } from '../../platform/agent-errors.ts';
 
 const ofType =
-  <T>(type: string): Shape<T> =>
+  <T>(type: string): Schema<T> =>
   (value) =>
     typeof value === type ? undefined : `must be a ${type}`;
 // Paths and times come from file systems, so the protocol's rules for texts and integers do not hold for them.
@@ -17,16 +17,16 @@ const paths = array(text, Infinity);
 
 /** A map that may have further fields, as releases have stored whole objects. A field that matters needs a new version. */
 const fields: typeof map = (required, optional) => {
-  const shape = map(required, optional);
+  const schema = map(required, optional);
   // `known` makes a copy, which is slow for a folder of many files.
-  return (value) => shape(value) && shape(shape.known?.(value));
+  return (value) => schema(value) && schema(schema.known?.(value));
 };
 
 /** The version of all rows of one folder. Releases up to 0.3.0 stored none, which means version 1. Version 2 has stored maps. */
 export const INDEX_VERSION = 2;
-export const versionShape = map({ v: oneOf(1, INDEX_VERSION) });
+export const versionSchema = map({ v: oneOf(1, INDEX_VERSION) });
 
-export const settingsShape = fields(
+export const settingsSchema = fields(
   {
     id: text,
     pool: text,
@@ -55,18 +55,18 @@ export const settingsShape = fields(
 const kind = oneOf('deleted', 'folder', 'link', 'file');
 const vector = array(tuple(number, number), Infinity);
 
-export const pageShape = <T>(value: Shape<T>) =>
+export const pageSchema = <T>(value: Schema<T>) =>
   map(
     { keys: paths },
     { values: array(value, Infinity), children: array(number, Infinity), lastId: number },
   );
-export const countShape = number;
-export const pathShape = text;
-export const storedVersionsShape = array(
+export const countSchema = number;
+export const pathSchema = text;
+export const storedVersionsSchema = array(
   tuple(kind, number, text, flag, number, vector, text),
   Infinity,
 );
-export const storedHeldShape = tuple(
+export const storedHeldSchema = tuple(
   kind,
   number,
   text,
@@ -78,14 +78,14 @@ export const storedHeldShape = tuple(
   flag,
   map({}, { hashes: text, birth: text, since: number }),
 );
-export const totalsShape = map({
+export const totalsSchema = map({
   versions: number,
   counts: map({ files: number, bytes: number, conflicts: number, unshared: number }),
   lacked: map({ files: number, bytes: number }),
 });
 
 /** Version 1 had such a row for each path of the disk. */
-export const heldRowShape = tuple(
+export const heldRowSchema = tuple(
   text,
   fields(
     {
@@ -102,34 +102,34 @@ export const heldRowShape = tuple(
   ),
 );
 
-export const timesShape = fields(
+export const timesSchema = fields(
   { madeMs: number },
   { replacedMs: number, size: number, author: text },
 );
-export const formerShape = tuple(text, text);
-export const markerShape = fields(
+export const formerSchema = tuple(text, text);
+export const markerSchema = fields(
   { writer: number, generation: number, identity: text },
   { labels: array(text, Infinity) },
 );
-export const binnedShape = fields(
+export const binnedSchema = fields(
   { path: text, version: number, size: number, modifiedMs: number },
   { data: text, hashes: text },
 );
-export const deviceShape = fields(
+export const deviceSchema = fields(
   { files: number, bytes: number, atMs: number, generation: number },
   { inStepMs: number },
 );
 
 /** Throws AgentError, because a row that was skipped could count as a deleted file. */
-export function decodeRow<T>(key: string, row: Bytes, shape: Shape<T>): T {
+export function decodeRow<T>(key: string, row: Bytes, schema: Schema<T>): T {
   let value: unknown;
   try {
     value = JSON.parse(Buffer.from(row).toString());
   } catch {
     throw new AgentError('AGENT_STORE_DAMAGED', `The row ${key} is no JSON.`);
   }
-  const problem = shape(value);
+  const problem = schema(value);
   if (problem === undefined) return value as T;
-  const code = shape.isNewer?.(value) ? 'AGENT_STORE_VERSION' : 'AGENT_STORE_DAMAGED';
+  const code = schema.isNewer?.(value) ? 'AGENT_STORE_VERSION' : 'AGENT_STORE_DAMAGED';
   throw new AgentError(code, `The row ${key} does not fit: ${problem}.`);
 }

@@ -6,8 +6,8 @@ import { SLOTS } from '../limits.ts';
 import { ANYTHING, either, NOTHING, type Outline, outlineOf } from './outline.ts';
 import { type TextRule, textProblem } from './text.ts';
 
-/** `T` is the type of the values that match; ShapeType reads it. */
-export interface Shape<T> {
+/** `T` is the type of the values that match; SchemaType reads it. */
+export interface Schema<T> {
   (value: unknown): string | undefined;
   readonly type?: T;
   /** Copies a value without the unknown fields of its maps. Shapes without a map omit it. */
@@ -21,29 +21,29 @@ export interface Shape<T> {
   readonly outline?: Outline;
 }
 
-export type ShapeType<S> = S extends Shape<infer T> ? T : never;
+export type SchemaType<S> = S extends Schema<infer T> ? T : never;
 
-type Fields = Readonly<Record<string, Shape<unknown>>>;
+type Fields = Readonly<Record<string, Schema<unknown>>>;
 type MapType<R extends Fields, O extends Fields> = {
-  readonly [K in keyof R]: ShapeType<R[K]>;
-} & { readonly [K in keyof O]?: ShapeType<O[K]> };
+  readonly [K in keyof R]: SchemaType<R[K]>;
+} & { readonly [K in keyof O]?: SchemaType<O[K]> };
 
-function scalar<T>(major: 'integer' | 'bytes' | 'text', check: Shape<T>): Shape<T> {
+function scalar<T>(major: 'integer' | 'bytes' | 'text', check: Schema<T>): Schema<T> {
   return Object.assign(check, { outline: outlineOf(major) });
 }
 
-function outlineOfAny(shapes: readonly Shape<unknown>[]): Outline {
-  return shapes.reduce((all, { outline = ANYTHING }) => either(all, outline), NOTHING);
+function outlineOfAny(schemas: readonly Schema<unknown>[]): Outline {
+  return schemas.reduce((all, { outline = ANYTHING }) => either(all, outline), NOTHING);
 }
 
 /** A text with a rule of its own. */
-export function textThat(isValid: (text: string) => boolean, problem: string): Shape<string> {
+export function textThat(isValid: (text: string) => boolean, problem: string): Schema<string> {
   return scalar('text', (value) =>
     typeof value === 'string' && isValid(value) ? undefined : problem,
   );
 }
 
-export function bytes(length: number): Shape<Uint8Array> {
+export function bytes(length: number): Schema<Uint8Array> {
   return scalar('bytes', (value) =>
     value instanceof Uint8Array && value.length === length
       ? undefined
@@ -51,7 +51,7 @@ export function bytes(length: number): Shape<Uint8Array> {
   );
 }
 
-export function bytesUpTo(max: number, min = 0): Shape<Uint8Array> {
+export function bytesUpTo(max: number, min = 0): Schema<Uint8Array> {
   return scalar('bytes', (value) =>
     value instanceof Uint8Array && value.length >= min && value.length <= max
       ? undefined
@@ -59,7 +59,7 @@ export function bytesUpTo(max: number, min = 0): Shape<Uint8Array> {
   );
 }
 
-export function uint(max: number = Number.MAX_SAFE_INTEGER): Shape<number> {
+export function uint(max: number = Number.MAX_SAFE_INTEGER): Schema<number> {
   return scalar('integer', (value) =>
     typeof value === 'number' && Number.isSafeInteger(value) && value >= 0 && value <= max
       ? undefined
@@ -68,7 +68,7 @@ export function uint(max: number = Number.MAX_SAFE_INTEGER): Shape<number> {
 }
 
 /** One line of text: NFC, without control, bidirectional or invisible characters. The limit is in UTF-8 bytes. */
-export function text(bytesMax: number, isRequired?: 'required'): Shape<string> {
+export function text(bytesMax: number, isRequired?: 'required'): Schema<string> {
   return scalar('text', (value) =>
     value === '' && isRequired !== undefined
       ? 'must not be empty'
@@ -77,7 +77,7 @@ export function text(bytesMax: number, isRequired?: 'required'): Shape<string> {
 }
 
 /** Like `text`, but line breaks and tabs are allowed (message bodies). */
-export function lines(bytesMax: number): Shape<string> {
+export function lines(bytesMax: number): Schema<string> {
   return scalar('text', (value) => textValueProblem(value, bytesMax, 'lines'));
 }
 
@@ -94,8 +94,8 @@ function textValueProblem(value: unknown, bytesMax: number, rule: TextRule): str
   return textProblem(value, rule);
 }
 
-export function oneOf<const T extends string | number>(...values: readonly T[]): Shape<T> {
-  const check: Shape<T> = (value) =>
+export function oneOf<const T extends string | number>(...values: readonly T[]): Schema<T> {
+  const check: Schema<T> = (value) =>
     values.includes(value as T) ? undefined : `must be one of ${values.join(', ')}`;
   const isNewer = (value: unknown) =>
     values.every((it) =>
@@ -110,8 +110,8 @@ export function oneOf<const T extends string | number>(...values: readonly T[]):
   });
 }
 
-export function array<T>(item: Shape<T>, max: number, min = 0): Shape<readonly T[]> {
-  const check: Shape<readonly T[]> = (value) => {
+export function array<T>(item: Schema<T>, max: number, min = 0): Schema<readonly T[]> {
+  const check: Schema<readonly T[]> = (value) => {
     if (!Array.isArray(value) || value.length < min || value.length > max) {
       return `must have ${min} to ${max} items`;
     }
@@ -133,9 +133,9 @@ export function array<T>(item: Shape<T>, max: number, min = 0): Shape<readonly T
   });
 }
 
-export function tuple<const T extends readonly Shape<unknown>[]>(
+export function tuple<const T extends readonly Schema<unknown>[]>(
   ...items: T
-): Shape<{ readonly [I in keyof T]: ShapeType<T[I]> }> {
+): Schema<{ readonly [I in keyof T]: SchemaType<T[I]> }> {
   const check = (value: unknown) => {
     if (!Array.isArray(value) || value.length !== items.length) {
       return `must have ${items.length} items`;
@@ -156,29 +156,29 @@ export function tuple<const T extends readonly Shape<unknown>[]>(
 export function map<R extends Fields, O extends Fields = Record<never, never>>(
   required: R,
   optional?: O,
-): Shape<MapType<R, O>> {
+): Schema<MapType<R, O>> {
   const others: Fields = optional ?? {};
   const names = Object.keys(required);
-  const shapes = new Map(Object.entries({ ...others, ...required }));
-  const check: Shape<MapType<R, O>> = (value) => {
+  const schemas = new Map(Object.entries({ ...others, ...required }));
+  const check: Schema<MapType<R, O>> = (value) => {
     if (!isMap(value)) return 'must be a map';
     const fields = value;
     for (const name of names) if (!Object.hasOwn(fields, name)) return `lacks ${name}`;
     for (const name of Object.keys(fields)) {
-      const shape = shapes.get(name);
-      if (shape === undefined) return 'has an unknown field';
-      const problem = shape(fields[name]);
+      const schema = schemas.get(name);
+      if (schema === undefined) return 'has an unknown field';
+      const problem = schema(fields[name]);
       if (problem !== undefined) return `${name} ${problem}`;
     }
     return undefined;
   };
   const known = (value: unknown) => {
     if (!isMap(value)) return value;
-    const fields = [...shapes].filter(([name]) => {
+    const fields = [...schemas].filter(([name]) => {
       return Object.hasOwn(value, name);
     });
     return Object.fromEntries(
-      fields.map(([name, shape]) => [name, shape.known?.(value[name]) ?? value[name]]),
+      fields.map(([name, schema]) => [name, schema.known?.(value[name]) ?? value[name]]),
     );
   };
   const isNewer = (value: unknown) => {
@@ -187,10 +187,10 @@ export function map<R extends Fields, O extends Fields = Record<never, never>>(
     if (required['v']?.isNewer?.(value['v'])) return true;
     if (!names.every((name) => Object.hasOwn(value, name))) return false;
     return Object.entries(value).some(([name, field]) => {
-      return !shapes.has(name) || shapes.get(name)?.isNewer?.(field);
+      return !schemas.has(name) || schemas.get(name)?.isNewer?.(field);
     });
   };
-  const fields = new Map([...shapes].map(([name, { outline = ANYTHING }]) => [name, outline]));
+  const fields = new Map([...schemas].map(([name, { outline = ANYTHING }]) => [name, outline]));
   return Object.assign(check, { known, isNewer, outline: outlineOf('map', { fields }) });
 }
 
@@ -200,15 +200,15 @@ function isMap(value: unknown): value is Record<string, unknown> {
 }
 
 /** The text field `tag` selects the shape. Unknown values of `tag` are refused. */
-export function union<const M extends Readonly<Record<string, Shape<unknown>>>>(
+export function union<const M extends Readonly<Record<string, Schema<unknown>>>>(
   tag: string,
   members: M,
-): Shape<{ [K in keyof M]: ShapeType<M[K]> }[keyof M]> {
+): Schema<{ [K in keyof M]: SchemaType<M[K]> }[keyof M]> {
   const memberOf = (value: object) => {
     const kind = Object.hasOwn(value, tag) ? (value as Record<string, unknown>)[tag] : undefined;
     return typeof kind === 'string' && Object.hasOwn(members, kind) ? members[kind] : undefined;
   };
-  const check: Shape<{ [K in keyof M]: ShapeType<M[K]> }[keyof M]> = (value) => {
+  const check: Schema<{ [K in keyof M]: SchemaType<M[K]> }[keyof M]> = (value) => {
     if (typeof value !== 'object' || value === null) return 'must be a map';
     const member = memberOf(value);
     return member === undefined ? `has an unknown ${tag}` : member(value);
@@ -224,19 +224,19 @@ export function union<const M extends Readonly<Record<string, Shape<unknown>>>>(
 }
 
 /** A map whose field `v` is 1 has the first shape, and any other value the second. */
-export function twoVersions<A, B>(first: Shape<A>, second: Shape<B>): Shape<A | B> {
-  const shapeOf = (value: unknown) => (isMap(value) && value['v'] === 1 ? first : second);
-  return Object.assign((value: unknown) => shapeOf(value)(value), {
-    known: (value: unknown) => shapeOf(value).known?.(value) ?? value,
-    isNewer: (value: unknown) => shapeOf(value).isNewer?.(value) === true,
+export function twoVersions<A, B>(first: Schema<A>, second: Schema<B>): Schema<A | B> {
+  const schemaOf = (value: unknown) => (isMap(value) && value['v'] === 1 ? first : second);
+  return Object.assign((value: unknown) => schemaOf(value)(value), {
+    known: (value: unknown) => schemaOf(value).known?.(value) ?? value,
+    isNewer: (value: unknown) => schemaOf(value).isNewer?.(value) === true,
     outline: outlineOfAny([first, second]),
   });
 }
 
 /** [slot, id]: every reference to a user or a pool carries its slot. */
-export const refShape = tuple(uint(SLOTS - 1), bytes(32));
-export type Ref = ShapeType<typeof refShape>;
+export const refSchema = tuple(uint(SLOTS - 1), bytes(32));
+export type Ref = SchemaType<typeof refSchema>;
 
 /** [seq, link hash] of a chain's newest link. */
-export const headShape = tuple(uint(), bytes(32));
-export type Head = ShapeType<typeof headShape>;
+export const headSchema = tuple(uint(), bytes(32));
+export type Head = SchemaType<typeof headSchema>;
