@@ -6,7 +6,7 @@ export { isPlaceName, PLACE_NAME_LENGTH_MAX } from './format/place.ts';
 export { type FormingResult, permitForming } from './forming/permission.ts';
 export { formingPorts } from './forming/survey.ts';
 export { admitByToken } from './joining/join-by-token.ts';
-export { requireLevel } from './meta/meta-records.ts';
+export { requireClusterVersion } from './meta/meta-records.ts';
 export { awaitCluster } from './node/await-cluster.ts';
 export { freeBytesAt } from './node/disk-space.ts';
 export { freeBytesToResume } from './node/disk-watch.ts';
@@ -45,13 +45,13 @@ export type {
   ClusterEvent,
   ClusterMembers,
   ClusterStatus,
+  ClusterVersionStatus,
   ClusterView,
   DepartureOptions,
   FollowerState,
   GroupScanOptions,
   GroupStatus,
   JoinInvite,
-  LevelStatus,
   NewNode,
   NodeIdentity,
   NodeInfo,

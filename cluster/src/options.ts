@@ -81,7 +81,7 @@ export interface StartOptions {
    */
   readonly ruleVersion?: number;
   /** How long a node must have been away before the cluster's level may rise without it. Default: 10 minutes. */
-  readonly levelAwayMs?: number;
+  readonly clusterVersionAwayMs?: number;
   /** Whoever proves this secret may join, and learn the list of nodes. Without it, only tokens admit nodes. */
   readonly secret?: string;
   /** With a secret: host:port of each node, or one name for all. Peers that have moved are looked for there. */

@@ -246,7 +246,7 @@ export interface GroupStatus extends GroupHistory {
   readonly followers: readonly FollowerState[];
 }
 
-export interface LevelStatus {
+export interface ClusterVersionStatus {
   readonly cluster: number;
   /** The newest level that this node knows. */
   readonly newest: number;
@@ -262,7 +262,7 @@ export interface ClusterStatus {
   readonly self: NodeInfo & Place;
   /** host:port that the peer listener is bound to. */
   readonly listenAddress: string;
-  readonly level: LevelStatus;
+  readonly level: ClusterVersionStatus;
   readonly incarnation: string;
   readonly bootNumber: number;
   /** The longest delay of the event loop within the last 10 to 20 s. */
@@ -376,14 +376,14 @@ export interface Cluster {
    * All nodes of the cluster know everything up to this level, and none that does not can join it any more. It is
    * the rule version of the commands that this node submits.
    */
-  readonly level: number;
+  readonly clusterVersion: number;
   /** Called when the level rises. */
-  onLevel(listener: (level: number) => void): void;
+  onClusterVersion(listener: (clusterVersion: number) => void): void;
   /**
    * Raises the level to the newest that this node knows, once `risesAtMs` has come. Rejects with LEVEL_NOT_SHARED,
    * which names the nodes that do not allow it, or with ClusterError.
    */
-  raiseLevel(): Promise<void>;
+  raiseClusterVersion(): Promise<void>;
   readonly nodes: NodeMessages;
   readonly members: ClusterMembers;
   /**

@@ -159,8 +159,8 @@ t.test(
 );
 
 t.test('a restored cluster has the level of its backup', async (t) => {
-  for (const level of [1, 2]) {
-    const nodes = await TestNodes.init(counterMachine, 1, 1, level);
+  for (const clusterVersion of [1, 2]) {
+    const nodes = await TestNodes.init(counterMachine, 1, 1, clusterVersion);
     t.teardown(() => nodes.end());
     const backup = await bytesOf(await (await nodes.start(0, { ruleVersion: 2 })).backup());
     const root = await freshDirectory(t);
@@ -171,9 +171,9 @@ t.test('a restored cluster has the level of its backup', async (t) => {
     const into = { file, dataDirs: [dataDir], nodes: node, ruleVersion: 2 };
     const restored = TestNodes.of(root, [dataDir], await restoreCluster(into), counterMachine);
     t.teardown(() => restored.end());
-    t.equal((await restored.start(0, { ruleVersion: 2 })).level, level);
+    t.equal((await restored.start(0, { ruleVersion: 2 })).clusterVersion, clusterVersion);
     const withOlder = restoreCluster({ ...into, dataDirs: [unused], ruleVersion: 1 });
-    if (level === 1) await t.resolves(withOlder);
+    if (clusterVersion === 1) await t.resolves(withOlder);
     else await t.rejects(withOlder, { code: 'BACKUP_VERSION' }, 'and no older program restores it');
   }
 });

@@ -29,7 +29,7 @@ t.test('[STO-10] a command for a slot of another group changes nothing', async (
     const { sessions, entries } = logOf(1);
     return applyCommands(entries, {
       machine: counterMachine,
-      newestLevel: 1,
+      newestClusterVersion: 1,
       slots: { epoch: 1, ranges },
       meta: undefined,
       sessions,
@@ -48,7 +48,7 @@ t.test('commands of one page see the writes of earlier ones', async (t) => {
   const { sessions, entries } = logOf(3);
   const page = await applyCommands(entries, {
     machine: counterMachine,
-    newestLevel: 1,
+    newestClusterVersion: 1,
     slots: { epoch: 1, ranges: [{ first: 0, last: 9 }] },
     meta: undefined,
     sessions,

@@ -16,8 +16,12 @@ type Five = [SimMachine, SimMachine, SimMachine, SimMachine, SimMachine];
 const onMachines = (names: string) => [...names].map((machine) => ({ machine }));
 const inZones = (names: string) => [...names].map((zone) => ({ zone }));
 
-async function clusterOf(places: readonly Place[], newestLevel = 3): Promise<CalmCluster> {
-  const cluster = new CalmCluster(1, { shardGroups: 3, newestLevel, levelAwayMs: GONE_MS });
+async function clusterOf(places: readonly Place[], newestClusterVersion = 3): Promise<CalmCluster> {
+  const cluster = new CalmCluster(1, {
+    shardGroups: 3,
+    newestClusterVersion,
+    clusterVersionAwayMs: GONE_MS,
+  });
   for (const place of places) await cluster.add(place);
   await cluster.runFor(SETTLE_MS);
   return cluster;
@@ -63,7 +67,7 @@ t.test('[STO-27] three vote until the level is 3', async (t) => {
   for (const machine of cluster.machines) {
     t.same(sizesOf(cluster), [3]);
     await cluster.stop(machine);
-    machine.newestLevel = 3;
+    machine.newestClusterVersion = 3;
     await cluster.start(machine);
     await cluster.runFor(SETTLE_MS);
   }

@@ -61,7 +61,7 @@ async function follower() {
     store,
     apply: {
       machine: counterMachine,
-      newestLevel: 1,
+      newestClusterVersion: 1,
       slots: state.slots,
       meta: undefined,
       sessions: new ClientTable(GROUP, []),

@@ -21,19 +21,19 @@ const NODE = {
   incarnation: '0d'.repeat(16),
 };
 
-function clusterRows(level: number): KeyValue[] {
-  const rows = firstRows([NODE], 2, level).filter(({ key }) => key[0] === 0x22);
+function clusterRows(clusterVersion: number): KeyValue[] {
+  const rows = firstRows([NODE], 2, clusterVersion).filter(({ key }) => key[0] === 0x22);
   return rows.map(({ key, payload }) => [key.subarray(5), payload!]);
 }
 
 t.test("[STO-11] the cluster's level rises and never sinks", (t) => {
   const meta = new MetaState(clusterRows(1), 3);
   const heard: number[] = [];
-  meta.onLevelChanged(() => heard.push(meta.level));
+  meta.onClusterVersionChanged(() => heard.push(meta.clusterVersion));
   t.same(meta.raise(1), []);
   t.same(meta.raise(2), [{ key: clusterRowKey(3), payload: new Uint8Array([0, 2]) }]);
   t.same(meta.raise(1), []);
-  t.equal(meta.level, 2);
+  t.equal(meta.clusterVersion, 2);
   meta.restore(clusterRows(2));
   meta.restore(clusterRows(3));
   t.same(heard, [2, 3]);
@@ -50,8 +50,8 @@ t.test('[STO-27] the stored number of voters keeps its bytes, and damage is refu
 });
 
 t.test('[STO-11] a node refuses only a cluster of a higher level than its own', (t) => {
-  t.equal(new MetaState(clusterRows(1), 2).level, 1);
-  t.equal(new MetaState(clusterRows(2), 2).level, 2);
+  t.equal(new MetaState(clusterRows(1), 2).clusterVersion, 1);
+  t.equal(new MetaState(clusterRows(2), 2).clusterVersion, 2);
   t.throws(() => new MetaState(clusterRows(3), 2), { code: 'FEATURE_LEVEL' });
   const meta = new MetaState(clusterRows(2), 2);
   t.throws(() => meta.restore(clusterRows(3)), { code: 'FEATURE_LEVEL' }, 'nor its snapshot');
@@ -63,7 +63,7 @@ t.test('[STO-11] a command of the application in the meta group raises the level
   const sessions = new ClientTable(0, []);
   const ports = {
     machine: counterMachine,
-    newestLevel: 2,
+    newestClusterVersion: 2,
     slots: { epoch: 1, ranges: [] },
     meta,
     sessions,
@@ -83,16 +83,16 @@ t.test('[STO-11] a command of the application in the meta group raises the level
     };
   });
   await applyCommands(entries.slice(0, 2), ports);
-  t.equal(meta.level, 1);
+  t.equal(meta.clusterVersion, 1);
   const { operations } = await applyCommands(entries.slice(2), ports);
-  t.equal(meta.level, 2);
+  t.equal(meta.clusterVersion, 2);
   t.match(
     operations.find(({ key }) => key[0] === 0x22),
     { payload: new Uint8Array([0, 2]) },
   );
   const newer = [{ ...entries[2]!, index: 4, ruleVersion: 3 }];
   await t.rejects(applyCommands(newer, ports), { code: 'FEATURE_LEVEL' }, 'an unknown level');
-  t.equal(meta.level, 2);
+  t.equal(meta.clusterVersion, 2);
 });
 
 t.test('[STO-13] the address of a moved node changes, and no other', (t) => {

@@ -168,7 +168,7 @@ export class DrivenNodes {
       store,
       meta,
       machine,
-      newestLevel: 1,
+      newestClusterVersion: 1,
       hooks: driver,
       timing: DRIVEN_TIMING,
       limits: { ...DRIVEN_LIMITS, ...limits },

@@ -74,7 +74,7 @@ export class WorldNode {
     if (entries.length === 0) return;
     const page = await applyCommands(entries, {
       machine: counterMachine,
-      newestLevel: 1,
+      newestClusterVersion: 1,
       slots: { epoch: 1, ranges: [{ first: SLOT, last: SLOT }] },
       meta: undefined,
       sessions: this.sessions,

@@ -67,13 +67,13 @@ export class TestNodes {
     machine: StateMachine,
     count: 1 | 3,
     shardGroups = 2,
-    level = 1,
+    clusterVersion = 1,
   ): Promise<TestNodes> {
     const root = await mkdtemp(join(tmpdir(), 'rockpool-cluster-'));
     const names = ['1', '2', '3'].slice(0, count);
     const dataDirs = names.map((name) => join(root, `node-${name}`));
     const nodes = names.map((name) => ({ name, peerAddress: '127.0.0.1:1' }));
-    const made = await initCluster({ dataDirs, nodes, shardGroups, level });
+    const made = await initCluster({ dataDirs, nodes, shardGroups, level: clusterVersion });
     return new TestNodes(root, dataDirs, made, machine);
   }
 

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { AgentProcess } from '@rockpool/desktop/testing';
-import { LEVEL } from '@rockpool/protocol';
+import { CLUSTER_VERSION } from '@rockpool/protocol';
 import { hasDraft } from '../kit/browser/web-app.ts';
 import { updatePage } from '../kit/browser/worker-update.ts';
 import { AgentDevice } from '../kit/desktop/agent-device.ts';
@@ -121,16 +121,16 @@ async function upgrade(
     await ada.messageField.fill(DRAFT);
   });
   await test.step('the level rises by itself after ten minutes', async () => {
-    assert.equal(await levelAt('1'), LEVEL - 1);
+    assert.equal(await levelAt('1'), CLUSTER_VERSION - 1);
     cluster.skipTenMinutes();
-    await becomes(() => levelAt('1'), LEVEL);
+    await becomes(() => levelAt('1'), CLUSTER_VERSION);
   });
   await test.step('the old node returns and stops itself, and runs once it is upgraded', async () => {
     const { code, output } = await cluster.runToEnd('3', released);
     assert.notEqual(code, 0);
     assert.match(output, /FEATURE_LEVEL/);
     await install('3');
-    await becomes(() => levelAt('3'), LEVEL);
+    await becomes(() => levelAt('3'), CLUSTER_VERSION);
   });
   await test.step("Ben's cached page is updated, and gets his mail with nobody online", async () => {
     await update(ben);

@@ -7,7 +7,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { initCluster } from '@rockpool/cluster';
-import { LEVEL } from '@rockpool/protocol';
+import { CLUSTER_VERSION } from '@rockpool/protocol';
 import { freeTcpPorts, freeUdpPort, readConfig, startNode } from '@rockpool/server';
 import t, { type Test } from 'tap';
 import { becomes, eventually } from '../kit/waiting.ts';
@@ -54,7 +54,7 @@ async function readMetrics(t: Test): Promise<string> {
   await initCluster({
     dataDirs: [data],
     nodes: [{ name: '1', peerAddress: `127.0.0.1:${peer}` }],
-    level: LEVEL,
+    level: CLUSTER_VERSION,
   });
   const read = readConfig(
     {

@@ -354,7 +354,7 @@ export {
   type SecondKind,
   secondBodySchemas,
 } from './records/second-bodies.ts';
-export { CHANNEL_VERSION, LEVEL, VERSION, WIRE_VERSION } from './version.ts';
+export { CHANNEL_VERSION, CLUSTER_VERSION, VERSION, WIRE_VERSION } from './version.ts';
 export {
   type AccountPage,
   type AdminRequest,

@@ -22,7 +22,9 @@ const LATEST = NOW + DEVICE_EXTENSION_MAX_MS;
 function outcome({ state }: TestPerson, envelope: Bytes, timeMs = NOW): string {
   const checked = validateUserChainEntry(state, envelope, timeMs);
   if (!checked.ok) return checked.code;
-  return verifyChecks(checked.value.checks) ? `level ${checked.value.level}` : 'CHAIN_SIGNATURE';
+  return verifyChecks(checked.value.checks)
+    ? `level ${checked.value.clusterVersion}`
+    : 'CHAIN_SIGNATURE';
 }
 
 function withPhone(capability: 'full' | 'temporary' = 'full') {

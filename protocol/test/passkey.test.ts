@@ -207,7 +207,7 @@ t.test(
     const levelAt = (origin: string) => {
       const { envelope } = person.deviceAdd({ origin });
       const checked = validateUserChainEntry(person.state, envelope, person.state.timeMs);
-      return checked.ok ? checked.value.level : checked.code;
+      return checked.ok ? checked.value.clusterVersion : checked.code;
     };
     t.equal(levelAt('https://pool.example'), 1);
     t.equal(levelAt('https://new.example'), 2);

@@ -186,7 +186,7 @@ t.test(
         NOW,
         olga.state,
       );
-      return checked.ok ? checked.value.level : checked.code;
+      return checked.ok ? checked.value.clusterVersion : checked.code;
     };
     const [one, other] = [person().ref[1], person().ref[1]];
     t.equal(levelWith({ expiry: NOW + INVITE_LIFE_DEFAULT_MS }), 1);

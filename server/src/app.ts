@@ -6,7 +6,7 @@ import { resolve } from 'node:path';
 import { createSignatureVerifier, type RelyingParty } from '@rockpool/auth';
 import { type Environment, VERSION } from '@rockpool/cli';
 import { type Cluster, type ClusterTiming, freeBytesAt, type NodeError } from '@rockpool/cluster';
-import { LEVEL } from '@rockpool/protocol';
+import { CLUSTER_VERSION } from '@rockpool/protocol';
 import { type StunServer, startStunServer } from '@rockpool/stun';
 import type { FastifyInstance } from 'fastify';
 import { Administration } from './admin/administration.ts';
@@ -70,7 +70,7 @@ export interface NodeOptions {
   /** Rate limits that replace the default ones. */
   readonly allowances?: Partial<Allowances>;
   /** For tests of a lower level: the cluster's level rises only at `rockpool upgrade finish`. */
-  readonly keepsLevel?: boolean;
+  readonly keepsClusterVersion?: boolean;
   /** Where log lines go; standard output when left out. */
   readonly logSink?: LogSink;
   /** Called when the node stops by itself: after a failed write, on damaged data, or when its peers refuse it. */
@@ -116,11 +116,11 @@ interface Deps {
 export async function startNode(options: NodeOptions): Promise<RunningNode> {
   const { config } = options;
   const app = createApp(config, options.logSink);
-  app.log.info({ version: VERSION, newestLevel: LEVEL }, 'Rockpool starts');
+  app.log.info({ version: VERSION, newestClusterVersion: CLUSTER_VERSION }, 'Rockpool starts');
   const settings = new LiveSettings(config, options.env ?? {}, app.log);
   const cluster = await openCluster(config, {
     stateMachine: directoryModule,
-    ruleVersion: LEVEL,
+    ruleVersion: CLUSTER_VERSION,
     logger: app.log,
     ...(options.timing === undefined ? {} : { timing: options.timing }),
     ...(options.onFatal === undefined ? {} : { onFatal: options.onFatal }),
@@ -135,8 +135,8 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   });
   const deps = compose(options, { app, cluster, settings, mailboxes, watch, addresses });
   const greetAnew = () => deps.gateway.greetAnew(cluster.identity.name);
-  cluster.onLevel((level) => {
-    app.log.info({ clusterLevel: level }, 'the level of the cluster has risen');
+  cluster.onClusterVersion((clusterVersion) => {
+    app.log.info({ clusterVersion }, 'the level of the cluster has risen');
     greetAnew();
   });
   cluster.nodes.onPeerChange(({ connected }) => {
@@ -235,7 +235,7 @@ function compose(
     trackUse: (user) => trackUse(commands, user),
     deviceActive: ({ user, device }) => view.deviceActive(user, device),
     nowMs,
-    level: () => cluster.level,
+    clusterVersion: () => cluster.clusterVersion,
     hello: async () => {
       const grace = await view.graceEndMs();
       return {
@@ -291,7 +291,7 @@ async function settingsForHello(view: DirectoryView, { publicOrigin, hidesPaperO
 async function startServices(
   deps: Deps,
   closers: Closer[],
-  { env, keepsLevel }: NodeOptions,
+  { env, keepsClusterVersion }: NodeOptions,
 ): Promise<RunningNode> {
   const { settings, app, cluster, metrics, signaling, gateway } = deps;
   const { config } = settings;
@@ -306,7 +306,7 @@ async function startServices(
   const backups = startBackups(settings, { cluster, backup, key, log: app.log });
   closers.push(backups.stop);
   const upgrade = new Upgrade({ cluster, backups, log: app.log });
-  if (!keepsLevel) upgrade.start();
+  if (!keepsClusterVersion) upgrade.start();
   closers.push(() => upgrade.stop());
   const stun = await startStun(config, app);
   const stunSinceMs = Date.now();

@@ -11,7 +11,7 @@ const BACKUP_WAIT_MS = 30_000;
 const OTHERS_WAIT_MS = 3 * CHECK_MS;
 
 export interface UpgradeDeps {
-  readonly cluster: Pick<Cluster, 'status' | 'raiseLevel'>;
+  readonly cluster: Pick<Cluster, 'status' | 'raiseClusterVersion'>;
   readonly backups: Pick<RunningBackups, 'writeBeforeRise'>;
   readonly log: { warn(fields: object, message: string): void };
   readonly backupWaitMs?: number;
@@ -43,18 +43,18 @@ export class Upgrade {
   /** Rejects as `Cluster.raiseLevel` does. */
   async finish(): Promise<void> {
     const { cluster } = this.#deps;
-    const { level, peers } = await cluster.status();
-    if (isDue(level.risesAtMs)) {
+    const { level: clusterVersion, peers } = await cluster.status();
+    if (isDue(clusterVersion.risesAtMs)) {
       this.#backup ??= this.#backUp(peers.length > 0);
       await this.#backup;
     }
-    await cluster.raiseLevel();
+    await cluster.raiseClusterVersion();
   }
 
   async #check(): Promise<void> {
-    const { level } = await this.#deps.cluster.status();
-    if (level.cluster >= level.newest) return;
-    if (isDue(level.risesAtMs)) await this.finish();
+    const { level: clusterVersion } = await this.#deps.cluster.status();
+    if (clusterVersion.cluster >= clusterVersion.newest) return;
+    if (isDue(clusterVersion.risesAtMs)) await this.finish();
     // A backup from before the pause would lack the changes made during it.
     else this.#backup = undefined;
     this.#checkLater();

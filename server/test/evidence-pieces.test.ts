@@ -89,9 +89,9 @@ t.test('[CMD-4] no piece reaches the log for a link that would be refused', asyn
   t.equal(await append(pool.join(ben, { ...invite, key: createTestKey() })), 'CHAIN_SIGNATURE');
   t.equal(await append(pool.invite(ben).envelope), 'CHAIN_AUTHORITY');
   t.equal(await append(pool.join(ben, invite, anna.device)), 'CHAIN_AUTHORITY');
-  directory.level = 3;
+  directory.clusterVersion = 3;
   t.equal(await append(join), 'CHAIN_LEVEL');
-  directory.level = 4;
+  directory.clusterVersion = 4;
   t.equal(directory.log.length, length);
   pool.append(pool.invite(anna).envelope, anna);
   t.equal(await append(pool.join(ben, invite)), 'CHAIN_CONFLICT');
@@ -116,10 +116,10 @@ t.test('[DIR-34] each replica judges a piece, whatever the node has checked', as
   t.equal(piece(pool.genesis, [...anna.links]), 'CHAIN_CONFLICT');
   const beyond = signIn(anna.fork(), 1).links.slice();
   t.equal(piece(pool.invite(anna).envelope, beyond), 'CHAIN_STALE');
-  directory.level = 3;
+  directory.clusterVersion = 3;
   t.equal(piece(join), 'CHAIN_LEVEL');
   t.same(directory.dump(), before);
-  directory.level = 4;
+  directory.clusterVersion = 4;
   t.same([piece(join), piece(join), piece(join, [genesis])], ['ok', 'ok', 'ok']);
   t.equal((await kept())?.seq, 39);
 });

@@ -277,7 +277,7 @@ function gateway(active = async () => false, monotonicMs = () => 0) {
     trackUse: async (user) => void used.push(user),
     monotonicMs,
     nowMs: () => clock.nowMs,
-    level: () => 2,
+    clusterVersion: () => 2,
     hello: async () => ({
       realm: id(1),
       cluster: new Uint8Array(16),

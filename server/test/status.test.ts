@@ -1,8 +1,8 @@
 import type {
   ClusterStatus,
+  ClusterVersionStatus,
   FollowerState,
   GroupStatus,
-  LevelStatus,
   PeerState,
   Place,
 } from '@rockpool/cluster';
@@ -82,9 +82,9 @@ t.test('nodes with different addresses do not look safe on one machine or in two
 t.test('the level is shown with what the operator can do next', (t) => {
   const own = { cluster: 1, newest: 2, isHeld: false };
   const known = { level: 2 };
-  const told = (level: Partial<LevelStatus>, second = {}, third = {}) => {
+  const told = (clusterVersion: Partial<ClusterVersionStatus>, second = {}, third = {}) => {
     const peers = [peer(TWO!, { ...known, ...second }), peer(THREE!, { ...known, ...third })];
-    return words(clusterOf({ level: { ...own, ...level }, peers }))[2];
+    return words(clusterOf({ level: { ...own, ...clusterVersion }, peers }))[2];
   };
   t.equal(told({ cluster: 2 }), 'level 2');
   t.equal(told({ risesAtMs: NOW_MS }), 'level 1, rises to 2 in a moment');

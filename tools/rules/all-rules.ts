@@ -1,5 +1,6 @@
 // All rules of this repository, for `npm run check` and for the test.
 
+import { clusterVersionComparisons } from './cluster-version-comparisons.ts';
 import { documentLinks, namedPages } from './document-links.ts';
 import { documentNames } from './document-names.ts';
 import { durableWrites } from './durable-writes.ts';
@@ -12,7 +13,6 @@ import { hasSelectors } from './has-selectors.ts';
 import { importDirections } from './import-directions.ts';
 import { importFolders } from './import-folders.ts';
 import { jsxText } from './jsx-text.ts';
-import { levelComparisons } from './level-comparisons.ts';
 import { exactVersions, lockFile } from './packages.ts';
 import { noAbsolutePaths, noReminders, noSilencers, noStrayTests } from './plain-text.ts';
 import { privacyPage } from './privacy-page.ts';
@@ -34,7 +34,7 @@ export function allRules(errors: ErrorTables): readonly Rule[] {
     emptyCatches,
     fileName,
     jsxText,
-    levelComparisons,
+    clusterVersionComparisons,
     hasSelectors,
     noStrayTests,
     featureJourneys,

@@ -3,6 +3,7 @@
 import { join } from 'node:path';
 import t from 'tap';
 import { allRules } from '../rules/all-rules.ts';
+import { clusterVersionComparisons } from '../rules/cluster-version-comparisons.ts';
 import { documentLinks, namedPages } from '../rules/document-links.ts';
 import { documentNames } from '../rules/document-names.ts';
 import { durableWrites } from '../rules/durable-writes.ts';
@@ -15,7 +16,6 @@ import { hasSelectors } from '../rules/has-selectors.ts';
 import { importDirections } from '../rules/import-directions.ts';
 import { importFolders } from '../rules/import-folders.ts';
 import { jsxText } from '../rules/jsx-text.ts';
-import { levelComparisons } from '../rules/level-comparisons.ts';
 import { renderLimitPage } from '../rules/limit-table.ts';
 import { exactVersions, lockFile } from '../rules/packages.ts';
 import { noAbsolutePaths, noReminders, noSilencers, noStrayTests } from '../rules/plain-text.ts';
@@ -63,7 +63,10 @@ t.test('a feature without a journey in CI is found, and so is a name of no featu
 t.test('a comparison that a later level would break is found', async (t) => {
   const path = 'clients/core/src/a.ts';
   const lines = ['peer.level === 2', 'peer.level < LEVEL', 'peer.level >= 2', 'level === 1'];
-  t.same(findingsIn(levelComparisons, { [path]: lines.join(';\n') }), [`${path}:1`, `${path}:2`]);
+  t.same(findingsIn(clusterVersionComparisons, { [path]: lines.join(';\n') }), [
+    `${path}:1`,
+    `${path}:2`,
+  ]);
 });
 
 t.test('text in the JSX of the web client is found', async (t) => {

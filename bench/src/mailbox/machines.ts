@@ -4,7 +4,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { initCluster } from '@rockpool/cluster';
-import { LEVEL, toBase64url } from '@rockpool/protocol';
+import { CLUSTER_VERSION, toBase64url } from '@rockpool/protocol';
 import { buildWebClient, freeTcpPorts, openFrontDoor } from '@rockpool/server';
 import { Child } from '../harness/child.ts';
 import { LOOPBACK } from '../signal/loopback.ts';
@@ -40,7 +40,7 @@ export async function startMachines(
   await initCluster({
     dataDirs: machines.map(({ data }) => data),
     nodes: machines.map(({ name, peerPort }) => ({ name, peerAddress: `${LOOPBACK}:${peerPort}` })),
-    level: LEVEL,
+    level: CLUSTER_VERSION,
   });
   // The door reads these for each request, so a page stays open while it is led to another mailbox.
   const doorOptions = { port: doorPort, upstreams: machines, mailboxPort: first.mailboxPort };

@@ -3,7 +3,7 @@ import { cp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type ClusterStatus, initCluster } from '@rockpool/cluster';
-import { LEVEL } from '@rockpool/protocol';
+import { CLUSTER_VERSION } from '@rockpool/protocol';
 import { freeTcpPort } from '@rockpool/server';
 import type { Child } from '../harness/child.ts';
 import { type NodeSettings, rockpool, startNode, waitUntilReady } from '../signal/prepared-node.ts';
@@ -32,7 +32,7 @@ export class GrowingCluster {
   async found(): Promise<Settings> {
     const first = await this.#newSettings();
     const nodes = [{ name: '1', peerAddress: peerAddressOf(first) }];
-    await initCluster({ dataDirs: [first.data], nodes, level: LEVEL });
+    await initCluster({ dataDirs: [first.data], nodes, level: CLUSTER_VERSION });
     await this.#start(1);
     return first;
   }

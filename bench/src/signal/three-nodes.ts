@@ -1,7 +1,7 @@
 // Runs three nodes with `rockpool node`, each with its own directory.
 import { join } from 'node:path';
 import { initCluster } from '@rockpool/cluster';
-import { LEVEL } from '@rockpool/protocol';
+import { CLUSTER_VERSION } from '@rockpool/protocol';
 import { freeTcpPorts } from '@rockpool/server';
 import type { Child } from '../harness/child.ts';
 import { LOOPBACK } from './loopback.ts';
@@ -62,7 +62,7 @@ export class ThreeNodes {
       nodes: settings.map(({ peerPort }, at) => {
         return { name: `${at + 1}`, peerAddress: `${LOOPBACK}:${peerPort}` };
       }),
-      level: LEVEL,
+      level: CLUSTER_VERSION,
     });
     await nodes.startStopped();
     return nodes;

@@ -108,7 +108,7 @@ export class FakeCluster {
     return { urls: [], username: '', credential: '' };
   };
   /** The level up to which links of accounts are accepted. Below 4, devices renew their keys as they did up to 0.5.0. */
-  accountsLevel = Number.POSITIVE_INFINITY;
+  accountsClusterVersion = Number.POSITIVE_INFINITY;
   /** Replaces a response or a forwarded frame, to imitate a hostile server; undefined drops it. */
   tamper: (frame: ServerFrame, to: ClusterSocket) => ServerFrame | undefined = (frame) => frame;
   /** Chooses requests that the nodes refuse without executing them. */
@@ -229,7 +229,8 @@ export class FakeCluster {
     const time = this.time.nowMs();
     const checked = validateUserChainEntry(chain.states.at(-1), envelope, time);
     if (!checked.ok) return checked;
-    if (checked.value.level > this.accountsLevel) return refuse('CHAIN_LEVEL', 'not yet');
+    if (checked.value.clusterVersion > this.accountsClusterVersion)
+      return refuse('CHAIN_LEVEL', 'not yet');
     if (!this.crypto.verifyChecks(checked.value.checks))
       return refuse('CHAIN_SIGNATURE', 'a signature is invalid');
     this.users.set(id, chain);

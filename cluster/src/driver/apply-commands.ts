@@ -7,7 +7,7 @@ import type { Entry } from '../core/entry.ts';
 import { CLUSTER, type Command, decodeCommand, SESSION } from '../format/command.ts';
 import type { GroupSlots } from '../format/group-records.ts';
 import { rowKey } from '../format/store-key.ts';
-import { requireLevel } from '../meta/meta-records.ts';
+import { requireClusterVersion } from '../meta/meta-records.ts';
 import type { MetaState } from '../meta/meta-state.ts';
 import { encodeNodeOutcome } from '../meta/node-list.ts';
 import { META, type StateMachine } from '../ports.ts';
@@ -38,7 +38,7 @@ export interface AppliedPage {
 export interface ApplyPorts {
   readonly machine: StateMachine;
   /** The newest rule version that the state machine knows. */
-  readonly newestLevel: number;
+  readonly newestClusterVersion: number;
   readonly slots: GroupSlots;
   /** Set only in the meta group. */
   readonly meta: MetaState | undefined;
@@ -61,7 +61,8 @@ export async function applyCommands(
   ports: ApplyPorts,
 ): Promise<AppliedPage> {
   // By other rules this replica would get other rows.
-  for (const { ruleVersion } of entries) requireLevel(ruleVersion, ports.newestLevel);
+  for (const { ruleVersion } of entries)
+    requireClusterVersion(ruleVersion, ports.newestClusterVersion);
   const commands = entries.map((entry) =>
     entry.kind === 'command' ? decodeCommand(entry.command) : undefined,
   );

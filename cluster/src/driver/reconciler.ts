@@ -5,7 +5,7 @@
 import { type ConfigurationChange, isMember } from '../core/configuration.ts';
 import type { RaftStatus } from '../core/types.ts';
 import { META_GROUP } from '../meta/slot-groups.ts';
-import { VOTER_TARGET_LEVEL, type VoterTarget } from '../meta/voter-target.ts';
+import { VOTER_TARGET_CLUSTER_VERSION, type VoterTarget } from '../meta/voter-target.ts';
 import type { ClusterLogger } from '../options.ts';
 import type { GroupMember } from './group-member.ts';
 import { LeaderBalance, type LedGroup } from './leader-balance.ts';
@@ -22,7 +22,7 @@ const LAG_MAX = 64;
 export interface NodesView {
   readonly staying: readonly string[];
   readonly leaving: readonly string[];
-  readonly level: number;
+  readonly clusterVersion: number;
   readonly voterTarget: VoterTarget | undefined;
   /** The nodes whose disk is nearly full. */
   readonly full: readonly { readonly id: string }[];
@@ -93,8 +93,8 @@ export class Reconciler {
     this.#presences.lost(node);
   }
 
-  #updateTarget({ level, staying, voterTarget }: NodesView): void {
-    if (level < VOTER_TARGET_LEVEL) return;
+  #updateTarget({ clusterVersion, staying, voterTarget }: NodesView): void {
+    if (clusterVersion < VOTER_TARGET_CLUSTER_VERSION) return;
     const { machineOf, zoneOf } = this.#ports.places;
     const target = voterTargetOf({ staying, presenceOf: this.#presences.of, machineOf, zoneOf });
     if (target !== undefined && target !== voterTarget) this.#ports.proposeTarget(target);

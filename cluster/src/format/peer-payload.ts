@@ -61,18 +61,22 @@ export interface Hello {
 /** A node of 0.5.0 sets the highest bit after `rockpool upgrade hold`. */
 const LEVEL_BITS = 0x7fff;
 
-export function encodeHello({ level, peerAddress }: Hello): Uint8Array {
+export function encodeHello({ level: clusterVersion, peerAddress }: Hello): Uint8Array {
   const address = Buffer.from(peerAddress);
-  return new ByteWriter(3 + address.length).u16(level).u8(address.length).bytes(address).finish();
+  return new ByteWriter(3 + address.length)
+    .u16(clusterVersion)
+    .u8(address.length)
+    .bytes(address)
+    .finish();
 }
 
 export function decodeHello(bytes: Uint8Array): Hello | undefined {
   const reader = new ByteReader(bytes);
-  const level = reader.u16() & LEVEL_BITS;
+  const clusterVersion = reader.u16() & LEVEL_BITS;
   const address = Buffer.from(reader.bytes(reader.u8()));
   const peerAddress = address.toString();
   const isText = Buffer.from(peerAddress).equals(address);
-  return reader.complete && isText ? { level, peerAddress } : undefined;
+  return reader.complete && isText ? { level: clusterVersion, peerAddress } : undefined;
 }
 
 /** One payload per frame; almost always a single one. */

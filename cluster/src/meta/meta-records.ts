@@ -20,7 +20,7 @@ export const CLUSTER_ROW = {
   voterTarget: 0x11,
 } as const;
 /** The level of the oldest clusters. */
-export const FIRST_LEVEL = 1;
+export const FIRST_CLUSTER_VERSION = 1;
 
 export type MemberNode = NewNode;
 
@@ -32,16 +32,19 @@ export function clusterRowKey(kind: number, rest: Uint8Array = new Uint8Array(0)
   return storeKey(KEY_KIND.clusterRow, 0, new Uint8Array([kind, ...rest]));
 }
 
-export function levelRow(level: number): Operation {
-  return { key: clusterRowKey(CLUSTER_ROW.level), payload: new ByteWriter(2).u16(level).finish() };
+export function clusterVersionRow(clusterVersion: number): Operation {
+  return {
+    key: clusterRowKey(CLUSTER_ROW.level),
+    payload: new ByteWriter(2).u16(clusterVersion).finish(),
+  };
 }
 
 /** Throws if the cluster has a level that this node does not know. */
-export function requireLevel(level: number, newestLevel: number): void {
-  if (level <= newestLevel) return;
+export function requireClusterVersion(clusterVersion: number, newestClusterVersion: number): void {
+  if (clusterVersion <= newestClusterVersion) return;
   throw new NodeError(
     'FEATURE_LEVEL',
-    `The cluster has level ${level}; this version knows levels up to ${newestLevel}.`,
+    `The cluster has level ${clusterVersion}; this version knows levels up to ${newestClusterVersion}.`,
   );
 }
 

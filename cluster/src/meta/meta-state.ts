@@ -8,11 +8,11 @@ import type { SlotTable } from '../ports.ts';
 import { FullDisks } from './full-disks.ts';
 import {
   CLUSTER_ROW,
+  clusterVersionRow,
   decodeSlotTable,
-  FIRST_LEVEL,
-  levelRow,
+  FIRST_CLUSTER_VERSION,
   type MemberNode,
-  requireLevel,
+  requireClusterVersion,
 } from './meta-records.ts';
 import { decodeNodeCommand } from './node-commands.ts';
 import { type NodeChange, NodeList } from './node-list.ts';
@@ -20,7 +20,7 @@ import { SlotGroups } from './slot-groups.ts';
 import {
   decodeVoterTarget,
   readVoterTarget,
-  VOTER_TARGET_LEVEL,
+  VOTER_TARGET_CLUSTER_VERSION,
   type VoterTarget,
   voterTargetRow,
 } from './voter-target.ts';
@@ -30,21 +30,21 @@ const NO_NODES: readonly MemberNode[] = [];
 export class MetaState {
   #list: NodeList;
   #slotTable: SlotTable;
-  #level: number;
+  #clusterVersion: number;
   #voterTarget: VoterTarget | undefined;
   #changed: () => void = () => {};
-  #levelChanged: () => void = () => {};
+  #clusterVersionChanged: () => void = () => {};
   #slotGroups: SlotGroups;
-  readonly #newestLevel: number;
+  readonly #newestClusterVersion: number;
   readonly #fullDisks = new FullDisks();
 
   /**
    * `rows` are those of the store, keyed without kind and group. Throws NodeError, also for a cluster of a
-   * higher level than `newestLevel`.
+   * higher level than `newestClusterVersion`.
    */
-  constructor(rows: readonly KeyValue[], newestLevel = FIRST_LEVEL) {
-    this.#newestLevel = newestLevel;
-    this.#level = readLevel(rows, newestLevel);
+  constructor(rows: readonly KeyValue[], newestClusterVersion = FIRST_CLUSTER_VERSION) {
+    this.#newestClusterVersion = newestClusterVersion;
+    this.#clusterVersion = readClusterVersion(rows, newestClusterVersion);
     this.#voterTarget = readVoterTarget(rows);
     this.#fullDisks.read(rows);
     this.#list = readNodeList(rows);
@@ -54,15 +54,15 @@ export class MetaState {
 
   /** Replaces the whole state by that of a snapshot. Throws NodeError. */
   restore(rows: readonly KeyValue[]): void {
-    const formerLevel = this.#level;
-    this.#level = readLevel(rows, this.#newestLevel);
+    const formerClusterVersion = this.#clusterVersion;
+    this.#clusterVersion = readClusterVersion(rows, this.#newestClusterVersion);
     this.#voterTarget = readVoterTarget(rows);
     this.#fullDisks.read(rows);
     this.#list = readNodeList(rows);
     this.#slotTable = readTable(rows);
     this.#slotGroups = new SlotGroups(this.#slotTable);
     this.#changed();
-    if (this.#level !== formerLevel) this.#levelChanged();
+    if (this.#clusterVersion !== formerClusterVersion) this.#clusterVersionChanged();
   }
 
   /** Called when the list of nodes or an address changes. */
@@ -71,13 +71,13 @@ export class MetaState {
   }
 
   /** Called when the cluster's level changes. */
-  onLevelChanged(listener: () => void): void {
-    this.#levelChanged = listener;
+  onClusterVersionChanged(listener: () => void): void {
+    this.#clusterVersionChanged = listener;
   }
 
   /** The rule version of the commands that nodes propose. It never sinks. */
-  get level(): number {
-    return this.#level;
+  get clusterVersion(): number {
+    return this.#clusterVersion;
   }
 
   /** undefined until the cluster has had five nodes at level 3. */
@@ -133,17 +133,18 @@ export class MetaState {
 
   /** The cluster's level rises to the rule version of an applied command of the application. */
   raise(ruleVersion: number): readonly Operation[] {
-    if (ruleVersion <= this.#level) return [];
-    this.#level = ruleVersion;
-    this.#levelChanged();
-    return [levelRow(ruleVersion)];
+    if (ruleVersion <= this.#clusterVersion) return [];
+    this.#clusterVersion = ruleVersion;
+    this.#clusterVersionChanged();
+    return [clusterVersionRow(ruleVersion)];
   }
 
   /** Malformed or refused commands change nothing. */
   apply(body: Uint8Array): NodeChange {
     const disk = this.#fullDisks.apply(body, (id) => this.node(id) !== undefined);
     if (disk !== undefined) return { outcome: 'done', operations: disk };
-    const target = this.#level >= VOTER_TARGET_LEVEL ? decodeVoterTarget(body) : undefined;
+    const target =
+      this.#clusterVersion >= VOTER_TARGET_CLUSTER_VERSION ? decodeVoterTarget(body) : undefined;
     if (target !== undefined) {
       this.#voterTarget = target;
       return { outcome: 'done', operations: [voterTargetRow(target)] };
@@ -165,15 +166,15 @@ function readTable(rows: readonly KeyValue[]): SlotTable {
   return slotTable;
 }
 
-function readLevel(rows: readonly KeyValue[], newestLevel: number): number {
+function readClusterVersion(rows: readonly KeyValue[], newestClusterVersion: number): number {
   const row = rowOf(rows, CLUSTER_ROW.level);
   const reader = new ByteReader(row ?? new Uint8Array(0));
-  const level = reader.u16();
-  if (!reader.complete || level < FIRST_LEVEL) {
+  const clusterVersion = reader.u16();
+  if (!reader.complete || clusterVersion < FIRST_CLUSTER_VERSION) {
     throw new NodeError('STORE_HOLE', "The cluster's level is missing or damaged.");
   }
-  requireLevel(level, newestLevel);
-  return level;
+  requireClusterVersion(clusterVersion, newestClusterVersion);
+  return clusterVersion;
 }
 
 function rowOf(rows: readonly KeyValue[], kind: number): Uint8Array | undefined {

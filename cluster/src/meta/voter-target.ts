@@ -7,7 +7,7 @@ import { CLUSTER_ROW, clusterRowKey } from './meta-records.ts';
 
 const SET_TARGET = 0x11;
 /** The command that stores the target came with this level. Entries of lower levels must replay without it. */
-export const VOTER_TARGET_LEVEL = 3;
+export const VOTER_TARGET_CLUSTER_VERSION = 3;
 
 export type VoterTarget = 3 | 5;
 

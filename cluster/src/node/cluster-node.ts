@@ -38,9 +38,9 @@ import {
 import { type LogStore, rowRange } from '../store/log-store.ts';
 import { Members } from './cluster-members.ts';
 import type { KeyRenewal } from './key-renewal.ts';
-import type { LevelRise } from './level-rise.ts';
 import { Listeners } from './listeners.ts';
 import { Readiness } from './readiness.ts';
+import type { VersionRise } from './version-rise.ts';
 
 /**
  * Enough reads of the application to keep the disk busy. More would delay the writes of the log in the thread
@@ -65,7 +65,7 @@ export interface ClusterNodeDeps {
   readonly isBehind: (nodeId: string) => boolean;
   readonly listeners: NodeListeners;
   readonly clock: Pick<Clock, 'after' | 'monotonicMs'>;
-  readonly levels: Pick<LevelRise, 'status' | 'levelOf' | 'raise'>;
+  readonly versionRise: Pick<VersionRise, 'status' | 'clusterVersionOf' | 'raise'>;
   readonly keys: Pick<KeyRenewal, 'renew'>;
   readonly issueJoinSecret: () => Uint8Array;
   readonly isStopped: () => boolean;
@@ -80,7 +80,7 @@ export class NodeListeners {
   readonly peer = new Listeners<[nodeId: string]>();
   /** Nodes were added or removed, or changed their address, key or place. */
   readonly nodes = new Listeners<[]>();
-  readonly level = new Listeners<[level: number]>();
+  readonly clusterVersion = new Listeners<[level: number]>();
 }
 
 export class ClusterNode implements Cluster {
@@ -172,16 +172,16 @@ export class ClusterNode implements Cluster {
     return this.#deps.meta.groupOf(slot);
   }
 
-  get level(): number {
-    return this.#deps.meta.level;
+  get clusterVersion(): number {
+    return this.#deps.meta.clusterVersion;
   }
 
-  onLevel(listener: (level: number) => void): void {
-    this.#deps.listeners.level.add(listener);
+  onClusterVersion(listener: (clusterVersion: number) => void): void {
+    this.#deps.listeners.clusterVersion.add(listener);
   }
 
-  raiseLevel(): Promise<void> {
-    return this.#deps.levels.raise();
+  raiseClusterVersion(): Promise<void> {
+    return this.#deps.versionRise.raise();
   }
 
   isLeader(group: number): boolean {
@@ -231,7 +231,7 @@ export class ClusterNode implements Cluster {
       realm,
       self: this.#info(nodeId) ?? { id: nodeId, name, peerAddress: '', fingerprint: '' },
       listenAddress,
-      level: this.#deps.levels.status,
+      level: this.#deps.versionRise.status,
       incarnation,
       bootNumber,
       ...driver.health,
@@ -287,19 +287,19 @@ export class ClusterNode implements Cluster {
   }
 
   #peerState(nodeId: string): PeerState | undefined {
-    const { meta, transport, bootOf, isBehind, levels } = this.#deps;
+    const { meta, transport, bootOf, isBehind, versionRise } = this.#deps;
     const node = this.#info(nodeId);
     const member = meta.node(nodeId);
     if (node === undefined || member === undefined) return undefined;
     const bootNumber = bootOf(nodeId);
     const trouble = transport.troubleWith(nodeId);
-    const level = levels.levelOf(nodeId);
+    const clusterVersion = versionRise.clusterVersionOf(nodeId);
     return {
       node,
       connected: transport.isConnected(nodeId),
       ...(trouble && { trouble }),
       isBehind: isBehind(nodeId),
-      ...(level === undefined ? {} : { level }),
+      ...(clusterVersion === undefined ? {} : { level: clusterVersion }),
       ...(bootNumber > 0 && { incarnation: member.incarnation, bootNumber }),
     };
   }

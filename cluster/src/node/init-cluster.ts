@@ -7,7 +7,7 @@ import { toHex } from '../format/bytes.ts';
 import { GROUPS_MAX } from '../format/group-records.ts';
 import { DATA_VERSION, type StoreIdentity } from '../format/identity.ts';
 import { validateNode } from '../joining/validate-node.ts';
-import { FIRST_LEVEL } from '../meta/meta-records.ts';
+import { FIRST_CLUSTER_VERSION } from '../meta/meta-records.ts';
 import { NodeError } from '../node-error.ts';
 import type { InitOptions, InitResult } from '../options.ts';
 import { certificateFingerprint, makeNodeKey, type NodeKey } from '../peer/node-key.ts';
@@ -111,10 +111,14 @@ export function isInitialised(dataDir: string): Promise<boolean> {
 export function firstRows(
   nodes: readonly NewNode[],
   shardGroups: number,
-  level = FIRST_LEVEL,
+  clusterVersion = FIRST_CLUSTER_VERSION,
 ): Operation[] {
   const configuration = { voters: nodes.map(({ id }) => id), outgoing: [], learners: [] };
-  return storeRows(nodes, { slotTable: evenSlotTable(shardGroups), configuration, level });
+  return storeRows(nodes, {
+    slotTable: evenSlotTable(shardGroups),
+    configuration,
+    level: clusterVersion,
+  });
 }
 
 export function evenSlotTable(shardGroups: number): SlotTable {

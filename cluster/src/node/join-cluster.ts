@@ -6,7 +6,7 @@ import { EMPTY_CONFIGURATION } from '../core/configuration.ts';
 import { toHex } from '../format/bytes.ts';
 import { DATA_VERSION } from '../format/identity.ts';
 import { validateNode } from '../joining/validate-node.ts';
-import { FIRST_LEVEL } from '../meta/meta-records.ts';
+import { FIRST_CLUSTER_VERSION } from '../meta/meta-records.ts';
 import { NodeError } from '../node-error.ts';
 import type { JoinOptions } from '../options.ts';
 import { certificateFingerprint, makeNodeKey } from '../peer/node-key.ts';
@@ -48,5 +48,9 @@ function identityOf({ clusterId, realm }: ClusterView, { id, incarnation }: NewN
 
 function rowsOf({ nodes, slotTable }: ClusterView) {
   // The cluster's level arrives with the first snapshot. Until then, every node understands this one.
-  return storeRows(nodes, { slotTable, configuration: EMPTY_CONFIGURATION, level: FIRST_LEVEL });
+  return storeRows(nodes, {
+    slotTable,
+    configuration: EMPTY_CONFIGURATION,
+    level: FIRST_CLUSTER_VERSION,
+  });
 }

@@ -8,13 +8,13 @@ import { replaceNodeKey } from './node-files.ts';
 import type { NodeReports } from './node-reports.ts';
 
 /** The command that lists a new key came with this level. */
-const RENEWAL_LEVEL = 2;
+const RENEWAL_CLUSTER_VERSION = 2;
 
 export interface KeyRenewalDeps {
   readonly self: string;
   readonly key: NodeKey;
   readonly dataDir: string;
-  readonly meta: Pick<MetaState, 'level' | 'node'>;
+  readonly meta: Pick<MetaState, 'clusterVersion' | 'node'>;
   readonly reports: Pick<NodeReports, 'newKey' | 'repeatUntil'>;
 }
 
@@ -52,7 +52,7 @@ export class KeyRenewal {
 
   async #renew(): Promise<void> {
     const { self, dataDir, meta } = this.#deps;
-    if (meta.level < RENEWAL_LEVEL) throw new NodeError('KEY_LEVEL', '');
+    if (meta.clusterVersion < RENEWAL_CLUSTER_VERSION) throw new NodeError('KEY_LEVEL', '');
     if (this.#pending() === undefined) {
       const key = await makeNodeKey(self, this.#key);
       await replaceNodeKey(dataDir, key).catch((cause: unknown) => {

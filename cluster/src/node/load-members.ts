@@ -17,7 +17,7 @@ export interface MemberDeps {
   readonly meta: MetaState;
   readonly machine: StateMachine;
   /** The newest rule version that the state machine knows. */
-  readonly newestLevel: number;
+  readonly newestClusterVersion: number;
   readonly hooks: MemberHooks;
   readonly timing: Pick<ClusterTiming, 'electionTicks' | 'heartbeatTicks'>;
   readonly limits: RaftLimits;
@@ -52,7 +52,7 @@ function restoreMember(
   sessions: ClientTable,
   deps: MemberDeps,
 ): GroupMember {
-  const { store, meta, machine, newestLevel, hooks, timing, limits } = deps;
+  const { store, meta, machine, newestClusterVersion, hooks, timing, limits } = deps;
   const { nodeId: self, bootNumber: boot } = store.identity;
   const raft = createRaft({
     group,
@@ -74,7 +74,7 @@ function restoreMember(
     store,
     apply: {
       machine,
-      newestLevel,
+      newestClusterVersion,
       slots: state.slots,
       meta: group === 0 ? meta : undefined,
       sessions,

@@ -110,12 +110,12 @@ async function withStore<T>(dataDir: string, use: (opened: OpenedNode) => Promis
     const store = await openStore(database, last);
     await requireSameNode(dataDir, file, store);
     const rows = await store.loadAll(KEY_KIND.clusterRow);
-    const { slotTable, level } = new MetaState(rows, Number.POSITIVE_INFINITY);
+    const { slotTable, clusterVersion } = new MetaState(rows, Number.POSITIVE_INFINITY);
     const groups: GroupState[] = [];
     for (let group = 0; group <= slotTable.shardGroups; group += 1) {
       groups.push(await store.loadGroup(group));
     }
-    return await use({ file, store, level, groups });
+    return await use({ file, store, level: clusterVersion, groups });
   } finally {
     await database.close();
     await last.close();
@@ -138,7 +138,10 @@ async function requireSameNode(
   if (!isHalfDone) throw new NodeError('STORE_FOREIGN', dataDir);
 }
 
-function figuresOf(dataDir: string, { file, store, level, groups }: OpenedNode): NodeFigures {
+function figuresOf(
+  dataDir: string,
+  { file, store, level: clusterVersion, groups }: OpenedNode,
+): NodeFigures {
   const { nodeId, clusterId } = store.identity;
   const figures = groups.map((state, group) => {
     const { hardState, log } = state;
@@ -152,7 +155,7 @@ function figuresOf(dataDir: string, { file, store, level, groups }: OpenedNode):
       votes: isVoter(newestConfiguration(log), nodeId),
     };
   });
-  return { dataDir, clusterId, name: file.name, level, groups: figures };
+  return { dataDir, clusterId, name: file.name, level: clusterVersion, groups: figures };
 }
 
 function newestConfiguration({ base, entries }: GroupState['log']): Configuration {

@@ -12,7 +12,12 @@ import { ByteReader, fromHex } from '../format/bytes.ts';
 import { decodeGroupSlots, encodeHardState, encodeLogBase } from '../format/group-records.ts';
 import { chained, encodeLogEntries } from '../format/log-entry.ts';
 import { entryKey, HEAD_BYTES, KEY_KIND, storeKey } from '../format/store-key.ts';
-import { CLUSTER_ROW, encodeNode, FIRST_LEVEL, nodeRowKey } from '../meta/meta-records.ts';
+import {
+  CLUSTER_ROW,
+  encodeNode,
+  FIRST_CLUSTER_VERSION,
+  nodeRowKey,
+} from '../meta/meta-records.ts';
 import { NodeError } from '../node-error.ts';
 import type { InitNode, InitResult } from '../options.ts';
 import { LogStore } from '../store/log-store.ts';
@@ -75,15 +80,22 @@ export async function verifyBackup(
 
 /** Rejects with NodeError if the backup is damaged or a directory is not empty; nothing was written then. */
 export async function restoreCluster(options: RestoreOptions): Promise<InitResult> {
-  const { file, dataDirs, nodes, onProgress, opening, ruleVersion = FIRST_LEVEL } = options;
+  const {
+    file,
+    dataDirs,
+    nodes,
+    onProgress,
+    opening,
+    ruleVersion = FIRST_CLUSTER_VERSION,
+  } = options;
   const read = typeof file === 'string' ? () => createReadStream(file) : file;
   checkOptions({ dataDirs, nodes });
   for (const dataDir of dataDirs) await requireEmpty(dataDir);
   const { head } = await verifyBackup(read(), (part) => {
     onProgress?.('verifying', part.bytes);
-    const level = part.kind === 'rows' ? levelIn(part.rows) : undefined;
-    if (level !== undefined && level > ruleVersion) {
-      throw new NodeError('BACKUP_VERSION', `It is of a cluster of level ${level}.`);
+    const clusterVersion = part.kind === 'rows' ? clusterVersionIn(part.rows) : undefined;
+    if (clusterVersion !== undefined && clusterVersion > ruleVersion) {
+      throw new NodeError('BACKUP_VERSION', `It is of a cluster of level ${clusterVersion}.`);
     }
   });
   const made = await generateNodes({ dataDirs, nodes, realm: fromHex(head.realm) });
@@ -112,11 +124,11 @@ export async function restoreCluster(options: RestoreOptions): Promise<InitResul
 }
 
 /** The level of the cluster, if its row is among these. */
-function levelIn(rows: readonly KeyValue[]): number | undefined {
-  const isLevel = (key: Uint8Array) => {
+function clusterVersionIn(rows: readonly KeyValue[]): number | undefined {
+  const isClusterVersion = (key: Uint8Array) => {
     return key[0] === KEY_KIND.clusterRow && key[HEAD_BYTES] === CLUSTER_ROW.level;
   };
-  const row = rows.find(([key]) => isLevel(key));
+  const row = rows.find(([key]) => isClusterVersion(key));
   return row && new ByteReader(row[1]).u16();
 }
 

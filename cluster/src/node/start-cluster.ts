@@ -14,7 +14,7 @@ import { MemberServer } from '../forming/member-server.ts';
 import { MovedPeers } from '../forming/moved-peers.ts';
 import { JoinServer } from '../joining/join-server.ts';
 import { type Machine, THIS_MACHINE, type Transport } from '../machine.ts';
-import { FIRST_LEVEL, type MemberNode } from '../meta/meta-records.ts';
+import { FIRST_CLUSTER_VERSION, type MemberNode } from '../meta/meta-records.ts';
 import { MetaState } from '../meta/meta-state.ts';
 import { META_GROUP } from '../meta/slot-groups.ts';
 import { NodeError, type NodeErrorCode } from '../node-error.ts';
@@ -29,13 +29,13 @@ import { ClusterNode, NodeListeners } from './cluster-node.ts';
 import type { DiskWatch } from './disk-watch.ts';
 import { groupLimits } from './group-limits.ts';
 import { KeyRenewal } from './key-renewal.ts';
-import { LEVEL_AWAY_MS, LevelRise } from './level-rise.ts';
 import { listenAddressOf } from './listen-address.ts';
 import { loadMembers } from './load-members.ts';
 import { type NodeFile, readNodeFiles } from './node-files.ts';
 import { NodeReports } from './node-reports.ts';
 import { openOnDisk } from './open-on-disk.ts';
 import { PeerGreetings } from './peer-greetings.ts';
+import { CLUSTER_VERSION_AWAY_MS, VersionRise } from './version-rise.ts';
 
 /**
  * The store lacks votes or entries that other nodes have seen acknowledged; a restart would not bring them
@@ -116,7 +116,7 @@ class NodeStart {
   #cluster: ClusterNode | undefined;
   #store: LogStore | undefined;
   #driver: Driver | undefined;
-  #levels: LevelRise | undefined;
+  #versionRise: VersionRise | undefined;
   #keys: KeyRenewal | undefined;
   #transport: Transport | undefined;
   #scrubber: Scrubber | undefined;
@@ -156,24 +156,24 @@ class NodeStart {
     const { clock } = this.#machine;
     const isStopped = () => this.#stopping !== undefined;
     const { submissions } = driver;
-    const levels = new LevelRise({
+    const versionRise = new VersionRise({
       self: self.id,
-      newest: this.#newestLevel,
-      awayMs: this.#options.levelAwayMs ?? LEVEL_AWAY_MS,
+      newest: this.#newestClusterVersion,
+      awayMs: this.#options.clusterVersionAwayMs ?? CLUSTER_VERSION_AWAY_MS,
       voters: () => driver.member(META_GROUP)?.raft.status().configuration.voters ?? [],
       meta,
       submissions,
       transport,
       clock,
     });
-    this.#levels = levels;
+    this.#versionRise = versionRise;
     const reports = new NodeReports({ submissions, logger, clock, isStopped });
     this.#keys = new KeyRenewal({ self: self.id, key, dataDir, meta, reports });
     const { groups, commitAtStart, members } = await loadMembers({
       store,
       meta,
       machine: this.#options.stateMachine,
-      newestLevel: this.#newestLevel,
+      newestClusterVersion: this.#newestClusterVersion,
       hooks: driver,
       timing: this.#timing(),
       limits: groupLimits(this.#options.retention, this.#limitsGiven),
@@ -201,7 +201,7 @@ class NodeStart {
       bootOf: (nodeId) => this.#peers.bootOf(nodeId),
       isBehind: (nodeId) => this.#peers.isBehind(nodeId),
       listeners: this.#listeners,
-      levels,
+      versionRise,
       keys: this.#keys,
       clock,
       issueJoinSecret: () => this.#joinServer.issueSecret(),
@@ -216,7 +216,7 @@ class NodeStart {
       greetings.listChanged();
       this.#listeners.nodes.emit();
     });
-    meta.onLevelChanged(() => this.#listeners.level.emit(meta.level));
+    meta.onClusterVersionChanged(() => this.#listeners.clusterVersion.emit(meta.clusterVersion));
   }
 
   #placesOf(meta: MetaState, self: MemberNode): Places {
@@ -311,7 +311,10 @@ class NodeStart {
     for (const [id, payload] of await store.loadAll(KEY_KIND.peer)) {
       this.#peers.restore(toHex(id), payload);
     }
-    const meta = new MetaState(await store.loadAll(KEY_KIND.clusterRow), this.#newestLevel);
+    const meta = new MetaState(
+      await store.loadAll(KEY_KIND.clusterRow),
+      this.#newestClusterVersion,
+    );
     const self = meta.node(nodeId);
     if (self === undefined || self.incarnation !== store.identity.incarnation) {
       throw new NodeError('STORE_FOREIGN', 'The list of nodes names another store for this node.');
@@ -331,7 +334,7 @@ class NodeStart {
       clock: this.#machine.clock,
       logger,
       clientId: this.#machine.randomBytes(16),
-      ruleVersion: () => meta.level,
+      ruleVersion: () => meta.clusterVersion,
       tableEpoch: meta.slotTable.epoch,
       tickMs: this.#timing().tickMs,
       heartbeatTicks: this.#timing().heartbeatTicks,
@@ -387,7 +390,7 @@ class NodeStart {
       }),
       admit: (nodeId, claim) => this.#peers.admit(nodeId, claim),
       onHello: (nodeId, hello) => {
-        this.#levels?.heard(nodeId, hello.level);
+        this.#versionRise?.heard(nodeId, hello.level);
         greetings.heardHello(nodeId, hello);
       },
       onFrame: (frame) => {
@@ -398,7 +401,7 @@ class NodeStart {
         else if (meta.node(sender) !== undefined) this.#listeners.message.emit(sender, payload);
       },
       onPeerChange: (nodeId) => {
-        this.#levels?.connectionChanged(nodeId);
+        this.#versionRise?.connectionChanged(nodeId);
         const connected = this.#transport?.isConnected(nodeId) ?? false;
         logger.info(
           { node: known.byId(nodeId)?.name, connected },
@@ -415,7 +418,7 @@ class NodeStart {
 
   #hello(self: MemberNode): Hello {
     const peerAddress = this.#options.peerAddress ?? self.peerAddress;
-    return { level: this.#newestLevel, peerAddress };
+    return { level: this.#newestClusterVersion, peerAddress };
   }
 
   /** Events are emitted later, so that the submitting caller gets its reply first. */
@@ -433,8 +436,8 @@ class NodeStart {
     }
   }
 
-  get #newestLevel(): number {
-    return this.#options.ruleVersion ?? FIRST_LEVEL;
+  get #newestClusterVersion(): number {
+    return this.#options.ruleVersion ?? FIRST_CLUSTER_VERSION;
   }
 
   #timing(): ClusterTiming {

@@ -7,9 +7,9 @@ import { KEY_KIND, storeKey } from '../format/store-key.ts';
 import {
   CLUSTER_ROW,
   clusterRowKey,
+  clusterVersionRow,
   encodeNode,
   encodeSlotTable,
-  levelRow,
   nodeRowKey,
 } from '../meta/meta-records.ts';
 import type { NewNode, SlotTable } from '../ports.ts';
@@ -23,13 +23,13 @@ export interface FirstState {
 
 export function storeRows(
   nodes: readonly NewNode[],
-  { slotTable: table, configuration, level }: FirstState,
+  { slotTable: table, configuration, level: clusterVersion }: FirstState,
 ): Operation[] {
   const rows: Operation[] = nodes.map((node) => {
     return { key: nodeRowKey(node.id), payload: encodeNode(node) };
   });
   rows.push({ key: clusterRowKey(CLUSTER_ROW.slotTable), payload: encodeSlotTable(table) });
-  rows.push(levelRow(level));
+  rows.push(clusterVersionRow(clusterVersion));
   for (let group = 0; group <= table.shardGroups; group += 1) {
     const ranges = table.assignments.filter((assignment) => assignment.group === group);
     const slots = encodeGroupSlots({ epoch: table.epoch, ranges });

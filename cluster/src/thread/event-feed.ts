@@ -26,7 +26,7 @@ export class EventFeed {
     cluster.onEvent((event) => this.#event(event));
     cluster.onReplaced((group) => port.post(['replaced', group]));
     cluster.onLeadership((group, leader) => port.post(['leadership', group, leader]));
-    cluster.onLevel((level) => port.post(['level', level]));
+    cluster.onClusterVersion((clusterVersion) => port.post(['level', clusterVersion]));
     nodes.onMessage((nodeId, message) => {
       if (port.waitingBytes > MESSAGE_BYTES_WAITING_MAX) return;
       port.post(['message', nodeId, port.copy(message)]);

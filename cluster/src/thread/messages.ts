@@ -40,7 +40,7 @@ export interface Calls {
   add(node: NewNode): void;
   remove(nodeId: string, options: DepartureOptions | undefined): void;
   replace(former: string, node: NewNode, options: DepartureOptions | undefined): void;
-  raiseLevel(): void;
+  raiseClusterVersion(): void;
   /** Returns the number that identifies the backup. */
   openBackup(metaRow: BackupRow | undefined): number;
   /** undefined at the end of the backup. */

@@ -50,23 +50,23 @@ export class RemoteCluster implements Cluster {
   readonly #events = new Listeners<[ClusterEvent]>();
   readonly #replaced = new Listeners<[group: number]>();
   readonly #leadership = new Listeners<[group: number, leader: boolean]>();
-  readonly #levels = new Listeners<[level: number]>();
+  readonly #clusterVersions = new Listeners<[level: number]>();
   readonly #messages = new Listeners<[nodeId: string, message: Bytes]>();
   readonly #peerChanges = new Listeners<[PeerState]>();
   readonly #memberChanges = new Listeners<[]>();
   #peers: readonly PeerState[];
-  #level: number;
+  #clusterVersion: number;
   #stopping: Promise<void> | undefined;
   #hasEnded = false;
 
   constructor(facts: NodeFacts, ports: RemoteClusterPorts) {
-    const { identity, groups, slotTable, leads, level, peers } = facts;
+    const { identity, groups, slotTable, leads, level: clusterVersion, peers } = facts;
     this.identity = identity;
     this.groups = groups;
     this.#slotGroups = new SlotGroups(slotTable);
     this.#leads = new Set(leads);
     this.#peers = peers;
-    this.#level = level;
+    this.#clusterVersion = clusterVersion;
     this.#ports = ports;
     const calls = new CallTable(ports.port);
     this.#calls = calls;
@@ -138,15 +138,15 @@ export class RemoteCluster implements Cluster {
     this.#leadership.add(listener);
   }
 
-  get level(): number {
-    return this.#level;
+  get clusterVersion(): number {
+    return this.#clusterVersion;
   }
 
-  onLevel(listener: (level: number) => void): void {
-    this.#levels.add(listener);
+  onClusterVersion(listener: (clusterVersion: number) => void): void {
+    this.#clusterVersions.add(listener);
   }
 
-  raiseLevel(): Promise<void> {
+  raiseClusterVersion(): Promise<void> {
     return this.#calls.call('raiseLevel');
   }
 
@@ -195,8 +195,8 @@ export class RemoteCluster implements Cluster {
         this.#led(message[1], message[2]);
         return;
       case 'level':
-        this.#level = message[1];
-        this.#levels.emit(message[1]);
+        this.#clusterVersion = message[1];
+        this.#clusterVersions.emit(message[1]);
         return;
       case 'message':
         this.#messages.emit(message[1], message[2].slice());

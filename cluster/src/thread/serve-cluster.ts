@@ -84,9 +84,9 @@ export class ClusterService {
 }
 
 function factsOf(cluster: Cluster, slotTable: SlotTable): NodeFacts {
-  const { identity, groups, nodes, level } = cluster;
+  const { identity, groups, nodes, clusterVersion } = cluster;
   const leads = groups.filter((group) => cluster.isLeader(group));
-  return { identity, groups, slotTable, leads, level, peers: nodes.peers() };
+  return { identity, groups, slotTable, leads, level: clusterVersion, peers: nodes.peers() };
 }
 
 function handlersOf(cluster: Cluster): Handlers {
@@ -111,7 +111,7 @@ function handlersOf(cluster: Cluster): Handlers {
     add: (node) => members.add(node),
     remove: (nodeId, options) => members.remove(nodeId, options),
     replace: (former, node, options) => members.replace(former, node, options),
-    raiseLevel: () => cluster.raiseLevel(),
+    raiseClusterVersion: () => cluster.raiseClusterVersion(),
     openBackup: (metaRow) => backups.open(metaRow),
     readBackup: (backup) => backups.read(backup),
     closeBackup: (backup) => backups.close(backup),

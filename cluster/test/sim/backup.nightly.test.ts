@@ -12,7 +12,7 @@ import { META, SLOTS } from '../../src/ports.ts';
 import { putCommand } from '../../testing/key-value/kv-command.ts';
 import { CalmCluster } from '../../testing/sim/stack/calm-cluster.ts';
 import type { SimMachine } from '../../testing/sim/stack/sim-machine.ts';
-import { STACK_LEVEL, stackMachine } from '../../testing/sim/stack/stack-machine.ts';
+import { STACK_CLUSTER_VERSION, stackMachine } from '../../testing/sim/stack/stack-machine.ts';
 import { TestNodes } from '../../testing/test-nodes.ts';
 
 const SLOTS_USED = [META, ...Array.from({ length: 16 }, (_, at) => (at * SLOTS) / 16)];
@@ -75,10 +75,10 @@ async function restored(test: Test, backup: Buffer): Promise<ClusterNode> {
   const [file, dataDirs] = [join(root, 'backup'), [join(root, '1')]];
   await writeFile(file, backup);
   const nodes = [{ name: '1', peerAddress: '127.0.0.1:1' }];
-  const made = await restoreCluster({ file, dataDirs, nodes, ruleVersion: STACK_LEVEL });
+  const made = await restoreCluster({ file, dataDirs, nodes, ruleVersion: STACK_CLUSTER_VERSION });
   const again = TestNodes.of(root, dataDirs, made, stackMachine);
   test.teardown(() => again.end());
-  return await again.start(0, { ruleVersion: STACK_LEVEL });
+  return await again.start(0, { ruleVersion: STACK_CLUSTER_VERSION });
 }
 
 /** For each writer, the newest step in each group. */

@@ -47,13 +47,13 @@ function votersOf({ live }: CalmCluster): readonly (readonly string[])[] {
   return live[0]?.cluster?.status().groups.map(({ members }) => members.voters) ?? [];
 }
 
-for (const newestLevel of [2, 3]) {
+for (const newestClusterVersion of [2, 3]) {
   t.test(
-    `at level ${newestLevel}, a cluster grows, restarts, and loses and replaces a node`,
+    `at level ${newestClusterVersion}, a cluster grows, restarts, and loses and replaces a node`,
     async (t) => {
-      const cluster = new CalmCluster(1, { newestLevel });
+      const cluster = new CalmCluster(1, { newestClusterVersion });
       // A dead node loses its votes only if another one is free to take them.
-      for (const size of newestLevel === 2 ? [4, 5] : [4, 5, 6]) {
+      for (const size of newestClusterVersion === 2 ? [4, 5] : [4, 5, 6]) {
         while (cluster.machines.length < size) await cluster.add({});
         await spreads(t, cluster, `${size} nodes`);
       }
@@ -78,9 +78,9 @@ for (const newestLevel of [2, 3]) {
   );
 
   t.test(
-    `at level ${newestLevel}, nine nodes vote in three zones, and shrink to eight`,
+    `at level ${newestClusterVersion}, nine nodes vote in three zones, and shrink to eight`,
     async (t) => {
-      const cluster = new CalmCluster(2, { newestLevel });
+      const cluster = new CalmCluster(2, { newestClusterVersion });
       for (let at = 0; at < 9; at += 1) await cluster.add({ zone: `zone-${Math.floor(at / 3)}` });
       await spreads(t, cluster, '9 nodes');
       await rests(t, cluster, 'with 9 nodes');
@@ -91,7 +91,7 @@ for (const newestLevel of [2, 3]) {
       await cluster.call(first, ({ members }) => members.remove(last.id));
       last.leaveDown();
       await cluster.runFor(5_000);
-      t.equal(votersOf(cluster)[0]?.length, newestLevel === 2 ? 3 : 5);
+      t.equal(votersOf(cluster)[0]?.length, newestClusterVersion === 2 ? 3 : 5);
     },
   );
 }

@@ -4,7 +4,7 @@ import { storeFailure } from '../../src/node-error.ts';
 import { Random } from '../../testing/index.ts';
 import { logStoreSuite } from '../../testing/log-store-suite.ts';
 import { runTask } from '../../testing/sim/run-task.ts';
-import { LevelModel, openModel } from '../../testing/sim/stack/level-model.ts';
+import { ClusterVersionModel, openModel } from '../../testing/sim/stack/cluster-version-model.ts';
 import { runStack } from '../../testing/sim/stack/stack-world.ts';
 
 const bytes = (text: string): Uint8Array => new Uint8Array(Buffer.from(text));
@@ -37,7 +37,7 @@ t.test('the same seed gives the same trace, another seed another', async (t) => 
 });
 
 t.test('LevelDB silently drops a damaged part in the middle of a log', async (t) => {
-  const model = new LevelModel(100);
+  const model = new ClusterVersionModel(100);
   for (const name of ['a', 'b', 'c', 'd']) model.append([{ key: bytes(name), value: bytes(name) }]);
   t.ok(model.damageLog(new Random(1)));
   model.open();
@@ -46,7 +46,7 @@ t.test('LevelDB silently drops a damaged part in the middle of a log', async (t)
 });
 
 t.test('a truncated log shows no sign of the missing records', async (t) => {
-  const model = new LevelModel(100);
+  const model = new ClusterVersionModel(100);
   const store = openModel(model, 10);
   const writer = new BatchWriter(store, {
     lastBatch: 0,
@@ -65,7 +65,7 @@ t.test('a truncated log shows no sign of the missing records', async (t) => {
 });
 
 t.test('a damaged table is read without an error until it is verified', async (t) => {
-  const model = new LevelModel(100);
+  const model = new ClusterVersionModel(100);
   const store = openModel(model, 10);
   await store.write([{ key: bytes('a'), value: bytes('value') }]);
   model.open();
@@ -78,7 +78,7 @@ t.test('a damaged table is read without an error until it is verified', async (t
 
 t.test('the simulated database passes the tests of every database', async (t) => {
   logStoreSuite(t, async () => {
-    const model = new LevelModel(3);
+    const model = new ClusterVersionModel(3);
     return {
       open: async () => {
         model.open();

@@ -81,7 +81,7 @@ t.test('a busy thread misses events, and is told to read the rows anew', (t) => 
   const cluster = {
     onEvent: (listener: (event: ClusterEvent) => void) => listeners.push(listener),
     onReplaced: () => {},
-    onLevel: () => {},
+    onClusterVersion: () => {},
     onLeadership: () => {},
     nodes: {
       onMessage: (listener: (nodeId: string, message: Uint8Array) => void) =>

@@ -2,7 +2,7 @@
 // standard input closes, so that it does not outlive its parent.
 import type { ClusterLogger } from '@rockpool/cluster';
 import { kvMachineModule, serveKeyValue } from '@rockpool/cluster/testing';
-import { LEVEL } from '@rockpool/protocol';
+import { CLUSTER_VERSION } from '@rockpool/protocol';
 import { loadConfig, openCluster } from '@rockpool/server';
 
 const loaded = loadConfig(process.env);
@@ -10,7 +10,7 @@ if (!loaded.ok) throw new Error(loaded.problems.join('; '));
 process.stdin.on('end', () => process.exit()).resume();
 const cluster = await openCluster(loaded.config, {
   stateMachine: kvMachineModule,
-  ruleVersion: LEVEL,
+  ruleVersion: CLUSTER_VERSION,
   logger: lineLogger(),
   onFatal: (error) => {
     throw error;

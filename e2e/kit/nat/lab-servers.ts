@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { initCluster } from '@rockpool/cluster';
 import { COMMAND, runCommand } from '@rockpool/desktop/testing';
-import { LEVEL } from '@rockpool/protocol';
+import { CLUSTER_VERSION } from '@rockpool/protocol';
 import { buildWebClient } from '@rockpool/server';
 import { LabProcess } from './lab-process.ts';
 import { type Client, INTERNET, type NatLab } from './nat-lab.ts';
@@ -88,7 +88,7 @@ export class LabServers {
       peerAddress: `127.0.0.1:${7400 + node}`,
     }));
     const dataDirs = NODES.map((node) => this.#data(node));
-    await initCluster({ dataDirs, nodes: peers, level: LEVEL });
+    await initCluster({ dataDirs, nodes: peers, level: CLUSTER_VERSION });
     for (const node of NODES) await this.#startNode(node);
     const door = await this.#program(INTERNET, 'front-door', [
       ...[FRONT_DOOR, '8080'],

@@ -86,11 +86,11 @@ async function interrupt(row: string, as: keyof typeof devices) {
   await session([ada]);
 }
 // Only below level 4 does a device renew its keys.
-cluster.accountsLevel = 3;
+cluster.accountsClusterVersion = 3;
 time.jump(61 * 86_400_000);
 await interrupt('renewal', 'renewing');
 devices.renewed = await ada.keep();
-cluster.accountsLevel = 4;
+cluster.accountsClusterVersion = 4;
 // A device that becomes always-on replaces its keys, and ends the former ones.
 ada.kind = 'anchor';
 await interrupt('account', 'replacing');

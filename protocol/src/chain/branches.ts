@@ -135,11 +135,11 @@ export function userChainEntrySigners({
  */
 export function poolChainEntrySigners(
   { author, statement, pool }: OpenPoolEnvelope,
-  level = 1,
+  clusterVersion = 1,
 ): readonly Bytes[] {
   const signers = [author.device, author.user[1]];
   if (statement.kind !== 'pool.join') return signers;
-  return [...signers, statement.invite, ...(level > 1 ? [pool[1]] : [])];
+  return [...signers, statement.invite, ...(clusterVersion > 1 ? [pool[1]] : [])];
 }
 
 /** Ids of the signers whose authority the statement ends, as the two functions above name them. */

@@ -82,7 +82,7 @@ export function validatePoolChainEntry(
     seq: statement.seq,
     hash,
     checks: checks.value,
-    level: levelOf(statement, position.value.timeMs),
+    clusterVersion: clusterVersionOf(statement, position.value.timeMs),
   });
 }
 
@@ -111,7 +111,7 @@ function withoutKey(changed: Result<PoolState>): Result<Change> {
   return changed.ok ? accept({ state: changed.value }) : changed;
 }
 
-function levelOf(statement: PoolStatement, nowMs: number): number {
+function clusterVersionOf(statement: PoolStatement, nowMs: number): number {
   if (statement.kind === 'pool.invite') {
     const isLong = statement.expiry > nowMs + INVITE_LIFE_DEFAULT_MS;
     if (isLong || statement.hides || statement.for) return 4;
@@ -137,7 +137,7 @@ function validateGenesis(
   const { statement, hash, pool } = opened;
   const owner = newMember(author, 'owner', 0);
   const state = { ...firstPosition(pool, opened, logTimeMs), members: [owner], invites: [] };
-  return accept({ state, statement, seq: 0, hash, checks: checks.value, level: 1 });
+  return accept({ state, statement, seq: 0, hash, checks: checks.value, clusterVersion: 1 });
 }
 
 function checkAuthor(opened: OpenPoolEnvelope, author: UserState): Refusal | undefined {

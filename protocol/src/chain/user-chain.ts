@@ -104,7 +104,7 @@ function validateGenesis(
     devices: [first],
     ...(recovery === undefined ? {} : { recovery }),
   };
-  return accept({ state, statement, seq: 0, hash, checks, level: 1 });
+  return accept({ state, statement, seq: 0, hash, checks, clusterVersion: 1 });
 }
 
 function validateDeviceAdd(
@@ -129,8 +129,8 @@ function validateDeviceAdd(
   const { device: keys, capability, expiry, seq } = statement;
   const device: DeviceEntry = { id, keys, capability, expiry, addedSeq: seq };
   const next = { ...state, ...position.value, devices: [...state.devices, device] };
-  const level = levelOfDeviceAdd(state, opened, nowMs);
-  return accept({ state: next, statement, seq, hash: opened.hash, checks, level });
+  const clusterVersion = clusterVersionOfDeviceAdd(state, opened, nowMs);
+  return accept({ state: next, statement, seq, hash: opened.hash, checks, clusterVersion });
 }
 
 /** Only the device itself signs, and only while it is active, so keys that have expired or ended never come back. */
@@ -163,7 +163,7 @@ function validateDeviceExtend(
   const devices = state.devices.map((it) => (it === signer.value ? { ...it, expiry } : it));
   const checks = [deviceSignature(signer.value.keys, signInput('stmt', chainEntry), signature.sig)];
   const next = { ...state, ...position.value, devices };
-  return accept({ state: next, statement, seq, hash: opened.hash, checks, level: 4 });
+  return accept({ state: next, statement, seq, hash: opened.hash, checks, clusterVersion: 4 });
 }
 
 function checkNewDevice(
@@ -185,7 +185,11 @@ function checkNewDevice(
 }
 
 /** The rules for the links that 0.1.0 stored count expired full devices too, and know neither the paper key nor related origins. */
-function levelOfDeviceAdd(state: UserState, { envelope }: OpenUserEnvelope, nowMs: number): number {
+function clusterVersionOfDeviceAdd(
+  state: UserState,
+  { envelope }: OpenUserEnvelope,
+  nowMs: number,
+): number {
   const counted = state.devices.filter(
     ({ capability, expiry }) => capability === 'full' || expiry > nowMs,
   );

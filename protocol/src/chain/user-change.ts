@@ -47,7 +47,7 @@ export function validateUserChange(
   const refusal = refuseHalfClosed(next);
   if (refusal !== undefined) return refusal;
   const { seq } = statement;
-  return accept({ state: next, statement, seq, hash: opened.hash, checks, level: 2 });
+  return accept({ state: next, statement, seq, hash: opened.hash, checks, clusterVersion: 2 });
 }
 
 /** The first signature: of a passkey, whose challenge is the link's hash, of the paper key, or of a device that leaves. */

@@ -36,5 +36,5 @@ export interface ValidatedChainEntry<State, Statement> {
   readonly hash: Bytes;
   readonly checks: readonly SignatureCheck[];
   /** Lowest level whose rules accept the link. Nodes append it only if the cluster has that level. */
-  readonly level: number;
+  readonly clusterVersion: number;
 }

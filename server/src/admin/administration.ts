@@ -134,7 +134,7 @@ export class Administration {
     return {
       ...overview,
       operator: { contact, notice },
-      level: cluster.level,
+      level: cluster.clusterVersion,
       settings: { register, devices, pools },
     };
   }

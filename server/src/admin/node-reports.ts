@@ -2,7 +2,7 @@
 
 import { randomBytes } from 'node:crypto';
 import type { Cluster, PeerState } from '@rockpool/cluster';
-import { equalBytes, LEVEL } from '@rockpool/protocol';
+import { CLUSTER_VERSION, equalBytes } from '@rockpool/protocol';
 import { encodeNodeMessage, type ReportMessage } from '../node-messages/node-messages.ts';
 
 const REPORT_TIMEOUT_MS = 3_000;
@@ -55,7 +55,7 @@ export class NodeReports {
 
   async #ask(peers: readonly PeerState[]): Promise<Reports> {
     const id = new Uint8Array(randomBytes(16));
-    const question = encodeNodeMessage({ v: 1, type: 'askReport', id, level: LEVEL });
+    const question = encodeNodeMessage({ v: 1, type: 'askReport', id, level: CLUSTER_VERSION });
     const asked = peers.filter(({ node }) => this.#nodes.send(node.id, question));
     const reports = new Map<string, NodeReport>();
     if (asked.length === 0) return reports;

@@ -44,7 +44,7 @@ export interface BackupState {
 }
 
 export interface DailyBackupsOptions {
-  readonly cluster: Pick<Cluster, 'ready' | 'identity' | 'level'> & {
+  readonly cluster: Pick<Cluster, 'ready' | 'identity' | 'clusterVersion'> & {
     status(): { readonly groups: Progress } | Promise<{ readonly groups: Progress }>;
   };
   readonly backup: (isEncrypted: boolean) => ReturnType<Cluster['backup']>;
@@ -159,8 +159,8 @@ export class DailyBackups {
 
   async #writeBeforeRise(): Promise<void> {
     const { cluster, backup, directory, key, nowMs, log } = this.#options;
-    const { level } = cluster;
-    const isWanted = () => !this.#isStopped && cluster.level === level;
+    const { clusterVersion } = cluster;
+    const isWanted = () => !this.#isStopped && cluster.clusterVersion === clusterVersion;
     try {
       while (isWanted() && !((await cluster.ready()) && (await key.learn())))
         await sleep(READY_POLL_MS);
@@ -172,7 +172,7 @@ export class DailyBackups {
       try {
         if (!isWanted()) return;
         await writeBackupFile(path, this.#untilStopped(bytes), { publicKey, mayReplace: true });
-        log.info({ path, clusterLevel: level }, 'wrote a backup from before the rise of the level');
+        log.info({ path, clusterVersion }, 'wrote a backup from before the rise of the level');
       } finally {
         await bytes.return(undefined);
       }

@@ -2,7 +2,7 @@
 
 import { command, type Environment, UsageError } from '@rockpool/cli';
 import { type InitNode, initCluster, isInitialised, NodeError } from '@rockpool/cluster';
-import { LEVEL } from '@rockpool/protocol';
+import { CLUSTER_VERSION } from '@rockpool/protocol';
 import { passkeysProblem, secondClusterProblem } from '../before-start.ts';
 import { loadConfig } from '../config.ts';
 import { formerClusterSign } from '../former-cluster.ts';
@@ -66,7 +66,7 @@ export const initCommand = command({
       return 1;
     }
     try {
-      const { clusterId } = await initCluster({ dataDirs, nodes, level: LEVEL });
+      const { clusterId } = await initCluster({ dataDirs, nodes, level: CLUSTER_VERSION });
       terminal.out(`Made cluster ${clusterId} of ${countOf(nodes)} in ${data}.`);
       return 0;
     } catch (error) {

@@ -8,9 +8,9 @@ import {
   NodeError,
   type NodeFigures,
   recoverCluster,
-  requireLevel,
+  requireClusterVersion,
 } from '@rockpool/cluster';
-import { LEVEL } from '@rockpool/protocol';
+import { CLUSTER_VERSION } from '@rockpool/protocol';
 import { askOperator } from '../ask-operator.ts';
 import { graceOpening } from '../backup/grace-opening.ts';
 import { operatorMessage } from '../operator-errors.ts';
@@ -97,7 +97,7 @@ async function inspectAll(dataDirs: readonly string[]): Promise<readonly NodeFig
   const all: NodeFigures[] = [];
   for (const dataDir of dataDirs) {
     const figures = await inspectNode(dataDir);
-    requireLevel(figures.level, LEVEL);
+    requireClusterVersion(figures.level, CLUSTER_VERSION);
     if (figures.clusterId !== (all[0] ?? figures).clusterId) {
       throw new NodeError(
         'RECOVER_OTHER_CLUSTER',

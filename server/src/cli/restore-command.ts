@@ -3,7 +3,7 @@
 import { dirname, join, resolve } from 'node:path';
 import { command, type Environment, UsageError } from '@rockpool/cli';
 import { restoreCluster } from '@rockpool/cluster';
-import { LEVEL } from '@rockpool/protocol';
+import { CLUSTER_VERSION } from '@rockpool/protocol';
 import { keepBackupKey } from '../backup/cluster-backup-key.ts';
 import { graceOpening } from '../backup/grace-opening.ts';
 import { openBackup } from '../backup/open-backup.ts';
@@ -61,7 +61,7 @@ export const restoreCommand = command({
         file: read,
         dataDirs,
         nodes,
-        ruleVersion: LEVEL,
+        ruleVersion: CLUSTER_VERSION,
         ...graceOpening(graceMs),
         onProgress: (what, bytes) => progress.show(what, bytes),
       });

@@ -9,8 +9,8 @@ import { clockFindings } from '../findings/node-findings.ts';
 import { copyFindings, healthFindings, serviceFindings } from '../findings/service-findings.ts';
 import type { StunStatus } from '../observability/stun-status.ts';
 import { durationOf, groupsOf } from '../phrases.ts';
+import { byName, clusterVersionText, peerClusterVersionText } from './cluster-version-text.ts';
 import { graceLines, lostLine } from './grace-period.ts';
-import { byName, levelText, peerLevelText } from './level-text.ts';
 import { toleranceLines } from './tolerance-text.ts';
 import { whyNoLeader } from './why-no-leader.ts';
 
@@ -63,7 +63,7 @@ export function statusText(view: StatusView): string {
   const lines = [
     `node ${self.name}  ${ready ? 'ready' : 'not ready'}  pid ${pid}${version === undefined ? '' : `  version ${version}`}`,
     `cluster ${clusterId}  boot ${bootNumber}${placeText(self)}`,
-    levelText(cluster),
+    clusterVersionText(cluster),
     `sockets ${sockets.device} authenticated, ${sockets.anonymous} anonymous`,
     stunLine(stun, status.stunUrls),
     diskLine(cluster),
@@ -288,7 +288,7 @@ function peerText(peer: PeerState, newest: number): string {
   const { connected, isBehind, trouble } = peer;
   if (isBehind) return 'has no vote: its disk lost confirmed data (PEER_INCARNATION)';
   if (connected) {
-    return `connected, ${peerLevelText(peer, newest)}`;
+    return `connected, ${peerClusterVersionText(peer, newest)}`;
   }
   return trouble === undefined
     ? 'away'

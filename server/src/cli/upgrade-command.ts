@@ -3,7 +3,7 @@
 import { command, UsageError } from '@rockpool/cli';
 import type { ClusterStatus } from '@rockpool/cluster';
 import { askFinishUpgrade, askPeers, askStatus, ControlError } from '../control/control-client.ts';
-import { byName, levelText, peerLevelText } from './level-text.ts';
+import { byName, clusterVersionText, peerClusterVersionText } from './cluster-version-text.ts';
 import { startedNodeDirectory } from './wait-for-start.ts';
 
 export const upgradeCommand = command({
@@ -56,23 +56,23 @@ export const upgradeCommand = command({
 /** By name. A node that is away or older tells none. */
 type Versions = ReadonlyMap<string, string | undefined>;
 
-function upgradeOf({ level, self, peers }: ClusterStatus, versions: Versions) {
-  const others = peers.map(({ node: { name }, connected, level }) => {
-    return { name, connected, level, version: versions.get(name) };
+function upgradeOf({ level: clusterVersion, self, peers }: ClusterStatus, versions: Versions) {
+  const others = peers.map(({ node: { name }, connected, level: clusterVersion }) => {
+    return { name, connected, level: clusterVersion, version: versions.get(name) };
   });
-  return { level, version: versions.get(self.name), peers: others };
+  return { level: clusterVersion, version: versions.get(self.name), peers: others };
 }
 
 function textOf(cluster: ClusterStatus, versions: Versions): string {
-  const { level, self, peers } = cluster;
-  const newest = level.newest;
+  const { level: clusterVersion, self, peers } = cluster;
+  const newest = clusterVersion.newest;
   const versionOf = (name: string) => (versions.get(name) ? `version ${versions.get(name)}, ` : '');
   return [
-    levelText(cluster),
+    clusterVersionText(cluster),
     `this node (${self.name})  ${versionOf(self.name)}level ${newest}`,
     ...peers.toSorted(byName).map((peer) => {
       const away = peer.connected ? '' : 'away, ';
-      return `node ${peer.node.name}  ${away}${versionOf(peer.node.name)}${peerLevelText(peer, newest)}`;
+      return `node ${peer.node.name}  ${away}${versionOf(peer.node.name)}${peerClusterVersionText(peer, newest)}`;
     }),
   ].join('\n');
 }

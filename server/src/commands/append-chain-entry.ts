@@ -24,7 +24,7 @@ import {
   validateUserChainEntry,
 } from '@rockpool/protocol';
 import { type GraceRow, isCollecting } from '../directory/grace.ts';
-import { mayAppend } from '../directory/within-level.ts';
+import { mayAppend } from '../directory/within-cluster-version.ts';
 import { checkMembership, readAccount } from './check-membership.ts';
 import { withCluster } from './cluster-refusal.ts';
 import { type Appended, type CommandContext, submitCommand } from './command-context.ts';
@@ -131,7 +131,7 @@ function refusalForUserChainEntry(
   envelope: Bytes,
 ): Refusal | undefined {
   const validated = validateUserChainEntry(state, envelope, context.nowMs());
-  const checked = mayAppend(validated, context.cluster.level);
+  const checked = mayAppend(validated, context.cluster.clusterVersion);
   if (!checked.ok) return checked;
   return context.verify(checked.value.checks)
     ? undefined
@@ -230,7 +230,7 @@ function refusalForPoolChainEntry(
 ): Refusal | undefined {
   if (user === undefined || !equalBytes(user.head, author.head[1])) return OTHER_HEAD;
   const validated = validatePoolChainEntry(state, envelope, context.nowMs(), user);
-  const checked = mayAppend(validated, context.cluster.level);
+  const checked = mayAppend(validated, context.cluster.clusterVersion);
   if (!checked.ok) return checked;
   return context.verify(checked.value.checks)
     ? undefined

@@ -69,7 +69,7 @@ export class DirectoryView {
   /** Cached, because each hello frame needs them. */
   #graces: ReturnType<typeof gracesOf> | undefined;
   #accountSettings: Promise<StoredSettings> | undefined;
-  #settingsLevel = 0;
+  #settingsClusterVersion = 0;
 
   constructor(cluster: Cluster, nowMs: () => number) {
     this.#cluster = cluster;
@@ -184,8 +184,9 @@ export class DirectoryView {
   }
 
   accountSettings(): Promise<StoredSettings> {
-    if (this.#settingsLevel !== this.#cluster.level) this.accountSettingsChanged();
-    this.#settingsLevel = this.#cluster.level;
+    if (this.#settingsClusterVersion !== this.#cluster.clusterVersion)
+      this.accountSettingsChanged();
+    this.#settingsClusterVersion = this.#cluster.clusterVersion;
     this.#accountSettings ??= accountSettings(this.#cluster).catch((error: unknown) => {
       this.#accountSettings = undefined;
       throw error;

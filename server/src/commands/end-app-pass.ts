@@ -1,7 +1,7 @@
 // [APP-5] A device ends one of its app passes.
 
 import { type Bytes, type Ref, type Result, refuse } from '@rockpool/protocol';
-import { APPS_LEVEL } from '../directory/ended-passes.ts';
+import { APPS_CLUSTER_VERSION } from '../directory/ended-passes.ts';
 import { withCluster } from './cluster-refusal.ts';
 import { type Appended, type CommandContext, submitCommand } from './command-context.ts';
 
@@ -11,7 +11,8 @@ export async function endAppPass(
   { pass, expiry }: { readonly pass: Bytes; readonly expiry: number },
 ): Promise<Result<Appended>> {
   // A node of the previous release would refuse the command with another code.
-  if (context.cluster.level < APPS_LEVEL) return refuse('CHAIN_LEVEL', 'app passes need level 4');
+  if (context.cluster.clusterVersion < APPS_CLUSTER_VERSION)
+    return refuse('CHAIN_LEVEL', 'app passes need level 4');
   const command = { kind: 'endAppPass', user, device, pass, expiry } as const;
   return await withCluster(() => submitCommand(context, user[0], command));
 }

@@ -136,7 +136,7 @@ async function validate(
   const seq = (lost[0]?.opened.seq ?? 0) - 1;
   const head = seq < 0 ? undefined : await hashAt(context, frame, seq);
   const grace: GraceRow = { id: new Uint8Array(0), lengthMs: 0, lostFrom };
-  const rules = { level: cluster.level, grace, nowMs: nowMs() };
+  const rules = { clusterVersion: cluster.clusterVersion, grace, nowMs: nowMs() };
   if (chain === 'user') {
     const state = await view.user(ref);
     // The first link of an account shows nothing, since anybody can make one.

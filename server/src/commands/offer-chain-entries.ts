@@ -167,7 +167,7 @@ async function isKnown(
 }
 
 function branchContext({ cluster, nowMs }: CommandContext, grace: GraceRow) {
-  return { level: cluster.level, grace, nowMs: nowMs() };
+  return { clusterVersion: cluster.clusterVersion, grace, nowMs: nowMs() };
 }
 
 /**

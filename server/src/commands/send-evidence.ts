@@ -9,7 +9,7 @@ import {
   refuse,
   type StoredChainEntry,
 } from '@rockpool/protocol';
-import { EVIDENCE_PIECES_LEVEL } from '../directory/apply-evidence.ts';
+import { EVIDENCE_PIECES_CLUSTER_VERSION } from '../directory/apply-evidence.ts';
 import { EVIDENCE_ENTRIES_MAX } from '../directory/commands.ts';
 import { type CommandContext, submitCommand } from './command-context.ts';
 
@@ -48,8 +48,9 @@ export async function sendPieces(
   chainEntry: { readonly ref: Ref; readonly envelope: Bytes },
   range: ChainEntryRange,
 ): Promise<Result<unknown>> {
-  const { level } = context.cluster;
-  if (level < EVIDENCE_PIECES_LEVEL) return refuse('CHAIN_LEVEL', `the cluster has level ${level}`);
+  const { clusterVersion } = context.cluster;
+  if (clusterVersion < EVIDENCE_PIECES_CLUSTER_VERSION)
+    return refuse('CHAIN_LEVEL', `the cluster has level ${clusterVersion}`);
   for (let { from } = range; from <= range.last; ) {
     const piece = await readPiece(context, { ...range, from });
     if (!piece.ok) return piece;

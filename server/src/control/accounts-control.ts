@@ -16,7 +16,7 @@ import {
   poolsMaxAt,
   REGISTRATIONS,
 } from '../directory/account-rows.ts';
-import { ACCOUNTS_LEVEL, DELETION_LEVEL } from '../directory/apply-account.ts';
+import { ACCOUNTS_CLUSTER_VERSION, DELETION_CLUSTER_VERSION } from '../directory/apply-account.ts';
 import { decodeCommand, encodeCommand } from '../directory/commands.ts';
 import { prefixOf, userStateKey } from '../directory/keys.ts';
 import { accountSettings, genesisTimeMs } from '../directory/queries.ts';
@@ -50,9 +50,11 @@ export async function handleAccountsRequest(
       case 'set-account-settings':
         return tooEarly(context) ?? (await changeSettings(context, request));
       case 'set-operator':
-        return tooEarly(context, DELETION_LEVEL) ?? (await setOperator(context, request));
+        return tooEarly(context, DELETION_CLUSTER_VERSION) ?? (await setOperator(context, request));
       case 'delete':
-        return tooEarly(context, DELETION_LEVEL) ?? (await changeAccount(context, request));
+        return (
+          tooEarly(context, DELETION_CLUSTER_VERSION) ?? (await changeAccount(context, request))
+        );
       case 'suspend':
       case 'resume':
       case 'promote':
@@ -66,14 +68,14 @@ export async function handleAccountsRequest(
 }
 
 function tooEarly(
-  { cluster: { level } }: CommandContext,
-  needed = ACCOUNTS_LEVEL,
+  { cluster: { clusterVersion } }: CommandContext,
+  needed = ACCOUNTS_CLUSTER_VERSION,
 ): ControlAnswer | undefined {
-  return level >= needed ? undefined : levelTooLow(level);
+  return clusterVersion >= needed ? undefined : clusterVersionTooLow(clusterVersion);
 }
 
-function levelTooLow(level: number): ControlAnswer {
-  const detail = `the cluster still has level ${level}, and rises when the nodes that rockpool upgrade lists are updated`;
+function clusterVersionTooLow(clusterVersion: number): ControlAnswer {
+  const detail = `the cluster still has level ${clusterVersion}, and rises when the nodes that rockpool upgrade lists are updated`;
   return { ok: false, code: 'CHAIN_LEVEL', detail };
 }
 
@@ -215,8 +217,8 @@ async function changeSettings(
   if (!isValid)
     return { ok: false, code: 'CHAIN_MALFORMED', detail: 'a setting has no such value' };
   // A command that the cluster's level does not allow must not reach the log.
-  if ((changes.pools ?? 0) > poolsMaxAt(context.cluster.level))
-    return levelTooLow(context.cluster.level);
+  if ((changes.pools ?? 0) > poolsMaxAt(context.cluster.clusterVersion))
+    return clusterVersionTooLow(context.cluster.clusterVersion);
   const done = await submitCommand(context, META, command);
   return done.ok
     ? await settingsAnswer(context)

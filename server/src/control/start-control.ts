@@ -14,7 +14,7 @@ import type { FastifyBaseLogger } from 'fastify';
 import { sendTestAlert } from '../alerts/webhook.ts';
 import { clusterRefusal } from '../commands/cluster-refusal.ts';
 import { type CommandContext, submitCommand } from '../commands/command-context.ts';
-import { PUSH_RENEWAL_LEVEL } from '../directory/apply-push-key.ts';
+import { PUSH_RENEWAL_CLUSTER_VERSION } from '../directory/apply-push-key.ts';
 import { connectionsMax } from '../http/connections-max.ts';
 import type { LiveSettings } from '../live-settings.ts';
 import type { PushSecret } from '../push/push-secret.ts';
@@ -145,8 +145,8 @@ async function backUp(
 
 async function renewPushKeys(node: ControlledNode): Promise<ControlAnswer> {
   const { cluster, commands, pushSecret } = node;
-  if (cluster.level < PUSH_RENEWAL_LEVEL) {
-    const detail = `New keys for pushes need level ${PUSH_RENEWAL_LEVEL}. Upgrade all nodes first; rockpool upgrade says what is missing.`;
+  if (cluster.clusterVersion < PUSH_RENEWAL_CLUSTER_VERSION) {
+    const detail = `New keys for pushes need level ${PUSH_RENEWAL_CLUSTER_VERSION}. Upgrade all nodes first; rockpool upgrade says what is missing.`;
     return { ok: false, code: 'CHAIN_LEVEL', detail };
   }
   try {

@@ -53,15 +53,15 @@ export type StoredSettings = Omit<SchemaType<typeof accountSettingsSchema>, 'v' 
 export type AccountSettings = Omit<StoredSettings, 'contact' | 'notice'>;
 export const accountSettingsRow = versioned(accountSettingsSchema);
 
-export const MANY_POOLS_LEVEL = 3;
+export const MANY_POOLS_CLUSTER_VERSION = 3;
 
-export function poolsMaxAt(level: number): number {
-  return level < MANY_POOLS_LEVEL ? EARLY_POOLS_MAX : USER_POOLS_MAX;
+export function poolsMaxAt(clusterVersion: number): number {
+  return clusterVersion < MANY_POOLS_CLUSTER_VERSION ? EARLY_POOLS_MAX : USER_POOLS_MAX;
 }
 
 /** A row of level 2 has 64 pools also if the operator has changed only another setting, so that number rises with the level. */
-export function settingsIn(row: Uint8Array | undefined, level: number): StoredSettings {
-  const pools = poolsMaxAt(level);
+export function settingsIn(row: Uint8Array | undefined, clusterVersion: number): StoredSettings {
+  const pools = poolsMaxAt(clusterVersion);
   if (row === undefined) return { register: 'invited', devices: USER_DEVICES_MAX, pools };
   const { level: written, ...set } = accountSettingsRow.decode(row);
   return written === undefined && set.pools === EARLY_POOLS_MAX ? { ...set, pools } : set;

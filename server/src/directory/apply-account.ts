@@ -7,7 +7,7 @@ import {
   accountSettingsRow,
   DAY_MS,
   isDeletedIn,
-  MANY_POOLS_LEVEL,
+  MANY_POOLS_CLUSTER_VERSION,
   poolsMaxAt,
   type StoredSettings,
   settingsIn,
@@ -27,9 +27,9 @@ import { done, type Handler, type Outcome, type Rows, refusedAs } from './outcom
 import { type Bytes, META_SLOT } from './ports.ts';
 
 /** These commands came with this level, so entries of a lower one refuse them. */
-export const ACCOUNTS_LEVEL = 2;
+export const ACCOUNTS_CLUSTER_VERSION = 2;
 /** The same for `deleteAccount` and `setOperator`. */
-export const DELETION_LEVEL = 3;
+export const DELETION_CLUSTER_VERSION = 3;
 
 export const useAccount: Handler<CommandOf<'useAccount'>> = {
   slotOf: ({ user }) => accept(user[0]),
@@ -65,7 +65,7 @@ export const deleteAccount: Handler<CommandOf<'deleteAccount'>> = {
   slotOf: ({ user }) => accept(user[0]),
   reads: ({ user: [, id] }) => [userStateKey(id), accountKey(id)],
   apply(rows, { user }, { entryTimeMs, ruleVersion }) {
-    if (ruleVersion < DELETION_LEVEL) return tooEarly(ruleVersion);
+    if (ruleVersion < DELETION_CLUSTER_VERSION) return tooEarly(ruleVersion);
     const [, id] = user;
     if (isDeletedIn(rows(accountKey(id)))) return done();
     if (rows(userStateKey(id)) === undefined) return refusedAs('CHAIN_UNKNOWN', 'no such user');
@@ -85,7 +85,7 @@ export const setAccountSettings: Handler<CommandOf<'setAccountSettings'>> = {
   slotOf: () => accept(META_SLOT),
   reads: () => [ACCOUNT_SETTINGS_KEY],
   apply(rows, { v: _v, kind: _kind, ...changes }, { ruleVersion }) {
-    if (ruleVersion < ACCOUNTS_LEVEL) return tooEarly(ruleVersion);
+    if (ruleVersion < ACCOUNTS_CLUSTER_VERSION) return tooEarly(ruleVersion);
     if ((changes.pools ?? 0) > poolsMaxAt(ruleVersion)) return tooEarly(ruleVersion);
     return writeSettings(rows, changes, ruleVersion);
   },
@@ -95,14 +95,14 @@ export const setOperator: Handler<CommandOf<'setOperator'>> = {
   slotOf: () => accept(META_SLOT),
   reads: () => [ACCOUNT_SETTINGS_KEY],
   apply(rows, { contact, notice }, { ruleVersion }) {
-    if (ruleVersion < DELETION_LEVEL) return tooEarly(ruleVersion);
+    if (ruleVersion < DELETION_CLUSTER_VERSION) return tooEarly(ruleVersion);
     return writeSettings(rows, { contact, notice }, ruleVersion);
   },
 };
 
 function writeSettings(rows: Rows, changes: Partial<StoredSettings>, ruleVersion: number): Outcome {
   const before = settingsIn(rows(ACCOUNT_SETTINGS_KEY), ruleVersion);
-  const written = ruleVersion < MANY_POOLS_LEVEL ? {} : { level: ruleVersion };
+  const written = ruleVersion < MANY_POOLS_CLUSTER_VERSION ? {} : { level: ruleVersion };
   const value = accountSettingsRow.encode({ ...before, ...changes, ...written });
   return {
     reply: { ok: true },
@@ -113,7 +113,7 @@ function writeSettings(rows: Rows, changes: Partial<StoredSettings>, ruleVersion
 
 /** The row of an existing account, or the refusal of the command. */
 function accountIn(rows: Rows, id: Bytes, ruleVersion: number): AccountRow | Outcome {
-  if (ruleVersion < ACCOUNTS_LEVEL) return tooEarly(ruleVersion);
+  if (ruleVersion < ACCOUNTS_CLUSTER_VERSION) return tooEarly(ruleVersion);
   if (rows(userStateKey(id)) === undefined) return refusedAs('CHAIN_UNKNOWN', 'no such user');
   const row = rows(accountKey(id));
   if (isDeletedIn(row)) return refusedAs('CHAIN_UNKNOWN', 'the account is deleted');

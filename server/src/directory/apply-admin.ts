@@ -8,7 +8,7 @@ import {
   FIRST_ADMIN_LIFE_MS,
   type Ref,
 } from '@rockpool/protocol';
-import { ACCOUNTS_LEVEL, tooEarly } from './apply-account.ts';
+import { ACCOUNTS_CLUSTER_VERSION, tooEarly } from './apply-account.ts';
 import type { CommandOf } from './commands.ts';
 import { encodeEvent } from './events.ts';
 import { ADMINS_KEY, FIRST_ADMIN_KEY } from './keys.ts';
@@ -59,7 +59,8 @@ export const claimAdmin: Handler<CommandOf<'claimAdmin'>> = {
       value: firstAdminRow.encode({ tokenHash, expiry, claimed: user }),
     };
     // Operators also admit ordinary people by such links, who must not get power over other accounts.
-    if (ruleVersion >= ACCOUNTS_LEVEL && users.length > 0) return { ...done(), writes: [used] };
+    if (ruleVersion >= ACCOUNTS_CLUSTER_VERSION && users.length > 0)
+      return { ...done(), writes: [used] };
     if (users.length >= ADMINS_MAX) return refusedAs('CHAIN_QUOTA', 'too many administrators');
     return {
       reply: { ok: true },
@@ -73,7 +74,7 @@ export const setAdmin: Handler<CommandOf<'setAdmin'>> = {
   slotOf: () => accept(META_SLOT),
   reads: () => [ADMINS_KEY],
   apply(rows, { user, admin }, { ruleVersion }) {
-    if (ruleVersion < ACCOUNTS_LEVEL) return tooEarly(ruleVersion);
+    if (ruleVersion < ACCOUNTS_CLUSTER_VERSION) return tooEarly(ruleVersion);
     const others = adminsIn(rows).filter((other) => !equalRefs(other, user));
     const users = admin === 1 ? [...others, user] : others;
     if (users.length > ADMINS_MAX) return refusedAs('CHAIN_QUOTA', 'too many administrators');

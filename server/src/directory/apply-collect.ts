@@ -78,7 +78,7 @@ export const collectUserChainEntries: Handler<UserOffer> = {
     const base = baseOf(rows, command, current, userStateRow.decode);
     if (!base.ok) return refused(base, current && headOf(current));
     const branchContext = {
-      level: context.ruleVersion,
+      clusterVersion: context.ruleVersion,
       grace: open.value.grace,
       nowMs: context.entryTimeMs,
     };
@@ -131,7 +131,7 @@ export const collectPoolChainEntries: Handler<PoolOffer> = {
     const base = baseOf<PoolBranchState>(rows, command, before, poolBranchRow.decode);
     if (!base.ok) return refused(base, current && headOf(current));
     const branchContext = {
-      level: context.ruleVersion,
+      clusterVersion: context.ruleVersion,
       grace: open.value.grace,
       nowMs: context.entryTimeMs,
     };

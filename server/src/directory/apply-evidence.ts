@@ -26,7 +26,7 @@ import { branchEvidenceKey, branchStateKey, memberEvidenceKey, poolStateKey } fr
 import { done, type Handler, type Rows, refused, refusedAs } from './outcome.ts';
 import { poolStateRow, userStateRow } from './rows.ts';
 
-export const EVIDENCE_PIECES_LEVEL = 4;
+export const EVIDENCE_PIECES_CLUSTER_VERSION = 4;
 
 export const addEvidence: Handler<CommandOf<'addEvidence'>> = {
   slotOf: ({ ref }) => accept(ref[0]),
@@ -43,7 +43,7 @@ export const addEvidence: Handler<CommandOf<'addEvidence'>> = {
     ];
   },
   apply(rows, { ref, envelope, evidence }, { ruleVersion, entryTimeMs, verify }) {
-    if (ruleVersion < EVIDENCE_PIECES_LEVEL) return tooEarly(ruleVersion);
+    if (ruleVersion < EVIDENCE_PIECES_CLUSTER_VERSION) return tooEarly(ruleVersion);
     const opened = peekPoolStatement(envelope);
     if (!opened.ok) return refused(opened);
     const { pool, author: cited, hash } = opened.value;

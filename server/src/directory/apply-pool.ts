@@ -34,7 +34,7 @@ import {
 } from './outcome.ts';
 import type { Row } from './ports.ts';
 import { chainEntryRow, type OutboxRow, outboxRow, poolStateRow, userStateRow } from './rows.ts';
-import { mayAppend } from './within-level.ts';
+import { mayAppend } from './within-cluster-version.ts';
 
 export const putPoolGenesis: Handler<CommandOf<'putPoolGenesis'>> = {
   slotOf({ envelope }) {

@@ -9,14 +9,14 @@ import { type Handler, refusedAs } from './outcome.ts';
 import { META_SLOT } from './ports.ts';
 import { pushKeyRow } from './push-key-row.ts';
 
-export const PUSH_LEVEL = 2;
-export const PUSH_RENEWAL_LEVEL = 4;
+export const PUSH_CLUSTER_VERSION = 2;
+export const PUSH_RENEWAL_CLUSTER_VERSION = 4;
 
 export const setPushKey: Handler<CommandOf<'setPushKey'>> = {
   slotOf: () => accept(META_SLOT),
   reads: () => [PUSH_KEY_KEY],
   apply(rows, { version, hash, nodes }, { ruleVersion }) {
-    if (ruleVersion < PUSH_LEVEL) return tooEarly(ruleVersion);
+    if (ruleVersion < PUSH_CLUSTER_VERSION) return tooEarly(ruleVersion);
     const row = rows(PUSH_KEY_KEY);
     if (version !== (row === undefined ? 0 : pushKeyRow.decode(row).version) + 1)
       return refusedAs('CHAIN_CONFLICT', 'the push key was changed meanwhile');
@@ -32,7 +32,7 @@ export const renewPushKey: Handler<CommandOf<'renewPushKey'>> = {
   slotOf: () => accept(META_SLOT),
   reads: () => [PUSH_KEY_KEY],
   apply(rows, command, context) {
-    if (context.ruleVersion < PUSH_RENEWAL_LEVEL) return tooEarly(context.ruleVersion);
+    if (context.ruleVersion < PUSH_RENEWAL_CLUSTER_VERSION) return tooEarly(context.ruleVersion);
     const set = setPushKey.apply(rows, { ...command, kind: 'setPushKey' }, context);
     if (!set.reply.ok) return set;
     return { ...set, writes: [...set.writes, { key: RESTORED_PUSH_KEYS_KEY, value: null }] };

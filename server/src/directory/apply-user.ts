@@ -42,7 +42,7 @@ import {
 import { paperKeyRows } from './paper-key-rows.ts';
 import type { Bytes, Row } from './ports.ts';
 import { chainEntryRow, handleRow, pendingAccountRow, userStateRow } from './rows.ts';
-import { mayAppend } from './within-level.ts';
+import { mayAppend } from './within-cluster-version.ts';
 
 /** An account that an invite admitted must join a pool within this time. Later no pool accepts it. */
 export const PENDING_ACCOUNT_MAX_MS = 3600 * 1000;

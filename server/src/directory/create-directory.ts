@@ -1,7 +1,7 @@
 // The directory: identities, devices and pool membership, as a deterministic state machine for the cluster. It verifies every statement
 // with the same code as clients, and does not trust the node that submitted it.
 
-import { LEVEL, type Result } from '@rockpool/protocol';
+import { CLUSTER_VERSION, type Result } from '@rockpool/protocol';
 import {
   deleteAccount,
   setAccountSettings,
@@ -106,10 +106,10 @@ export function createDirectory(options: DirectoryOptions): StateMachine {
 
 function outcomeOf(decoded: Result<Command>, rows: Rows, context: HandlerContext): Outcome {
   const { ruleVersion } = context;
-  if (ruleVersion > LEVEL) {
+  if (ruleVersion > CLUSTER_VERSION) {
     // Stop the node: applying the entry by other rules would make replicas differ.
     throw new Error(
-      `this cluster has level ${ruleVersion}, and this program knows only ${LEVEL}: install a newer version`,
+      `this cluster has level ${ruleVersion}, and this program knows only ${CLUSTER_VERSION}: install a newer version`,
     );
   }
   if (!decoded.ok) return refused(decoded);

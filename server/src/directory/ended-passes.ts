@@ -24,7 +24,7 @@ import { endedPassesKey, userStateKey } from './keys.ts';
 import { done, type Handler, refusedAs } from './outcome.ts';
 import { userStateRow, versioned } from './rows.ts';
 
-export const APPS_LEVEL = 4;
+export const APPS_CLUSTER_VERSION = 4;
 
 /** Each entry is the id of a pass and its expiry. */
 export const endedPassesRow = versioned(
@@ -35,7 +35,7 @@ export const endAppPass: Handler<CommandOf<'endAppPass'>> = {
   slotOf: ({ user }) => accept(user[0]),
   reads: ({ user: [, id], device }) => [userStateKey(id), endedPassesKey(id, device)],
   apply(rows, { user, device, pass, expiry }, { entryTimeMs, ruleVersion }) {
-    if (ruleVersion < APPS_LEVEL) return tooEarly(ruleVersion);
+    if (ruleVersion < APPS_CLUSTER_VERSION) return tooEarly(ruleVersion);
     const state = rows(userStateKey(user[1]));
     const entry = state && findDevice(userStateRow.decode(state), device);
     if (entry === undefined || !isDeviceActive(entry, entryTimeMs))

@@ -14,7 +14,7 @@ import {
   type UserState,
   validateUserChainEntry,
 } from '@rockpool/protocol';
-import { withinLevel } from './within-level.ts';
+import { withinClusterVersion } from './within-cluster-version.ts';
 
 export interface Evidence {
   /** The author's state after the links. */
@@ -28,9 +28,9 @@ export function advanceAuthor(
   kept: UserState | undefined,
   cited: Author,
   chainEntries: readonly StoredChainEntry[],
-  level: number,
+  clusterVersion: number,
 ): Result<Evidence> {
-  const advanced = advanceTowards(kept, cited, chainEntries, level);
+  const advanced = advanceTowards(kept, cited, chainEntries, clusterVersion);
   return advanced.ok && advanced.value.author.seq < cited.head[0]
     ? refuse('CHAIN_STALE', 'the evidence ends before the cited head')
     : advanced;
@@ -41,12 +41,12 @@ export function advanceTowards(
   kept: UserState | undefined,
   cited: Author,
   chainEntries: readonly StoredChainEntry[],
-  level: number,
+  clusterVersion: number,
 ): Result<Evidence> {
   let state = kept;
   const checks: SignatureCheck[] = [];
   for (const chainEntry of chainEntries) {
-    const step = nextState(state, chainEntry, level);
+    const step = nextState(state, chainEntry, clusterVersion);
     if (!step.ok) return step;
     state = step.value.author;
     checks.push(...step.value.checks);
@@ -69,7 +69,7 @@ export function advanceTowards(
 function nextState(
   state: UserState | undefined,
   chainEntry: StoredChainEntry,
-  level: number,
+  clusterVersion: number,
 ): Result<Evidence> {
   const peeked = peekUserStatement(chainEntry.envelope);
   if (!peeked.ok) return peeked;
@@ -82,9 +82,9 @@ function nextState(
   }
   const expected = state === undefined ? 0 : state.seq + 1;
   if (seq !== expected) return refuse('CHAIN_STALE', 'a link is missing in the evidence');
-  const checked = withinLevel(
+  const checked = withinClusterVersion(
     validateUserChainEntry(state, chainEntry.envelope, chainEntry.time),
-    level,
+    clusterVersion,
   );
   if (!checked.ok) {
     return checked.code === 'CHAIN_CONFLICT'

@@ -190,10 +190,10 @@ export async function account(reader: RowReader, user: Ref): Promise<AccountRow>
 }
 
 export async function accountSettings(
-  reader: RowReader & { readonly level: number },
+  reader: RowReader & { readonly clusterVersion: number },
 ): Promise<StoredSettings> {
   const row = await reader.get(META_SLOT, ACCOUNT_SETTINGS_KEY);
-  return settingsIn(row, reader.level);
+  return settingsIn(row, reader.clusterVersion);
 }
 
 export async function firstAdmin(reader: RowReader): Promise<FirstAdminRow | undefined> {

@@ -20,11 +20,11 @@ import {
 import type { BranchEntry, PoolBranchState } from './branch-rows.ts';
 import { advanceAuthor } from './evidence.ts';
 import { type GraceRow, lostChainEntryTime } from './grace.ts';
-import { withinLevel } from './within-level.ts';
+import { withinClusterVersion } from './within-cluster-version.ts';
 
 export interface BranchContext {
   /** The cluster's level. Links of a newer one are refused. */
-  readonly level: number;
+  readonly clusterVersion: number;
   readonly grace: GraceRow;
   readonly nowMs: number;
 }
@@ -42,7 +42,7 @@ export interface ValidatedBranch<State> {
 export function validateUserBranch(
   base: UserState | undefined,
   chainEntries: readonly StoredChainEntry[],
-  { level, grace, nowMs }: BranchContext,
+  { clusterVersion, grace, nowMs }: BranchContext,
 ): Result<ValidatedBranch<UserState>> {
   let state = base;
   let genesis: ValidatedBranch<UserState>['genesis'];
@@ -52,7 +52,10 @@ export function validateUserBranch(
     const opened = peekUserStatement(envelope);
     if (!opened.ok) return opened;
     const time = lostChainEntryTime(grace, claimedMs, nowMs);
-    const checked = withinLevel(validateUserChainEntry(state, envelope, time), level);
+    const checked = withinClusterVersion(
+      validateUserChainEntry(state, envelope, time),
+      clusterVersion,
+    );
     if (!checked.ok) return checked;
     state = checked.value.state;
     checks.push(...checked.value.checks);
@@ -88,7 +91,7 @@ export function validatePoolBranch(
   base: PoolBranchState | undefined,
   chainEntries: readonly StoredChainEntry[],
   from: AuthorSources,
-  { level, grace, nowMs }: BranchContext,
+  { clusterVersion, grace, nowMs }: BranchContext,
 ): Result<ValidatedBranch<PoolBranchState>> {
   const authors = new Map((base?.authors ?? []).map((author) => [toHex(author.ref[1]), author]));
   if (from.first !== undefined) authors.set(toHex(from.first.ref[1]), from.first);
@@ -109,12 +112,12 @@ export function validatePoolBranch(
       known,
       cited,
       evidence.map(({ link: chainEntry }) => chainEntry),
-      level,
+      clusterVersion,
     );
     if (!author.ok) return author;
     const chainEntryTime = lostChainEntryTime(grace, claimedMs, nowMs);
     const validated = validatePoolChainEntry(state, envelope, chainEntryTime, author.value.author);
-    const checked = withinLevel(validated, level);
+    const checked = withinClusterVersion(validated, clusterVersion);
     if (!checked.ok) return checked;
     authors.set(user, author.value.author);
     state = checked.value.state;
@@ -125,7 +128,7 @@ export function validatePoolBranch(
       genesis = { state: { state, authors: [...authors.values()] }, link: { envelope, time } };
       continue;
     }
-    const signers = poolChainEntrySigners(opened.value, level);
+    const signers = poolChainEntrySigners(opened.value, clusterVersion);
     const joined = statement.kind === 'pool.join' ? { joined: cited.user[1] } : {};
     const entry = { hash, prev: statement.prev, seq, time, signers, revokes: revokedBy(statement) };
     entries.push({ ...entry, ...joined });

@@ -124,8 +124,8 @@ export function undecided({ grace }: NodeStatus): Step | undefined {
   return { tone: 'bad', words, remedy: 'Choose a history with rockpool branches.' };
 }
 
-function upgrade({ level }: ClusterStatus): Step | undefined {
-  if (level.cluster === level.newest) return undefined;
+function upgrade({ level: clusterVersion }: ClusterStatus): Step | undefined {
+  if (clusterVersion.cluster === clusterVersion.newest) return undefined;
   const remedy = 'Update the nodes that rockpool upgrade lists as older or away.';
   return { tone: 'fair', words: 'an upgrade is not finished', remedy };
 }

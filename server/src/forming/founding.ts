@@ -2,7 +2,7 @@
 
 import { Readable } from 'node:stream';
 import { type InitNode, initCluster, NodeError, restoreCluster } from '@rockpool/cluster';
-import { GRACE_MAX_MS, LEVEL } from '@rockpool/protocol';
+import { CLUSTER_VERSION, GRACE_MAX_MS } from '@rockpool/protocol';
 import { keepBackupKey } from '../backup/cluster-backup-key.ts';
 import { graceOpening } from '../backup/grace-opening.ts';
 import { openBackup } from '../backup/open-backup.ts';
@@ -22,11 +22,16 @@ export function encodeOrder(restoring: Restoring | undefined): string {
 
 export async function found(dataDir: string, node: InitNode, order: string): Promise<void> {
   const one = { dataDirs: [dataDir], nodes: [node] };
-  if (order === '') return void (await initCluster({ ...one, level: LEVEL }));
+  if (order === '') return void (await initCluster({ ...one, level: CLUSTER_VERSION }));
   const { file, keys, graceMs } = decodeOrder(order);
   const key = { file: keys === '' ? undefined : '-', input: Readable.from([Buffer.from(keys)]) };
   const { read, publicKey } = await openBackup(file, key);
-  await restoreCluster({ ...one, file: read, ruleVersion: LEVEL, ...graceOpening(graceMs) });
+  await restoreCluster({
+    ...one,
+    file: read,
+    ruleVersion: CLUSTER_VERSION,
+    ...graceOpening(graceMs),
+  });
   if (publicKey !== undefined) keepBackupKey(dataDir, publicKey);
 }
 

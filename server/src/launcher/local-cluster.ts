@@ -4,7 +4,7 @@ import { randomBytes, X509Certificate } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { initCluster, isInitialised } from '@rockpool/cluster';
-import { LEVEL } from '@rockpool/protocol';
+import { CLUSTER_VERSION } from '@rockpool/protocol';
 import { keepOthersOut } from '@rockpool/system/directories';
 import { LOCALHOST } from '../app-origins.ts';
 import type { VariableName } from '../config-variables.ts';
@@ -332,7 +332,7 @@ async function initialise(
   await initCluster({
     dataDirs,
     nodes: nodes.map(({ name, peerPort }) => ({ name, peerAddress: `${LOOPBACK}:${peerPort}` })),
-    level: LEVEL,
+    level: CLUSTER_VERSION,
   });
 }
 

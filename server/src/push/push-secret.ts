@@ -6,7 +6,7 @@
 import { createPrivateKey, randomBytes } from 'node:crypto';
 import { type Cluster, META, readNodeFiles } from '@rockpool/cluster';
 import { type Bytes, equalBytes, sha256Bytes, toHex, utf8 } from '@rockpool/protocol';
-import { PUSH_LEVEL } from '../directory/apply-push-key.ts';
+import { PUSH_CLUSTER_VERSION } from '../directory/apply-push-key.ts';
 import { type CommandOf, encodeCommand } from '../directory/commands.ts';
 import { decodeEvent } from '../directory/events.ts';
 import { PUSH_KEY_KEY, RESTORED_PUSH_KEYS_KEY } from '../directory/keys.ts';
@@ -156,7 +156,7 @@ export class PushSecret {
 
   async #check(isNeeded: boolean): Promise<void> {
     const cluster = this.#cluster;
-    if (cluster.level < PUSH_LEVEL) return;
+    if (cluster.clusterVersion < PUSH_CLUSTER_VERSION) return;
     if (!isNeeded && (await cluster.get(META, PUSH_KEY_KEY)) === undefined) return;
     if ((await this.#read()) === undefined) return;
     // An old list of nodes would drop the copy of a new one.

@@ -3,7 +3,7 @@
 
 import { randomBytes } from 'node:crypto';
 import { type Ref, type ServerFrame, WIRE_VERSION } from '@rockpool/protocol';
-import { ACCOUNTS_LEVEL } from '../directory/apply-account.ts';
+import { ACCOUNTS_CLUSTER_VERSION } from '../directory/apply-account.ts';
 import { PacedQueue } from '../limits/paced-queue.ts';
 import type { Pairings } from '../pairing/pairings.ts';
 import type { SignalingHub } from '../signaling/signaling-hub.ts';
@@ -36,7 +36,7 @@ export interface GatewayPorts {
   /** The part of the hello frame that is the same for all sockets. */
   hello(): Promise<Omit<Hello, 'type' | 'version' | 'nonce' | 'time'>>;
   /** The cluster's level. */
-  level(): number;
+  clusterVersion(): number;
   /** Names of the other nodes that are up. */
   otherNodes(): readonly string[];
   deviceActive(session: Session): Promise<boolean>;
@@ -185,7 +185,7 @@ export class Gateway {
 
   /** One account after the other, so that the first minutes of a day do not fill the log. The next sweep continues after a failure. */
   async #trackUses(day: number): Promise<void> {
-    if (this.#isNotingUses || this.#ports.level() < ACCOUNTS_LEVEL) return;
+    if (this.#isNotingUses || this.#ports.clusterVersion() < ACCOUNTS_CLUSTER_VERSION) return;
     this.#isNotingUses = true;
     try {
       for (const session of this.#sessions) {

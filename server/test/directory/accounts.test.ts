@@ -50,7 +50,7 @@ t.test('a suspension keeps its time, and emits one event', async (t) => {
 
 t.test('[DIR-30] below level 2 commands about accounts write nothing', async (t) => {
   const { cluster, user } = clusterWithAccount();
-  cluster.level = 1;
+  cluster.clusterVersion = 1;
   const before = cluster.dump();
   const refused = { ok: false, code: 'CHAIN_LEVEL' };
   t.match(cluster.apply(user[0], { kind: 'useAccount', user }), refused);
@@ -58,7 +58,7 @@ t.test('[DIR-30] below level 2 commands about accounts write nothing', async (t)
   const settings = { kind: 'setAccountSettings', register: 'admin' } as const;
   t.match(cluster.apply(META_SLOT, settings), refused);
   t.same(cluster.dump(), before);
-  cluster.level = 2;
+  cluster.clusterVersion = 2;
   t.match(cluster.apply(META_SLOT, settings), { ok: true });
   t.match(cluster.apply(META_SLOT, { kind: 'setAccountSettings', pools: 3 }), { ok: true });
   t.match(await accountSettings(cluster), { register: 'admin', devices: 32, pools: 3 });
@@ -75,11 +75,11 @@ t.test(
       const set = (fields: object) =>
         cluster.apply(META_SLOT, { kind: 'setAccountSettings', ...fields });
       const limit = async () => (await accountSettings(cluster)).pools;
-      cluster.level = 2;
+      cluster.clusterVersion = 2;
       t.match(set({ pools: 65 }), { code: 'CHAIN_LEVEL' });
       set(changes);
       t.equal(await limit(), Math.min(64, after));
-      cluster.level = 3;
+      cluster.clusterVersion = 3;
       t.equal(await limit(), after);
       set({ devices: 5 });
       t.equal(await limit(), after);
@@ -96,12 +96,12 @@ t.test(
     const membership = { user, pool: [1, new Uint8Array(32)], seq: 4 } as const;
     cluster.apply(user[0], { kind: 'memberJoined', ...membership });
     cluster.apply(user[0], { kind: 'useAccount', user });
-    cluster.level = 2;
+    cluster.clusterVersion = 2;
     t.match(cluster.apply(user[0], { kind: 'deleteAccount', user }), { code: 'CHAIN_LEVEL' });
     t.match(cluster.apply(META_SLOT, { kind: 'setOperator', contact: 'a', notice: '' }), {
       code: 'CHAIN_LEVEL',
     });
-    cluster.level = 3;
+    cluster.clusterVersion = 3;
     t.match(cluster.apply(user[0], { kind: 'deleteAccount', user }), { ok: true });
     t.same(await account(cluster, user), { v: 1, suspendedMs: NOW, deleted: 1 });
     t.same(

@@ -359,7 +359,7 @@ t.test('[DIR-13] a join, or admission by the operator, keeps an account for good
 t.test('[DIR-12] a message about a join counts once, and the list ends at 64 pools', async (t) => {
   const cluster = new MemoryCluster(NOW);
   const person = registered(cluster);
-  cluster.level = 2;
+  cluster.clusterVersion = 2;
   const pools = Array.from({ length: 501 }, (_, i): Ref => [i, new Uint8Array(32).fill(i)]);
   const tell = (pool: Ref) =>
     codeOf(cluster.apply(person.ref[0], { kind: 'memberJoined', user: person.ref, pool }));
@@ -369,7 +369,7 @@ t.test('[DIR-12] a message about a join counts once, and the list ends at 64 poo
   t.equal(tell(pools[64] ?? FOREIGN), 'CHAIN_QUOTA');
   t.same(cluster.dump(), before);
   t.same(await poolsOf(cluster, person.ref), pools.slice(0, 64));
-  cluster.level = 3;
+  cluster.clusterVersion = 3;
   t.same(pools.slice(64).map(tell), [...Array(436).fill('ok'), 'CHAIN_QUOTA']);
   const nobody = { kind: 'memberJoined', user: FOREIGN, pool: FOREIGN } as const;
   t.equal(codeOf(cluster.apply(FOREIGN[0], nobody)), 'CHAIN_UNKNOWN');

@@ -1,7 +1,7 @@
 // A cluster with one replica in memory. It keeps the applied log, so that a test can replay it. Reads outside the
 // command's read set fail, as in the real cluster.
 
-import { equalBytes, LEVEL, toHex } from '@rockpool/protocol';
+import { CLUSTER_VERSION, equalBytes, toHex } from '@rockpool/protocol';
 import { verifyChecks } from '@rockpool/protocol/testing';
 import { type Command, encodeCommand } from '../../src/directory/commands.ts';
 import { createDirectory } from '../../src/directory/create-directory.ts';
@@ -24,7 +24,7 @@ export class MemoryCluster {
   timeMs: number;
   leader = true;
   /** The cluster's level. */
-  level = LEVEL;
+  clusterVersion = CLUSTER_VERSION;
   readonly #rows = new Map<string, { slot: number; key: Bytes; value: Bytes }>();
   readonly #machine;
   readonly #onEvent: ((event: { group: number; event: Bytes }) => void)[] = [];
@@ -54,7 +54,7 @@ export class MemoryCluster {
         index: this.log.length,
         term: 1,
         entryTimeMs: this.timeMs,
-        ruleVersion: this.level,
+        ruleVersion: this.clusterVersion,
       },
     );
     for (const { key, value } of applied.writes) {

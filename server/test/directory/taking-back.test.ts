@@ -96,7 +96,7 @@ async function messagesIn(cluster: MemoryCluster) {
 t.test('[DIR-26] below level 2, nodes refuse what released nodes would not know', async (t) => {
   const [anna, ben] = [person(), person()];
   const { cluster, pool } = clusterWithPool(anna, ben);
-  cluster.level = 1;
+  cluster.clusterVersion = 1;
   const before = cluster.dump();
   const change = anna.change({ paper: createTestKey() });
   const add = { kind: 'appendUserLink', ref: anna.ref, envelope: change } as const;
@@ -107,7 +107,7 @@ t.test('[DIR-26] below level 2, nodes refuse what released nodes would not know'
   t.same(cluster.dump(), before);
   const context = contextOf(cluster);
   t.equal(await submit(context, anna, 'user', anna.ref, change), 'CHAIN_LEVEL');
-  cluster.level = 2;
+  cluster.clusterVersion = 2;
   t.equal(await submit(context, anna, 'user', anna.ref, change), 'ok');
 });
 
@@ -116,10 +116,10 @@ t.test(
   async (t) => {
     const [anna, ben] = [person(), person()];
     const early: MemberChange = { kind: 'pool.end', user: ben.ref, logs: [] };
-    const codesAt = (level: number) =>
+    const codesAt = (clusterVersion: number) =>
       [early, end(ben)].map((change) => {
         const { cluster, pool } = clusterWithPool(anna, ben);
-        cluster.level = level;
+        cluster.clusterVersion = clusterVersion;
         return codeOf(append(cluster, pool, pool.change(anna, change), anna));
       });
     t.same(codesAt(1), ['CHAIN_LEVEL', 'CHAIN_LEVEL']);

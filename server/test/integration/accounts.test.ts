@@ -14,8 +14,8 @@ const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
 
 /** A person with an account and one with an invite to their pool. */
-async function clusterWithAnna(count: 1 | 3, level?: number) {
-  const cluster = await TestCluster.start(count, {}, level);
+async function clusterWithAnna(count: 1 | 3, clusterVersion?: number) {
+  const cluster = await TestCluster.start(count, {}, clusterVersion);
   const anna = createTestPerson(HERE);
   const client = await cluster.client('1');
   const token = await cluster.firstAdminToken('1');

@@ -48,7 +48,7 @@ function backupsOf(
   const backups = new DailyBackups({
     cluster: {
       identity: identity as never,
-      level: 4,
+      clusterVersion: 4,
       ready: () => true,
       status: () => ({ groups: [] }),
     },

@@ -9,8 +9,8 @@ import { Caller, item, testMailbox } from '../mailbox/kit.ts';
 
 const HERE = { origin: ORIGIN, rpId: 'localhost' };
 
-async function withAda(t: Test, level?: number) {
-  const cluster = await TestCluster.start(1, {}, level);
+async function withAda(t: Test, clusterVersion?: number) {
+  const cluster = await TestCluster.start(1, {}, clusterVersion);
   t.teardown(() => cluster.discard());
   const connect = () => cluster.client('1');
   const [ada, owner] = [createTestPerson(HERE), await connect()];

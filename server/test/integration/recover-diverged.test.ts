@@ -1,7 +1,7 @@
 // Recovers from a disk with a link that was never committed. The lost nodes had committed other links in its place.
 
 import { writeAlone } from '@rockpool/cluster/testing';
-import { LEVEL } from '@rockpool/protocol';
+import { CLUSTER_VERSION } from '@rockpool/protocol';
 import { createTestPerson } from '@rockpool/protocol/testing';
 import { until } from '@rockpool/system/testing';
 import t from 'tap';
@@ -24,7 +24,7 @@ t.test(
     const { envelope } = anna.deviceAdd();
     const body = encodeCommand({ kind: 'appendUserLink', ref: anna.ref, envelope });
     const [slot] = anna.ref;
-    await writeAlone(dataDir, [{ slot, body, ruleVersion: LEVEL }]);
+    await writeAlone(dataDir, [{ slot, body, ruleVersion: CLUSTER_VERSION }]);
     // The links that the other nodes committed.
     for (let at = 0; at < 2; at += 1) anna.append(anna.deviceAdd().envelope);
 

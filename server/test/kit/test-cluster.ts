@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Environment } from '@rockpool/cli';
 import { initCluster } from '@rockpool/cluster';
-import { fromBase64url, LEVEL } from '@rockpool/protocol';
+import { CLUSTER_VERSION, fromBase64url } from '@rockpool/protocol';
 import { until } from '@rockpool/system/testing';
 import { askFirstAdminInvite } from '../../src/control/control-client.ts';
 import { type Config, type RunningNode, readConfig, startNode } from '../../src/index.ts';
@@ -24,7 +24,7 @@ export class TestCluster {
   readonly logged: string[] = [];
 
   /** False lets the level of nodes that start from now on rise by itself. */
-  keepsLevel = true;
+  keepsClusterVersion = true;
   /** The rate limits of nodes that start from now on. */
   allowances: Partial<Allowances> = {};
 
@@ -40,7 +40,7 @@ export class TestCluster {
   static async start(
     count: 1 | 3,
     settings: Environment = {},
-    level = LEVEL,
+    clusterVersion = CLUSTER_VERSION,
   ): Promise<TestCluster> {
     const dir = await mkdtemp(join(tmpdir(), 'rockpool-server-'));
     const cluster = new TestCluster(dir, await choosePorts(count, []), settings);
@@ -50,7 +50,7 @@ export class TestCluster {
       nodes: cluster.nodes.map(({ name, peerPort }) => {
         return { name, peerAddress: `127.0.0.1:${peerPort}` };
       }),
-      level,
+      level: clusterVersion,
     });
     await Promise.all(cluster.nodes.map(({ name }) => cluster.startNode(name)));
     await cluster.ready();
@@ -64,7 +64,11 @@ export class TestCluster {
   /** `more`: settings of this node alone. */
   async startNode(name: string, more: Environment = {}): Promise<void> {
     const logSink = (line: string) => void this.logged.push(line);
-    const options = { config: this.config(name, more), logSink, keepsLevel: this.keepsLevel };
+    const options = {
+      config: this.config(name, more),
+      logSink,
+      keepsClusterVersion: this.keepsClusterVersion,
+    };
     this.running.set(name, await startNode({ ...options, allowances: this.allowances }));
   }
 

@@ -253,7 +253,7 @@ t.test('a new name and new keys reach all pools', async (t) => {
   t.equal(poolOf(friend, chat).name, 'Ada');
   const before = me.view.me?.deviceId;
   await stopAll(me, friend);
-  world.cluster.accountsLevel = 3;
+  world.cluster.accountsClusterVersion = 3;
   await world.time.jump(70 * DAY_MS);
   const [again, back] = [await reopen(place), await reopen(friendPlace)];
   await settle(again, back);

@@ -112,7 +112,7 @@ t.test('[APP-31] an end that the nodes refuse is tried again', async (t) => {
 t.test('[APP-31] a pass of renewed keys ends with those keys', async (t) => {
   const { b, placeB, world } = await twoInAPool();
   // Only below level 4 does a device renew its keys.
-  world.cluster.accountsLevel = 3;
+  world.cluster.accountsClusterVersion = 3;
   world.time.jump(59 * DAY_MS);
   const before = await restart(b, placeB);
   const { id } = await before.succeeds(before.rockpool.makeProgramPass(before.pool.id, { server }));

@@ -381,7 +381,7 @@ t.test('what a device wrote with its former keys is restored', async (t) => {
   await b.stop();
   await a.sendText('before');
   const former = a.view.me?.deviceId;
-  world.cluster.accountsLevel = 3;
+  world.cluster.accountsClusterVersion = 3;
   world.time.jump(61 * 24 * 3600 * 1000);
   await a.until('it has new keys', () => a.view.me?.deviceId !== former, 24 * 3600 * 1000);
   await a.sendText('after');

@@ -13,7 +13,7 @@ const RENEWALS = 32;
 const club = await Club.found(3);
 const [founder, member, heir] = [club.person(0), club.person(1), club.person(2)];
 const { time } = club.world;
-club.world.cluster.accountsLevel = 3;
+club.world.cluster.accountsClusterVersion = 3;
 const written = [FIRST_TEXT];
 for (let round = 0; round < RENEWALS; round++) {
   time.jump(61 * DAY_MS);
@@ -23,7 +23,7 @@ for (let round = 0; round < RENEWALS; round++) {
     await club.visit(device, (it) => it.sendText(text));
   }
 }
-club.world.cluster.accountsLevel = 4;
+club.world.cluster.accountsClusterVersion = 4;
 await club.visit(heir.phone);
 
 const logsOf = ({ openPool }: TestClient, { userId }: Person) =>

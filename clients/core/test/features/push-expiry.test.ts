@@ -22,7 +22,7 @@ t.test('[PUSH-13] a subscription outlives new keys and their expiry', async (t) 
     return client.view.me?.deviceId;
   };
   const last = () => Buffer.from(browser.decrypt(notify.pushes.at(-1)!.body)).toString();
-  world.cluster.accountsLevel = 3;
+  world.cluster.accountsClusterVersion = 3;
   world.time.jump(70 * DAY_MS);
   t.not(await visit(placeB), ben.deviceId, 'Ada never gets a record of his new keys');
   await visit(placeA, 'After the renewal');
@@ -84,7 +84,7 @@ t.test('[PUSH-13] a sender learns of a new sign-in, and tells the text after all
 t.test('[PUSH-13] new keys take no subscription back before the page has named it', async (t) => {
   const { world, a, b, placeA, placeB, texts, settle } = await subscribed();
   await stopAll(a, b);
-  world.cluster.accountsLevel = 3;
+  world.cluster.accountsClusterVersion = 3;
   world.time.jump(70 * DAY_MS);
   const [ada, ben] = [await reopen(placeA), await reopen(placeB)];
   await settle(30_000);

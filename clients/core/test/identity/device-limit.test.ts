@@ -119,7 +119,7 @@ for (const [level, what] of [
     `[CLI-42] at the operator's limit ${what} device is listed once, and not suggested`,
     async (t) => {
       const { club, time, phone, authenticator, client, choicesAfter } = await forgetful(1);
-      club.world.cluster.accountsLevel = level;
+      club.world.cluster.accountsClusterVersion = level;
       const laptops = [club.device(authenticator), club.device(authenticator)];
       for (const days of [61, 0]) {
         for (const place of [phone, ...laptops]) await club.visit(place);

@@ -128,13 +128,13 @@ t.test('[CLI-49] a store that lacks its extension is not signed out', async (t) 
 
 t.test('[CLI-49] a device that has renewed its keys extends the newest ones', async (t) => {
   const { world, time, place, deviceId } = await ada();
-  world.cluster.accountsLevel = 3;
+  world.cluster.accountsClusterVersion = 3;
   time.jump(61 * DAY_MS);
   const renewedId = await visit(place, async (it) => {
     await it.until('it has new keys', () => idOf(it) !== deviceId);
     return idOf(it);
   });
-  world.cluster.accountsLevel = 4;
+  world.cluster.accountsClusterVersion = 4;
   time.jump(DAY_MS);
   t.equal(await visit(place, remainingDays), 730);
   time.jump(365 * DAY_MS);

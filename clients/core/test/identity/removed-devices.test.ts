@@ -27,7 +27,7 @@ async function afterRenewal() {
   const firstId = idOf(client);
   await stopAll(a, b, client);
   const backup = place.copy();
-  world.cluster.accountsLevel = 3;
+  world.cluster.accountsClusterVersion = 3;
   world.time.jump(61 * DAY_MS);
   const [owner, member, laptop] = [await reopen(placeA), await reopen(placeB), await reopen(place)];
   await world.time.pass(30_000);

@@ -6,9 +6,9 @@ import { fileOf, type TestClient, twoInAPool } from '../../testing/index.ts';
 
 const DAY_MS = 24 * 3600 * 1000;
 
-async function twoAtLevel3() {
+async function twoAtClusterVersion3() {
   const two = await twoInAPool();
-  two.world.cluster.accountsLevel = 3;
+  two.world.cluster.accountsClusterVersion = 3;
   return two;
 }
 
@@ -17,7 +17,7 @@ function hasOtherKeys({ view }: TestClient, former: OwnDeviceView | undefined): 
 }
 
 t.test('[CLI-49] below level 4 a device renews its keys from day 60 on', async (t) => {
-  const { world, placeA, placeB, a, b } = await twoAtLevel3();
+  const { world, placeA, placeB, a, b } = await twoAtClusterVersion3();
   await a.sendText('before');
   await b.until('it came', () => b.texts.length === 1);
   const [former] = a.view.me?.devices ?? [];
@@ -56,7 +56,7 @@ t.test('[CLI-49] below level 4 a device renews its keys from day 60 on', async (
 });
 
 t.test('a device that runs for months renews itself, and goes on at once', async (t) => {
-  const { world, a, b } = await twoAtLevel3();
+  const { world, a, b } = await twoAtClusterVersion3();
   const [former] = a.view.me?.devices ?? [];
   await b.succeeds(b.rockpool.offerFile(b.pool.id, fileOf('tides.txt', new Uint8Array(9))));
   const completeOn = () => b.files[0]?.transfer.completeOn;
@@ -75,7 +75,7 @@ t.test('a device that runs for months renews itself, and goes on at once', async
 });
 
 t.test('after a renewal, a message that no other device has counts as such', async (t) => {
-  const { world, placeB, a, b } = await twoAtLevel3();
+  const { world, placeB, a, b } = await twoAtClusterVersion3();
   const held = () => a.pool.entries.flatMap((e) => (e.kind === 'text' ? [e.heldByOthers] : []));
   await a.sendText('both have it');
   await a.until('told', () => held()[0] === 1);
@@ -104,7 +104,7 @@ t.test('after a renewal, a message that no other device has counts as such', asy
 t.test(
   'if the answer to the renewal is lost, the same keys are used at the next try',
   async (t) => {
-    const { world, placeA, a, b } = await twoAtLevel3();
+    const { world, placeA, a, b } = await twoAtClusterVersion3();
     await a.stop();
     await b.stop();
     await world.time.pass(61 * DAY_MS);
@@ -130,7 +130,7 @@ t.test(
 t.test(
   'a device that reaches no server is warned from day 75 on, and signed out on day 90',
   async (t) => {
-    const { world, a, b } = await twoAtLevel3();
+    const { world, a, b } = await twoAtClusterVersion3();
     await b.stop();
     world.cluster.stopAll();
     world.time.jump(74 * DAY_MS);
@@ -148,7 +148,7 @@ t.test(
 );
 
 t.test('what a device wrote with its former keys still waits for an absent member', async (t) => {
-  const { world, a, b } = await twoAtLevel3();
+  const { world, a, b } = await twoAtClusterVersion3();
   const [former] = a.view.me?.devices ?? [];
   await b.stop();
   await a.sendText('nobody has this');
@@ -160,7 +160,7 @@ t.test('what a device wrote with its former keys still waits for an absent membe
 });
 
 t.test('[REC-10] a backup from before a renewal gets back what was written since', async (t) => {
-  const { world, placeA, a, b } = await twoAtLevel3();
+  const { world, placeA, a, b } = await twoAtClusterVersion3();
   const [former] = a.view.me?.devices ?? [];
   await world.time.pass(3_000);
   const backup = placeA.copy();
@@ -169,7 +169,7 @@ t.test('[REC-10] a backup from before a renewal gets back what was written since
   await a.until('it has new keys', () => hasOtherKeys(a, former));
   await world.time.pass(60_000);
   await a.stop();
-  world.cluster.accountsLevel = 4;
+  world.cluster.accountsClusterVersion = 4;
   world.peers.isBlocked = true;
   const restored = backup.open();
   await restored.until('it has new keys too', () => hasOtherKeys(restored, former));

@@ -49,7 +49,7 @@ t.test('[REC-17] a device names its program once, and again under new keys', asy
   await (await run()).stop();
   t.ok(before > 0);
   t.equal(await rowsOf(placeB), before);
-  world.cluster.accountsLevel = 3;
+  world.cluster.accountsClusterVersion = 3;
   world.time.jump(61 * DAY_MS);
   await (await run()).stop();
   const renewed = await run();

@@ -141,7 +141,7 @@ t.test('[USR-23] a removal of a device names its former keys too', async (t) => 
 function connect({ deps, suspensions, pool }: ReturnType<typeof offlineDevice>) {
   const events: unknown[] = [];
   const send = (frame: ChannelFrame) => events.push('envelope' in frame && frame.envelope);
-  const peer = { level: 2, send, close: () => events.push('closed') } as unknown as Peer;
+  const peer = { clusterVersion: 2, send, close: () => events.push('closed') } as unknown as Peer;
   const { chains, session } = deps;
   const exchange = new RemovalExchange({ chains, suspensions, pool: pool.ref, ...session });
   const handlers = exchange.addPeer(peer, 0, () => {

@@ -301,7 +301,7 @@ async function withRenewedKeys() {
   await say(c, 'in spring');
   for (const texts of [['in summer', 'and again'], ['in autumn']]) {
     const former = c.view.me?.deviceId;
-    world.cluster.accountsLevel = 3;
+    world.cluster.accountsClusterVersion = 3;
     world.time.jump(61 * DAY_MS);
     await c.until('it has new keys', () => (c.view.me?.deviceId ?? former) !== former, DAY_MS);
     await settle(c);
@@ -386,7 +386,7 @@ t.test('[POOL-15] an owner who lacks the log of the newest keys is asked about i
   await settle(c);
   const former = c.view.me?.deviceId ?? '';
   await a.stop();
-  world.cluster.accountsLevel = 3;
+  world.cluster.accountsClusterVersion = 3;
   world.time.jump(61 * DAY_MS);
   await c.until('it has new keys', () => (c.view.me?.deviceId ?? former) !== former, DAY_MS);
   await settle(c);

@@ -86,7 +86,7 @@ for (const [lost, written, renewals] of [
     for (const text of named('new ', written)) await say(old, text);
     await world.time.pass(3_000);
     await stopAll(old, withNew);
-    world.cluster.accountsLevel = 3;
+    world.cluster.accountsClusterVersion = 3;
     world.time.jump(61 * DAY_MS);
     if (renewals === 2) await stopAll(await renew(placeB), await renew(placeA));
     await stopAll(await renew(placeC), await renew(backup));

@@ -36,7 +36,7 @@ for (const [days, outcome] of [
     await c.stop();
     const id = await say(a, 'after the backup');
     await stopAll(a, b);
-    world.cluster.accountsLevel = 3;
+    world.cluster.accountsClusterVersion = 3;
     world.time.jump(61 * DAY_MS);
     const [first, third] = [await reopen(backup), await reopen(placeC)];
     await world.time.pass(30_000);

@@ -85,14 +85,14 @@ export class Losses {
   /** Every account holds a renewal before the servers accept extensions. */
   async #upgrade(): Promise<void> {
     const { cluster, time } = this.#club.world;
-    cluster.accountsLevel = 3;
+    cluster.accountsClusterVersion = 3;
     time.jump(61 * DAY_MS);
     for (const person of this.#people) {
       await this.#visit(person, (it) =>
         it.until('it has new keys', () => it.view.me?.devices[0]?.formerIds?.length === 1),
       );
     }
-    cluster.accountsLevel = 4;
+    cluster.accountsClusterVersion = 4;
   }
 
   /** Some sign in anew at their first visit, so only the second one makes sure that all have been there on two days. */

@@ -36,7 +36,8 @@ const WORLD_STEPS: Record<WorldVerb, (scene: Scene, argument: string) => unknown
   },
   hours: ({ world }, hours) => world.time.jump(Number(hours) * 3_600_000),
   seconds: ({ world }, seconds) => world.time.pass(Number(seconds) * 1_000),
-  level: ({ world }, level) => Object.assign(world.cluster, { accountsLevel: Number(level) }),
+  level: ({ world }, level) =>
+    Object.assign(world.cluster, { accountsClusterVersion: Number(level) }),
   'stop-node': ({ world }, name) => world.cluster.stop(name),
   'stop-servers': ({ world }) => world.cluster.stopAll(),
   'start-servers': ({ world }) => world.cluster.startAll(),

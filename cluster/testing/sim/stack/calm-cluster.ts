@@ -2,7 +2,7 @@
 
 import { EMPTY_CONFIGURATION } from '../../../src/core/configuration.ts';
 import { DATA_VERSION } from '../../../src/format/identity.ts';
-import { FIRST_LEVEL } from '../../../src/meta/meta-records.ts';
+import { FIRST_CLUSTER_VERSION } from '../../../src/meta/meta-records.ts';
 import type { ClusterNode } from '../../../src/node/cluster-node.ts';
 import { firstRows } from '../../../src/node/init-cluster.ts';
 import { storeRows } from '../../../src/node/store-rows.ts';
@@ -11,8 +11,8 @@ import { LogStore } from '../../../src/store/log-store.ts';
 import { CoverageCounter } from '../coverage.ts';
 import { EventQueue } from '../event-queue.ts';
 import { Random } from '../random.ts';
+import { openModel } from './cluster-version-model.ts';
 import { DiskFaults } from './disk-faults.ts';
-import { openModel } from './level-model.ts';
 import { SimMachine } from './sim-machine.ts';
 import { stackMachine } from './stack-machine.ts';
 import { StackNetwork } from './stack-network.ts';
@@ -73,7 +73,7 @@ export class CalmCluster {
             else await members.replace(former.id, node, { until: 'agreed' });
             const { nodes, slotTable } = members.view();
             const configuration = EMPTY_CONFIGURATION;
-            return storeRows(nodes, { slotTable, configuration, level: FIRST_LEVEL });
+            return storeRows(nodes, { slotTable, configuration, level: FIRST_CLUSTER_VERSION });
           });
     const cluster = { dataVersion: DATA_VERSION, clusterId: CLUSTER_ID, realm: '0d'.repeat(32) };
     const identity = { ...cluster, nodeId: node.id, incarnation: node.incarnation, bootNumber: 0 };

@@ -7,7 +7,7 @@ import type { CoverageCounter } from '../coverage.ts';
 import type { EventQueue } from '../event-queue.ts';
 import type { FaultSchedule } from '../fault-schedule.ts';
 import type { Random } from '../random.ts';
-import type { Backup } from './level-model.ts';
+import type { Backup } from './cluster-version-model.ts';
 import type { SimLastBatchFile } from './sim-last-batch-file.ts';
 import type { Damage, SimMachine } from './sim-machine.ts';
 import { membersOf } from './stack-nemesis.ts';

@@ -11,12 +11,12 @@ import { MetaState } from '../../../src/meta/meta-state.ts';
 import type { StateMachine } from '../../../src/ports.ts';
 import { ClientTable } from '../../../src/sessions/client-table.ts';
 import { fromSide, onSide } from '../../../src/store/row-sides.ts';
-import { keyOf, type LevelModel, latin1Of } from './level-model.ts';
+import { type ClusterVersionModel, keyOf, latin1Of } from './cluster-version-model.ts';
 import { SortedMap } from './sorted-map.ts';
-import { STACK_LEVEL } from './stack-machine.ts';
+import { STACK_CLUSTER_VERSION } from './stack-machine.ts';
 
 /** A hash of all rows of the group on the active side. */
-export function durableState(model: LevelModel, group: number): number {
+export function durableState(model: ClusterVersionModel, group: number): number {
   const sideKey = storeKey(KEY_KIND.side, group);
   const side = payloadAt(model.live, sideKey);
   const live = (side && decodeSide(side)) ?? 0;
@@ -61,7 +61,7 @@ export async function replay(
   if (slots === undefined) throw new Error(`group ${group} has no slots`);
   const meta = group === 0 ? metaOf(first) : undefined;
   const sessions = new ClientTable(group, []);
-  const newestLevel = STACK_LEVEL;
+  const newestClusterVersion = STACK_CLUSTER_VERSION;
   const getMany = async (keys: readonly Uint8Array[]) => keys.map((key) => rows.get(latin1Of(key)));
   const applied: AppliedEntry[] = [];
   const states = new Map<number, number>();
@@ -69,7 +69,7 @@ export async function replay(
   for (const entry of entries) {
     const page = await applyCommands([entry], {
       machine,
-      newestLevel,
+      newestClusterVersion,
       slots,
       meta,
       sessions,
@@ -95,7 +95,7 @@ function metaOf(first: readonly Operation[]): MetaState {
       ? [[key.subarray(head), payload] as const]
       : [],
   );
-  return new MetaState(rows, STACK_LEVEL);
+  return new MetaState(rows, STACK_CLUSTER_VERSION);
 }
 
 function payloadAt(rows: SortedMap, key: Uint8Array): Uint8Array | undefined {

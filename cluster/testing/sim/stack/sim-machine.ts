@@ -15,8 +15,8 @@ import type { ApplyContext, Place, StateMachine } from '../../../src/ports.ts';
 import type { CoverageCounter } from '../coverage.ts';
 import type { EventQueue } from '../event-queue.ts';
 import type { Random } from '../random.ts';
+import { ClusterVersionModel } from './cluster-version-model.ts';
 import type { DiskFaults } from './disk-faults.ts';
-import { LevelModel } from './level-model.ts';
 import { MachineClock, ProcessLoop } from './process-loop.ts';
 import { SimDialer, SimListener } from './sim-connections.ts';
 import { SimLastBatchFile } from './sim-last-batch-file.ts';
@@ -28,7 +28,7 @@ import type { StackSwarm } from './stack-swarm.ts';
 
 const silent = (): void => {};
 const LOGGER: ClusterLogger = { debug: silent, info: silent, warn: silent, error: silent };
-const LEVEL_CHECK_MS = 1_000;
+const CLUSTER_VERSION_CHECK_MS = 1_000;
 const RESTART_MS = 1_000;
 
 /** What a machine needs from the simulated world, and the events that it reports. */
@@ -75,7 +75,7 @@ interface Running {
 export class SimMachine {
   readonly node: MemberNode;
   readonly clusterId: string;
-  readonly model: LevelModel;
+  readonly model: ClusterVersionModel;
   readonly note = new SimLastBatchFile();
   readonly space: SimSpace;
   /** The machine was a member from the beginning. */
@@ -98,7 +98,7 @@ export class SimMachine {
   /** What the node is told at its next start. */
   place: Place = {};
   /** The newest level that the installed version knows. */
-  newestLevel: number;
+  newestClusterVersion: number;
   damage: Damage | undefined;
   /** The content of the disk before it was damaged; messages based on it may still be in flight. */
   beforeDamage: SortedMap | undefined;
@@ -120,9 +120,9 @@ export class SimMachine {
     this.membership = membership;
     this.isFounder = membership === 'member';
     this.address = node.peerAddress;
-    this.newestLevel = ports.swarm.newestLevel;
+    this.newestClusterVersion = ports.swarm.newestClusterVersion;
     this.space = new SimSpace(ports.coverage);
-    this.model = new LevelModel(ports.swarm.disk.logRecordsMax);
+    this.model = new ClusterVersionModel(ports.swarm.disk.logRecordsMax);
     this.machineClock = new MachineClock(
       ports.queue,
       1 + random.rate(-1, 1) * ports.swarm.clockDrift,
@@ -300,8 +300,8 @@ export class SimMachine {
           listenAddress: this.address,
           peerAddress: this.address,
           place: this.place,
-          ruleVersion: this.newestLevel,
-          levelAwayMs: this.#ports.swarm.levelAwayMs,
+          ruleVersion: this.newestClusterVersion,
+          clusterVersionAwayMs: this.#ports.swarm.clusterVersionAwayMs,
           onFatal: (error) => this.#stopped(loop, error),
         },
         file: { version: 1, clusterId, nodeId, name },
@@ -329,7 +329,9 @@ export class SimMachine {
       running.cluster = started.cluster;
       running.driver = started.driver;
       running.meta = started.meta;
-      loop.every(LEVEL_CHECK_MS, () => this.#raiseLevelIfDue(loop, started.cluster));
+      loop.every(CLUSTER_VERSION_CHECK_MS, () =>
+        this.#raiseClusterVersionIfDue(loop, started.cluster),
+      );
       this.#ports.started(this);
     } catch (error) {
       if (loop.isAlive) this.#stopped(loop, error);
@@ -337,11 +339,12 @@ export class SimMachine {
   }
 
   /** Does what the application does. */
-  #raiseLevelIfDue(loop: ProcessLoop, cluster: ClusterNode): void {
-    if (cluster.level >= this.newestLevel) return;
+  #raiseClusterVersionIfDue(loop: ProcessLoop, cluster: ClusterNode): void {
+    if (cluster.clusterVersion >= this.newestClusterVersion) return;
     const { risesAtMs } = cluster.status().level;
     // After a failure the next check tries again.
-    if (risesAtMs !== undefined && risesAtMs <= loop.nowMs()) cluster.raiseLevel().catch(() => {});
+    if (risesAtMs !== undefined && risesAtMs <= loop.nowMs())
+      cluster.raiseClusterVersion().catch(() => {});
   }
 
   /** The process has ended by itself. It is restarted, unless its data is damaged. */

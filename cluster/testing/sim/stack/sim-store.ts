@@ -1,4 +1,4 @@
-// The database of a simulated process: a LevelModel with delays and faults. The process may be killed between
+// The database of a simulated process: a ClusterVersionModel with delays and faults. The process may be killed between
 // any two steps of an operation.
 
 import type { Cursor, KeyRange, KeyValue, KeyValueStore, WriteOperation } from '@rockpool/storage';
@@ -6,8 +6,8 @@ import { KEY_KIND } from '../../../src/format/store-key.ts';
 import type { EventQueue } from '../event-queue.ts';
 import type { Random } from '../random.ts';
 import { check } from '../violation.ts';
+import { type ClusterVersionModel, flipABit, openModel } from './cluster-version-model.ts';
 import type { DiskFaults } from './disk-faults.ts';
-import { flipABit, type LevelModel, openModel } from './level-model.ts';
 import type { ProcessLoop } from './process-loop.ts';
 
 /** verify() pauses this many times. */
@@ -17,7 +17,7 @@ const SNAPSHOTS_MAX = 2;
 export interface SimStoreDeps {
   readonly queue: EventQueue;
   readonly loop: ProcessLoop;
-  readonly model: LevelModel;
+  readonly model: ClusterVersionModel;
   readonly faults: DiskFaults;
   readonly random: Random;
   /** The maximum number of rows per page. */

@@ -53,7 +53,7 @@ export function unevenness(
   const running = live.filter(({ id }) => staying.includes(id));
   const isRising = status.level.risesAtMs !== undefined && live.length === meta.nodes.length;
   if (isRising) return 'the level is about to rise';
-  if (meta.level >= 3 && staying.length >= 5 && running.length === staying.length) {
+  if (meta.clusterVersion >= 3 && staying.length >= 5 && running.length === staying.length) {
     const target = canBeFive([], running, ({ place }) => place) ? 5 : 3;
     if (meta.voterTarget !== target) return `the target is not ${target} voters`;
   }

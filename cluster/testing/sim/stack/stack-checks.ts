@@ -20,7 +20,7 @@ import { CalmChecker, type Terms } from './calm-checker.ts';
 import { durableState, replay } from './replica-state.ts';
 import type { SimMachine } from './sim-machine.ts';
 import type { StackClients } from './stack-clients.ts';
-import { STACK_LEVEL, stackMachine } from './stack-machine.ts';
+import { STACK_CLUSTER_VERSION, stackMachine } from './stack-machine.ts';
 import { membersOf } from './stack-nemesis.ts';
 import type { StackSwarm } from './stack-swarm.ts';
 import { WatchedMember } from './watched-member.ts';
@@ -106,7 +106,7 @@ export class StackChecks {
   applying(machine: SimMachine, body: Uint8Array, context: ApplyContext): void {
     const { group, index, term, ruleVersion } = context;
     if (machine.damage === 'restored') return;
-    if (group === 0 && ruleVersion === STACK_LEVEL) this.#coverage.count('level.raised');
+    if (group === 0 && ruleVersion === STACK_CLUSTER_VERSION) this.#coverage.count('level.raised');
     const replica = `${machine.id} ${group}`;
     const before = this.#applied.get(replica);
     const isNewEntry = before?.life !== machine.life || index > before.index;
@@ -132,10 +132,10 @@ export class StackChecks {
     if (TEMPORARY_CODES.has(code)) return false;
     if (code === 'STORE_DAMAGED' && machine.faults.flippedReads > 0) return false;
     if (code === 'MEMBER_HAS_LEFT' && isBeingRemoved(machine)) return true;
-    if (code === 'FEATURE_LEVEL' && machine.newestLevel < STACK_LEVEL) {
+    if (code === 'FEATURE_LEVEL' && machine.newestClusterVersion < STACK_CLUSTER_VERSION) {
       this.#coverage.count('level.refused');
       // The operator installs the newer version.
-      machine.newestLevel = STACK_LEVEL;
+      machine.newestClusterVersion = STACK_CLUSTER_VERSION;
       return false;
     }
     check(

@@ -7,7 +7,7 @@ import type { StateMachine } from '../../../src/ports.ts';
 import { kvMachine } from '../../key-value/kv-machine.ts';
 
 /** The newest rule version that this state machine knows. */
-export const STACK_LEVEL = 3;
+export const STACK_CLUSTER_VERSION = 3;
 
 const COUNT_KEY = new Uint8Array(Buffer.from('count'));
 const PASSING_KEPT = 8;

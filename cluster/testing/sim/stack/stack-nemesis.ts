@@ -3,7 +3,7 @@
 
 import type { SnapshotChunk } from '../../../src/format/snapshot-payload.ts';
 import { KEY_KIND } from '../../../src/format/store-key.ts';
-import { FIRST_LEVEL } from '../../../src/meta/meta-records.ts';
+import { FIRST_CLUSTER_VERSION } from '../../../src/meta/meta-records.ts';
 import type { CoverageCounter } from '../coverage.ts';
 import type { EventQueue } from '../event-queue.ts';
 import type { FaultSchedule } from '../fault-schedule.ts';
@@ -12,7 +12,7 @@ import type { RequiredStackKind } from '../required-faults.ts';
 import { check } from '../violation.ts';
 import { forgeFrame } from './forged-frames.ts';
 import type { SimMachine } from './sim-machine.ts';
-import { STACK_LEVEL } from './stack-machine.ts';
+import { STACK_CLUSTER_VERSION } from './stack-machine.ts';
 import type { StackNetwork } from './stack-network.ts';
 import type { StackKind, StackSwarm } from './stack-swarm.ts';
 
@@ -247,7 +247,10 @@ export class StackNemesis {
     this.#every('restart', (lastsMs, random) => this.#restart(this.#victim(random), lastsMs));
     this.#every('otherVersion', (lastsMs, random) => {
       const victim = this.#victim(random);
-      victim.newestLevel = victim.newestLevel === FIRST_LEVEL ? STACK_LEVEL : FIRST_LEVEL;
+      victim.newestClusterVersion =
+        victim.newestClusterVersion === FIRST_CLUSTER_VERSION
+          ? STACK_CLUSTER_VERSION
+          : FIRST_CLUSTER_VERSION;
       coverage.count('ruleVersionChange');
       this.#restart(victim, lastsMs);
     });

@@ -6,8 +6,8 @@ import { encodePeerFrame } from '../../../src/format/peer-frame.ts';
 import type { CoverageCounter } from '../coverage.ts';
 import type { EventQueue } from '../event-queue.ts';
 import type { Random } from '../random.ts';
+import { flipABit } from './cluster-version-model.ts';
 import { Connection, type IncomingEnd, type OutgoingEnd } from './connection.ts';
-import { flipABit } from './level-model.ts';
 import type { StackSwarm } from './stack-swarm.ts';
 
 const CONNECT_MS_MAX = 1_500;

@@ -4,14 +4,14 @@
 
 import { EMPTY_CONFIGURATION } from '../../../src/core/configuration.ts';
 import { DATA_VERSION } from '../../../src/format/identity.ts';
-import { FIRST_LEVEL } from '../../../src/meta/meta-records.ts';
+import { FIRST_CLUSTER_VERSION } from '../../../src/meta/meta-records.ts';
 import type { ClusterNode } from '../../../src/node/cluster-node.ts';
 import { storeRows } from '../../../src/node/store-rows.ts';
 import { NodeError } from '../../../src/node-error.ts';
 import { ClusterError, type ClusterView } from '../../../src/ports.ts';
 import { LogStore } from '../../../src/store/log-store.ts';
 import type { Random } from '../random.ts';
-import { openModel } from './level-model.ts';
+import { openModel } from './cluster-version-model.ts';
 import type { Membership, SimMachine } from './sim-machine.ts';
 import { membersOf, type NemesisDeps } from './stack-nemesis.ts';
 
@@ -222,7 +222,7 @@ export class StackOperator {
     const rows = storeRows(nodes, {
       slotTable,
       configuration: EMPTY_CONFIGURATION,
-      level: FIRST_LEVEL,
+      level: FIRST_CLUSTER_VERSION,
     });
     await LogStore.create(store, { ...identity, bootNumber: 0 }, rows);
   }

@@ -1,10 +1,10 @@
 // Selects the faults of a seed for the simulation with whole nodes, and their rates.
 
 import type { RaftLimits } from '../../../src/core/types.ts';
-import { FIRST_LEVEL } from '../../../src/meta/meta-records.ts';
+import { FIRST_CLUSTER_VERSION } from '../../../src/meta/meta-records.ts';
 import type { Random } from '../random.ts';
 import type { Disturbance } from '../swarm.ts';
-import { STACK_LEVEL } from './stack-machine.ts';
+import { STACK_CLUSTER_VERSION } from './stack-machine.ts';
 
 /** The kinds of faults; each seed selects some of them. */
 export const STACK_KINDS = [
@@ -88,8 +88,8 @@ export interface StackSwarm {
   /** Disks are damaged only after all other faults have ended. */
   readonly damageComesLast: boolean;
   /** The newest level that the installed version of all machines knows at first. Most clusters have level 1. */
-  readonly newestLevel: number;
-  readonly levelAwayMs: number;
+  readonly newestClusterVersion: number;
+  readonly clusterVersionAwayMs: number;
 }
 
 /** For each kind: the mean interval and duration in milliseconds. */
@@ -205,8 +205,9 @@ export function drawStackSwarm(
     },
     healsMinority: random.chance(0.7),
     damageComesLast: !beyond && random.chance(0.35),
-    newestLevel: random.chance(0.6) || isFive ? STACK_LEVEL : FIRST_LEVEL,
-    levelAwayMs: random.rate(0, 10_000),
+    newestClusterVersion:
+      random.chance(0.6) || isFive ? STACK_CLUSTER_VERSION : FIRST_CLUSTER_VERSION,
+    clusterVersionAwayMs: random.rate(0, 10_000),
   };
 }
 

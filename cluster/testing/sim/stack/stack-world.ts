@@ -18,9 +18,9 @@ import { IN_EVERY_STACK, REQUIRED_TRIES_MAX } from '../required-faults.ts';
 import type { SimulationOptions, SimulationResult } from '../simulation.ts';
 import { Trace } from '../trace.ts';
 import { check, violationOf } from '../violation.ts';
+import { openModel } from './cluster-version-model.ts';
 import { DiskFaults } from './disk-faults.ts';
 import { DiskNemesis } from './disk-nemesis.ts';
-import { openModel } from './level-model.ts';
 import { QuiescenceChecker } from './quiescence-checker.ts';
 import { type Membership, SimMachine } from './sim-machine.ts';
 import { SnapshotChecker } from './snapshot-checker.ts';
@@ -28,7 +28,7 @@ import { changesOf, drawPlaces, unevenness } from './spread-checker.ts';
 import { StackBackups } from './stack-backups.ts';
 import { StackChecks } from './stack-checks.ts';
 import { StackClients } from './stack-clients.ts';
-import { STACK_LEVEL, stackMachine } from './stack-machine.ts';
+import { STACK_CLUSTER_VERSION, stackMachine } from './stack-machine.ts';
 import { membersOf, StackNemesis } from './stack-nemesis.ts';
 import { StackNetwork } from './stack-network.ts';
 import { CLUSTER_ID, nodeOf } from './stack-nodes.ts';
@@ -104,7 +104,7 @@ class StackWorld {
     const nodes = Array.from({ length: swarm.nodes + swarm.spares }, (_, at) => nodeOf(at));
     const founders = nodes.slice(0, swarm.nodes);
     this.#rows = swarm.hasFiveVoters
-      ? [...firstRows(founders, swarm.shardGroups, STACK_LEVEL), voterTargetRow(5)]
+      ? [...firstRows(founders, swarm.shardGroups, STACK_CLUSTER_VERSION), voterTargetRow(5)]
       : firstRows(founders, swarm.shardGroups);
     this.#machines = nodes.map((node, at) =>
       this.#machineOf(node, at < swarm.nodes ? 'member' : 'spare', random.fork(node.name)),

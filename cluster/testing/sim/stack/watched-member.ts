@@ -10,7 +10,7 @@ import { decodeLogEntries } from '../../../src/format/log-entry.ts';
 import { entryKey, KEY_KIND, storeKey } from '../../../src/format/store-key.ts';
 import type { SimState } from '../disk.ts';
 import type { Watched, WatchedDisk } from '../watched.ts';
-import { keyOf, latin1Of } from './level-model.ts';
+import { keyOf, latin1Of } from './cluster-version-model.ts';
 import type { SimMachine } from './sim-machine.ts';
 import type { SortedMap } from './sorted-map.ts';
 

@@ -2,7 +2,7 @@
 
 import { mkdirSync } from 'node:fs';
 import { initCluster, isInitialised, parseAddress } from '@rockpool/cluster';
-import { LEVEL } from '@rockpool/protocol';
+import { CLUSTER_VERSION } from '@rockpool/protocol';
 import { passkeysProblem } from '../../before-start.ts';
 import type { Config } from '../../config.ts';
 import { formerClusterSign } from '../../former-cluster.ts';
@@ -42,7 +42,7 @@ export async function prepareData(
     const words = `A cluster answers at ${hostname}, so no second one was created. To join it, see docs/operating/machines.md.`;
     return operatorMessage('CLI_INIT_NOT_FIRST', words);
   }
-  await initCluster({ dataDirs: [config.dataDir], nodes: [SINGLE_NODE], level: LEVEL });
+  await initCluster({ dataDirs: [config.dataDir], nodes: [SINGLE_NODE], level: CLUSTER_VERSION });
   return undefined;
 }
 

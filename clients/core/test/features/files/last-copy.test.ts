@@ -165,7 +165,7 @@ t.test('[FILE-21] new keys do not change who relies on whom', async (t) => {
   await send(a, 12);
   const before = a.view.me?.deviceId;
   await stopAll(a, b);
-  world.cluster.accountsLevel = 3;
+  world.cluster.accountsClusterVersion = 3;
   world.time.jump(2 * COPY_TRUSTED_MS + 86_400_000);
   const [ada, ben] = [await reopen(placeA), await reopen(placeB)];
   await world.time.pass(60_000);

@@ -167,7 +167,7 @@ t.test(
   async (t) => {
     const { world, a, b, c } = await threeApart();
     const sent: string[] = [];
-    world.cluster.accountsLevel = 3;
+    world.cluster.accountsClusterVersion = 3;
     for (let day = 0; day <= 100; day += 20) {
       for (const place of [a, b, c]) {
         sent.push(`${sent.length}`);

@@ -22,7 +22,7 @@ withoutDefaults(t);
 
 /** Each device renews its keys, writes, and hears of the others. */
 async function renew(times: number, places: readonly TestDevice[]): Promise<void> {
-  for (const { world } of places) world.cluster.accountsLevel = 3;
+  for (const { world } of places) world.cluster.accountsClusterVersion = 3;
   for (let round = 0; round < times; round++) {
     places[0]?.world.time.jump(61 * DAY_MS);
     for (const place of places) await visit(place, (it) => it.sendText('hello'));

@@ -122,7 +122,7 @@ t.test('renewed keys need no grant', async (t) => {
   const { world, placeA, placeB, a, b } = await twoInAPool();
   const id = await whisper(a, b, 'long ago');
   await settle(a);
-  world.cluster.accountsLevel = 3;
+  world.cluster.accountsClusterVersion = 3;
   let clients = [a, b] as const;
   for (let renewals = 0; renewals < 2; renewals++) {
     await stopAll(...clients);

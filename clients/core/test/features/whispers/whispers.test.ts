@@ -164,7 +164,7 @@ t.test('a whisper is read on a device that is added later, and after new keys', 
   await say(a, 'second', { whisperTo: ben });
   const before = b.view.me?.deviceId;
   await a.stop();
-  world.cluster.accountsLevel = 3;
+  world.cluster.accountsClusterVersion = 3;
   await world.time.pass(61 * DAY_MS);
   const renewed = placeB.open();
   await renewed.until('new keys', () => (renewed.view.me?.deviceId ?? before) !== before);
@@ -188,7 +188,7 @@ t.test(
     const restored = backup.open();
     await restored.until('it has the pool', () => restored.view.pools.length === 1);
     await say(restored, 'after the restore', { whisperTo: ben });
-    world.cluster.accountsLevel = 3;
+    world.cluster.accountsClusterVersion = 3;
     world.time.jump(61 * DAY_MS);
     await restored.until(
       'new keys',

@@ -4,20 +4,24 @@ import type { ClusterStatus, PeerState } from '@rockpool/cluster';
 import { joinWithAnd } from '../phrases.ts';
 
 /** The level of a peer as this node knows it: "level 2", "older version". */
-export function peerLevelText({ level }: PeerState, newest: number): string {
-  if (level === undefined) return 'level not known yet';
-  return level < newest ? 'older version' : `level ${level}`;
+export function peerClusterVersionText(
+  { level: clusterVersion }: PeerState,
+  newest: number,
+): string {
+  if (clusterVersion === undefined) return 'level not known yet';
+  return clusterVersion < newest ? 'older version' : `level ${clusterVersion}`;
 }
 
 /** The cluster's level, and what the operator can do about it. */
-export function levelText({ level, peers }: ClusterStatus): string {
-  const { cluster, newest, risesAtMs } = level;
+export function clusterVersionText({ level: clusterVersion, peers }: ClusterStatus): string {
+  const { cluster, newest, risesAtMs } = clusterVersion;
   const named = (is: (peer: PeerState) => boolean) => nodesOf(peers.filter(is));
   const newer = named((peer) => (peer.level ?? 0) > newest);
   if (newer !== undefined)
     return `level ${cluster}: ${newer} runs a newer version; update this one`;
   if (cluster === newest) return `level ${cluster}`;
-  const isOlder = ({ level }: PeerState) => level !== undefined && level < newest;
+  const isOlder = ({ level: clusterVersion }: PeerState) =>
+    clusterVersion !== undefined && clusterVersion < newest;
   const older = named(isOlder);
   const away = named((peer) => !isOlder(peer) && (!peer.connected || peer.level === undefined));
   const steps = [

@@ -4,7 +4,7 @@ import type { Submissions } from '../src/driver/submissions.ts';
 import { MetaState } from '../src/meta/meta-state.ts';
 import type { ClusterNode } from '../src/node/cluster-node.ts';
 import { firstRows } from '../src/node/init-cluster.ts';
-import { LEVEL_AWAY_MS, LevelRise } from '../src/node/level-rise.ts';
+import { CLUSTER_VERSION_AWAY_MS, VersionRise } from '../src/node/version-rise.ts';
 import type { NodeError } from '../src/node-error.ts';
 import { META, type StateMachine } from '../src/ports.ts';
 import { counterMachine } from '../testing/counter-machine.ts';
@@ -30,10 +30,10 @@ function riseOf() {
     state.submitted += 1;
     if (slot === META) meta.raise(ruleVersion ?? 0);
   };
-  const rise = new LevelRise({
+  const rise = new VersionRise({
     self: SELF,
     newest: 2,
-    awayMs: LEVEL_AWAY_MS,
+    awayMs: CLUSTER_VERSION_AWAY_MS,
     meta,
     voters: () => IDS,
     submissions: { submit } as unknown as Submissions,
@@ -41,10 +41,10 @@ function riseOf() {
     clock: { nowMs: () => state.nowMs, monotonicMs: () => state.nowMs },
   });
   /** Without a level, the node goes away. */
-  const change = (id: string, level?: number) => {
-    if (level === undefined) connected.delete(id);
-    else rise.heard(id, level);
-    if (level !== undefined) connected.add(id);
+  const change = (id: string, clusterVersion?: number) => {
+    if (clusterVersion === undefined) connected.delete(id);
+    else rise.heard(id, clusterVersion);
+    if (clusterVersion !== undefined) connected.add(id);
     rise.connectionChanged(id);
   };
   const refusal = () => rise.raise().catch(({ code, detail }: NodeError) => `${code}: ${detail}`);
@@ -55,14 +55,14 @@ t.test('[STO-11] the level may rise at once when all nodes are connected and new
   const { rise, meta, state, change, refusal } = riseOf();
   change(SECOND, 2);
   change(THIRD, 1);
-  state.nowMs = 100 * LEVEL_AWAY_MS;
+  state.nowMs = 100 * CLUSTER_VERSION_AWAY_MS;
   t.equal(rise.status.risesAtMs, undefined, 'an older node that runs is waited for');
   t.equal(await refusal(), 'LEVEL_NOT_SHARED: Node 3 runs an older version.');
   change(THIRD, 3);
   t.equal(rise.status.risesAtMs, state.nowMs);
   await rise.raise();
   await rise.raise();
-  t.same([meta.level, state.submitted, rise.status.risesAtMs], [2, 1, undefined]);
+  t.same([meta.clusterVersion, state.submitted, rise.status.risesAtMs], [2, 1, undefined]);
 });
 
 t.test('[STO-11] a minority that is away is waited for during ten minutes', async (t) => {
@@ -77,12 +77,12 @@ t.test('[STO-11] a minority that is away is waited for during ten minutes', asyn
   t.equal(await refusal(), 'LEVEL_NOT_SHARED: Node 3 is not connected.');
   state.nowMs += 1;
   await rise.raise();
-  t.equal(meta.level, 2);
+  t.equal(meta.clusterVersion, 2);
 });
 
 t.test('[STO-11] the level never rises while most voters are away', async (t) => {
   const { rise, state, refusal } = riseOf();
-  state.nowMs = 100 * LEVEL_AWAY_MS;
+  state.nowMs = 100 * CLUSTER_VERSION_AWAY_MS;
   t.equal(rise.status.risesAtMs, undefined);
   t.equal(await refusal(), 'LEVEL_NOT_SHARED: Node 2 is not connected. Node 3 is not connected.');
 });
@@ -97,51 +97,55 @@ function recordingMachine(): { machine: StateMachine; versions: Set<number> } {
   return { machine: { ...counterMachine, apply }, versions };
 }
 
-const untilLevel = (node: ClusterNode, level: number) =>
+const untilClusterVersion = (node: ClusterNode, clusterVersion: number) =>
   new Promise<void>((resolve) => {
-    if (node.level === level) resolve();
-    else node.onLevel((risen) => risen === level && resolve());
+    if (node.clusterVersion === clusterVersion) resolve();
+    else node.onClusterVersion((risen) => risen === clusterVersion && resolve());
   });
 
-async function nodesOfLevel2(t: Test, machine: StateMachine) {
+async function nodesOfClusterVersion2(t: Test, machine: StateMachine) {
   const nodes = await TestNodes.init(machine, 3, 1, 2);
   t.teardown(() => nodes.end());
   const start = (at: number, ruleVersion: number) =>
-    nodes.start(at, { ruleVersion, levelAwayMs: 0 });
+    nodes.start(at, { ruleVersion, clusterVersionAwayMs: 0 });
   return { nodes, start };
 }
 
 t.test('[STO-11] the next level arrives with the last node that is updated', async (t) => {
   const { machine, versions } = recordingMachine();
-  const { nodes, start } = await nodesOfLevel2(t, machine);
+  const { nodes, start } = await nodesOfClusterVersion2(t, machine);
   const [first, second] = [await start(0, 3), await start(1, 3), await start(2, 2)];
   const command = new Uint8Array([1]);
   await first.submit(1, command);
   t.same([...versions], [2], 'commands have the level of the cluster, not of the node');
   await until(() => first.nodes.peers().every(({ connected }) => connected));
-  await t.rejects(first.raiseLevel(), { code: 'LEVEL_NOT_SHARED', detail: /Node 3 / });
+  await t.rejects(first.raiseClusterVersion(), { code: 'LEVEL_NOT_SHARED', detail: /Node 3 / });
   t.match(first.status(), { level: { cluster: 2, newest: 3 } });
   t.equal(first.status().level.risesAtMs, undefined);
   await nodes.stop(2);
   const third = await start(2, 3);
-  await until(() => first.nodes.peers().every(({ connected, level }) => connected && level === 3));
-  await first.raiseLevel();
-  await Promise.all([first, second, third].map((node) => untilLevel(node, 3)));
+  await until(() =>
+    first.nodes
+      .peers()
+      .every(({ connected, level: clusterVersion }) => connected && clusterVersion === 3),
+  );
+  await first.raiseClusterVersion();
+  await Promise.all([first, second, third].map((node) => untilClusterVersion(node, 3)));
   await first.submit(1, command);
   t.ok(versions.has(3));
   await nodes.stop(2);
   await t.rejects(start(2, 2), { code: 'FEATURE_LEVEL' }, 'a late older program is refused');
-  t.equal((await start(2, 3)).level, 3, 'its data is intact');
+  t.equal((await start(2, 3)).clusterVersion, 3, 'its data is intact');
 });
 
 t.test('[STO-11] an older node that was away during the rise stops itself', async (t) => {
-  const { nodes, start } = await nodesOfLevel2(t, counterMachine);
+  const { nodes, start } = await nodesOfClusterVersion2(t, counterMachine);
   const [first] = [await start(0, 3), await start(1, 3)];
   await until(() => first.ready() && first.status().level.risesAtMs !== undefined);
-  await first.raiseLevel();
+  await first.raiseClusterVersion();
   const stopped = Promise.withResolvers<NodeError>();
   await nodes.start(2, { ruleVersion: 2, onFatal: stopped.resolve });
   t.match(await stopped.promise, { code: 'FEATURE_LEVEL' });
   await nodes.stop(2);
-  await untilLevel(await start(2, 3), 3);
+  await untilClusterVersion(await start(2, 3), 3);
 });

@@ -6,7 +6,7 @@ import { lineAt, viewsOf } from './source-text.ts';
 const CLIENT_SOURCE = /^clients\/\w+\/src\/.*\.tsx?$/;
 const WRONG = /\blevel [!=]== [2-9]|\blevel (?:[!=]==|[<>]=?) LEVEL\b/g;
 
-export const levelComparisons: Rule = {
+export const clusterVersionComparisons: Rule = {
   name: 'clients compare levels by "at least"',
   check: (files) =>
     files

@@ -35,7 +35,7 @@ export interface Backup {
   readonly log: readonly LogRecord[];
 }
 
-export class LevelModel {
+export class ClusterVersionModel {
   readonly #logRecordsMax: number;
   #tables = new SortedMap();
   #log: LogRecord[] = [];
@@ -153,7 +153,7 @@ function batchNumberOf({ changes }: LogRecord): number | undefined {
 }
 
 /** A database on this model without delays. */
-export function openModel(model: LevelModel, pageRows: number): KeyValueStore {
+export function openModel(model: ClusterVersionModel, pageRows: number): KeyValueStore {
   return {
     getMany: async (keys) => keys.map((key) => model.live.get(latin1Of(key))),
     cursor: (range) => cursorOf(model, range, pageRows),
@@ -165,7 +165,7 @@ export function openModel(model: LevelModel, pageRows: number): KeyValueStore {
   };
 }
 
-function cursorOf(model: LevelModel, range: KeyRange, pageRows: number): Cursor {
+function cursorOf(model: ClusterVersionModel, range: KeyRange, pageRows: number): Cursor {
   const pairs = model.live.range(latin1Of(range.from), latin1Of(range.to));
   let at = 0;
   return {

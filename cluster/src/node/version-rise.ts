@@ -8,15 +8,15 @@ import type { MemberNode } from '../meta/meta-records.ts';
 import type { MetaState } from '../meta/meta-state.ts';
 import { META_GROUP } from '../meta/slot-groups.ts';
 import { NodeError } from '../node-error.ts';
-import { type LevelStatus, META } from '../ports.ts';
+import { type ClusterVersionStatus, META } from '../ports.ts';
 
 /** Longer than a restart takes, so that the rise does not stop an old node that is about to return. */
-export const LEVEL_AWAY_MS = 10 * 60_000;
+export const CLUSTER_VERSION_AWAY_MS = 10 * 60_000;
 const COMMAND_MS = 5_000;
 /** Only the rule version of this command matters: a program that does not know it stops there. */
 const EMPTY_COMMAND = new Uint8Array(0);
 
-export interface LevelRiseDeps {
+export interface VersionRiseDeps {
   readonly self: string;
   /** The newest level that this node knows. */
   readonly newest: number;
@@ -29,35 +29,35 @@ export interface LevelRiseDeps {
   readonly clock: Pick<Machine['clock'], 'nowMs' | 'monotonicMs'>;
 }
 
-export class LevelRise {
-  readonly #deps: LevelRiseDeps;
+export class VersionRise {
+  readonly #deps: VersionRiseDeps;
   readonly #startMs: number;
   /** The newest level that each node knows, if it was connected since the start. */
   readonly #levels = new Map<string, number>();
   /** When each node last connected or went away, on the monotonic clock. */
   readonly #changedMs = new Map<string, number>();
 
-  constructor(deps: LevelRiseDeps) {
+  constructor(deps: VersionRiseDeps) {
     this.#deps = deps;
     this.#startMs = deps.clock.monotonicMs();
   }
 
-  heard(nodeId: string, level: number): void {
-    this.#levels.set(nodeId, level);
+  heard(nodeId: string, clusterVersion: number): void {
+    this.#levels.set(nodeId, clusterVersion);
   }
 
   connectionChanged(nodeId: string): void {
     this.#changedMs.set(nodeId, this.#deps.clock.monotonicMs());
   }
 
-  levelOf(nodeId: string): number | undefined {
+  clusterVersionOf(nodeId: string): number | undefined {
     return this.#levels.get(nodeId);
   }
 
-  get status(): LevelStatus {
+  get status(): ClusterVersionStatus {
     const { meta, newest, clock } = this.#deps;
-    const status = { cluster: meta.level, newest, isHeld: false } as const;
-    const leftMs = meta.level < newest ? this.#leftMs() : Number.POSITIVE_INFINITY;
+    const status = { cluster: meta.clusterVersion, newest, isHeld: false } as const;
+    const leftMs = meta.clusterVersion < newest ? this.#leftMs() : Number.POSITIVE_INFINITY;
     if (leftMs === Number.POSITIVE_INFINITY) return status;
     return { ...status, risesAtMs: clock.nowMs() + leftMs };
   }
@@ -65,7 +65,7 @@ export class LevelRise {
   /** Rejects with LEVEL_NOT_SHARED, which names the nodes that prevent the rise. */
   async raise(): Promise<void> {
     const { meta, newest, submissions, transport } = this.#deps;
-    if (meta.level >= newest) return;
+    if (meta.clusterVersion >= newest) return;
     if (this.#leftMs() > 0) {
       const reasons = this.#notReady().map(({ id, name }) => {
         return `Node ${name} ${transport.isConnected(id) ? 'runs an older version' : 'is not connected'}.`;
@@ -92,7 +92,8 @@ export class LevelRise {
   /** The other nodes that are away or older. */
   #notReady(): readonly MemberNode[] {
     const { meta, self, newest, transport } = this.#deps;
-    const isReady = (id: string) => transport.isConnected(id) && (this.levelOf(id) ?? 0) >= newest;
+    const isReady = (id: string) =>
+      transport.isConnected(id) && (this.clusterVersionOf(id) ?? 0) >= newest;
     const nodes = meta.nodes.filter(({ id }) => id !== self && !isReady(id));
     return nodes.sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
   }
