@@ -14,12 +14,12 @@ import {
   BACKUP_PATH,
   BACKUP_REQUESTS,
   type BackupRequest,
-  BoxLists,
   decodeMailboxTicket,
   encodeMailboxTicket,
   MAILBOX_REQUESTS,
   type MailboxRequest,
   type MailboxTicket,
+  NamespaceLists,
 } from '@rockpool/protocol/mailbox';
 import { isPersonal } from '../../../server/src/mailbox/backup/usage.ts';
 import { Refusal } from '../../../server/src/mailbox/refusal.ts';
@@ -40,7 +40,7 @@ export class FakeMailbox {
   state: 'none' | 'up' | 'down' | 'full' | 'silent' = 'none';
   fileBytesMax = 1e9;
   roundTripMs = 0;
-  lists = new BoxLists();
+  lists = new NamespaceLists();
   /** Changes or withholds an item that is read. */
   lie: (item: StoredItem) => readonly StoredItem[] = (item) => [item];
   /** Each request that has arrived, with its device (hex). */
@@ -215,10 +215,10 @@ export class FakeMailbox {
 
   /** Returns a function that ends the waiting. */
   #wait(
-    { boxes, waitMs, list }: MailboxRequest<'wait'>,
+    { boxes: namespaces, waitMs, list }: MailboxRequest<'wait'>,
     answer: (value: object) => void,
   ): () => void {
-    const named = boxes.map(({ ticket, cursor }, place) => ({
+    const named = namespaces.map(({ ticket, cursor }, place) => ({
       place,
       cursor,
       ticket: this.#validTicket(ticket),

@@ -16,7 +16,7 @@ import { encodeFileUse, newFileUse } from '../src/blocks/files/file-use.ts';
 import { FILES_READ_AT_START_MAX } from '../src/blocks/limits.ts';
 import { trackTransfer } from '../src/features/files/transfer-history.ts';
 import { FOR_ALL } from '../src/mailbox/key-rules.ts';
-import { boxesOf } from '../src/mailbox/pool-boxes.ts';
+import { namespacesOf } from '../src/mailbox/pool-namespaces.ts';
 import { logIdOf } from '../src/records/logs/device-log.ts';
 import { recordPlace } from '../src/records/logs/entry-id.ts';
 import { DAY_MS, joinApart, visit } from './apart.ts';
@@ -50,7 +50,7 @@ export async function poolWithOldFiles(owner: TestDevice, count: number, seed = 
     const firstId = await offer(it, fileOf('first.jpg', first, 'image/jpeg'));
     await world.time.pass(3_000);
     const key = await world.time.settled(
-      boxesOf(it.openPool).backup.components.keys.forSealing(FOR_ALL),
+      namespacesOf(it.openPool).backup.components.keys.forSealing(FOR_ALL),
     );
     return { firstId, pool: it.openPool.ref[1], cipher: key.cipher };
   });

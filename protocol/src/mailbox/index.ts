@@ -1,7 +1,7 @@
 // What devices, nodes and mailboxes share. It is an entry of its own, so that a page loads it only with the feature.
 
 export { taggedMac } from '../encoding/hash.ts';
-export { BoxLists } from './box-lists.ts';
+export { NamespaceLists } from './namespace-lists.ts';
 export { mergeRanges, type Range, rangesWithout } from './ranges.ts';
 export {
   BACKUP_PATH,

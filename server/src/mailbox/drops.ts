@@ -5,7 +5,7 @@ import { MAILBOX_KEY_LIFE_MAX_MS } from '@rockpool/protocol/limits';
 import type { Operation } from '@rockpool/storage';
 import type { Slice } from './catalog/catalog.ts';
 import { type ItemRow, type StreamName, streamKey } from './catalog/entries.ts';
-import { type Drop, decodeDrop, dropKey, MARK, WHOLE_BOX } from './rows.ts';
+import { type Drop, decodeDrop, dropKey, MARK, WHOLE_NAMESPACE } from './rows.ts';
 
 /** Past these counts, a drop only stops the handover of the older items of its box or stream. So no member can fill the disk with drops. */
 const DROPS_MAX = { all: 200_000, ofStream: 256 };
@@ -22,8 +22,10 @@ export class Drops {
   /** Without a part, the whole box is dropped. Returns what to write. */
   record(pool: string, slice: Slice | undefined, order: number, nowMs: number): Operation[] {
     const when = { pool, order, endMs: nowMs + MAILBOX_KEY_LIFE_MAX_MS };
-    if (slice === undefined) return this.add({ ...when, stream: WHOLE_BOX, from: 0, to: Infinity });
-    if (this.#count >= DROPS_MAX.all) return this.add({ ...when, ...NO_RANGE, stream: WHOLE_BOX });
+    if (slice === undefined)
+      return this.add({ ...when, stream: WHOLE_NAMESPACE, from: 0, to: Infinity });
+    if (this.#count >= DROPS_MAX.all)
+      return this.add({ ...when, ...NO_RANGE, stream: WHOLE_NAMESPACE });
     const stream = hashOf(slice);
     const { from, to } = this.#of(pool, stream).length < DROPS_MAX.ofStream ? slice : NO_RANGE;
     return this.add({ ...when, stream, from, to });
@@ -75,7 +77,7 @@ export class Drops {
 
   #after(item: Named): readonly Drop[] {
     if (!this.#byPool.has(item.pool)) return [];
-    const all = [WHOLE_BOX, hashOf(item)].flatMap((stream) => this.#of(item.pool, stream));
+    const all = [WHOLE_NAMESPACE, hashOf(item)].flatMap((stream) => this.#of(item.pool, stream));
     return all.filter(({ order }) => item.order <= order);
   }
 
@@ -98,5 +100,8 @@ function deletionOf(drop: Drop): Operation {
 }
 
 function hashOf(stream: StreamName): string {
-  return createHash('sha256').update(streamKey(stream)).digest('hex').slice(0, WHOLE_BOX.length);
+  return createHash('sha256')
+    .update(streamKey(stream))
+    .digest('hex')
+    .slice(0, WHOLE_NAMESPACE.length);
 }

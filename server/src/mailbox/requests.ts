@@ -22,10 +22,14 @@ import type { ItemRow } from './catalog/entries.ts';
 import { Refusal } from './refusal.ts';
 
 /**
- * `items` bounds the memory. A box lists at most one range for each item, so with `boxItems` and `boxStreams` a `look` fits
+ * `items` bounds the memory. A box lists at most one range for each item, so with `namespaceItems` and `namespaceStreams` a `look` fits
  * into MAILBOX_ANSWER_BYTES_MAX.
  */
-export const COUNTS_MAX = { items: 1_000_000, boxItems: 200_000, boxStreams: MAILBOX_STREAMS_MAX };
+export const COUNTS_MAX = {
+  items: 1_000_000,
+  namespaceItems: 200_000,
+  namespaceStreams: MAILBOX_STREAMS_MAX,
+};
 export const BODY_BYTES_MAX = {
   look: 1024,
   read: 128 * 1024,

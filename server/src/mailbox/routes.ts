@@ -9,13 +9,13 @@ import {
   BACKUP_REQUESTS,
   type BackupRequest,
   type BackupRequestName,
-  BoxLists,
   MAILBOX_PATH,
   MAILBOX_REQUESTS,
   type MailboxAnswer,
   type MailboxRequest,
   type MailboxRequestName,
   type MailboxTicket,
+  NamespaceLists,
 } from '@rockpool/protocol/mailbox';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { RateLimitName, RateLimits } from '../limits/rate-limits.ts';
@@ -157,7 +157,7 @@ async function paidList(
 export async function mailboxRoutes(app: FastifyInstance, deps: RouteDeps): Promise<void> {
   const { keeper, backups, tickets, limits, fileBytesMax, addressOf } = deps;
   const instance = randomUUID();
-  const lists = new BoxLists();
+  const lists = new NamespaceLists();
   const add = ticketedRoutes(app, deps, MAILBOX_PATH);
   const route = <Name extends Exclude<MailboxRequestName, 'wait'>>(
     name: Name,
@@ -219,13 +219,13 @@ export async function mailboxRoutes(app: FastifyInstance, deps: RouteDeps): Prom
 
 async function wait(
   { keeper, tickets, waits, limits, addressOf }: RouteDeps,
-  lists: BoxLists,
+  lists: NamespaceLists,
   request: FastifyRequest,
   reply: FastifyReply,
 ): Promise<MailboxAnswer<'wait'>> {
-  const { boxes, waitMs, list } = bodyOf('wait', request);
+  const { boxes: namespaces, waitMs, list } = bodyOf('wait', request);
   const address = addressOf(request);
-  const checked = await Promise.all(boxes.map(({ ticket }) => tickets.check(ticket)));
+  const checked = await Promise.all(namespaces.map(({ ticket }) => tickets.check(ticket)));
   const valid = checked.filter((ticket) => ticket !== undefined);
   const points = POINTS.badTicket * (checked.length - valid.length);
   if (points > 0) await limits.take('mailboxAddresses', address, points);
@@ -234,7 +234,7 @@ async function wait(
   const waited =
     list && first
       ? lists.resolve(first, list)
-      : checked.map((ticket, place) => ({ place, ticket, cursor: boxes[place]?.cursor }));
+      : checked.map((ticket, place) => ({ place, ticket, cursor: namespaces[place]?.cursor }));
   if (waited === undefined) return { v: 1, changed: [], listed: 0 };
   // A short request that stands for a long list costs as much as the requests that it replaces.
   if (list)

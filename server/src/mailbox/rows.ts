@@ -15,7 +15,7 @@ export const POSITION_KEY = Buffer.from('p');
 /** The payload of a row whose key says it all. */
 export const MARK = Uint8Array.of(1);
 /** In a drop, this stands for the hash of a stream's name. */
-export const WHOLE_BOX = Buffer.alloc(16).toString('hex');
+export const WHOLE_NAMESPACE = Buffer.alloc(16).toString('hex');
 
 /**
  * `i`: an item's metadata. `d`: its bytes, unless they are in a file. `s`: a box's switch. `g`: a drop.
@@ -38,7 +38,7 @@ const KINDS = ['key', 'status', 'records', 'file'] as const;
 const DATA_KEY_AT = 9;
 const POOL_END = 33;
 const DATA_KEY_BYTES = POOL_END + 8;
-const DROP_NUMBERS_AT = POOL_END + WHOLE_BOX.length / 2;
+const DROP_NUMBERS_AT = POOL_END + WHOLE_NAMESPACE.length / 2;
 /** An item's row has four numbers, its kind, whether it has a reader, the account, the reader, and the name. */
 const AT = { kind: 32, hasReader: 33, account: 34, reader: 66, name: 98 } as const;
 

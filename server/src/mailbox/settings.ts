@@ -64,7 +64,7 @@ export interface MailboxSettings {
   /** With standbys: where the other mailboxes reach this one, as HOST:PORT, and the cluster's secret. */
   readonly peer?: { readonly address: string; readonly secret: string } | undefined;
   readonly diskBytes: number;
-  readonly boxBytes: number;
+  readonly namespaceBytes: number;
   readonly accountBytes: number;
   readonly fileBytesMax: number;
   readonly freeMin: FreeMin;
@@ -231,7 +231,7 @@ export function readMailboxSizes(env: Environment, options: Partial<Options> = {
   return {
     backup: quotaBytes > 0 ? backup : undefined,
     diskBytes,
-    boxBytes: size('pool-quota', diskBytes / 2),
+    namespaceBytes: size('pool-quota', diskBytes / 2),
     accountBytes: size('account-quota', diskBytes / 4),
     fileBytesMax: size('file-max', DEFAULT_BYTES.file),
     freeMin: { files, all: Math.min(files, bytesReservedForNodes(env)) },

@@ -53,7 +53,15 @@ export interface RunningMailbox {
 
 /** Rejects with the error of the database, a port or a directory. */
 export async function startMailbox(options: MailboxOptions): Promise<RunningMailbox> {
-  const { dataDir, nodes, peer, diskBytes, boxBytes, accountBytes, nowMs = Date.now } = options;
+  const {
+    dataDir,
+    nodes,
+    peer,
+    diskBytes,
+    namespaceBytes,
+    accountBytes,
+    nowMs = Date.now,
+  } = options;
   const app = createApp({ ...options, origins: [], phoneOrigin: undefined }, options.logSink, {
     requestTimeout: REQUEST_TIMEOUT_MS,
     connectionTimeout: SILENCE_TIMEOUT_MS,
@@ -67,7 +75,7 @@ export async function startMailbox(options: MailboxOptions): Promise<RunningMail
   let wasDamaged = false;
   const keeper = await StoreKeeper.open({
     ...{ dataDir, log, nowMs, freeMin: options.freeMin },
-    quotas: { ...COUNTS_MAX, diskBytes, boxBytes, accountBytes },
+    quotas: { ...COUNTS_MAX, diskBytes, namespaceBytes, accountBytes },
     changed: (pool) => waits.wake(pool),
     reopened: () => waits.wake(),
     damaged() {
@@ -84,7 +92,9 @@ export async function startMailbox(options: MailboxOptions): Promise<RunningMail
     isErased: async (name) => peer !== undefined && keeper.replica.isErased(name, nowMs()),
   });
   countRequests(app, metrics);
-  const freeFileBytes = Math.floor(FILE_SHARE_MAX * Math.min(diskBytes, boxBytes, accountBytes));
+  const freeFileBytes = Math.floor(
+    FILE_SHARE_MAX * Math.min(diskBytes, namespaceBytes, accountBytes),
+  );
   const clientAddressOf = watchClientAddresses(app, options.machinesHost);
   const health = () => healthOf(keeper, backups, options.backup?.quotaBytes);
   if (peer && roleFile) role = makeRole(options, peer, { keeper, backups, log, health }, roleFile);

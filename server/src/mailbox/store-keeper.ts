@@ -86,7 +86,7 @@ export class StoreKeeper {
   }
 
   get total() {
-    return { ...this.#store.catalog.all.total, boxes: this.#store.catalog.boxes.size };
+    return { ...this.#store.catalog.all.total, boxes: this.#store.catalog.namespaces.size };
   }
 
   /** Of the quota, or of what the disk has room for if that is less. */

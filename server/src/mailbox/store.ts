@@ -50,7 +50,7 @@ import type { OfferAnswer, StoredRow } from './standby/changes.ts';
 import { type Block, Replica } from './standby/replica.ts';
 
 /** Switches never expire, so their number needs a limit of its own. */
-const BOXES_MAX = 100_000;
+const NAMESPACES_MAX = 100_000;
 /** How often a `read` chooses anew because items were replaced or found damaged meanwhile. */
 const READ_TRIES_MAX = 8;
 /** LevelDB frees the space of deleted rows only in a compaction. One is asked for when this much, and a quarter of the tables, is deleted. */
@@ -149,7 +149,7 @@ export class Store {
 
   hasChanged(asker: Asker, cursor?: Uint8Array): boolean {
     const pool = this.#current(asker);
-    if (cursor === undefined) return this.catalog.boxes.has(pool);
+    if (cursor === undefined) return this.catalog.namespaces.has(pool);
     return !encodeCursor(this.catalog.cursor(pool)).equals(cursor);
   }
 
@@ -215,9 +215,9 @@ export class Store {
 
   async switch(asker: Asker, { on, setting }: MailboxRequest<'switch'>): Promise<void> {
     const pool = this.#current(asker);
-    const { boxes } = this.catalog;
+    const { namespaces } = this.catalog;
     if (!asker.owner) throw new Refusal('forbidden');
-    if (!boxes.has(pool) && boxes.size >= BOXES_MAX) throw new Refusal('full');
+    if (!namespaces.has(pool) && namespaces.size >= NAMESPACES_MAX) throw new Refusal('full');
     await this.#switch(pool, { on, setting: new Uint8Array(setting) });
   }
 
@@ -234,7 +234,7 @@ export class Store {
       if (tableOf(key) === 'g') await this.#adoptDrop(key);
       else if (tableOf(key) === 's') {
         const [pool, theirs] = decodeSwitch(key, payload);
-        await this.#switch(pool, this.catalog.boxes.get(pool)?.switch ?? theirs);
+        await this.#switch(pool, this.catalog.namespaces.get(pool)?.switch ?? theirs);
       } else {
         const item = tableOf(key) === 'i' ? decodeItem(key, payload) : undefined;
         const verdict = item ? await this.#adoptItem(item, row.data, wasLost(key)) : 'unwanted';
@@ -246,7 +246,7 @@ export class Store {
 
   /** Deletes what has expired in boxes that nobody asks for, and frees the space of deleted rows. */
   async sweep(): Promise<void> {
-    for (const pool of [...this.catalog.boxes.keys()]) this.#expire(pool);
+    for (const pool of [...this.catalog.namespaces.keys()]) this.#expire(pool);
     if (this.#options.nowMs() >= this.#expireDropsAtMs) {
       this.#expireDropsAtMs = this.#options.nowMs() + EXPIRE_DROPS_EVERY_MS;
       const ended = this.#drops.expire(this.#options.nowMs());
@@ -324,7 +324,7 @@ export class Store {
   async #dataOf(items: readonly Item[]): Promise<Map<Item, Uint8Array | undefined>> {
     const inRows = items.filter(({ stream }) => stream.kind !== 'file');
     const inFiles = new Set(items.filter(({ stream }) => stream.kind === 'file'));
-    const keys = inRows.map(({ stream, id }) => dataKey(stream.box.pool, id));
+    const keys = inRows.map(({ stream, id }) => dataKey(stream.namespace.pool, id));
     const [rows, files] = await Promise.all([
       this.#database.get(keys),
       Promise.all([...inFiles].map(({ id, bytes }) => this.#blocks.read(id, bytes))),
@@ -436,13 +436,13 @@ export class Store {
     const withContent = new Set<string>();
     for (const item of gone) {
       const { stream, id, bytes } = item;
-      const { kind, box } = stream;
-      pools.add(box.pool);
-      operations.push({ key: itemKey(box.pool, item), payload: null });
+      const { kind, namespace } = stream;
+      pools.add(namespace.pool);
+      operations.push({ key: itemKey(namespace.pool, item), payload: null });
       if (kind === 'file') files.push(id);
-      else operations.push({ key: dataKey(box.pool, id), payload: null });
+      else operations.push({ key: dataKey(namespace.pool, id), payload: null });
       // Each visit replaces a status, which has nothing that a person wrote.
-      if (kind === 'records' || kind === 'key') withContent.add(box.pool);
+      if (kind === 'records' || kind === 'key') withContent.add(namespace.pool);
       this.#garbageBytes += ROW_BYTES + (kind === 'file' ? 0 : bytes);
     }
     const written = this.replica.commit(operations, blocks, files);

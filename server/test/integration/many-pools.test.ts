@@ -157,10 +157,10 @@ t.test('from level 3 on, a person has 500 pools', async (t) => {
         list: { moved: [], skipped: [], ...list },
         waitMs,
       });
-    const boxes = pools.map(([, id]) => [id, new Uint8Array()]);
+    const namespaces = pools.map(([, id]) => [id, new Uint8Array()]);
     t.match(await wait({}), { listed: 0 });
-    t.match(await wait({ boxes: [[foreign[1], new Uint8Array()], ...boxes] }), { listed: 0 });
-    t.same(await wait({ boxes }), { v: 1, changed: [], listed: 1 });
+    t.match(await wait({ boxes: [[foreign[1], new Uint8Array()], ...namespaces] }), { listed: 0 });
+    t.same(await wait({ boxes: namespaces }), { v: 1, changed: [], listed: 1 });
     const woken = wait({}, 25_000);
     await writer.ask('put', { items: [item(0, 1)] });
     t.same((await woken).changed, [499]);

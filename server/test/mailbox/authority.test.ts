@@ -16,8 +16,8 @@ t.test('[BOX-1] a ticket counts only until its expiry, and under the present key
   t.equal(await foreign.status('look'), 401, 'before the mailbox knows a key');
   t.same([await former.status('look'), await foreign.status('look')], [200, 401]);
   t.equal(await expired.status('look'), 401);
-  const boxes = [{ ticket: expired.ticket }];
-  t.same((await former.ask('wait', { boxes, waitMs: 20 })).changed, [0]);
+  const namespaces = [{ ticket: expired.ticket }];
+  t.same((await former.ask('wait', { boxes: namespaces, waitMs: 20 })).changed, [0]);
   node.changeKey();
   await until(async () => (await as(1).status('look')) === 200);
   t.equal(await former.status('look'), 401);
@@ -36,7 +36,7 @@ t.test('[BOX-2] only an owner drops the items of others, or turns the switch', a
 t.test("[BOX-2] the store itself refuses a member's switch", async (t) => {
   const store = await openStore({
     dataDir: t.testdir(),
-    quotas: { ...COUNTS_MAX, diskBytes: 1e9, boxBytes: 1e9, accountBytes: 1e9 },
+    quotas: { ...COUNTS_MAX, diskBytes: 1e9, namespaceBytes: 1e9, accountBytes: 1e9 },
     ...{ log: { info() {}, warn() {} }, nowMs: Date.now, ended() {}, changed() {} },
     ...{ discarded() {}, lost() {}, corrupted() {} },
   });

@@ -22,7 +22,7 @@ async function real(t: Test, quotas: Quotas = {}) {
   const backup = options.backup && { ...options.backup, ...quotas };
   const {
     quotaBytes: diskBytes = options.diskBytes,
-    poolBytes: boxBytes = options.boxBytes,
+    poolBytes: namespaceBytes = options.namespaceBytes,
     accountBytes = options.accountBytes,
   } = quotas;
   let [stop, port, aheadMs] = [first.stop, 0, 0];
@@ -31,7 +31,7 @@ async function real(t: Test, quotas: Quotas = {}) {
   const pass = async (ms: number) => {
     await stop();
     aheadMs += ms;
-    const sizes = { diskBytes, boxBytes, accountBytes, backup };
+    const sizes = { diskBytes, namespaceBytes, accountBytes, backup };
     ({ stop, port } = await startMailbox({ ...options, ...sizes, nowMs }));
   };
   await pass(0);
@@ -77,23 +77,23 @@ const listed = async (caller: Caller) =>
     .sort();
 
 t.test('the fake has the sizes of a mailbox without settings', async (t) => {
-  const { diskBytes, boxBytes, accountBytes, fileBytesMax, backup } = readMailboxSizes(
+  const { diskBytes, namespaceBytes, accountBytes, fileBytesMax, backup } = readMailboxSizes(
     {},
     { data: '.' },
   );
   const mailbox = new FakeMailbox(new VirtualTime());
-  t.same(mailbox.quotas, { quotaBytes: diskBytes, poolBytes: boxBytes, accountBytes });
+  t.same(mailbox.quotas, { quotaBytes: diskBytes, poolBytes: namespaceBytes, accountBytes });
   t.has(backup, mailbox.backup.quotas);
   t.equal(mailbox.fileBytesMax, fileBytesMax);
 });
 
 for (const [which, start] of Object.entries({ real, fake })) {
-  for (const [box, path, make, look] of [
+  for (const [namespace, path, make, look] of [
     ['mail', '', item, {}],
     ['backup', 'backup/', lasting, { kinds: ['records'] }],
   ] as const) {
     const use = (caller: Caller) => {
-      const asker = box === 'mail' ? caller : (deviceOf(caller) as unknown as Caller);
+      const asker = namespace === 'mail' ? caller : (deviceOf(caller) as unknown as Caller);
       return {
         status: (name: string, body: object) => caller.status(path + name, body),
         put: (...items: object[]) => caller.status(`${path}put`, { items }),
@@ -103,7 +103,7 @@ for (const [which, start] of Object.entries({ real, fake })) {
     };
 
     t.test(
-      `[BOX-2] ${which} ${box}: items are replaced, hidden, dropped and switched off`,
+      `[BOX-2] ${which} ${namespace}: items are replaced, hidden, dropped and switched off`,
       async (t) => {
         const { as } = await start(t);
         const [owner, ben, cy] = [use(as(1)), use(as(2)), use(as(3))];
@@ -126,7 +126,7 @@ for (const [which, start] of Object.entries({ real, fake })) {
         const after = await ben.look({ cursor });
         t.same(
           [after.whole, after.streams.map(({ ranges }) => ranges.length > 0)],
-          box === 'backup' ? [0, [false]] : [1, [true]],
+          namespace === 'backup' ? [0, [false]] : [1, [true]],
           'a backup names the stream that has gone, and a mailbox lists the others anew',
         );
         t.equal(await ben.status('switch', { on: 0, setting }), 403);
@@ -134,11 +134,11 @@ for (const [which, start] of Object.entries({ real, fake })) {
         t.has(await ben.look(), { switch: { on: 0 }, streams: { length: 0 } });
         t.equal(await ben.put(make(0, 1)), 409);
         await owner.status('switch', { on: 1, setting });
-        t.equal((await ben.look()).streams.length, box === 'mail' ? 0 : 1);
+        t.equal((await ben.look()).streams.length, namespace === 'mail' ? 0 : 1);
       },
     );
 
-    t.test(`[BOX-4] ${which} ${box}: requests and answers have limits`, async (t) => {
+    t.test(`[BOX-4] ${which} ${namespace}: requests and answers have limits`, async (t) => {
       const { as } = await start(t);
       const [ada, ben] = [use(as(1)), use(as(2))];
       const blocks = Math.ceil(1e9 / BLOCK_BYTES);
@@ -182,12 +182,12 @@ for (const [which, start] of Object.entries({ real, fake })) {
       const { as, pass } = await start(t);
       const lifeMs = 61 * DAY_MS;
       const { cursor } = await as(1).ask('look', {});
-      const boxes = [{ ticket: as(1, 101).ticket }, { ticket: as(1).ticket, cursor }];
-      t.same((await as(1).ask('wait', { boxes, waitMs: 1 })).changed, []);
+      const namespaces = [{ ticket: as(1, 101).ticket }, { ticket: as(1).ticket, cursor }];
+      t.same((await as(1).ask('wait', { boxes: namespaces, waitMs: 1 })).changed, []);
       await as(2).ask('put', {
         items: [item(0, 1, { lifeMs }), item(0, 1, { lifeMs, kind: 'key' })],
       });
-      t.same((await as(1).ask('wait', { boxes, waitMs: 1 })).changed, [1]);
+      t.same((await as(1).ask('wait', { boxes: namespaces, waitMs: 1 })).changed, [1]);
       await pass(31 * DAY_MS);
       t.same(await listed(as(1)), ['2 key 0,1']);
     },

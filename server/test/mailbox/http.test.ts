@@ -94,9 +94,9 @@ t.test('[BOX-2] a box that an owner switches off keeps only its switch', async (
 t.test('[BOX-2] a wait ends at a change, at its time, and at shutdown', async (t) => {
   const { as, waiting, metrics, clock, stop } = await watchedMailbox(t);
   const [here, there] = [as(2), as(2, { pool: id(101) })];
-  const boxes = [{ ticket: there.ticket }, { ticket: here.ticket }];
-  t.same((await here.ask('wait', { boxes, waitMs: 20 })).changed, []);
-  const woken = here.ask('wait', { boxes, waitMs: 25_000 });
+  const namespaces = [{ ticket: there.ticket }, { ticket: here.ticket }];
+  t.same((await here.ask('wait', { boxes: namespaces, waitMs: 20 })).changed, []);
+  const woken = here.ask('wait', { boxes: namespaces, waitMs: 25_000 });
   await waiting(1);
   await as(1).ask('put', { items: [item(0, 1, { lifeMs: 120_000 })] });
   t.same((await woken).changed, [1]);
@@ -105,14 +105,20 @@ t.test('[BOX-2] a wait ends at a change, at its time, and at shutdown', async (t
   await waiting(1);
   clock.aheadMs = 120_000;
   t.same((await untilExpiry).changed, [0], 'by expiry');
-  const expired = [boxes[0]!, as(2, { expiry: 1 })].map(({ ticket }) => ({ ticket }));
+  const expired = [namespaces[0]!, as(2, { expiry: 1 })].map(({ ticket }) => ({ ticket }));
   t.same((await here.ask('wait', { boxes: expired, waitMs: 25_000 })).changed, [1]);
   t.match(await metrics(), 'rockpool_mailbox_items_ended_total{reason="expired"} 1\n');
   t.match(await metrics(), 'rockpool_mailbox_requests_total{request="put",status="200"} 1\n');
 
-  const open = Array.from({ length: 500 }, () => here.ask('wait', { boxes, waitMs: 25_000 }));
+  const open = Array.from({ length: 500 }, () =>
+    here.ask('wait', { boxes: namespaces, waitMs: 25_000 }),
+  );
   await waiting(500);
-  t.equal(await here.status('wait', { boxes, waitMs: 25_000 }), 429, 'too many of one address');
+  t.equal(
+    await here.status('wait', { boxes: namespaces, waitMs: 25_000 }),
+    429,
+    'too many of one address',
+  );
   await stop();
   t.equal((await Promise.all(open)).flatMap(({ changed }) => changed).length, 0);
 });

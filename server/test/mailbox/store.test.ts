@@ -13,7 +13,7 @@ import { ERASE_EVERY_MS, type Store } from '../../src/mailbox/store.ts';
 import { DAY_MS, id, item, part } from './kit.ts';
 
 const KINDS = ['key', 'status', 'records', 'file'] as const;
-const ROOMY = { ...COUNTS_MAX, diskBytes: 1e9, boxBytes: 1e9, accountBytes: 1e9 };
+const ROOMY = { ...COUNTS_MAX, diskBytes: 1e9, namespaceBytes: 1e9, accountBytes: 1e9 };
 const setting = Uint8Array.of(9);
 
 const as = (user: number, pool = 100): Asker => ({
@@ -67,7 +67,7 @@ type Held = MailboxItem & { pool: number; account: Uint8Array; endMs: number };
 
 for (const seed of [1, 2, 3]) {
   t.test(`[BOX-2] random requests give what a list of items would (seed ${seed})`, async (t) => {
-    const box = await testStore(t);
+    const namespace = await testStore(t);
     let state = seed;
     const below = (end: number) => {
       state = (state * 48_271) % 2_147_483_647;
@@ -99,7 +99,7 @@ for (const seed of [1, 2, 3]) {
       const [user, pool, action] = [1 + below(3), 100 + below(2), below(40)];
       const asker = as(user, pool);
       const before = JSON.stringify(held.filter((it) => it.pool === 100));
-      box.woken.clear();
+      namespace.woken.clear();
       if (action < 24) {
         const items = Array.from({ length: 1 + below(3) }, (_, place) => {
           const range = anyRange();
@@ -111,13 +111,13 @@ for (const seed of [1, 2, 3]) {
             ...(range.name[0] && { reader: id(3) }),
           };
         });
-        const status = await box.store.put(asker, items).then(
+        const status = await namespace.store.put(asker, items).then(
           () => 200,
           ({ status }) => status,
         );
         expect('put', status, off.has(pool) ? 409 : 200);
         for (const put of off.has(pool) ? [] : items) {
-          const added = { ...put, pool, account: id(user), endMs: box.nowMs + put.lifeMs };
+          const added = { ...put, pool, account: id(user), endMs: namespace.nowMs + put.lifeMs };
           const isWithin = (it: Held) =>
             it.pool === pool &&
             nameOf(it) === nameOf(added) &&
@@ -127,30 +127,30 @@ for (const seed of [1, 2, 3]) {
         }
       } else if (action < 31) {
         const named = { account: id(user === 1 ? 1 + below(3) : user), ...anyRange() };
-        await box.store.drop(asker, [named, named]);
+        await namespace.store.drop(asker, [named, named]);
         const hit = sees(user, pool).filter(
           (it) => nameOf(it) === nameOf(named) && it.from < named.to && it.to > named.from,
         );
         held = held.filter((it) => !hit.includes(it));
       } else if (action < 36) {
-        box.nowMs += below(30);
-        await box.store.sweep();
-        held = held.filter(({ endMs }) => endMs > box.nowMs);
+        namespace.nowMs += below(30);
+        await namespace.store.sweep();
+        held = held.filter(({ endMs }) => endMs > namespace.nowMs);
       } else if (action < 39) {
         const on = off.delete(pool) || below(5) > 0 ? 1 : 0;
-        await box.store.switch(as(1, pool), { v: 1, on, setting });
+        await namespace.store.switch(as(1, pool), { v: 1, on, setting });
         if (!on) off.add(pool);
         held = held.filter((it) => !off.has(it.pool));
       } else {
-        await box.restart();
+        await namespace.restart();
         if (known.cursor)
-          expect('a former cursor', box.store.hasChanged(as(2), known.cursor), true);
+          expect('a former cursor', namespace.store.hasChanged(as(2), known.cursor), true);
       }
 
       const hasChanged = before !== JSON.stringify(held.filter((it) => it.pool === 100));
-      if (hasChanged) expect('the cursor', box.store.hasChanged(as(2), known.cursor), true);
-      const look = await box.store.look(as(2), known.cursor);
-      if (hasChanged) expect('woken', box.woken.has(100), true);
+      if (hasChanged) expect('the cursor', namespace.store.hasChanged(as(2), known.cursor), true);
+      const look = await namespace.store.look(as(2), known.cursor);
+      if (hasChanged) expect('woken', namespace.woken.has(100), true);
       known.cursor = look.cursor;
       if (look.whole) known.streams.clear();
       for (const stream of look.streams) known.streams.set(nameOf(stream), stream);
@@ -170,7 +170,7 @@ for (const seed of [1, 2, 3]) {
           .sort((a, b) => a.from - b.from || a.to - b.to)
           .map(({ from, to, data }) => [place, from, to, ...data]),
       );
-      const { items } = await box.store.read(asker, parts);
+      const { items } = await namespace.store.read(asker, parts);
       expect(
         'read',
         items.map(([place, from, to, data]) => [place, from, to, ...data]),
@@ -179,79 +179,82 @@ for (const seed of [1, 2, 3]) {
     }
     t.same(faults, []);
     t.ok(contents.size > 50, 'streams have changed often');
-    await box.restart();
-    t.equal(box.store.catalog.all.total.items, held.length);
-    t.equal(box.blocks().length, held.filter(({ kind }) => kind === 'file').length);
+    await namespace.restart();
+    t.equal(namespace.store.catalog.all.total.items, held.length);
+    t.equal(namespace.blocks().length, held.filter(({ kind }) => kind === 'file').length);
   });
 }
 
 t.test('[BOX-3] an item ends after its life, at most 30 days, or 61 for a key', async (t) => {
-  const box = await testStore(t);
+  const namespace = await testStore(t);
   const lifeMs = 100 * DAY_MS;
-  await box.store.put(as(1), [item(0, 1, { lifeMs }), item(0, 1, { lifeMs, kind: 'key' })]);
+  await namespace.store.put(as(1), [item(0, 1, { lifeMs }), item(0, 1, { lifeMs, kind: 'key' })]);
   const countAt = async (nowMs: number) => {
-    box.nowMs = nowMs;
-    return (await box.listed()).length;
+    namespace.nowMs = nowMs;
+    return (await namespace.listed()).length;
   };
   const counts = [];
   for (const days of [30, 61])
     counts.push(await countAt(days * DAY_MS - 1), await countAt(days * DAY_MS));
   t.same(counts, [2, 1, 1, 0]);
-  t.equal(box.store.catalog.boxes.size, 0, 'neither that nor a look leaves a box');
+  t.equal(namespace.store.catalog.namespaces.size, 0, 'neither that nor a look leaves a box');
 });
 
 t.test('[BOX-3] an account loses files first, keys last, and the oldest first', async (t) => {
-  const box = await testStore(t, { accountBytes: 50_000 });
+  const namespace = await testStore(t, { accountBytes: 50_000 });
   for (const put of [unit('key', 0), unit('records', 7), unit('records', 3), unit('file', 0)])
-    await box.store.put(as(1), [put]);
-  await box.restart();
-  await box.store.put(as(1, 101), units('status', 2));
-  t.same(await box.listed(), ['1 key 1: 0,1', '1 records 1: 3,4 7,8']);
-  t.same(box.blocks(), []);
-  await box.store.put(as(1, 101), [unit('status', 2)]);
-  t.same(await box.listed(), ['1 key 1: 0,1', '1 records 1: 3,4']);
-  await box.store.put(as(1, 101), units('status', 4, 2));
-  t.same([await box.listed(), await box.listed(101)], [['1 key 1: 0,1'], ['1 status 2: 0,4']]);
+    await namespace.store.put(as(1), [put]);
+  await namespace.restart();
+  await namespace.store.put(as(1, 101), units('status', 2));
+  t.same(await namespace.listed(), ['1 key 1: 0,1', '1 records 1: 3,4 7,8']);
+  t.same(namespace.blocks(), []);
+  await namespace.store.put(as(1, 101), [unit('status', 2)]);
+  t.same(await namespace.listed(), ['1 key 1: 0,1', '1 records 1: 3,4']);
+  await namespace.store.put(as(1, 101), units('status', 4, 2));
+  t.same(
+    [await namespace.listed(), await namespace.listed(101)],
+    [['1 key 1: 0,1'], ['1 status 2: 0,4']],
+  );
 });
 
 for (const [name, quotas, pool] of [
-  ['a box', { boxBytes: 100_000 }, 100],
+  ['a box', { namespaceBytes: 100_000 }, 100],
   ['the disk', { diskBytes: 100_000 }, 101],
-  ['the items of a box', { boxItems: 10 }, 100],
+  ['the items of a box', { namespaceItems: 10 }, 100],
   ['all items', { items: 10 }, 101],
 ] as const) {
   t.test(`[BOX-3] the quota for ${name} evicts from whoever is over their share`, async (t) => {
-    const box = await testStore(t, quotas);
+    const namespace = await testStore(t, quotas);
     const all = async () =>
-      [...new Set([...(await box.listed()), ...(await box.listed(pool))])].sort();
-    await box.store.put(as(1), units('file', 2));
-    await box.store.put(as(2), units('records', 8));
-    await box.store.put(as(3, pool), units('records', 2));
+      [...new Set([...(await namespace.listed()), ...(await namespace.listed(pool))])].sort();
+    await namespace.store.put(as(1), units('file', 2));
+    await namespace.store.put(as(2), units('records', 8));
+    await namespace.store.put(as(3, pool), units('records', 2));
     t.same(await all(), ['1 file 1: 0,2', '2 records 1: 2,8', '3 records 1: 0,2']);
-    await box.store.put(as(2), units('records', 6, 2));
+    await namespace.store.put(as(2), units('records', 6, 2));
     t.same(await all(), ['1 file 1: 0,2', '2 records 2: 0,6', '3 records 1: 0,2']);
     const before = await all();
-    await t.rejects(box.store.put(as(3, pool), [unit('file', 0)]), /is full/, 'no records');
-    await t.rejects(box.store.put(as(1), [unit('file', 2)]), /is full/, 'nor its own start');
-    await t.rejects(box.store.put(as(2), units('key', 7)), /is full/, 'nor small accounts');
-    t.same([await all(), box.blocks().length], [before, 2], 'a refused put evicts nothing');
-    await box.store.put(as(1), [unit('file', 0, 2)]);
+    await t.rejects(namespace.store.put(as(3, pool), [unit('file', 0)]), /is full/, 'no records');
+    await t.rejects(namespace.store.put(as(1), [unit('file', 2)]), /is full/, 'nor its own start');
+    await t.rejects(namespace.store.put(as(2), units('key', 7)), /is full/, 'nor small accounts');
+    t.same([await all(), namespace.blocks().length], [before, 2], 'a refused put evicts nothing');
+    await namespace.store.put(as(1), [unit('file', 0, 2)]);
     t.same((await all()).slice(0, 2), ['1 file 1: 1,2', '1 file 2: 0,1']);
   });
 }
 
 t.test('[BOX-3] streams are shared out too, and the largest look fits', async (t) => {
-  const box = await testStore(t, { boxStreams: 4 });
-  await box.store.put(as(1), units('records', 9));
-  for (const name of [1, 2, 3, 4, 5]) await box.store.put(as(2), units('records', 2, name));
-  await box.store.put(as(3), [unit('key', 0)]);
+  const namespace = await testStore(t, { namespaceStreams: 4 });
+  await namespace.store.put(as(1), units('records', 9));
+  for (const name of [1, 2, 3, 4, 5]) await namespace.store.put(as(2), units('records', 2, name));
+  await namespace.store.put(as(3), [unit('key', 0)]);
   const kept = ['1 records 1: 0,9', '2 records 4: 0,2', '2 records 5: 0,2', '3 key 1: 0,1'];
-  t.same(await box.listed(), kept);
+  t.same(await namespace.listed(), kept);
 
   const gaps = (start: number) =>
     Array.from({ length: 200 }, (_, n) => item(start + 2 * n, start + 2 * n + 1));
-  for (const start of [0, 400]) await box.store.put(as(1, 101), gaps(start));
-  const [{ ranges } = { ranges: [] }] = (await box.store.look(as(1, 101))).streams;
+  for (const start of [0, 400]) await namespace.store.put(as(1, 101), gaps(start));
+  const [{ ranges } = { ranges: [] }] = (await namespace.store.look(as(1, 101))).streams;
   t.same([ranges.length, ranges.at(-1)], [256, [798, 799]]);
 
   const large = Number.MAX_SAFE_INTEGER;
@@ -260,119 +263,128 @@ t.test('[BOX-3] streams are shared out too, and the largest look fits', async (t
   const stream =
     3 + encodeCbor({ account: id(1), kind: 'records', name, ranges: [], version: large }).length;
   const bytes =
-    COUNTS_MAX.boxStreams * stream + COUNTS_MAX.boxItems * encodeCbor([large, large]).length;
+    COUNTS_MAX.namespaceStreams * stream +
+    COUNTS_MAX.namespaceItems * encodeCbor([large, large]).length;
   t.ok(bytes + 2048 < MAILBOX_ANSWER_BYTES_MAX, `${bytes} bytes, and the switch`);
 });
 
 t.test(
   'files without a row and rows without a file are dropped, and a damaged database is rebuilt',
   async (t) => {
-    const box = await testStore(t);
-    const path = (name = '') => join(box.dataDir, 'blocks', name);
-    await box.store.put(as(1), [...units('file', 3), item(0, 1)]);
-    const [missing, cut] = box.blocks();
-    await box.restart(() => {
+    const namespace = await testStore(t);
+    const path = (name = '') => join(namespace.dataDir, 'blocks', name);
+    await namespace.store.put(as(1), [...units('file', 3), item(0, 1)]);
+    const [missing, cut] = namespace.blocks();
+    await namespace.restart(() => {
       rmSync(path(missing));
       for (const name of [cut, '17.block', 'notes.txt']) writeFileSync(path(name), 'x');
     });
-    t.equal(box.store.catalog.all.total.items, 3);
-    const { items, more } = await box.store.read(as(1), [part(1, { kind: 'file' })]);
+    t.equal(namespace.store.catalog.all.total.items, 3);
+    const { items, more } = await namespace.store.read(as(1), [part(1, { kind: 'file' })]);
     t.same(
-      [items.length, more, box.store.catalog.all.total.items, box.blocks().length],
+      [items.length, more, namespace.store.catalog.all.total.items, namespace.blocks().length],
       [1, 0, 2, 2],
     );
-    const before = [await box.listed(), box.blocks()];
-    await box.restart(() => writeFileSync(join(box.dataDir, 'mailbox.leveldb', 'CURRENT'), 'x'));
-    t.same([await box.listed(), box.blocks()], before);
+    const before = [await namespace.listed(), namespace.blocks()];
+    await namespace.restart(() =>
+      writeFileSync(join(namespace.dataDir, 'mailbox.leveldb', 'CURRENT'), 'x'),
+    );
+    t.same([await namespace.listed(), namespace.blocks()], before);
   },
 );
 
 t.test('the space of deleted items is freed without further requests', async (t) => {
-  const box = await testStore(t);
+  const namespace = await testStore(t);
   const data = new Uint8Array(300_000);
   for (let from = 0; from < 220; from += 1)
-    await box.store.put(as(1), [item(from, from + 1, { data })]);
-  const dir = join(box.dataDir, 'mailbox.leveldb');
+    await namespace.store.put(as(1), [item(from, from + 1, { data })]);
+  const dir = join(namespace.dataDir, 'mailbox.leveldb');
   const onDisk = () =>
     readdirSync(dir).reduce(
       (sum, name) => sum + (statSync(join(dir, name), { throwIfNoEntry: false })?.size ?? 0),
       0,
     );
   t.ok(onDisk() > 66e6);
-  await box.store.drop(as(1), [part(1)]);
-  await box.store.sweep();
+  await namespace.store.drop(as(1), [part(1)]);
+  await namespace.store.sweep();
   t.ok(onDisk() < 1e6, `${onDisk()} bytes`);
 });
 
 t.test('[BOX-3] an item that has ended leaves the files within a minute', async (t) => {
-  const box = await testStore(t);
-  const dir = join(box.dataDir, 'mailbox.leveldb');
+  const namespace = await testStore(t);
+  const dir = join(namespace.dataDir, 'mailbox.leveldb');
   const words = ['dropped', 'replaced', 'expired', 'restarted', 'kept'].map(
     (it) => `the ${it} one`,
   );
   const put = (pool: number, at: number, lifeMs = DAY_MS) =>
-    box.store.put(as(1, pool), [item(0, 1, { data: Buffer.from(words[at] ?? ''), lifeMs })]);
+    namespace.store.put(as(1, pool), [item(0, 1, { data: Buffer.from(words[at] ?? ''), lifeMs })]);
   const onDiskLater = async () => {
-    box.nowMs += ERASE_EVERY_MS;
-    await box.store.sweep();
-    await box.store.close();
+    namespace.nowMs += ERASE_EVERY_MS;
+    await namespace.store.sweep();
+    await namespace.store.close();
     const files = readdirSync(dir).map((name) => readFileSync(join(dir, name)));
-    await box.restart();
+    await namespace.restart();
     return words.filter((word) => files.some((file) => file.includes(word)));
   };
   // This ends the erasing of everything, with which a store begins.
-  box.nowMs += ERASE_EVERY_MS;
-  await box.store.sweep();
+  namespace.nowMs += ERASE_EVERY_MS;
+  await namespace.store.sweep();
   await Promise.all([put(101, 0), put(100, 1), put(102, 2, 1000), put(103, 3)]);
-  await box.store.drop(as(1, 101), [part(1)]);
+  await namespace.store.drop(as(1, 101), [part(1)]);
   await put(100, 4);
   t.same(await onDiskLater(), words.slice(3));
-  await box.store.drop(as(1, 103), [part(1)]);
-  await box.restart();
+  await namespace.store.drop(as(1, 103), [part(1)]);
+  await namespace.restart();
   t.same(await onDiskLater(), words.slice(4));
 });
 
 t.test('[BOX-2] a switch to off also stops a file that is being written', async (t) => {
-  const box = await testStore(t);
-  const refused = t.rejects(box.store.put(as(2), units('file', 3)), /switched the mailbox off/);
-  await box.store.switch(as(1), { v: 1, on: 0, setting });
+  const namespace = await testStore(t);
+  const refused = t.rejects(
+    namespace.store.put(as(2), units('file', 3)),
+    /switched the mailbox off/,
+  );
+  await namespace.store.switch(as(1), { v: 1, on: 0, setting });
   await refused;
-  t.same([await box.listed(), box.blocks()], [[], []]);
+  t.same([await namespace.listed(), namespace.blocks()], [[], []]);
 });
 
 t.test('[STBY-9] drops are bounded and expire, and no dropped item is adopted', async (t) => {
-  const box = await testStore(t);
+  const namespace = await testStore(t);
   const rows = async (table: 'g' | 'i') => {
     const { from, to } = rowRange(table);
-    return (await box.store.replica.page(from, to)).keys;
+    return (await namespace.store.replica.page(from, to)).keys;
   };
-  await box.store.put(as(1), [item(1000, 1001), item(0, 1, { kind: 'key', lifeMs: 61 * DAY_MS })]);
-  const offered = await box.store.replica.rowsOf(await rows('i'));
-  const wanted = async () => (await box.store.adopt(offered, () => false)).wanted.length;
-  await box.store.replica.prune(await rows('i'));
-  await box.restart();
-  box.nowMs += 1000;
+  await namespace.store.put(as(1), [
+    item(1000, 1001),
+    item(0, 1, { kind: 'key', lifeMs: 61 * DAY_MS }),
+  ]);
+  const offered = await namespace.store.replica.rowsOf(await rows('i'));
+  const wanted = async () => (await namespace.store.adopt(offered, () => false)).wanted.length;
+  await namespace.store.replica.prune(await rows('i'));
+  await namespace.restart();
+  namespace.nowMs += 1000;
   t.equal(await wanted(), 2);
-  await box.store.drop(as(1), [part(1, { kind: 'key' })]);
+  await namespace.store.drop(as(1), [part(1, { kind: 'key' })]);
   t.equal(await wanted(), 1);
   for (let from = 0; from < 300; from += 1)
-    await box.store.drop(as(1), [part(1, { from, to: from + 1 })]);
-  await box.restart();
+    await namespace.store.drop(as(1), [part(1, { from, to: from + 1 })]);
+  await namespace.restart();
   t.same([(await rows('g')).length, await wanted()], [258, 0], 'too many drops stop the handover');
-  t.equal((await box.store.adopt(offered, () => true)).wanted.length, 1, 'but no repair');
-  box.nowMs += 61 * DAY_MS;
-  await box.store.sweep();
+  t.equal((await namespace.store.adopt(offered, () => true)).wanted.length, 1, 'but no repair');
+  namespace.nowMs += 61 * DAY_MS;
+  await namespace.store.sweep();
   t.same([await rows('g'), await wanted()], [[], 0]);
 });
 
 t.test('[STBY-8] no drop ends what a mailbox of 0.5.0 has stored after it', async (t) => {
-  const box = await testStore(t);
-  await box.store.drop(as(1), [part(1)]);
+  const namespace = await testStore(t);
+  await namespace.store.drop(as(1), [part(1)]);
   const row = { ...rowOf(as(1), item(0, 1), 7, 0), order: 1, isUnordered: true };
-  await box.store.replica.commit([
+  await namespace.store.replica.commit([
     { key: itemKey(row.pool, row), payload: encodeItem(row) },
     { key: dataKey(row.pool, row.id), payload: row.data },
   ]);
-  await box.restart();
-  t.equal((await box.store.read(as(1), [part(1)])).items.length, 1);
+  await namespace.restart();
+  t.equal((await namespace.store.read(as(1), [part(1)])).items.length, 1);
 });

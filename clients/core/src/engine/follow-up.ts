@@ -7,7 +7,7 @@ import type { Scope } from '../base/scope.ts';
 import { SerialQueue } from '../base/serial-queue.ts';
 import { changePool, type PoolChange } from '../identity/submit-chain-entry.ts';
 import { isTemporaryDevice } from '../identity/temporary-device.ts';
-import { catchUp, mayLackRecords } from '../mailbox/pool-boxes.ts';
+import { catchUp, mayLackRecords } from '../mailbox/pool-namespaces.ts';
 import { isPassing } from '../net/session/next-try.ts';
 import type { PoolDevice } from '../pool/members/members.ts';
 import type { PoolInstance } from '../pool/pool-instance.ts';

@@ -10,8 +10,8 @@ import type { Account } from '../identity/account.ts';
 import { newestState } from '../identity/chains/stored-chain.ts';
 import { PersonKeys } from '../identity/person/person-keys.ts';
 import { SharedValues } from '../identity/values/shared-values.ts';
-import { SleepingBoxes } from '../mailbox/mail/sleeping-boxes.ts';
-import { addBoxes } from '../mailbox/pool-boxes.ts';
+import { SleepingNamespaces } from '../mailbox/mail/sleeping-namespaces.ts';
+import { addNamespaces } from '../mailbox/pool-namespaces.ts';
 import { MailboxService } from '../mailbox/service.ts';
 import { PoolInstance } from '../pool/pool-instance.ts';
 import { ORDER_SECTION, orderKey } from '../pool/pool-values.ts';
@@ -74,7 +74,7 @@ export class SignedIn implements SignIn {
   });
   readonly scope: OwnScope;
   readonly mailbox: MailboxService;
-  readonly sleepingBoxes: SleepingBoxes;
+  readonly sleepingNamespaces: SleepingNamespaces;
   readonly connected: ConnectedPools;
   readonly sleep: Sleep;
   readonly followUp: RemovalFollowUp;
@@ -91,7 +91,7 @@ export class SignedIn implements SignIn {
     this.account = account;
     this.scope = new OwnScope(platform);
     this.mailbox = new MailboxService(engine, this.scope);
-    this.sleepingBoxes = new SleepingBoxes(this.mailbox);
+    this.sleepingNamespaces = new SleepingNamespaces(this.mailbox);
     this.values = new SharedValues({
       store: platform.store,
       writer,
@@ -152,7 +152,7 @@ export class SignedIn implements SignIn {
     openPools.delete(pool.id);
     engine.pools.set(pool.id, pool);
     for (const plugin of engine.features.plugins()) plugin.onAsleep?.(pool);
-    this.sleepingBoxes.add(pool);
+    this.sleepingNamespaces.add(pool);
     engine.changed();
     if (closed === undefined) return;
     this.#closing.set(pool.id, closed);
@@ -236,7 +236,7 @@ export class SignedIn implements SignIn {
     const account = engine.account();
     if (account === undefined || this.scope.isClosed) throw new Error('this device is signed out');
     const openPool = new PoolInstance(engine, ref, account, this, this.#suspensions);
-    addBoxes(openPool, this, engine.pools.get(openPool.id)?.summary?.memos);
+    addNamespaces(openPool, this, engine.pools.get(openPool.id)?.summary?.memos);
     engine.features.addPluginsTo(openPool);
     await openPool.load().catch(async (cause: unknown) => {
       // Closing the room itself would save what it has not read.

@@ -1,9 +1,9 @@
 // Makes the parts that a pool's mailbox and its backup both have.
 
 import type { OpenPool } from '../pool/open-pool.ts';
-import type { Box } from './box.ts';
 import { RecordFetcher } from './fetch-records.ts';
 import { Keys } from './keys.ts';
+import type { Namespace } from './namespace.ts';
 import { Removals } from './removals.ts';
 import type { MailboxService } from './service.ts';
 import { StreamIndex } from './stream-index.ts';
@@ -14,20 +14,20 @@ export interface ComponentEvents {
   onSwitched(): void;
 }
 
-export function componentsOfBox(
+export function componentsOfNamespace(
   service: MailboxService,
   openPool: OpenPool,
-  box: Box,
+  namespace: Namespace,
   events: ComponentEvents,
 ) {
   const isFollowed = () => service.engine.connectedPool(openPool.ref) !== undefined;
-  const keys = new Keys({ openPool, box, isFollowed, maySeal: events.maySeal });
-  const index = new StreamIndex(box, keys);
-  const recordFetcher = new RecordFetcher(openPool, box, index);
+  const keys = new Keys({ openPool, namespace, isFollowed, maySeal: events.maySeal });
+  const index = new StreamIndex(namespace, keys);
+  const recordFetcher = new RecordFetcher(openPool, namespace, index);
   return {
-    ...{ service, openPool, box, keys, index, recordFetcher },
-    counts: service.countsOf(`${openPool.id}/${box.isBackup}`),
-    switch: new Switch(openPool, box, events.onSwitched),
-    removals: new Removals(openPool, box, index, recordFetcher),
+    ...{ service, openPool, namespace, keys, index, recordFetcher },
+    counts: service.countsOf(`${openPool.id}/${namespace.isBackup}`),
+    switch: new Switch(openPool, namespace, events.onSwitched),
+    removals: new Removals(openPool, namespace, index, recordFetcher),
   };
 }

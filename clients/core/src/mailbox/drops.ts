@@ -17,9 +17,9 @@ import type { OpenPool } from '../pool/open-pool.ts';
 import { deviceOf, type StoredRecord } from '../records/logs/device-log.ts';
 import { entryId } from '../records/logs/entry-id.ts';
 import { secondBodyOf } from '../records/logs/second-body.ts';
-import { allItemsOf, type Slice } from './box.ts';
 import { decoded } from './forms.ts';
 import { DUE_DROPS_MAX } from './limits.ts';
+import { allItemsOf, type Slice } from './namespace.ts';
 import type { UploadDeps } from './upload-records.ts';
 
 /** `isOwn`: this device has written the record that makes it due. `of` is the id of a retracted record. */
@@ -101,7 +101,7 @@ export class Drops extends DueDrops {
 
   /** Resolves with whether it has dropped something. */
   async carryOut(): Promise<boolean> {
-    const { box, needs, index } = this.#deps;
+    const { namespace, needs, index } = this.#deps;
     const { due } = this;
     if (due.length === 0) return false;
     const slices: Slice[] = [];
@@ -116,15 +116,16 @@ export class Drops extends DueDrops {
       const streams = index.ofLog(logKey).filter(({ stream }) => dropped.has(stream.id));
       for (const { stream } of streams) needs.refill(logKey, stream.ranges[0]?.[0] ?? 0);
     }
-    if (slices.length > 0) await box.drop(slices);
+    if (slices.length > 0) await namespace.drop(slices);
     this.onDone(due);
     return slices.length > 0;
   }
 
   async #slicesFor({ what, of }: Due): Promise<readonly Slice[]> {
-    const { box, index, needs } = this.#deps;
+    const { namespace, index, needs } = this.#deps;
     if (of !== undefined) return this.#slicesWith(of);
-    if (what === 'all') return [...box.ofKind('records'), ...box.ofKind('file')].map(allItemsOf);
+    if (what === 'all')
+      return [...namespace.ofKind('records'), ...namespace.ofKind('file')].map(allItemsOf);
     // The box would go on listing the moved records in places where the others hold different ones.
     const earlier = index
       .logKeys()

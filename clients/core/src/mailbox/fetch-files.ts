@@ -5,9 +5,9 @@ import { BLOCK_BYTES, type Bytes, leafInput } from '@rockpool/protocol';
 import { mergeRanges, type Range } from '@rockpool/protocol/mailbox';
 import { sampleBlocks } from '../blocks/files/sample-blocks.ts';
 import type { OpenPool } from '../pool/open-pool.ts';
-import type { Box, Slice, SliceAnswer } from './box.ts';
 import { type BackupRoute, covers, pointerOf } from './file-routes.ts';
 import { READ_BLOCKS_MAX } from './limits.ts';
+import type { Namespace, Slice, SliceAnswer } from './namespace.ts';
 import {
   cipherFor,
   comesFromBackup,
@@ -30,7 +30,7 @@ export class FileFetcher {
   /** Whether this device waited for any file when `tags` was last called. */
   isWaiting = false;
   readonly #openPool: OpenPool;
-  readonly #box: Box;
+  readonly #namespace: Namespace;
   readonly #index: StreamIndex;
   readonly #offers: Offers;
   readonly #pace: Pace;
@@ -46,9 +46,9 @@ export class FileFetcher {
   /** The streams in which `hasNewPointer` has last seen one, each with its version. */
   #pointers = new Set<string>();
 
-  constructor(openPool: OpenPool, box: Box, index: StreamIndex, offers: Offers) {
+  constructor(openPool: OpenPool, namespace: Namespace, index: StreamIndex, offers: Offers) {
     this.#openPool = openPool;
-    this.#box = box;
+    this.#namespace = namespace;
     this.#index = index;
     this.#offers = offers;
     this.#pace = new Pace(openPool.deps.platform.clock, READ_BLOCKS_MAX);
@@ -121,7 +121,8 @@ export class FileFetcher {
 
   /** Resolves with whether it has asked for anything. */
   async fetch(): Promise<boolean> {
-    for (const id of this.#failed.keys()) if (!this.#box.streams.has(id)) this.#failed.delete(id);
+    for (const id of this.#failed.keys())
+      if (!this.#namespace.streams.has(id)) this.#failed.delete(id);
     const results = await Promise.allSettled(
       Array.from({ length: REQUESTS_AT_ONCE }, () => this.#fetchAll()),
     );
@@ -142,7 +143,7 @@ export class FileFetcher {
           'down',
           blocks.length * BLOCK_BYTES,
         );
-        const answers = await this.#pace.time(() => this.#box.read(slices));
+        const answers = await this.#pace.time(() => this.#namespace.read(slices));
         await Promise.all(answers.map((answer) => this.#store(answer)));
       } finally {
         for (const block of blocks) this.#coming.delete(block);
@@ -186,7 +187,7 @@ export class FileFetcher {
 
   #missingBlocks(offer: OfferedFile): Iterable<number> {
     const { entry, file } = offer;
-    const onlyForReads = this.#box.isBackup && !comesFromBackup(this.#openPool, offer);
+    const onlyForReads = this.#namespace.isBackup && !comesFromBackup(this.#openPool, offer);
     if (!file.complete)
       return this.#openPool.deps.swarm.exchange.unservedBlocks(file.id, onlyForReads);
     return onlyForReads ? [] : this.#missingOfSample(entry.id, file);

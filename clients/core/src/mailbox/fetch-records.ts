@@ -11,10 +11,17 @@ import {
 import { mergeRanges, type Range, rangesWithout } from '@rockpool/protocol/mailbox';
 import type { OpenPool } from '../pool/open-pool.ts';
 import { deviceOf, logKeyOf, type StoredRecord } from '../records/logs/device-log.ts';
-import { type Box, endOf, type Item, type Slice, type SliceAnswer, type Stream } from './box.ts';
 import { decoded, recordsSchema } from './forms.ts';
 import { FreshChains } from './fresh-chains.ts';
 import { RECORDS_STORED_AT_ONCE, STATUS_FAULTS_MAX } from './limits.ts';
+import {
+  endOf,
+  type Item,
+  type Namespace,
+  type Slice,
+  type SliceAnswer,
+  type Stream,
+} from './namespace.ts';
 import type { Source, StreamIndex } from './stream-index.ts';
 import { NotNow } from './task.ts';
 
@@ -33,7 +40,7 @@ export class RecordFetcher {
   /** The held records that contradict what the box had, by log. Their authors must see them. */
   readonly contradicting = new Map<string, StoredRecord>();
   readonly #openPool: OpenPool;
-  readonly #box: Box;
+  readonly #namespace: Namespace;
   readonly #index: StreamIndex;
   /** By stream. */
   readonly #asked = new Map<string, Asked>();
@@ -44,9 +51,9 @@ export class RecordFetcher {
   /** The first request of the next `fetch`. */
   #ahead: Promise<readonly SliceAnswer<LogSlice>[]> | undefined;
 
-  constructor(openPool: OpenPool, box: Box, index: StreamIndex) {
+  constructor(openPool: OpenPool, namespace: Namespace, index: StreamIndex) {
     this.#openPool = openPool;
-    this.#box = box;
+    this.#namespace = namespace;
     this.#index = index;
   }
 
@@ -70,7 +77,7 @@ export class RecordFetcher {
       .filter(({ stream }) => !this.#compared.has(stream.id) && !wasCompared(stream))
       .map((it): LogSlice => ({ ...it, range: [endOf(it.stream) - 1, endOf(it.stream)] }));
     while (slices.length > 0) {
-      const answers = await this.#box.read(slices);
+      const answers = await this.#namespace.read(slices);
       for (const answer of answers) await this.#compare(answer);
       slices = slices.slice(answers.length);
     }
@@ -84,7 +91,7 @@ export class RecordFetcher {
       const [stored] = await this.#openPool.logs.reader.readAt([[logKey, signed.value.header.seq]]);
       // All of the stream is read, so that the logs are parted at the first record that differs.
       if (stored === undefined || !equalBytes(stored.id, recordHash(signed.value.headerBytes))) {
-        for await (const [, items] of this.#box.readAll([stream])) {
+        for await (const [, items] of this.#namespace.readAll([stream])) {
           await this.#receive(answer.slice, (await this.#open({ ...answer, items })).records);
         }
       }
@@ -100,7 +107,7 @@ export class RecordFetcher {
   /** Resolves with false if some records must be tried again once the chains have grown. */
   async fetch(): Promise<boolean> {
     for (const id of this.#asked.keys()) {
-      if (this.#unverified.has(id) || !this.#box.streams.has(id)) this.#asked.delete(id);
+      if (this.#unverified.has(id) || !this.#namespace.streams.has(id)) this.#asked.delete(id);
     }
     this.#unverified.clear();
     const ahead = this.#ahead;
@@ -125,7 +132,7 @@ export class RecordFetcher {
   /** Whether the last `fetch` has left records unverified, and no node gives their chains for now. Junk alone never makes it true. */
   async lacksChains(): Promise<boolean> {
     const { members, ref } = this.#openPool;
-    const streams = [...this.#unverified].flatMap((id) => this.#box.streams.get(id) ?? []);
+    const streams = [...this.#unverified].flatMap((id) => this.#namespace.streams.get(id) ?? []);
     const users = streams.flatMap((it) => members.all().get(toHex(it.account)) ?? []);
     try {
       if (streams.length > 0)
@@ -141,7 +148,7 @@ export class RecordFetcher {
   #readNext(): Promise<readonly SliceAnswer<LogSlice>[]> | undefined {
     const slices = this.#nextSlices();
     if (slices.length === 0) return undefined;
-    return Promise.all([this.#box.read(slices), this.#readAuthors(slices)]).then(
+    return Promise.all([this.#namespace.read(slices), this.#readAuthors(slices)]).then(
       ([answers]) => answers,
     );
   }
@@ -175,7 +182,7 @@ export class RecordFetcher {
 
   /** The records that one request for this part brings, by seq. They are neither verified nor stored. */
   async read(slice: LogSlice): Promise<ReadonlyMap<number, WireRecord | undefined>> {
-    const [answer] = await this.#box.read([slice]);
+    const [answer] = await this.#namespace.read([slice]);
     const { records = [], ranges = [] } = answer ? await this.#open(answer) : {};
     const seqs = ranges.flatMap(([from, to]) =>
       Array.from({ length: to - from }, (_, at) => from + at),

@@ -17,7 +17,6 @@ import { masked } from '../identity/person/opener.ts';
 import { type PersonKeys, pointId } from '../identity/person/person-keys.ts';
 import { loadRetiredKeys } from '../identity/retired-keys.ts';
 import type { OpenPool } from '../pool/open-pool.ts';
-import type { Box, Stream } from './box.ts';
 import { Cipher } from './cipher.ts';
 import {
   decoded,
@@ -28,6 +27,7 @@ import {
 } from './forms.ts';
 import { FreshChains, type PoolForChains } from './fresh-chains.ts';
 import { BACKUP_KEYS_PER_ACCOUNT_MAX, GRANTS_TRIED_MAX, KEYS_PER_ACCOUNT_MAX } from './limits.ts';
+import type { Namespace, Stream } from './namespace.ts';
 
 export interface Key {
   readonly id: Bytes;
@@ -67,11 +67,11 @@ export class KeyReader {
     { version: number; key: string; devices: Set<string> }
   >();
   protected readonly chains: FreshChains;
-  readonly #deps: { readonly openPool: PoolForKeys; readonly box: Box };
+  readonly #deps: { readonly openPool: PoolForKeys; readonly namespace: Namespace };
   /** The person's keys for which the grants have been read. */
   #pairs: PersonKeys['pairs'] | undefined;
 
-  constructor(deps: { readonly openPool: PoolForKeys; readonly box: Box }) {
+  constructor(deps: { readonly openPool: PoolForKeys; readonly namespace: Namespace }) {
     this.#deps = deps;
     this.chains = new FreshChains(deps.openPool);
   }
@@ -84,7 +84,7 @@ export class KeyReader {
 
   /** Reads the grants that are new in the box. Resolves with whether there were any. */
   async read(): Promise<boolean> {
-    const { box, openPool } = this.#deps;
+    const { namespace, openPool } = this.#deps;
     await openPool.personKeys.fetched;
     const { pairs } = openPool.personKeys;
     const isTriedAgain = ({ name }: Stream) => {
@@ -92,10 +92,10 @@ export class KeyReader {
       const isHidden = key?.sig && this.isHidden(key.statement);
       return pairs !== this.#pairs && this.of(name) === undefined && !isHidden;
     };
-    const changed = box
+    const changed = namespace
       .ofKind('key')
       .filter((it) => this.grants.get(it.id)?.version !== it.version || isTriedAgain(it));
-    const gone = [...this.grants.keys()].filter((id) => !box.streams.has(id));
+    const gone = [...this.grants.keys()].filter((id) => !namespace.streams.has(id));
     for (const id of gone) this.grants.delete(id);
     const retired = changed.length > 0 && (await loadRetiredKeys(openPool.deps.platform.store));
     const ofPerson = [...pairs.values()].map((keys) => ({ device: pointId(keys.pub), keys }));
@@ -106,7 +106,7 @@ export class KeyReader {
       ]),
     );
     const found = new Map<Stream, Set<string>>();
-    for await (const [stream, items] of box.readAll(changed)) {
+    for await (const [stream, items] of namespace.readAll(changed)) {
       const devices = items.flatMap(({ data }) => this.#addGrants(stream, data, holders));
       found.set(stream, new Set([...(found.get(stream) ?? []), ...devices]));
     }
@@ -165,7 +165,7 @@ export class KeyReader {
     const mayMake =
       equalBytes(pool, ref[1]) &&
       // A key of the mailbox would last for ever in the backup, and open old mail for each newcomer.
-      (key.statement.backup === 1) === this.#deps.box.isBackup &&
+      (key.statement.backup === 1) === this.#deps.namespace.isBackup &&
       equalBytes(maker.user[1], user[1]) &&
       maker.entry.capability === 'full';
     const message = signInput('mailboxkey', key.encoded);
@@ -213,7 +213,7 @@ export class KeyReader {
   /** The signed keys whose items may still exist, the newest first. */
   protected valid(): readonly Key[] {
     const nowMs = this.#deps.openPool.deps.session.nowMs();
-    const { isBackup } = this.#deps.box;
+    const { isBackup } = this.#deps.namespace;
     const isAlive = ({ ms }: KeyStatement) =>
       ms < nowMs + CLOCK_SKEW_MAX_MS && (isBackup || nowMs < ms + MAILBOX_KEY_LIFE_MAX_MS);
     const keys = [...this.byId.values()].filter((it) => it.sig && isAlive(it.statement));

@@ -19,7 +19,6 @@ import { type PersonKey, pointId, stillCounts } from '../identity/person/person-
 import { loadRetiredKeys } from '../identity/retired-keys.ts';
 import type { PoolDevice } from '../pool/members/members.ts';
 import type { OpenPool } from '../pool/open-pool.ts';
-import { type Box, endOf, UNLISTED } from './box.ts';
 import { Cipher } from './cipher.ts';
 import {
   decoded,
@@ -41,13 +40,14 @@ import {
 } from './key-reader.ts';
 import { isForPeople, KeyRules } from './key-rules.ts';
 import { GRANTING_ACCOUNTS, GRANTS_PER_ITEM_MAX, KEY_SEALS_MS } from './limits.ts';
+import { endOf, type Namespace, UNLISTED } from './namespace.ts';
 import { NotNow } from './task.ts';
 
 type Recipient = Pick<PoolDevice, 'device' | 'ecdh'> & { readonly person?: PersonKey };
 
 export interface KeysDeps {
   readonly openPool: OpenPool;
-  readonly box: Box;
+  readonly namespace: Namespace;
   /** Whether this device is online, and has read the box and the chains since it connected. */
   maySeal(): boolean;
   /** Whether a node tells this device of the pool's new links. A phone is online in only some of its pools. */
@@ -95,10 +95,10 @@ export class Keys extends KeyReader {
 
   /** A device's (hex) status says that it lacks these keys. It stays while that device is away, and is answered only once. */
   onLacking(device: string, ids: readonly Bytes[], wasSeen = false): void {
-    const { box, openPool } = this.#deps;
+    const { namespace, openPool } = this.#deps;
     const short = device.slice(0, 2 * SHORT_ID_BYTES);
     const isAnswered = (id: Bytes) => {
-      const own = box.own('key', concatBytes(id, openPool.self.device));
+      const own = namespace.own('key', concatBytes(id, openPool.self.device));
       return wasSeen && own && this.grants.get(own.id)?.devices.has(short);
     };
     for (const id of ids.filter((it) => !isAnswered(it)).map(toHex)) {
@@ -143,7 +143,7 @@ export class Keys extends KeyReader {
   /** Takes back those that the box still lists. To be called before `read` has seen them. */
   async restore(sealed: Bytes | undefined): Promise<void> {
     if (!sealed?.length) return;
-    const { box, openPool } = this.#deps;
+    const { namespace, openPool } = this.#deps;
     const { keys, store } = openPool.deps.platform;
     const open = async (holder?: { keys: string }) =>
       holder && keys.open(holder.keys, sealed, STORED_INFO);
@@ -151,7 +151,7 @@ export class Keys extends KeyReader {
     const all = bytes && decodeCbor(bytes, storedKeysSchema, bytes.length);
     for (const { statement: encoded, sig, links, secret, streams } of all?.ok ? all.value : []) {
       const [id, statement] = [idOf(encoded), decoded(encoded, statementSchema)];
-      const listed = streams.filter(([stream]) => box.streams.has(stream));
+      const listed = streams.filter(([stream]) => namespace.streams.has(stream));
       if (statement === undefined || listed.length === 0) continue;
       this.byId.set(toHex(id), {
         ...{ id, statement, encoded, sig, untried: new Map(), links: new Set(links.map(toHex)) },
@@ -197,10 +197,10 @@ export class Keys extends KeyReader {
 
   /** The keys with which records or files in the box are sealed. */
   #inUse(): readonly Key[] {
-    const { box } = this.#deps;
+    const { namespace } = this.#deps;
     // The files of a backup are listed apart, and only when they are needed.
-    if (box.isBackup) return this.valid();
-    const sealed = [...box.ofKind('records'), ...box.ofKind('file')];
+    if (namespace.isBackup) return this.valid();
+    const sealed = [...namespace.ofKind('records'), ...namespace.ofKind('file')];
     const used = new Set(sealed.map(({ name }) => shortHex(name)));
     return this.valid().filter(({ id }) => used.has(toHex(id)));
   }
@@ -209,7 +209,7 @@ export class Keys extends KeyReader {
   async grantAll(): Promise<void> {
     for (const key of this.#inUse().filter(isOpen)) {
       await this.#queue.run(async () => {
-        if (this.#deps.box.isBackup && (await this.#link(key))) return;
+        if (this.#deps.namespace.isBackup && (await this.#link(key))) return;
         await this.#grant(key, this.#isLookUpDue.get(key));
       });
     }
@@ -254,7 +254,7 @@ export class Keys extends KeyReader {
 
   /** All devices come to use the same one: the oldest, or in a backup the newest, to which the others are linked. */
   #find(before: number): OpenKey | undefined {
-    const { isBackup } = this.#deps.box;
+    const { isBackup } = this.#deps.namespace;
     const nowMs = this.#deps.openPool.deps.session.nowMs();
     const fits = ({ statement }: Key) =>
       (isBackup || nowMs < statement.ms + KEY_SEALS_MS) &&
@@ -285,7 +285,7 @@ export class Keys extends KeyReader {
       ms: Math.floor(deps.session.nowMs()),
       before: Math.min(before, head[0] + 1),
       endings: this.rules.endings,
-      ...(this.#deps.box.isBackup && { backup: 1 }),
+      ...(this.#deps.namespace.isBackup && { backup: 1 }),
     };
     const encoded = encodeCbor(statement);
     const sig = await deps.sign(signInput('mailboxkey', encoded));
@@ -328,14 +328,14 @@ export class Keys extends KeyReader {
   }
 
   #lacks({ id }: Pick<Key, 'id'>): (recipient: Pick<Recipient, 'device'>) => boolean {
-    const [{ box, openPool }, hex] = [this.#deps, toHex(id)];
+    const [{ namespace, openPool }, hex] = [this.#deps, toHex(id)];
     const grants = [...this.grants].filter(([, { key }]) => key === hex);
     const asking = this.#askedFor.get(hex);
     return ({ device }) => {
       const short = shortHex(device);
       const given = grants.filter(([, { devices }]) => devices.has(short));
       if (!asking?.has(short)) return given.length === 0;
-      const accounts = given.map(([stream]) => toHex(box.streams.get(stream)?.account ?? id));
+      const accounts = given.map(([stream]) => toHex(namespace.streams.get(stream)?.account ?? id));
       return openPool.isOwner || new Set(accounts).size < GRANTING_ACCOUNTS;
     };
   }
@@ -389,16 +389,16 @@ export class Keys extends KeyReader {
   }
 
   async #putItem(key: OpenKey, grants: readonly (readonly [Bytes, Bytes])[]): Promise<void> {
-    const { box, openPool } = this.#deps;
+    const { namespace, openPool } = this.#deps;
     const { session } = openPool.deps;
     const name = concatBytes(key.id, openPool.self.device);
-    const from = endOf(box.own('key', name));
+    const from = endOf(namespace.own('key', name));
     const ageMs = Math.max(0, Math.floor(session.nowMs()) - key.statement.ms);
     const data = encodeCbor({ v: 1, statement: key.encoded, sig: key.sig, grants });
-    await box.put([
+    await namespace.put([
       { kind: 'key', name, from, to: from + 1, lifeMs: MAILBOX_KEY_LIFE_MAX_MS - ageMs, data },
     ]);
-    const { id = '', version = 0 } = box.own('key', name) ?? {};
+    const { id = '', version = 0 } = namespace.own('key', name) ?? {};
     const all = [
       ...(this.grants.get(id)?.devices ?? []),
       ...grants.map(([device]) => toHex(device)),

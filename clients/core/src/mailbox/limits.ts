@@ -10,7 +10,7 @@ export const KEYS_PER_ACCOUNT_MAX = 32;
 export const BACKUP_KEYS_PER_ACCOUNT_MAX = 2_048;
 export const GRANTS_PER_ITEM_MAX = 1024;
 /** The stored listing of a box, which may have 250,000 files. */
-export const STORED_BOX_BYTES_MAX = 128 * 1024 * 1024;
+export const STORED_NAMESPACE_BYTES_MAX = 128 * 1024 * 1024;
 /** Streams of one stored key, and devices in one of them. */
 export const STORED_GRANTS_MAX = 65_536;
 /** The newest grants for this device that are tried in each stream. Each costs a key exchange, and may be junk. */

@@ -15,9 +15,9 @@ import type { OpenPool } from '../pool/open-pool.ts';
 import { UNCONFIRMED_RECORDS_MAX } from '../pool/removal/limits.ts';
 import { takeWitnessedRules } from '../pool/removal/witnessed-rules.ts';
 import { deviceOf, type LogLength } from '../records/logs/device-log.ts';
-import { type Box, endOf, type Stream } from './box.ts';
 import type { RecordFetcher } from './fetch-records.ts';
 import { decoded, TAG_BYTES } from './forms.ts';
+import { endOf, type Namespace, type Stream } from './namespace.ts';
 import { tagOf } from './statuses.ts';
 import type { Source, StreamIndex } from './stream-index.ts';
 
@@ -25,7 +25,7 @@ const rowSchema = map({ v: oneOf(1), streams: array(bytes(TAG_BYTES), MAILBOX_ST
 
 export class Removals {
   readonly #openPool: OpenPool;
-  readonly #box: Box;
+  readonly #namespace: Namespace;
   readonly #index: StreamIndex;
   readonly #fetcher: RecordFetcher;
   /** The ends and the streams that the last review has seen. */
@@ -33,16 +33,21 @@ export class Removals {
   /** By log: up to where it was searched for rules. */
   readonly #searched = new Map<string, number>();
 
-  constructor(openPool: OpenPool, box: Box, index: StreamIndex, fetcher: RecordFetcher) {
+  constructor(
+    openPool: OpenPool,
+    namespace: Namespace,
+    index: StreamIndex,
+    fetcher: RecordFetcher,
+  ) {
     this.#openPool = openPool;
-    this.#box = box;
+    this.#namespace = namespace;
     this.#index = index;
     this.#fetcher = fetcher;
   }
 
   /** Stores what the box lists before a member (hex) is removed. This device may lack the key that tells whose records they are. */
   saveListing(user: string): void {
-    const streams = this.#box.ofKind('records').slice(0, MAILBOX_STREAMS_MAX).map(stateOf);
+    const streams = this.#namespace.ofKind('records').slice(0, MAILBOX_STREAMS_MAX).map(stateOf);
     if (streams.length === 0) return;
     this.#openPool.deps.writer.putUnawaited(this.#rowKey(user), encodeCbor({ v: 1, streams }));
   }

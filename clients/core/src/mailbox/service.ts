@@ -38,7 +38,6 @@ import type { AccountContext } from '../identity/context.ts';
 import { isTemporaryDevice } from '../identity/temporary-device.ts';
 import type { OpenPool } from '../pool/open-pool.ts';
 import type { MailboxOffer } from '../view/mailbox.ts';
-import { BoxList, NO_CURSOR } from './box-list.ts';
 import {
   ANSWER_CONTAINERS_MAX,
   INFO_RENEWAL_MS,
@@ -48,6 +47,7 @@ import {
   UPLOAD_BYTES_PER_MS_MIN,
   WAIT_PAUSE_MS,
 } from './limits.ts';
+import { NamespaceList, NO_CURSOR } from './namespace-list.ts';
 import { Scheduler } from './scheduler.ts';
 import { NotNow, Task } from './task.ts';
 import { type PoolCounts, UploadCounts } from './upload-counts.ts';
@@ -118,7 +118,7 @@ export class MailboxService {
   #waiting: HttpExchange | undefined;
   /** By pool (hex), the cursors with which this round waits. Undefined if another round must begin. */
   #waitedFor: Map<string, Bytes> | undefined;
-  #list: BoxList | undefined;
+  #list: NamespaceList | undefined;
   #unanswered = 0;
   #hasReadPools = false;
 
@@ -150,10 +150,10 @@ export class MailboxService {
   }
 
   /** The upload counts of a box. They are kept while its pool sleeps, or each lost item would wake the pool and reset them. */
-  countsOf(box: string): PoolCounts {
+  countsOf(namespace: string): PoolCounts {
     const create = () => new UploadCounts(this.engine.platform.clock);
-    const counts = this.#counts.get(box) ?? { records: create(), files: create() };
-    this.#counts.set(box, counts);
+    const counts = this.#counts.get(namespace) ?? { records: create(), files: create() };
+    this.#counts.set(namespace, counts);
     return counts;
   }
 
@@ -286,13 +286,14 @@ export class MailboxService {
     // "My devices" is about to look at its backup, and its ticket comes with the same request.
     const isOwn = ({ ref }: Watched) =>
       this.hasBackup && this.engine.openPools.get(toHex(ref[1]))?.isOwn;
-    const boxes = await this.#withTickets(
+    const namespaces = await this.#withTickets(
       [...all.values()].filter((it) => !hasList || it.needsLook || isOwn(it)),
     );
-    const due = boxes.filter(({ pool }) => pool.needsLook).map(({ id }) => id);
+    const due = namespaces.filter(({ pool }) => pool.needsLook).map(({ id }) => id);
     if (due.length > 0) await this.#lookAt(due);
-    else await this.#lookAt(await (hasList ? this.#waitForList(all) : this.#waitForEach(boxes)));
-    const pauseMs = hasList || boxes.length > 0 ? WAIT_PAUSE_MS : TICKET_RENEWAL_MS;
+    else
+      await this.#lookAt(await (hasList ? this.#waitForList(all) : this.#waitForEach(namespaces)));
+    const pauseMs = hasList || namespaces.length > 0 ? WAIT_PAUSE_MS : TICKET_RENEWAL_MS;
     this.#watching.runAfter(Math.max(0, startMs + pauseMs - platform.clock.nowMs()));
   }
 
@@ -339,7 +340,7 @@ export class MailboxService {
       const answer = await session.request({ type: 'listTicket', pools });
       if (answer === 'offline' || !answer.ok || answer.value.type !== 'listTicket')
         throw new NotNow('later');
-      this.#list = new BoxList(all, answer.value, nowMs);
+      this.#list = new NamespaceList(all, answer.value, nowMs);
     }
     const list = this.#list;
     const answer = await this.#wait(
@@ -355,13 +356,13 @@ export class MailboxService {
   async #waitForEach(all: readonly Ticketed[]): Promise<readonly string[]> {
     const changed: string[] = [];
     for (const group of groupsOf(all, MAILBOX_TICKETS_MAX).toReversed()) {
-      const boxes = group.map(({ pool: { cursor }, ticket }) => ({
+      const namespaces = group.map(({ pool: { cursor }, ticket }) => ({
         ticket,
         ...(cursor && { cursor }),
       }));
       const isBrief = group[0] !== all[0] || changed.length > 0;
       const answer = await this.#wait(
-        { boxes },
+        { boxes: namespaces },
         group.map(({ pool }) => pool),
         isBrief,
       );

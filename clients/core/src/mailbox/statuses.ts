@@ -10,7 +10,6 @@ import {
   type LogLength,
   type StoredRecord,
 } from '../records/logs/device-log.ts';
-import { allItemsOf, type Box, type Item, type Stream } from './box.ts';
 import {
   decoded,
   type Status,
@@ -27,6 +26,7 @@ import {
   STATUS_LOGS_MAX,
   STATUS_RENEWAL_MS,
 } from './limits.ts';
+import { allItemsOf, type Item, type Namespace, type Stream } from './namespace.ts';
 import { type OldLogs, oldBeforeMs, oldLogsOf } from './old-logs.ts';
 import type { Switch } from './switch.ts';
 
@@ -73,7 +73,7 @@ export class Statuses {
   /** The held records that contradict their author's status, by log. */
   readonly #contradicting = new Map<string, StoredRecord>();
   readonly #openPool: OpenPool;
-  readonly #box: Box;
+  readonly #namespace: Namespace;
   readonly #keys: Keys;
   /** By stream: the version that was read, and the key that it waits for, if any. */
   readonly #read = new Map<string, { readonly version: number; readonly key?: Bytes }>();
@@ -86,9 +86,9 @@ export class Statuses {
   /** This device's status in the box, without its time. */
   #own: { readonly content: Bytes; readonly ms: number } | undefined;
 
-  constructor(openPool: OpenPool, box: Box, keys: Keys) {
+  constructor(openPool: OpenPool, namespace: Namespace, keys: Keys) {
     this.#openPool = openPool;
-    this.#box = box;
+    this.#namespace = namespace;
     this.#keys = keys;
   }
 
@@ -110,10 +110,10 @@ export class Statuses {
 
   /** Reads the statuses that have changed. Returns the new ones. */
   async read(wasSeen = (_: Stream) => false): Promise<readonly DeviceStatus[]> {
-    const streams = this.#box.ofKind('status');
+    const streams = this.#namespace.ofKind('status');
     const listed = new Set(streams.map(({ name }) => toHex(name)));
     for (const device of this.all.keys()) if (!listed.has(device)) this.all.delete(device);
-    for (const id of this.#read.keys()) if (!this.#box.streams.has(id)) this.#read.delete(id);
+    for (const id of this.#read.keys()) if (!this.#namespace.streams.has(id)) this.#read.delete(id);
     if (!listed.has(this.#openPool.deviceId)) this.#own = undefined;
     const changed = streams.filter(({ id, version }) => {
       const read = this.#read.get(id);
@@ -121,7 +121,7 @@ export class Statuses {
     });
     const news: DeviceStatus[] = [];
     this.#old.clear();
-    for await (const [stream, [item]] of this.#box.readAll(changed)) {
+    for await (const [stream, [item]] of this.#namespace.readAll(changed)) {
       const status = item && (await this.#add(stream, item, wasSeen(stream)));
       if (status !== undefined) news.push(status);
     }
@@ -288,9 +288,9 @@ export class Statuses {
     const status = this.#compose(news);
     const needs =
       lacks.length + status.failed.length + status.wants.length + status.contradicting.length;
-    const stream = this.#box.own('status', self.device);
+    const stream = this.#namespace.own('status', self.device);
     if (!this.isSmallPool && needs === 0 && !news.hasGap) {
-      if (stream !== undefined) await this.#box.drop([allItemsOf(stream)]);
+      if (stream !== undefined) await this.#namespace.drop([allItemsOf(stream)]);
       return;
     }
     const content = contentOf(status, lacks);
@@ -306,7 +306,7 @@ export class Statuses {
     const signed = encodeCbor([encoded, await deps.sign(signInput('mailboxstatus', encoded))]);
     const sealed = key && [key.id, await key.cipher.seal(place, [signed])];
     if (key !== undefined) this.#keys.checkSealing([key]);
-    await this.#box.put([
+    await this.#namespace.put([
       { ...place, lifeMs: MAILBOX_ITEM_LIFE_MAX_MS, data: encodeCbor({ v: 1, lacks, sealed }) },
     ]);
     this.#own = { content, ms: status.ms };

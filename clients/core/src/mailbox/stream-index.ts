@@ -3,9 +3,9 @@
 import { type Bytes, toHex } from '@rockpool/protocol';
 import { logKeyOf } from '../records/logs/device-log.ts';
 import { entryId } from '../records/logs/entry-id.ts';
-import type { Box, Stream } from './box.ts';
 import { type Label, SHORT_ID_BYTES } from './forms.ts';
 import type { KeyReader, OpenKey } from './key-reader.ts';
+import type { Namespace, Stream } from './namespace.ts';
 
 export interface Source {
   readonly stream: Stream;
@@ -17,7 +17,7 @@ export interface Source {
 type ByName = Map<string, Map<string, Omit<Source, 'stream'>>>;
 
 export class StreamIndex {
-  readonly #box: Box;
+  readonly #namespace: Namespace;
   readonly #keys: KeyReader;
   readonly #logs: ByName = new Map();
   readonly #files: ByName = new Map();
@@ -28,18 +28,18 @@ export class StreamIndex {
   /** By the id of a key that is not open here: the streams that wait for it, and the name of one. */
   readonly #locked = new Map<string, { readonly name: Bytes; readonly ids: Set<string> }>();
   /** The map of the box at the last update. */
-  #streams: Box['streams'] | undefined;
+  #streams: Namespace['streams'] | undefined;
   readonly #opening = new Set<Promise<unknown>>();
 
-  constructor(box: Box, keys: KeyReader) {
-    this.#box = box;
+  constructor(namespace: Namespace, keys: KeyReader) {
+    this.#namespace = namespace;
     this.#keys = keys;
-    box.onStream = (id) => this.#changed.add(id);
+    namespace.onStream = (id) => this.#changed.add(id);
   }
 
   /** Opens the labels of new streams, and forgets the streams that are gone. */
   async update(): Promise<void> {
-    const { streams } = this.#box;
+    const { streams } = this.#namespace;
     const isReplaced = streams !== this.#streams;
     if (isReplaced) this.#locked.clear();
     for (const id of isReplaced ? [...this.#labelled.keys(), ...streams.keys()] : this.#changed) {
@@ -124,7 +124,7 @@ export class StreamIndex {
   #sources(byName: ByName, name: string): readonly Source[] {
     const sources: Source[] = [];
     for (const [id, source] of byName.get(name) ?? []) {
-      const stream = this.#box.streams.get(id);
+      const stream = this.#namespace.streams.get(id);
       if (stream !== undefined) sources.push({ ...source, stream });
     }
     return sources;

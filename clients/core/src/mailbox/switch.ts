@@ -7,9 +7,9 @@ import { BACKUP_SETTING, MAILBOX_SETTING } from '../pool/rules/rules.ts';
 import { deviceOf, type Position, positionOf } from '../records/logs/device-log.ts';
 import { secondBodyOf } from '../records/logs/second-body.ts';
 import type { NewestRecords } from '../records/readers.ts';
-import type { Box } from './box.ts';
 import { decoded } from './forms.ts';
 import { SWITCH_PAUSE_MS } from './limits.ts';
+import type { Namespace } from './namespace.ts';
 
 interface Setting {
   readonly on: 0 | 1;
@@ -20,17 +20,17 @@ interface Setting {
 
 export class Switch {
   readonly #openPool: OpenPool;
-  readonly #box: Box;
+  readonly #namespace: Namespace;
   readonly #key: string;
   readonly #settings: NewestRecords<Setting>;
   /** The box's setting that the pool has been given. */
   #received: Bytes | undefined;
   #sent: { readonly setting: Setting; readonly ms: number } | undefined;
 
-  constructor(openPool: OpenPool, box: Box, changed: () => void) {
+  constructor(openPool: OpenPool, namespace: Namespace, changed: () => void) {
     this.#openPool = openPool;
-    this.#box = box;
-    this.#key = box.isBackup ? BACKUP_SETTING : MAILBOX_SETTING;
+    this.#namespace = namespace;
+    this.#key = namespace.isBackup ? BACKUP_SETTING : MAILBOX_SETTING;
     this.#settings = openPool.newestRecords<Setting>({
       ordersByLink: true,
       changed,
@@ -86,7 +86,7 @@ export class Switch {
    */
   get lacksProof(): boolean {
     const newest = this.#settings.of(this.#key);
-    if (newest === undefined) return this.#box.streams.size > 0;
+    if (newest === undefined) return this.#namespace.streams.size > 0;
     return (
       newest.on === 1 && !this.isOn && this.#openPool.logs.looseAt(newest.position) !== undefined
     );
@@ -108,7 +108,7 @@ export class Switch {
 
   /** Hands the box's setting to the pool. Resolves with false if it must be tried again once the chains have grown. */
   async read(): Promise<boolean> {
-    const { setting } = this.#box.switch ?? {};
+    const { setting } = this.#namespace.switch ?? {};
     if (setting === undefined || (this.#received && equalBytes(setting, this.#received)))
       return true;
     const wire = decoded(setting, wireRecordSchema);
@@ -120,12 +120,12 @@ export class Switch {
 
   /** An owner's device gives the box the newest setting. `read` must have run, because the box may have a newer one. */
   async write(): Promise<void> {
-    const [setting, there] = [this.#confirmed, this.#box.switch];
+    const [setting, there] = [this.#confirmed, this.#namespace.switch];
     if (setting === undefined || !this.#openPool.isOwner) return;
     if (there?.on === setting.on && equalBytes(there.setting, setting.setting)) return;
     const nowMs = this.#openPool.deps.platform.clock.nowMs();
     if (there && this.#sent?.setting === setting && nowMs < this.#sent.ms + SWITCH_PAUSE_MS) return;
-    await this.#box.setSwitch({ v: 1, on: setting.on, setting: setting.setting });
+    await this.#namespace.setSwitch({ v: 1, on: setting.on, setting: setting.setting });
     this.#sent = { setting, ms: nowMs };
   }
 }

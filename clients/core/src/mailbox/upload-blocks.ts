@@ -4,7 +4,7 @@ import { BLOCK_BYTES, fromHex } from '@rockpool/protocol';
 import type { Range } from '@rockpool/protocol/mailbox';
 import { logIdOf } from '../records/logs/device-log.ts';
 import { recordPlace } from '../records/logs/entry-id.ts';
-import type { NewItem } from './box.ts';
+import type { NewItem } from './namespace.ts';
 import { cipherFor, type OfferedFile, type Pace, sealBlock } from './offers.ts';
 import { NotNow } from './task.ts';
 import { lifeOf, type UploadDeps, writtenMsOf } from './upload-records.ts';
@@ -18,7 +18,7 @@ interface DueFile {
 
 /** Makes one request with the first of the missing blocks of each file, or with its pointer. */
 export async function uploadBlocks(deps: Deps, due: readonly DueFile[], pace: Pace): Promise<void> {
-  const { openPool, box, keys, index, counts } = deps;
+  const { openPool, namespace, keys, index, counts } = deps;
   const parts = [];
   // In turn, because the first may make the key for all.
   for (const { offer, missing } of due) {
@@ -29,13 +29,16 @@ export async function uploadBlocks(deps: Deps, due: readonly DueFile[], pace: Pa
   if (parts.length === 0) return;
   keys.checkSealing(parts.map(({ key }) => key));
   const items = parts.flatMap((it) => it.items);
-  await (parts.every((it) => it.isPointer) ? box.put(items) : pace.time(() => box.put(items)));
+  await (parts.every((it) => it.isPointer)
+    ? namespace.put(items)
+    : pace.time(() => namespace.put(items)));
   await index.update();
   for (const { offer, range } of parts) counts.files.add(offer.entry.id, range);
   for (const { offer, name } of parts) {
     // The message was deleted while these blocks were on their way, and its other blocks have been dropped.
-    const stream = openPool.files.ofEntry(offer.entry.id) === undefined && box.own('file', name);
-    if (stream) await box.drop([{ stream, range: [0, offer.file.blocks + 1] }]);
+    const stream =
+      openPool.files.ofEntry(offer.entry.id) === undefined && namespace.own('file', name);
+    if (stream) await namespace.drop([{ stream, range: [0, offer.file.blocks + 1] }]);
   }
 }
 

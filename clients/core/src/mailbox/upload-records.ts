@@ -12,19 +12,19 @@ import { hasContent } from '../pool/rules/keeping.ts';
 import { DAY_MS } from '../pool/rules/rules.ts';
 import { logIdOf, positionsIn, type StoredRecord, shownTime } from '../records/logs/device-log.ts';
 import { isExpiringRelation, wholeOf } from '../records/logs/expiring-relations.ts';
-import type { Box, NewItem } from './box.ts';
 import type { Layer } from './forms.ts';
 import type { OpenKey } from './key-reader.ts';
 import { FOR_ALL } from './key-rules.ts';
 import type { Keys } from './keys.ts';
 import { FEW_MEMBERS, ITEM_LIFE_SHARE_MIN, RECORD_ITEM_BYTES, RECORD_PUT_BYTES } from './limits.ts';
+import type { Namespace, NewItem } from './namespace.ts';
 import type { Need, Needs } from './needs.ts';
 import type { Source, StreamIndex } from './stream-index.ts';
 import type { PoolCounts, UploadCounts } from './upload-counts.ts';
 
 export interface UploadDeps {
   readonly openPool: OpenPool;
-  readonly box: Box;
+  readonly namespace: Namespace;
   readonly keys: Keys;
   readonly index: StreamIndex;
   readonly needs: Needs;
@@ -97,7 +97,7 @@ export class RecordUploader {
   async uploadSome(
     isAmong: (logKey: string) => boolean,
   ): Promise<readonly StoredRecord[] | undefined> {
-    const { openPool, box, keys, index } = this.#deps;
+    const { openPool, namespace, keys, index } = this.#deps;
     const stored = [...openPool.logs.logs()].map(({ key }) => key);
     const logKeys = [...new Set([...stored, ...openPool.logs.logsWithLoose()])].filter(isAmong);
     const runs: Run[] = [];
@@ -111,7 +111,7 @@ export class RecordUploader {
     if (runs.length === 0) return undefined;
     const sealed = await Promise.all(runs.map((run) => this.#seal(run)));
     keys.checkSealing(sealed.map(({ key }) => key));
-    await box.put(sealed.map(({ item }) => item));
+    await namespace.put(sealed.map(({ item }) => item));
     await index.update();
     for (const run of runs) this.#counts.add(`${run.layer}/${run.logKey}`, rangeOf(run));
     return runs.flatMap(({ layer, records }) => (layer === 'whole' ? records : []));
@@ -119,7 +119,7 @@ export class RecordUploader {
 
   /** The newest records that are due. They matter most, and a new message must not wait behind history. */
   async #nextRun(logKey: string): Promise<Run | undefined> {
-    const { openPool, box, needs } = this.#deps;
+    const { openPool, namespace, needs } = this.#deps;
     const { logs } = openPool;
     // [BOX-20] Readers store nothing beyond the end of a removal, and whoever may rule is asked about it.
     const awaiting = logs.ends.removalEndOf(logKey) ? logs.unconfirmed.awaitingRuling() : [];
@@ -144,7 +144,7 @@ export class RecordUploader {
         return { logKey, layer: 'whole', before, records: await this.#endingTogether(same) };
       const [from, to] = rangeOf({ records: same });
       // Otherwise each visit to a backup would read all that has ever expired.
-      const isPast = box.isBackup && same.some((it) => openPool.keeping.isExpired(it));
+      const isPast = namespace.isBackup && same.some((it) => openPool.keeping.isExpired(it));
       const skipped = [...(this.#skipped.get(logKey) ?? []), [isPast ? 0 : from, to] as const];
       this.#skipped.set(logKey, mergeRanges(skipped));
     }
@@ -157,8 +157,8 @@ export class RecordUploader {
 
   /** [BKP-9] Each late member needs all headers under a new key. In a backup, those who join within a day share one copy. */
   #awaitsMoreJoins(logKey: string): boolean {
-    const { openPool, box, keys, needs } = this.#deps;
-    if (!box.isBackup || needs.isOwn(logKey) || openPool.members.all().size <= FEW_MEMBERS)
+    const { openPool, namespace, keys, needs } = this.#deps;
+    if (!namespace.isBackup || needs.isOwn(logKey) || openPool.members.all().size <= FEW_MEMBERS)
       return false;
     // The limit that an owner writes hides the items that have the headers.
     if (openPool.isOwner && this.#hasTimeLimit) return false;
@@ -218,18 +218,18 @@ export class RecordUploader {
   /** Undefined if the record has no body that a time limit deletes. */
   async #lifeOfBody(record: StoredRecord): Promise<number | undefined> {
     if (record.wire.body === undefined || !expires(record)) return undefined;
-    const { openPool, box } = this.#deps;
+    const { openPool, namespace } = this.#deps;
     const { ms } = (await editedBy(openPool, record)).header;
-    return Math.max(1, lifeOf(openPool, ms, box.isBackup ? Infinity : undefined));
+    return Math.max(1, lifeOf(openPool, ms, namespace.isBackup ? Infinity : undefined));
   }
 
   /** [BOX-9] The `before` of the key for a record with its body. Undefined if it goes only into the layer `headers`. */
   async #beforeFor(record: StoredRecord, lacking: readonly Need[]): Promise<number | undefined> {
-    const { openPool, box, keys, needs } = this.#deps;
+    const { openPool, namespace, keys, needs } = this.#deps;
     const { header, wire, logKey } = record;
     // Somebody else may have a missing body. A retracted one nobody needs, and one that its author has deleted will not come.
     const isGone =
-      needs.isOwn(logKey) && !box.isBackup
+      needs.isOwn(logKey) && !namespace.isBackup
         ? openPool.logs.isDeleted(record)
         : openPool.logs.showsRetraction(record);
     if (wire.body === undefined && !isGone) return undefined;
@@ -246,7 +246,7 @@ export class RecordUploader {
 
   async #seal(run: Run): Promise<{ readonly key: OpenKey; readonly item: NewItem }> {
     const { logKey, layer, before, records } = run;
-    const { openPool, box, keys } = this.#deps;
+    const { openPool, namespace, keys } = this.#deps;
     const key = await keys.forSealing(before);
     const [from, to] = rangeOf(run);
     const place = {
@@ -262,7 +262,7 @@ export class RecordUploader {
     );
     const withBodies = records.filter((it) => !isLeftOut(it));
     const lives = await Promise.all(withBodies.map((it) => this.#lifeOfBody(it)));
-    const writtenMs = box.isBackup ? await writtenMsOf(openPool, withBodies) : 0;
+    const writtenMs = namespace.isBackup ? await writtenMsOf(openPool, withBodies) : 0;
     const lifeMs = Math.min(MAILBOX_ITEM_LIFE_MAX_MS, ...lives.filter((it) => it !== undefined));
     return {
       key,

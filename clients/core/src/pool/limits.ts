@@ -29,7 +29,7 @@ export const EXPIRY_CHECK_MS = 10 * 60_000;
 export const EXPIRY_PAUSE_MS = 2_000;
 export const EXPIRY_PAUSES_MAX = 150;
 /** The same for a mailbox or backup that is not read yet. It is less, because the device may simply be offline. */
-export const EXPIRY_BOX_PAUSES_MAX = 20;
+export const EXPIRY_NAMESPACE_PAUSES_MAX = 20;
 
 /** News of who has which messages is combined for this time. */
 export const DELIVERY_DELAY_MS = 500;

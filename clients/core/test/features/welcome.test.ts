@@ -10,7 +10,7 @@ import { labelOf, secretInfo } from '../../src/features/welcome/forms.ts';
 import { inviteAt } from '../../src/features/welcome/invites.ts';
 import { MESSAGE_ITEMS_MAX, WELCOMES_MAX } from '../../src/features/welcome/limits.ts';
 import type { PoolRules } from '../../src/index.ts';
-import type { Item } from '../../src/mailbox/box.ts';
+import type { Item } from '../../src/mailbox/namespace.ts';
 import { DAY_MS, textsAt, threeApart, visit } from '../../testing/apart.ts';
 import { act, say, userOf } from '../../testing/conversation.ts';
 import { furtherDevice, type TestClient, twoInAPool } from '../../testing/index.ts';

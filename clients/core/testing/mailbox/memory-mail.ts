@@ -17,12 +17,12 @@ import {
   rowOf,
   sliceOf,
 } from '../../../../server/src/mailbox/requests.ts';
-import type { NewItem } from '../../src/mailbox/box.ts';
+import type { NewItem } from '../../src/mailbox/namespace.ts';
 import { type MailboxDisk, type StoreDeps, type StoredItem, told } from './store.ts';
 
 export class MemoryMail {
   readonly #deps: StoreDeps;
-  readonly #quotas = { ...COUNTS_MAX, diskBytes: 0, boxBytes: 0, accountBytes: 0 };
+  readonly #quotas = { ...COUNTS_MAX, diskBytes: 0, namespaceBytes: 0, accountBytes: 0 };
   /** By their ids in the catalog. */
   readonly #items = new Map<number, StoredItem>();
   #catalog: Catalog;
@@ -38,8 +38,8 @@ export class MemoryMail {
   }
 
   get disk(): MailboxDisk {
-    const switches = [...this.#catalog.boxes].flatMap(([pool, box]) =>
-      box.switch ? [[pool, box.switch] as const] : [],
+    const switches = [...this.#catalog.namespaces].flatMap(([pool, namespace]) =>
+      namespace.switch ? [[pool, namespace.switch] as const] : [],
     );
     return { items: [...this.#items.values()], switches: new Map(switches) };
   }
@@ -57,7 +57,7 @@ export class MemoryMail {
 
   hasChanged(asker: Asker, cursor: Bytes | undefined): boolean {
     const pool = this.#expire(hex(asker.pool));
-    if (cursor === undefined) return this.#catalog.boxes.has(pool);
+    if (cursor === undefined) return this.#catalog.namespaces.has(pool);
     return !encodeCursor(this.#catalog.cursor(pool)).equals(cursor);
   }
 
@@ -86,10 +86,10 @@ export class MemoryMail {
 
   #put(asker: Asker, items: readonly MailboxItem[]): void {
     const { quotas, newId, nowMs } = this.#deps;
-    const { quotaBytes: diskBytes, poolBytes: boxBytes, accountBytes } = quotas;
-    Object.assign(this.#quotas, { diskBytes, boxBytes, accountBytes });
+    const { quotaBytes: diskBytes, poolBytes: namespaceBytes, accountBytes } = quotas;
+    Object.assign(this.#quotas, { diskBytes, namespaceBytes, accountBytes });
     // This stands for the server's sweep, since other boxes count in the quotas.
-    for (const pool of this.#catalog.boxes.keys()) this.#expire(pool);
+    for (const pool of this.#catalog.namespaces.keys()) this.#expire(pool);
     const rows = items.map((item) => ({ ...rowOf(asker, item, newId(), nowMs()), item }));
     const plan = this.#catalog.planPut(hex(asker.pool), hex(asker.user), rows);
     if (typeof plan === 'string') throw new Refusal(plan);

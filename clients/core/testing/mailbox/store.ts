@@ -2,7 +2,7 @@
 
 import type { Bytes } from '@rockpool/protocol';
 import type { BackupRequest, MailboxAnswer } from '@rockpool/protocol/mailbox';
-import type { NewItem } from '../../src/mailbox/box.ts';
+import type { NewItem } from '../../src/mailbox/namespace.ts';
 
 export interface StoredItem extends NewItem {
   /** In a backup: it was dropped or replaced, and is kept until `endMs` for an `undo`. */

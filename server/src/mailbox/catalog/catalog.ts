@@ -3,11 +3,11 @@
 import { MAILBOX_ITEM_SPAN_MAX, MAILBOX_RANGES_MAX } from '@rockpool/protocol/limits';
 import { mergeRanges, type Range } from '@rockpool/protocol/mailbox';
 import {
-  type Box,
   count,
   ID_END,
   type Item,
   type ItemRow,
+  type Namespace,
   noAmounts,
   placeOf,
   type Scope,
@@ -41,7 +41,7 @@ export interface Listing {
 
 export class Catalog {
   readonly all: Scope = { total: noAmounts(), holdings: new Map() };
-  readonly boxes = new Map<string, Box>();
+  readonly namespaces = new Map<string, Namespace>();
   readonly #quotas: Quotas;
   readonly #newId: () => number;
   readonly #cursorOfNothing: Cursor;
@@ -53,23 +53,27 @@ export class Catalog {
   }
 
   cursor(pool: string): Cursor {
-    const box = this.boxes.get(pool);
-    return box === undefined ? this.#cursorOfNothing : [box.incarnation, box.changes];
+    const namespace = this.namespaces.get(pool);
+    return namespace === undefined
+      ? this.#cursorOfNothing
+      : [namespace.incarnation, namespace.changes];
   }
 
   look(pool: string, viewer: string, [incarnation, changes]: Cursor = [-1, 0]): Listing {
-    const box = this.boxes.get(pool);
+    const namespace = this.namespaces.get(pool);
     const isWhole =
-      box?.incarnation !== incarnation || changes < box.goneAt || changes > box.changes;
-    const streams = [...(box?.streams.values() ?? [])].filter(
+      namespace?.incarnation !== incarnation ||
+      changes < namespace.goneAt ||
+      changes > namespace.changes;
+    const streams = [...(namespace?.streams.values() ?? [])].filter(
       (stream) => (isWhole || stream.changedAt > changes) && existsFor(viewer, stream),
     );
-    return { cursor: this.cursor(pool), isWhole, streams, switch: box?.switch };
+    return { cursor: this.cursor(pool), isWhole, streams, switch: namespace?.switch };
   }
 
   /** The items that overlap a part, in ascending order. */
   *find(pool: string, viewer: string, slice: Slice): Generator<Item> {
-    const stream = this.boxes.get(pool)?.streams.get(streamKey(slice));
+    const stream = this.namespaces.get(pool)?.streams.get(streamKey(slice));
     if (stream === undefined || !existsFor(viewer, stream) || slice.to <= slice.from) return;
     for (const item of beginningIn(stream, [slice.from - MAILBOX_ITEM_SPAN_MAX, slice.to])) {
       if (item.to > slice.from) yield item;
@@ -91,7 +95,7 @@ export class Catalog {
 
   /** Whether a part names numbers that the viewer may see. */
   isOpenTo(pool: string, viewer: string, slice: Slice): boolean {
-    const stream = this.boxes.get(pool)?.streams.get(streamKey(slice));
+    const stream = this.namespaces.get(pool)?.streams.get(streamKey(slice));
     return slice.from < slice.to && (stream === undefined || existsFor(viewer, stream));
   }
 
@@ -101,12 +105,12 @@ export class Catalog {
     account: string,
     given: readonly Row[],
   ): PutPlan<Row> | 'off' | 'otherReader' | 'full' {
-    const box = this.boxes.get(pool) ?? this.#newBox(pool);
-    if (box.switch?.on === 0) return 'off';
+    const namespace = this.namespaces.get(pool) ?? this.#newNamespace(pool);
+    if (namespace.switch?.on === 0) return 'off';
     const replaced = new Set<Item>();
     const superseded = new Set<ItemRow>();
     for (const [key, same] of Map.groupBy(given, streamKey)) {
-      const stream = box.streams.get(key);
+      const stream = namespace.streams.get(key);
       for (const [place, row] of same.entries()) {
         if (row.reader !== (stream ?? same[0])?.reader) return 'otherReader';
         const covers = ({ from, to }: ItemRow) => from <= row.from && row.to <= to;
@@ -117,7 +121,7 @@ export class Catalog {
       }
     }
     const rows = given.filter((row) => !superseded.has(row));
-    const evicted = makeSpace({ all: this.all, box, account, rows, replaced }, this.#quotas);
+    const evicted = makeSpace({ all: this.all, namespace, account, rows, replaced }, this.#quotas);
     return evicted === undefined ? 'full' : { rows, replaced, evicted };
   }
 
@@ -136,31 +140,32 @@ export class Catalog {
   /** Items are evicted in the order in which they are added. */
   add(row: ItemRow): void {
     const { pool, account, kind, name, reader, id, from, to, bytes, expiryMs, order } = row;
-    const box = this.#open(pool);
+    const namespace = this.#open(pool);
     const key = streamKey(row);
-    let stream = box.streams.get(key);
+    let stream = namespace.streams.get(key);
     if (stream === undefined) {
       const empty = { items: [], version: 0, changedAt: 0, ranges: undefined };
-      stream = { box, account, kind, name, reader, ...empty };
-      box.streams.set(key, stream);
+      stream = { namespace, account, kind, name, reader, ...empty };
+      namespace.streams.set(key, stream);
     }
     const item = { id, from, to, bytes, expiryMs, order, stream };
     stream.items.splice(placeOf(stream.items, from, to), 0, item);
-    box.nextExpiryMs = Math.min(box.nextExpiryMs, expiryMs);
+    namespace.nextExpiryMs = Math.min(namespace.nextExpiryMs, expiryMs);
     this.#count(item, 1, stream.items.length === 1);
   }
 
   remove(items: Iterable<Item>): void {
     for (const [stream, list] of Map.groupBy(items, (item) => item.stream)) {
-      const { box } = stream;
+      const { namespace } = stream;
       const gone = new Set(list);
       stream.items = stream.items.filter((item) => !gone.has(item));
       const isEmpty = stream.items.length === 0;
       for (const item of gone) this.#count(item, -1, isEmpty && item === list[0]);
       if (!isEmpty) continue;
-      box.streams.delete(streamKey(stream));
-      box.goneAt = box.changes;
-      if (box.streams.size === 0 && box.switch === undefined) this.boxes.delete(box.pool);
+      namespace.streams.delete(streamKey(stream));
+      namespace.goneAt = namespace.changes;
+      if (namespace.streams.size === 0 && namespace.switch === undefined)
+        this.namespaces.delete(namespace.pool);
     }
   }
 
@@ -170,25 +175,25 @@ export class Catalog {
   }
 
   setSwitch(pool: string, value: Switch): void {
-    const box = this.#open(pool);
-    box.switch = value;
-    box.changes += 1;
+    const namespace = this.#open(pool);
+    namespace.switch = value;
+    namespace.changes += 1;
   }
 
   itemsOf(pool: string): readonly Item[] {
-    return [...(this.boxes.get(pool)?.streams.values() ?? [])].flatMap(({ items }) => items);
+    return [...(this.namespaces.get(pool)?.streams.values() ?? [])].flatMap(({ items }) => items);
   }
 
   /** Removes the items of a box that have ended, and returns them. */
   expire(pool: string, nowMs: number): readonly Item[] {
-    const box = this.boxes.get(pool);
-    if (box === undefined || nowMs < box.nextExpiryMs) return [];
+    const namespace = this.namespaces.get(pool);
+    if (namespace === undefined || nowMs < namespace.nextExpiryMs) return [];
     const ended: Item[] = [];
-    box.nextExpiryMs = Number.POSITIVE_INFINITY;
-    for (const { items } of box.streams.values()) {
+    namespace.nextExpiryMs = Number.POSITIVE_INFINITY;
+    for (const { items } of namespace.streams.values()) {
       for (const item of items) {
         if (item.expiryMs <= nowMs) ended.push(item);
-        else box.nextExpiryMs = Math.min(box.nextExpiryMs, item.expiryMs);
+        else namespace.nextExpiryMs = Math.min(namespace.nextExpiryMs, item.expiryMs);
       }
     }
     this.remove(ended);
@@ -197,22 +202,22 @@ export class Catalog {
 
   #count(item: Item, sign: 1 | -1, isOnly: boolean): void {
     const { stream } = item;
-    const { box } = stream;
-    count(box, item, sign, isOnly);
+    const { namespace } = stream;
+    count(namespace, item, sign, isOnly);
     count(this.all, item, sign, isOnly);
-    box.changes += 1;
-    stream.changedAt = box.changes;
+    namespace.changes += 1;
+    stream.changedAt = namespace.changes;
     stream.version = (stream.version + (sign === 1 ? item.id : ID_END - item.id)) % ID_END;
     stream.ranges = undefined;
   }
 
-  #open(pool: string): Box {
-    const box = this.boxes.get(pool) ?? this.#newBox(pool);
-    this.boxes.set(pool, box);
-    return box;
+  #open(pool: string): Namespace {
+    const namespace = this.namespaces.get(pool) ?? this.#newNamespace(pool);
+    this.namespaces.set(pool, namespace);
+    return namespace;
   }
 
-  #newBox(pool: string): Box {
+  #newNamespace(pool: string): Namespace {
     return {
       pool,
       incarnation: this.#newId(),

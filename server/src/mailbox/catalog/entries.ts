@@ -34,7 +34,7 @@ export interface Item extends ItemFacts {
 }
 
 export interface Stream extends StreamName {
-  readonly box: Box;
+  readonly namespace: Namespace;
   readonly reader: string | undefined;
   /** Sorted by `from`, and then by `to`. */
   items: Item[];
@@ -51,7 +51,7 @@ export interface Switch {
   readonly setting: Uint8Array;
 }
 
-export interface Box extends Scope {
+export interface Namespace extends Scope {
   readonly pool: string;
   /** Drawn when the box is made or loaded, so that no cursor from before that fits. */
   readonly incarnation: number;

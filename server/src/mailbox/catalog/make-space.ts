@@ -2,11 +2,11 @@
 
 import {
   type Amounts,
-  type Box,
   costOf,
   type Item,
   type ItemRow,
   type Measure,
+  type Namespace,
   noAmounts,
   type Scope,
   type Stream,
@@ -15,16 +15,16 @@ import {
 
 export interface Quotas {
   readonly diskBytes: number;
-  readonly boxBytes: number;
+  readonly namespaceBytes: number;
   readonly accountBytes: number;
   readonly items: number;
-  readonly boxItems: number;
-  readonly boxStreams: number;
+  readonly namespaceItems: number;
+  readonly namespaceStreams: number;
 }
 
 export interface Arrival {
   readonly all: Scope;
-  readonly box: Box;
+  readonly namespace: Namespace;
   readonly account: string;
   readonly rows: readonly ItemRow[];
   readonly replaced: ReadonlySet<Item>;
@@ -33,13 +33,13 @@ export interface Arrival {
 /** Undefined if there is no room, whatever may be evicted. */
 export function makeSpace(arrival: Arrival, quotas: Quotas): readonly Item[] | undefined {
   const plan = new Plan(arrival);
-  const { all, box } = arrival;
+  const { all, namespace } = arrival;
   // The narrow quotas come first, because what they evict also makes room in the wider ones.
   const fits =
     plan.shrinkAccount(quotas.accountBytes) &&
-    plan.shrink(box, 'streams', quotas.boxStreams) &&
-    plan.shrink(box, 'bytes', quotas.boxBytes) &&
-    plan.shrink(box, 'items', quotas.boxItems) &&
+    plan.shrink(namespace, 'streams', quotas.namespaceStreams) &&
+    plan.shrink(namespace, 'bytes', quotas.namespaceBytes) &&
+    plan.shrink(namespace, 'items', quotas.namespaceItems) &&
     plan.shrink(all, 'bytes', quotas.diskBytes) &&
     plan.shrink(all, 'items', quotas.items);
   return fits ? [...plan.evicted] : undefined;
@@ -57,15 +57,15 @@ class Plan {
   readonly #changes = new Map<Scope, Map<string, Amounts>>();
 
   constructor(arrival: Arrival) {
-    const { box, account, rows, replaced } = arrival;
+    const { namespace, account, rows, replaced } = arrival;
     this.#arrival = arrival;
     this.#hasFile = rows.some(({ kind }) => kind === 'file');
     for (const { kind, bytes } of rows) {
-      this.#change(box, account, { bytes: costOf(kind, bytes), items: 1, streams: 0 });
+      this.#change(namespace, account, { bytes: costOf(kind, bytes), items: 1, streams: 0 });
     }
     for (const key of new Set(rows.map(streamKey))) {
-      const stream = box.streams.get(key);
-      if (stream === undefined) this.#change(box, account, { ...noAmounts(), streams: 1 });
+      const stream = namespace.streams.get(key);
+      if (stream === undefined) this.#change(namespace, account, { ...noAmounts(), streams: 1 });
       else this.#growing.add(stream);
     }
     for (const item of replaced) this.#countOut(item);
@@ -123,7 +123,7 @@ class Plan {
 
   #evictStream(stream: Stream): void {
     for (const item of stream.items) if (!this.evicted.has(item)) this.#evict(item);
-    this.#change(stream.box, stream.account, { ...noAmounts(), streams: -1 });
+    this.#change(stream.namespace, stream.account, { ...noAmounts(), streams: -1 });
   }
 
   #evict(item: Item): void {
@@ -133,11 +133,11 @@ class Plan {
 
   #countOut({ stream, bytes }: Item): void {
     const change = { bytes: -costOf(stream.kind, bytes), items: -1, streams: 0 };
-    this.#change(stream.box, stream.account, change);
+    this.#change(stream.namespace, stream.account, change);
   }
 
-  #change(box: Box, account: string, change: Amounts): void {
-    for (const scope of [box, this.#arrival.all]) {
+  #change(namespace: Namespace, account: string, change: Amounts): void {
+    for (const scope of [namespace, this.#arrival.all]) {
       const changes = this.#changes.get(scope) ?? new Map<string, Amounts>();
       this.#changes.set(scope, changes);
       for (const key of [account, TOTAL]) {

@@ -19,7 +19,7 @@ import { Process, type Time } from './time.ts';
 
 const DATE_MS = 1_800_000_000_000;
 const SKEW_MS = 600_000;
-const QUOTAS = { ...COUNTS_MAX, diskBytes: 1e12, boxBytes: 1e12, accountBytes: 1e12 };
+const QUOTAS = { ...COUNTS_MAX, diskBytes: 1e12, namespaceBytes: 1e12, accountBytes: 1e12 };
 
 export interface World {
   readonly time: Time;

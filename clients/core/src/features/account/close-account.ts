@@ -6,7 +6,7 @@ import type { ActionResult } from '../../base/result.ts';
 import { succeeded } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import { orDisconnected } from '../../identity/sign-out.ts';
-import { readBoxes } from '../../mailbox/pool-boxes.ts';
+import { readNamespaces } from '../../mailbox/pool-namespaces.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import { BACKUP_SETTING } from '../../pool/rules/rules.ts';
 import { failed } from '../pools/api.ts';
@@ -61,7 +61,7 @@ export async function closeAccount(
 
 async function switchBackup(openPool: OpenPool, value: 'on' | 'off'): Promise<void> {
   await openPool.writeSecond('setting', { v: 1, key: BACKUP_SETTING, value });
-  const told = readBoxes(openPool);
+  const told = readNamespaces(openPool);
   await told.catch(
     logOf(openPool.deps.platform, 'account').warning('The backup was not switched.'),
   );

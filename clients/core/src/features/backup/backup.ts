@@ -1,12 +1,12 @@
 import { succeeded } from '../../base/result.ts';
 import type { DevicePluginOf } from '../../engine/feature.ts';
-import { boxesOf } from '../../mailbox/pool-boxes.ts';
+import { namespacesOf } from '../../mailbox/pool-namespaces.ts';
 import { type backup, failed } from './api.ts';
 
 export function start(): DevicePluginOf<typeof backup> {
   return {
     pool: (openPool) => {
-      const { backup } = boxesOf(openPool);
+      const { backup } = namespacesOf(openPool);
       return {
         actions: {
           setBackup: async (isOn) => {

@@ -13,7 +13,7 @@ import { nameFailure } from '../../base/text/name-failure.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import type { Acted } from '../../engine/feature.ts';
 import { deviceEndings } from '../../identity/chains/ended-devices.ts';
-import { readBoxes } from '../../mailbox/pool-boxes.ts';
+import { readNamespaces } from '../../mailbox/pool-namespaces.ts';
 import { chatIn, chatSalt, SALT_RANDOM_BYTES } from '../../pool/members/chat-chain.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import { isTextOrFile } from '../../pool/relations/aggregate-entry.ts';
@@ -57,7 +57,7 @@ export async function takeOverMailbox(chat: PoolChats, shared: PoolView): Promis
   const { plugins, deps } = chat.openPool;
   if (chat.hasChosenMailbox || !shared.mailbox?.isOn || !deps.session.online) return;
   // The box knows whether the partner has turned it off.
-  await readBoxes(chat.openPool);
+  await readNamespaces(chat.openPool);
   if (chat.hasChosenMailbox || !deps.session.online) return;
   // A backup would also take what the two have written while there was none.
   const { backup: _backup, ...rest } = shared;

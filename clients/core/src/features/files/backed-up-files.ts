@@ -1,6 +1,6 @@
 // [FILE-21] The received files that a device may leave to the backups of its pools, as they are listed at one moment.
 
-import { boxesOf, catchUp } from '../../mailbox/pool-boxes.ts';
+import { catchUp, namespacesOf } from '../../mailbox/pool-namespaces.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import type { Id } from '../../view/entries.ts';
 
@@ -11,7 +11,7 @@ export class BackedUpFiles {
     const joined = [...openPools.values()].filter(({ isMember }) => isMember);
     // "My devices" keeps all its files.
     const spareIn = (openPool: OpenPool) =>
-      new Set(openPool.isOwn ? [] : boxesOf(openPool).backup.spareFiles());
+      new Set(openPool.isOwn ? [] : namespacesOf(openPool).backup.spareFiles());
     this.#spare = new Map(joined.map((openPool) => [openPool, spareIn(openPool)]));
   }
 
@@ -20,7 +20,7 @@ export class BackedUpFiles {
     const due = [...this.#spare.keys()].filter(
       (openPool) =>
         !openPool.isOwn &&
-        boxesOf(openPool).backup.lacksListOfFiles &&
+        namespacesOf(openPool).backup.lacksListOfFiles &&
         fileIds.some((id) => [...openPool.files.entriesOf(id)].length > 0),
     );
     await Promise.all(due.map(catchUp));
@@ -47,7 +47,7 @@ export class BackedUpFiles {
     if (!this.has(fileId)) return false;
     const offers = this.#offersOf(fileId);
     for (const { openPool, id } of offers)
-      if (!(await boxesOf(openPool).backup.readBack(id))) return false;
+      if (!(await namespacesOf(openPool).backup.readBack(id))) return false;
     // It may have been forwarded meanwhile.
     return this.#offersOf(fileId).length === offers.length && this.has(fileId);
   }

@@ -1,7 +1,7 @@
 import { failed, succeeded } from '../../base/result.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
 import type { Acted, DevicePluginOf } from '../../engine/feature.ts';
-import { boxesOf } from '../../mailbox/pool-boxes.ts';
+import { namespacesOf } from '../../mailbox/pool-namespaces.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import type { mailbox } from './api.ts';
 
@@ -20,6 +20,6 @@ export function start(
 
 async function set(openPool: OpenPool, isOn: boolean): Acted {
   if (!openPool.isOwner) return failed('POOL_OWNERS_ONLY');
-  await boxesOf(openPool).mail.components.switch.set(isOn === true);
+  await namespacesOf(openPool).mail.components.switch.set(isOn === true);
   return succeeded();
 }

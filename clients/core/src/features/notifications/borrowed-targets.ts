@@ -2,7 +2,7 @@
 
 import { toHex } from '@rockpool/protocol';
 import type { FeatureContext } from '../../engine/context.ts';
-import { hasUnreadBox } from '../../mailbox/pool-boxes.ts';
+import { hasUnreadNamespace } from '../../mailbox/pool-namespaces.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import type { NotifiedPool, PushRecords } from './push-records.ts';
 import { type Target, targetsIn } from './push-targets.ts';
@@ -62,6 +62,6 @@ export function borrowTargets(
     }
     const read = best && openPools.get(best.id);
     read?.activate();
-    return { targets, isBehind: read !== undefined && hasUnreadBox(read) };
+    return { targets, isBehind: read !== undefined && hasUnreadNamespace(read) };
   });
 }

@@ -1,7 +1,7 @@
 // [PUSH-17] Tells the browsers of a new owner. A change of the chain is no message, so nothing else would wake them.
 
 import { PUSHES_PER_REQUEST_MAX } from '@rockpool/protocol/push';
-import { catchUp, hasUnreadBox } from '../../mailbox/pool-boxes.ts';
+import { catchUp, hasUnreadNamespace } from '../../mailbox/pool-namespaces.ts';
 import type { Id } from '../../view/entries.ts';
 import type { NotifyClient } from './notify-client.ts';
 import { payloadForOwner, sealedPush } from './push-bodies.ts';
@@ -13,7 +13,7 @@ export async function pushToOwner(
   { openPool, records }: NotifiedPool,
   userId: Id,
 ): Promise<void> {
-  if (hasUnreadBox(openPool)) await catchUp(openPool);
+  if (hasUnreadNamespace(openPool)) await catchUp(openPool);
   const made = [...targetsIn(openPool, records).values()]
     .filter(({ member }) => member.userId === userId)
     .slice(-PUSHES_PER_REQUEST_MAX)

@@ -14,7 +14,7 @@ import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
 import { OwnScope } from '../../base/scope.ts';
 import type { SerialQueue } from '../../base/serial-queue.ts';
 import type { FeatureContext } from '../../engine/context.ts';
-import { hasUnreadBox } from '../../mailbox/pool-boxes.ts';
+import { hasUnreadNamespace } from '../../mailbox/pool-namespaces.ts';
 import { isTextOrFile, type Message } from '../../pool/relations/aggregate-entry.ts';
 import { recordPlace } from '../../records/logs/entry-id.ts';
 import type { Entry, Id } from '../../view/entries.ts';
@@ -157,7 +157,7 @@ export class PushSender {
     const parties = openPool.isOwn
       ? members.devicesInUse(deps.session.nowMs())
       : members.all().size;
-    return openPool.isMember && parties > 1 && hasUnreadBox(openPool);
+    return openPool.isMember && parties > 1 && hasUnreadNamespace(openPool);
   }
 
   /** Whether the addresses of some recipients must come from elsewhere than this pool's records. */

@@ -7,7 +7,7 @@ import type { SerialQueue } from '../../base/serial-queue.ts';
 import { isBlank } from '../../base/text/clean-text.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import type { Acted } from '../../engine/feature.ts';
-import { catchUp, hasUnreadBox } from '../../mailbox/pool-boxes.ts';
+import { catchUp, hasUnreadNamespace } from '../../mailbox/pool-namespaces.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import type { Aggregator } from '../../pool/relations/aggregate-entry.ts';
 import { relationKind } from '../../pool/relations/relations.ts';
@@ -132,7 +132,7 @@ export class SharedClipboard {
     const openPool = this.#openPool;
     const { members, mailbox, unheard } = openPool.view();
     const others = members.flatMap(({ devices }) => devices).filter(({ isThis }) => !isThis);
-    if (!this.#engine.hasCaughtUp || hasUnreadBox(openPool)) return 'behind';
+    if (!this.#engine.hasCaughtUp || hasUnreadNamespace(openPool)) return 'behind';
     if (mailbox?.isOn && !mailbox.trouble && !mailbox.waitsForKey) return undefined;
     const paths = others.map(({ path }) => path).filter((path) => path !== 'offline');
     const isConnected = paths.every((path) => path !== 'connecting' && path !== 'unreachable');

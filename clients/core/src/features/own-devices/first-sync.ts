@@ -4,7 +4,7 @@ import { array, decodeCbor, encodeCbor, map, oneOf, text, toHex } from '@rockpoo
 import { rowKeys } from '../../base/store/row-keys.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import type { Account } from '../../identity/account.ts';
-import { hasUnreadBox } from '../../mailbox/pool-boxes.ts';
+import { hasUnreadNamespace } from '../../mailbox/pool-namespaces.ts';
 import type { ListedPool, OpenPool } from '../../pool/open-pool.ts';
 import type { FirstSync } from './api.ts';
 
@@ -29,7 +29,7 @@ interface Restored {
 function wasGivenKeys(openPool: OpenPool): boolean {
   const { mailbox, backup, members } = openPool.view();
   const hasHeard = members.some(({ isMe, isNameUnknown }) => !isMe && !isNameUnknown);
-  const waits = mailbox?.waitsForKey || backup?.waitsForKey || hasUnreadBox(openPool);
+  const waits = mailbox?.waitsForKey || backup?.waitsForKey || hasUnreadNamespace(openPool);
   return mailbox?.isOn === true && hasHeard && !waits;
 }
 

@@ -5,7 +5,7 @@ import type { ActionResult } from '../../base/result.ts';
 import { succeeded } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import { changePool, resultOf, type Submitted } from '../../identity/submit-chain-entry.ts';
-import { boxesOf, catchUp, untilUploaded } from '../../mailbox/pool-boxes.ts';
+import { catchUp, namespacesOf, untilUploaded } from '../../mailbox/pool-namespaces.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import { entriesOfMember, ruleOnOwnLogs } from '../../pool/removal/member-ends.ts';
 import { RECORDS_PER_READ } from '../../records/limits.ts';
@@ -24,7 +24,8 @@ export async function endMembership(
   if (!openPool.members.all().has(userId)) return failed('CHAIN_UNKNOWN');
   if (isOnlyOwner(engine, openPool, userId)) return failed('POOL_ONLY_OWNER');
   await catchUp(openPool);
-  if (userId !== openPool.userId && keepsLateMessages) boxesOf(openPool).mail.onRemoving(userId);
+  if (userId !== openPool.userId && keepsLateMessages)
+    namespacesOf(openPool).mail.onRemoving(userId);
   const leavesOthers = userId === openPool.userId && openPool.members.all().size > 1;
   const rulings = leavesOthers && engine.session.online ? await ruleOnOwnLogs(openPool) : [];
   if (rulings.length > 0) await untilUploaded(openPool);

@@ -16,8 +16,8 @@ import { headOf, newestState, type UserChain } from '../../identity/chains/store
 import { type Opener, type SignInSecrets, unwrapOpener } from '../../identity/person/opener.ts';
 import { pointId, stillCounts } from '../../identity/person/person-keys.ts';
 import { loadRetiredKeys } from '../../identity/retired-keys.ts';
-import type { Box, Item, Stream } from '../../mailbox/box.ts';
 import { decoded } from '../../mailbox/forms.ts';
+import type { Item, Namespace, Stream } from '../../mailbox/namespace.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import {
   type Keyring,
@@ -42,7 +42,7 @@ import {
 /** One pass over the backup of the own pool. */
 export interface SyncRun {
   readonly openPool: OpenPool;
-  readonly box: Box;
+  readonly namespace: Namespace;
   readonly chain: UserChain;
   /** What the person has just shown to open the rings. */
   readonly secrets: SignInSecrets | undefined;
@@ -158,12 +158,12 @@ export class Keyrings {
   }
 
   async read(syncRun: SyncRun): Promise<void> {
-    const { box } = syncRun;
+    const { namespace } = syncRun;
     if (syncRun.isThorough) this.#merged.clear();
     else this.#merged.add(toHex(this.#plan(syncRun).name));
-    const unread = box.ofKind('person').filter(({ name }) => !this.#merged.has(toHex(name)));
+    const unread = namespace.ofKind('person').filter(({ name }) => !this.#merged.has(toHex(name)));
     const items = new Map<Stream, readonly Item[]>();
-    for await (const [stream, more] of box.readAll(unread))
+    for await (const [stream, more] of namespace.readAll(unread))
       items.set(stream, [...(items.get(stream) ?? []), ...more]);
     const locked: Bytes[] = [];
     for (const [stream, all] of items) locked.push(...(await this.#merge(syncRun, stream, all)));
@@ -246,7 +246,7 @@ export class Keyrings {
 
   /** Resolves with the streams that are not needed any more. */
   async write(syncRun: SyncRun): Promise<readonly Stream[]> {
-    const [{ crypto }, { box, chain, openPool }] = [this.#engine.platform, syncRun];
+    const [{ crypto }, { namespace, chain, openPool }] = [this.#engine.platform, syncRun];
     const head = headOf(newestState(chain));
     const pair = this.pair(chain) ?? (await crypto.createInviteKey());
     if (this.pair(chain) === undefined)
@@ -256,7 +256,7 @@ export class Keyrings {
       });
     const { holders, openers, name } = this.#plan(syncRun);
     // A `put` that has failed may have stored only one of the two items.
-    if (`${box.own('person', name)?.ranges}` !== '0,2' || !this.#merged.has(toHex(name))) {
+    if (`${namespace.own('person', name)?.ranges}` !== '0,2' || !this.#merged.has(toHex(name))) {
       const seal = async (point: Bytes) => [
         pointId(point),
         await crypto.seal(point, pair.priv, this.#info),
@@ -279,12 +279,12 @@ export class Keyrings {
         await this.#engine.sign(signInput('personkey', statement)),
       ]);
       syncRun.checkSealing();
-      await box.put(
+      await namespace.put(
         [signed, keyring].map((data, from) => ({ kind: 'person', name, from, to: from + 1, data })),
       );
       this.#merged.add(toHex(name));
     }
-    return box
+    return namespace
       .ofKind('person')
       .filter((it) => this.#merged.has(toHex(it.name)) && !equalBytes(it.name, name));
   }

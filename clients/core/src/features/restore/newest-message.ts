@@ -11,9 +11,9 @@ import {
 } from '@rockpool/protocol';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
 import { newestState } from '../../identity/chains/stored-chain.ts';
-import { Box, endOf, type Slice } from '../../mailbox/box.ts';
 import { recordsIn } from '../../mailbox/fetch-records.ts';
 import { KeyReader, type PoolForKeys } from '../../mailbox/key-reader.ts';
+import { endOf, Namespace, type Slice } from '../../mailbox/namespace.ts';
 import { StreamIndex } from '../../mailbox/stream-index.ts';
 import { Members } from '../../pool/members/members.ts';
 import type { ListedPool } from '../../pool/open-pool.ts';
@@ -38,8 +38,8 @@ export async function readNewestMessage(
   if (chain === undefined) return undefined;
   const members = new Members(chains, newestState(chain));
   const openPool = { id, ref, members, scope, personKeys, self: account, deps: engine };
-  const box = new Box(mailbox, openPool, () => {}, ['key', 'records']);
-  const records = (await readEnds(openPool, box)).flatMap((wire) => {
+  const namespace = new Namespace(mailbox, openPool, () => {}, ['key', 'records']);
+  const records = (await readEnds(openPool, namespace)).flatMap((wire) => {
     const signed = decodeAnyRecord(wire.record);
     return signed.ok ? [{ ...signed.value, wire }] : [];
   });
@@ -56,7 +56,7 @@ export async function readNewestMessage(
     const body = REVISIONS.includes(it.header.kind) && secondBodyOf(it);
     return body && 'of' in body && body.of instanceof Uint8Array && equalBytes(body.of, chainEntry);
   });
-  const { keptMs = 0, beforeMs = 0 } = box.limit ?? {};
+  const { keptMs = 0, beforeMs = 0 } = namespace.limit ?? {};
   const isExpired = header.ms < Math.max(beforeMs, keptMs && session.nowMs() - keptMs);
   const signingPoint = () => members.device(toHex(header.device))?.sign;
   const isValid =
@@ -73,9 +73,12 @@ export async function readNewestMessage(
 }
 
 /** The last records of the logs that were written to last. Their request also asks for the keys, which spares a round trip. */
-async function readEnds(openPool: PoolForKeys, box: Box): Promise<readonly WireRecord[]> {
-  await box.look();
-  const ends = box
+async function readEnds(
+  openPool: PoolForKeys,
+  namespace: Namespace,
+): Promise<readonly WireRecord[]> {
+  await namespace.look();
+  const ends = namespace
     .ofKind('records')
     .toSorted((a, b) => (b.writtenMs ?? 0) - (a.writtenMs ?? 0))
     .slice(0, NEWEST_STREAMS_READ)
@@ -84,9 +87,9 @@ async function readEnds(openPool: PoolForKeys, box: Box): Promise<readonly WireR
       return { stream, range: [Math.max(0, end - NEWEST_RECORDS_READ), end] };
     });
   if (ends.length === 0) return [];
-  await box.readAhead(NOTHING_STORED, ends);
-  const keys = new KeyReader({ openPool, box });
-  const index = new StreamIndex(box, keys);
+  await namespace.readAhead(NOTHING_STORED, ends);
+  const keys = new KeyReader({ openPool, namespace });
+  const index = new StreamIndex(namespace, keys);
   await keys.read();
   await index.update();
   const sources = index.logKeys().flatMap((logKey) => {
@@ -96,7 +99,7 @@ async function readEnds(openPool: PoolForKeys, box: Box): Promise<readonly WireR
     sources.filter((it) => it.stream === stream).map((it) => ({ ...it, range })),
   );
   const records: WireRecord[] = [];
-  for await (const { slice: part, items } of box.readSlices(components))
+  for await (const { slice: part, items } of namespace.readSlices(components))
     for (const item of items)
       records.push(...((await recordsIn(item, part))?.slice(-NEWEST_RECORDS_READ) ?? []));
   return records;

@@ -12,7 +12,7 @@ import {
 import { logOf } from '../../base/log.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
 import { FIRST_FILL_MS } from '../../engine/limits.ts';
-import { hasUnreadBox } from '../../mailbox/pool-boxes.ts';
+import { hasUnreadNamespace } from '../../mailbox/pool-namespaces.ts';
 import { NotNow } from '../../mailbox/task.ts';
 import type { ListedPool, OpenPool } from '../../pool/open-pool.ts';
 import { listedPools, ORDER_SECTION, orderKey, PoolValues } from '../../pool/pool-values.ts';
@@ -108,7 +108,7 @@ export class SavedList {
     const [pool, openPool] = [this.#engine.pools.get(id), this.#engine.openPools.get(id)];
     if (openPool === undefined) return pool ? pool.summary?.isUnopened === true : this.lacksPools;
     const isYoung = this.#firstPools.get(openPool);
-    if (isYoung === undefined || !(isYoung || hasUnreadBox(openPool))) return false;
+    if (isYoung === undefined || !(isYoung || hasUnreadNamespace(openPool))) return false;
     return openPool.isMember && !openPool.view().entries.some(isTextOrFile);
   }
 

@@ -14,8 +14,8 @@ import { logOf } from '../../base/log.ts';
 import type { KeyPair } from '../../base/ports.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import type { UserChain } from '../../identity/chains/stored-chain.ts';
-import type { Box, Stream } from '../../mailbox/box.ts';
 import { SHORT_ID_BYTES } from '../../mailbox/forms.ts';
+import type { Namespace, Stream } from '../../mailbox/namespace.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import { NotifyClient } from '../notifications/notify-client.ts';
 import { hasHeardNobody, planPushes, type Saying } from '../notifications/prepared-pushes.ts';
@@ -32,14 +32,14 @@ const SAYINGS = ['newDevice', 'written'] as const;
 
 export class SavedPushes {
   readonly #engine: FeatureContext;
-  readonly #box: Box;
+  readonly #namespace: Namespace;
   readonly #client: NotifyClient;
   /** The stream that was read last, because a person writes several messages in one pool. */
   #last: { readonly id: string; readonly pushes: readonly Push[] } | undefined;
 
-  constructor(engine: FeatureContext, box: Box) {
+  constructor(engine: FeatureContext, namespace: Namespace) {
     this.#engine = engine;
-    this.#box = box;
+    this.#namespace = namespace;
     this.#client = new NotifyClient(engine);
   }
 
@@ -48,14 +48,14 @@ export class SavedPushes {
     if (stream === undefined) return [];
     if (this.#last?.id === stream.id) return this.#last.pushes;
     let data: Bytes | undefined;
-    for await (const [, [item]] of this.#box.readAll([stream])) data ??= item?.data;
+    for await (const [, [item]] of this.#namespace.readAll([stream])) data ??= item?.data;
     const saved = await verified(this.#engine.platform.crypto, chain, 'personvalues', data);
     if (saved?.pushes) this.#last = { id: stream.id, pushes: saved.pushes };
     return saved?.pushes ?? [];
   }
 
   /** Asks for help in the pools in which nobody is online. Dropping the stream keeps the next start from asking again. */
-  async wakeMembers({ chain, box }: SyncRun, openPools: readonly OpenPool[]): Promise<void> {
+  async wakeMembers({ chain, namespace }: SyncRun, openPools: readonly OpenPool[]): Promise<void> {
     const prepared = openPools.filter(({ ref }) => this.#streams('newDevice', ref).length > 0);
     // The list of a pool's online devices names this one too.
     if (prepared.some(({ deps, id, deviceId }) => !deps.mesh.isOnline(id, deviceId)))
@@ -69,7 +69,7 @@ export class SavedPushes {
       const keys = await this.#client.serverKeys();
       const isTaken =
         pushes.length === 0 || (keys && (await this.#client.post(openPool.ref, { pushes }, keys)));
-      if (isTaken) await box.dropStreams(streams);
+      if (isTaken) await namespace.dropStreams(streams);
       else
         logOf(this.#engine.platform, 'restore').warn(
           'Members were not woken for a new device.',
@@ -92,7 +92,8 @@ export class SavedPushes {
         if (plan === undefined) continue;
         const digest = taggedMac('person', pair.priv, ...plan.basis).subarray(0, SHORT_ID_BYTES);
         const name = concatBytes(PREFIXES[says], digest, openPool.ref[1]);
-        if (!syncRun.box.own('values', name)) await this.#put(syncRun, name, await plan.make());
+        if (!syncRun.namespace.own('values', name))
+          await this.#put(syncRun, name, await plan.make());
         unneeded.push(
           ...this.#streams(says, openPool.ref).filter((it) => !equalBytes(it.name, name)),
         );
@@ -105,10 +106,14 @@ export class SavedPushes {
     return SAYINGS.flatMap((says) => this.#streams(says));
   }
 
-  async #put({ box, openPool }: SyncRun, name: Bytes, pushes: readonly Push[]): Promise<void> {
+  async #put(
+    { namespace, openPool }: SyncRun,
+    name: Bytes,
+    pushes: readonly Push[],
+  ): Promise<void> {
     const encoded = encodeCbor({ v: 1, device: openPool.self.device, pushes });
     const data = encodeCbor([encoded, await this.#engine.sign(signInput('personvalues', encoded))]);
-    await box.put([{ kind: 'values', name, from: 0, to: 1, data }]);
+    await namespace.put([{ kind: 'values', name, from: 0, to: 1, data }]);
   }
 
   #shareOf(openPool: OpenPool): number {
@@ -120,7 +125,7 @@ export class SavedPushes {
   }
 
   #streams(says: Saying, pool?: Ref): readonly Stream[] {
-    return this.#box
+    return this.#namespace
       .ofKind('values')
       .filter(({ name }) => equalBytes(name.subarray(0, SHORT_ID_BYTES), PREFIXES[says]))
       .filter(({ name }) => !pool || equalBytes(name.subarray(2 * SHORT_ID_BYTES), pool[1]));

@@ -24,9 +24,9 @@ import { deviceEndings, outlastsEndings } from '../../identity/chains/ended-devi
 import { newestState } from '../../identity/chains/stored-chain.ts';
 import { pointId } from '../../identity/person/person-keys.ts';
 import { Section } from '../../identity/values/section.ts';
-import type { Item, Stream } from '../../mailbox/box.ts';
 import { Cipher } from '../../mailbox/cipher.ts';
 import { SHORT_ID_BYTES } from '../../mailbox/forms.ts';
+import type { Item, Stream } from '../../mailbox/namespace.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import { standingRecords } from '../../pool/standing-records.ts';
 import type { Saved } from './forms.ts';
@@ -58,15 +58,18 @@ export class SavedValues {
 
   /** Merges the sections, and the records of these rooms. */
   async read(syncRun: SyncRun, keyrings: Keyrings, openPools: readonly OpenPool[]): Promise<void> {
-    const [{ box }, pair] = [syncRun, keyrings.pair(syncRun.chain)];
+    const [{ namespace }, pair] = [syncRun, keyrings.pair(syncRun.chain)];
     const wanted = pair && (await this.#wanted(pair, openPools));
-    const listed = syncRun.isThorough ? [] : box.ofKind('values').map(({ name }) => toHex(name));
+    const listed = syncRun.isThorough
+      ? []
+      : namespace.ofKind('values').map(({ name }) => toHex(name));
     this.#merged = new Set(listed.filter((it) => this.#merged.has(it) || wanted?.has(it)));
     const unread = streamsOf(syncRun, openPools).filter(
       (it) => !this.#merged.has(toHex(it.name)) && this.#cipherOf(it.name),
     );
     const read: (readonly [Stream, Item])[] = [];
-    for await (const [stream, [item]] of box.readAll(unread)) if (item) read.push([stream, item]);
+    for await (const [stream, [item]] of namespace.readAll(unread))
+      if (item) read.push([stream, item]);
     await Promise.all(
       read.map(async ([stream, item]) => {
         const openPool = openPools.find(({ id }) => id === poolOf(stream));
@@ -107,7 +110,7 @@ export class SavedValues {
     pair: KeyPair,
     openPools: readonly OpenPool[],
   ): Promise<readonly Stream[]> {
-    const { box } = syncRun;
+    const { namespace } = syncRun;
     const wanted = await this.#wanted(pair, openPools);
     const cipher = new Cipher(this.#engine.platform, pointId(pair.pub), pair.priv);
     // The sections go first, in case there is no room for all.
@@ -131,7 +134,7 @@ export class SavedValues {
         items.length < MAILBOX_ITEMS_PER_PUT_MAX;
       if (hasSpace && at + 1 < contents.length) continue;
       syncRun.checkSealing();
-      await box.put(items);
+      await namespace.put(items);
       for (const item of items) this.#merged.add(toHex(item.name));
       [items, bytes] = [[], 0];
     }
@@ -139,7 +142,10 @@ export class SavedValues {
       this.#merged.has(toHex(name)) && !wanted.has(toHex(name));
     const isLeft = (it: Stream) => this.#engine.pools.get(poolOf(it))?.isMember === false;
     const open = openPools.filter(({ scope }) => !scope.isClosed);
-    return [...streamsOf(syncRun, open).filter(isReplaced), ...box.ofKind('values').filter(isLeft)];
+    return [
+      ...streamsOf(syncRun, open).filter(isReplaced),
+      ...namespace.ofKind('values').filter(isLeft),
+    ];
   }
 
   /** The sections come last, so that none changes between its name and its content. */
@@ -181,9 +187,9 @@ function poolOf({ name }: Stream): string {
 }
 
 /** Those of the sections and of these rooms. */
-function streamsOf({ box }: SyncRun, openPools: readonly OpenPool[]): readonly Stream[] {
+function streamsOf({ namespace }: SyncRun, openPools: readonly OpenPool[]): readonly Stream[] {
   const pools = new Set([NO_POOL, ...openPools.map(({ id }) => id)]);
-  return box.ofKind('values').filter((it) => pools.has(poolOf(it)));
+  return namespace.ofKind('values').filter((it) => pools.has(poolOf(it)));
 }
 
 function fitting(records: readonly WireRecord[], pools: number): readonly WireRecord[] {

@@ -6,8 +6,8 @@ import type { FeatureContext, SignIn } from '../../engine/context.ts';
 import { passkeysOf } from '../../identity/chains/placeholder.ts';
 import type { UserChain } from '../../identity/chains/stored-chain.ts';
 import type { SignInSecrets } from '../../identity/person/opener.ts';
-import { Box } from '../../mailbox/box.ts';
 import { KeyRules } from '../../mailbox/key-rules.ts';
+import { Namespace } from '../../mailbox/namespace.ts';
 import type { MailboxService } from '../../mailbox/service.ts';
 import { NotNow, Task } from '../../mailbox/task.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
@@ -32,7 +32,7 @@ export class SyncRuns {
   isRestored = false;
   readonly #engine: FeatureContext;
   readonly #signIn: SignIn;
-  readonly #box: Box;
+  readonly #namespace: Namespace;
   readonly #values: SavedValues;
   readonly #pushes: SavedPushes;
   readonly #recheck: Task;
@@ -53,15 +53,17 @@ export class SyncRuns {
     this.#engine = engine;
     this.#signIn = signIn;
     this.service = signIn.mailbox;
-    this.#box = new Box(this.service, { ref: account.user, scope, self: account }, () => {}, [
-      'person',
-      'values',
-    ]);
+    this.#namespace = new Namespace(
+      this.service,
+      { ref: account.user, scope, self: account },
+      () => {},
+      ['person', 'values'],
+    );
     this.keyrings = new Keyrings(engine, signIn);
     this.trials = new Trials(engine, account.user[1]);
     this.list = new SavedList(engine, signIn);
     this.#values = new SavedValues(engine, signIn);
-    this.#pushes = new SavedPushes(engine, this.#box);
+    this.#pushes = new SavedPushes(engine, this.#namespace);
     this.task = new Task(scope, () => this.#run());
     this.#recheck = new Task(scope, async () => this.lookAgain());
     const onServiceChanged = () => void this.task.run();
@@ -149,7 +151,7 @@ export class SyncRuns {
     const chain = this.#engine.chains.user(this.#signIn.account.user);
     if (chain === undefined || !this.isWorking) return [];
     try {
-      if (this.#box.cursor === undefined) await this.#box.look();
+      if (this.#namespace.cursor === undefined) await this.#namespace.look();
       return await this.#pushes.read(chain, 'written', pool);
     } catch (cause) {
       if (cause instanceof NotNow && cause.reason !== 'later') return [];
@@ -187,7 +189,14 @@ export class SyncRuns {
     let isSaved = false;
     try {
       isSaved = await this.#syncRun(
-        { openPool, chain, box: this.#box, secrets: this.#secrets, checkSealing, isThorough },
+        {
+          openPool,
+          chain,
+          namespace: this.#namespace,
+          secrets: this.#secrets,
+          checkSealing,
+          isThorough,
+        },
         openPools,
       );
       if (isSaved) this.#onSaved();
@@ -229,10 +238,14 @@ export class SyncRuns {
 
   /** Resolves with false if it could only read. */
   async #syncRun(syncRun: SyncRun, openPools: readonly OpenPool[]): Promise<boolean> {
-    const [{ box, chain }, { keyrings }, areAllPoolsOpen] = [syncRun, this, this.service.isUsable];
+    const [{ namespace, chain }, { keyrings }, areAllPoolsOpen] = [
+      syncRun,
+      this,
+      this.service.isUsable,
+    ];
     if (this.#isStale) {
       this.#isStale = false;
-      await box.look();
+      await namespace.look();
     }
     await keyrings.read(syncRun);
     this.#onKeyringsRead();
@@ -256,7 +269,7 @@ export class SyncRuns {
     unneeded.push(
       ...(mayBeLocked ? await this.#pushes.write(syncRun, pair, openPools) : this.#pushes.all),
     );
-    await box.dropStreams(unneeded);
+    await namespace.dropStreams(unneeded);
     if (syncRun.isThorough) await keyrings.trackCheck();
     // Another device may have dropped this one's streams at the same time.
     if (unneeded.length > 0) this.#recheck.postpone(RECHECK_DELAY_MS);

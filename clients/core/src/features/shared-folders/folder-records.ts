@@ -4,7 +4,7 @@ import { equalBytes, toHex } from '@rockpool/protocol';
 import { type FolderDefinition, folderIdOf } from '@rockpool/protocol/live';
 import { type Failure, succeeded } from '../../base/result.ts';
 import type { Acted } from '../../engine/feature.ts';
-import { boxesOf } from '../../mailbox/pool-boxes.ts';
+import { namespacesOf } from '../../mailbox/pool-namespaces.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import { refusalIfSilenced } from '../../pool/write-message.ts';
 import { deviceOf, type StoredRecord } from '../../records/logs/device-log.ts';
@@ -169,7 +169,9 @@ export class FolderRecords {
 
   /** That, and the pool has a backup. */
   isBackedUp(id: string): boolean {
-    return this.backupOf(id) === true && boxesOf(this.#openPool).backup.components.setting.isOn;
+    return (
+      this.backupOf(id) === true && namespacesOf(this.#openPool).backup.components.setting.isOn
+    );
   }
 
   /** When somebody took the folder out of the backup. Undefined unless that is the newest word. */
@@ -207,7 +209,7 @@ export class FolderRecords {
       const untilMs = timeMs + IN_BACKUP.endedMs;
       if (isOn || untilMs <= nowMs || !this.#onceBackedUp.of(id)) return [];
       const isKept =
-        boxesOf(this.#openPool).backup.components.setting.isOn && !this.folders().has(id);
+        namespacesOf(this.#openPool).backup.components.setting.isOn && !this.folders().has(id);
       const isTheirs = this.mayWrite && this.mayEnd(id, definition);
       return isKept && isTheirs ? { id, name: definition.name, untilMs } : [];
     });
@@ -229,7 +231,7 @@ export class FolderRecords {
     const { userId, isOwner } = this.#openPool;
     if (!this.mayWrite || !(isOwner || isWriter(definition, userId)))
       return failed('FOLDER_READ_ONLY');
-    if (isOn && !boxesOf(this.#openPool).backup.components.setting.isOn)
+    if (isOn && !namespacesOf(this.#openPool).backup.components.setting.isOn)
       return failed('FOLDER_NEEDS_BACKUP');
     if (!(isOn ? this.mayBackUp(id) : this.mayEnd(id, definition)))
       return failed('FOLDER_NOT_YOURS');

@@ -4,8 +4,8 @@
 import { toHex } from '@rockpool/protocol';
 import { MAILBOX_ITEMS_PER_PUT_MAX } from '@rockpool/protocol/limits';
 import type { MailboxItem } from '@rockpool/protocol/mailbox';
-import { allItemsOf, type Slice } from '../../mailbox/box.ts';
 import type { Components } from '../../mailbox/mail/components.ts';
+import { allItemsOf, type Slice } from '../../mailbox/namespace.ts';
 import type { Position, StoredRecord } from '../../records/logs/device-log.ts';
 import { compareKeys, keyOf } from '../../records/timeline.ts';
 import type { Contents } from './contents.ts';
@@ -31,14 +31,14 @@ export class WelcomeDrops {
   }
 
   async carryOut(): Promise<void> {
-    const { box, openPool } = this.#components;
+    const { namespace, openPool } = this.#components;
     const welcomes = this.#welcomes();
     const open = welcomes.filter(([invite]) => !isOver(this.#components, invite));
     const marks = (await Promise.all(open.map((it) => this.#mark(...it)))).flat();
     const old = await Promise.all(open.map((it) => this.#oldIfFull(...it)));
     try {
       for (let at = 0; at < marks.length; at += MAILBOX_ITEMS_PER_PUT_MAX)
-        await box.put(marks.slice(at, at + MAILBOX_ITEMS_PER_PUT_MAX));
+        await namespace.put(marks.slice(at, at + MAILBOX_ITEMS_PER_PUT_MAX));
     } finally {
       // A mailbox that is too full for a mark must not keep its record from being dropped.
       const due = welcomes
@@ -49,14 +49,14 @@ export class WelcomeDrops {
       const named = due
         .map(({ stream, range }) => `${stream.id} ${stream.version} ${range}`)
         .join();
-      if (due.length > 0 && named !== this.#dropped) await box.drop(due);
+      if (due.length > 0 && named !== this.#dropped) await namespace.drop(due);
       this.#dropped = named;
     }
   }
 
   /** It leaves out those whose invites are not in the chain here, which may be behind. */
   #welcomes(): readonly (readonly [Invite, Listing])[] {
-    return [...welcomesIn(this.#components.box)].flatMap(([seq, listing]) => {
+    return [...welcomesIn(this.#components.namespace)].flatMap(([seq, listing]) => {
       const invite = inviteAt(this.#components.openPool, seq);
       return invite === undefined ? [] : [[invite, listing] as const];
     });

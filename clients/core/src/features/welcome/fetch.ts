@@ -10,10 +10,10 @@ import {
   wireRecordSchema,
 } from '@rockpool/protocol';
 import type { Platform } from '../../base/ports.ts';
-import type { Item } from '../../mailbox/box.ts';
 import { Cipher } from '../../mailbox/cipher.ts';
 import { decoded } from '../../mailbox/forms.ts';
 import type { Components } from '../../mailbox/mail/components.ts';
+import type { Item } from '../../mailbox/namespace.ts';
 import { itemSchema, type Layer, SECRET_BYTES, secretInfo, welcomesIn } from './forms.ts';
 import { givesHistory, type Invite, inviteAt, inviteWithKey } from './invites.ts';
 import type { KeptLink } from './kept-links.ts';
@@ -33,9 +33,9 @@ interface Opened {
 
 /** Resolves with false if some records must be tried again once the chains have grown. */
 export async function fetchWelcome(components: Components, link: KeptLink): Promise<boolean> {
-  const { openPool, box } = components;
+  const { openPool, namespace } = components;
   // The room of somebody who has joined again may have a listing from their earlier membership.
-  if (findFormerMember(openPool.members.state, openPool.self.user)) await box.look();
+  if (findFormerMember(openPool.members.state, openPool.self.user)) await namespace.look();
   const invite = inviteWithKey(openPool, link.pub);
   if (invite === undefined) return true;
   const { platform } = openPool.deps;
@@ -55,14 +55,14 @@ export async function fetchSharedWelcome(
   components: Components,
   isLastTry: boolean,
 ): Promise<boolean> {
-  const { openPool, box } = components;
+  const { openPool, namespace } = components;
   const shared = sharedSecrets(openPool);
   const invite = shared && inviteAt(openPool, shared.invite);
   if (shared === undefined) return true;
   if (invite === undefined) return false;
-  const isListed = () => welcomesIn(box).has(invite.seq);
+  const isListed = () => welcomesIn(namespace).has(invite.seq);
   // The listing may be older than the join.
-  if (!isListed()) await box.look();
+  if (!isListed()) await namespace.look();
   if (!isListed()) await forgetSecrets(openPool);
   if (!isListed() || shared.isRead) return true;
   const find = async (sealed: Bytes) =>
@@ -74,15 +74,19 @@ export async function fetchSharedWelcome(
   return isTaken;
 }
 
-async function read({ openPool, box }: Components, invite: Invite, open: Opener): Promise<boolean> {
-  const listing = welcomesIn(box).get(invite.seq);
+async function read(
+  { openPool, namespace }: Components,
+  invite: Invite,
+  open: Opener,
+): Promise<boolean> {
+  const listing = welcomesIn(namespace).get(invite.seq);
   if (listing === undefined) return true;
   const labels = new Map(
     listing.of('standing', 'headers', 'messages').map((it) => [it.stream, it]),
   );
   const opening: Promise<Opened>[] = [];
   let bytes = 0;
-  for await (const [stream, items] of box.readAll([...labels.keys()])) {
+  for await (const [stream, items] of namespace.readAll([...labels.keys()])) {
     const label = labels.get(stream);
     bytes += items.reduce((sum, { data }) => sum + data.length, 0);
     if (label === undefined || bytes > WELCOME_READ_BYTES_MAX) break;

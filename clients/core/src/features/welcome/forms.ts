@@ -16,8 +16,8 @@ import {
   utf8,
 } from '@rockpool/protocol';
 import { MAILBOX_ITEM_BYTES_MAX } from '@rockpool/protocol/limits';
-import type { Box, Stream } from '../../mailbox/box.ts';
 import { decoded, TAG_BYTES } from '../../mailbox/forms.ts';
+import type { Namespace, Stream } from '../../mailbox/namespace.ts';
 import type { Invite } from './invites.ts';
 
 /** It stands where other streams have the id of their key. */
@@ -59,8 +59,8 @@ export function labelOf(name: Bytes): Label | undefined {
 }
 
 /** By the seq of their invite. */
-export function welcomesIn(box: Box): ReadonlyMap<number, Listing> {
-  const all = box.ofKind('records').flatMap((stream) => {
+export function welcomesIn(namespace: Namespace): ReadonlyMap<number, Listing> {
+  const all = namespace.ofKind('records').flatMap((stream) => {
     const label = labelOf(stream.name);
     return label === undefined ? [] : [{ ...label, stream }];
   });

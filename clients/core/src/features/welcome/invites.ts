@@ -146,13 +146,16 @@ export function givesHistory({ rules, keeping }: OpenPool, { hides }: Invite): b
 }
 
 /** Whether nobody will read the welcome any more. */
-export function isOver({ openPool, box }: Components, { hash, seq, expiry }: Invite): boolean {
+export function isOver(
+  { openPool, namespace }: Components,
+  { hash, seq, expiry }: Invite,
+): boolean {
   const { invites, members } = openPool.members.state;
   const entry = invites.find((it) => equalBytes(it.hash, hash));
   const nowMs = openPool.deps.session.nowMs();
   if (entry === undefined || expiry <= nowMs) return true;
   if (entry.usesLeft > 0) return false;
-  const withStatus = new Set(box.ofKind('status').map(({ account }) => toHex(account)));
+  const withStatus = new Set(namespace.ofKind('status').map(({ account }) => toHex(account)));
   return members.every(
     ({ user, joinedSeq }) =>
       joinedSeq < seq ||

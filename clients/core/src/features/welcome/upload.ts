@@ -33,7 +33,7 @@ export async function uploadSome(
   // Pictures are large, and matter less than messages.
   const isPicture = ({ record }: Content) => record.header.kind === 'picture';
   const [first, last] = [standing.filter((it) => !isPicture(it)), standing.filter(isPicture)];
-  const listings = welcomesIn(components.box);
+  const listings = welcomesIn(components.namespace);
   for (const invite of invites) {
     const all = [...first, ...(withHistory.includes(invite) ? recent : []), ...last];
     const due = nextDue(components, invite, listings.get(invite.seq) ?? new Listing(), all);
@@ -92,7 +92,7 @@ function lifeMsOf(
 }
 
 async function put(components: Components, invite: Invite, due: readonly Due[]): Promise<void> {
-  const { openPool, box, keys, counts } = components;
+  const { openPool, namespace, keys, counts } = components;
   const { platform } = openPool.deps;
   // The key seals nothing here. Getting it reads the chains in which another device knows of an ending.
   const key = await keys.forSealing(FOR_ALL);
@@ -111,6 +111,6 @@ async function put(components: Components, invite: Invite, due: readonly Due[]):
   });
   if (items.length === 0 || !invitesToFill(components).some(({ seq }) => seq === invite.seq))
     return;
-  await box.put(items);
+  await namespace.put(items);
   for (const { name, from, to } of items) counts.records.add(toHex(name), [from, to]);
 }

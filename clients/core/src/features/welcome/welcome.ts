@@ -5,9 +5,9 @@ import type { FeatureContext } from '../../engine/context.ts';
 import type { DevicePluginOf } from '../../engine/feature.ts';
 import { FreshChains } from '../../mailbox/fresh-chains.ts';
 import { GATHER_MS } from '../../mailbox/limits.ts';
-import type { BoxUser } from '../../mailbox/mail/components.ts';
+import type { NamespaceUser } from '../../mailbox/mail/components.ts';
 import type { MailboxInPool } from '../../mailbox/mail/in-pool.ts';
-import { boxesOf } from '../../mailbox/pool-boxes.ts';
+import { namespacesOf } from '../../mailbox/pool-namespaces.ts';
 import type { ScheduledPool } from '../../mailbox/scheduler.ts';
 import { NotNow, Task } from '../../mailbox/task.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
@@ -30,14 +30,14 @@ export function start(engine: FeatureContext): DevicePluginOf<typeof welcome> {
   return { load: () => links.load(), pool: (openPool) => new WelcomeInPool(openPool, links) };
 }
 
-class WelcomeInPool implements PoolPlugin, BoxUser, ScheduledPool {
+class WelcomeInPool implements PoolPlugin, NamespaceUser, ScheduledPool {
   readonly readers = [
     { add: (record: StoredRecord, isNew: boolean) => isNew && this.#onRecord(record) },
   ];
   readonly urgent: readonly Task[];
   readonly #openPool: OpenPool;
   readonly #links: KeptLinks;
-  readonly #box: MailboxInPool;
+  readonly #namespace: MailboxInPool;
   readonly #contents: Contents;
   readonly #drops: WelcomeDrops;
   readonly #writing: Task;
@@ -51,13 +51,13 @@ class WelcomeInPool implements PoolPlugin, BoxUser, ScheduledPool {
   constructor(openPool: OpenPool, links: KeptLinks) {
     this.#openPool = openPool;
     this.#links = links;
-    this.#box = boxesOf(openPool).mail;
-    this.#box.components.users.add(this);
+    this.#namespace = namespacesOf(openPool).mail;
+    this.#namespace.components.users.add(this);
     this.#contents = new Contents(openPool);
-    this.#drops = new WelcomeDrops(this.#box.components, this.#contents);
+    this.#drops = new WelcomeDrops(this.#namespace.components, this.#contents);
     this.#chains = new FreshChains(openPool);
     this.#writing = new Task(openPool.scope, () => this.#write());
-    this.#reading = new Task(openPool.scope, () => this.#box.catchUp());
+    this.#reading = new Task(openPool.scope, () => this.#namespace.catchUp());
     this.urgent = [this.#writing];
   }
 
@@ -70,7 +70,7 @@ class WelcomeInPool implements PoolPlugin, BoxUser, ScheduledPool {
     const before = this.#staleIds;
     this.#staleIds = reuseIfEqual(
       before,
-      this.#openPool.isOwner ? staleInviteIds(this.#box.components) : [],
+      this.#openPool.isOwner ? staleInviteIds(this.#namespace.components) : [],
     );
     if (this.#staleIds !== before) this.#openPool.changed();
   }
@@ -92,17 +92,18 @@ class WelcomeInPool implements PoolPlugin, BoxUser, ScheduledPool {
     const link = this.#links.of(this.#openPool.id);
     if (link === undefined) {
       const isLastTry = this.#partialFetches + 1 >= FETCHES_MAX;
-      if (!(await fetchSharedWelcome(this.#box.components, isLastTry))) this.#partialFetches += 1;
+      if (!(await fetchSharedWelcome(this.#namespace.components, isLastTry)))
+        this.#partialFetches += 1;
       return;
     }
-    const isTaken = await fetchWelcome(this.#box.components, link);
+    const isTaken = await fetchWelcome(this.#namespace.components, link);
     if (!isTaken && ++this.#partialFetches < FETCHES_MAX) return;
     // A room that is closing takes no records.
     if (!this.#openPool.scope.isClosed) this.#links.forget(this.#openPool.id);
   }
 
   get isAwaiting(): boolean {
-    const { service } = this.#box.components;
+    const { service } = this.#namespace.components;
     return this.needsLook && this.#partialFetches === 0 && service.mayExist && !service.isDown;
   }
 
@@ -112,7 +113,8 @@ class WelcomeInPool implements PoolPlugin, BoxUser, ScheduledPool {
 
   /** It never says true, because that reminds the person of an unsent message. */
   hasUnsent(): false | undefined {
-    const isDue = this.#counts.done < this.#counts.due && this.#box.components.service.mayExist;
+    const isDue =
+      this.#counts.done < this.#counts.due && this.#namespace.components.service.mayExist;
     return isDue && this.#mayHaveWork ? undefined : false;
   }
 
@@ -121,11 +123,11 @@ class WelcomeInPool implements PoolPlugin, BoxUser, ScheduledPool {
   }
 
   onActive(): void {
-    this.#box.components.service.scheduler.join(this.#openPool.scope, this);
+    this.#namespace.components.service.scheduler.join(this.#openPool.scope, this);
   }
 
   onServiceChanged(): void {
-    if (!this.#box.components.service.mayExist) this.#links.forget(this.#openPool.id);
+    if (!this.#namespace.components.service.mayExist) this.#links.forget(this.#openPool.id);
     this.#findStale();
     this.#writeAfter(0);
   }
@@ -151,10 +153,11 @@ class WelcomeInPool implements PoolPlugin, BoxUser, ScheduledPool {
 
   get #mayHaveWork(): boolean {
     const { members, deps, isMember, isPassive } = this.#openPool;
-    const { components } = this.#box;
+    const { components } = this.#namespace;
     if (!isMember || isPassive || !components.switch.isOn) return false;
     return (
-      members.openInvites(deps.session.nowMs()).length > 0 || welcomesIn(components.box).size > 0
+      members.openInvites(deps.session.nowMs()).length > 0 ||
+      welcomesIn(components.namespace).size > 0
     );
   }
 
@@ -167,14 +170,14 @@ class WelcomeInPool implements PoolPlugin, BoxUser, ScheduledPool {
   }
 
   async #write(): Promise<void> {
-    const { components } = this.#box;
+    const { components } = this.#namespace;
     await this.#openPool.history.read;
-    if (!this.#box.isReady) return;
+    if (!this.#namespace.isReady) return;
     const { due } = this.#counts;
     try {
       await this.#drops.carryOut();
       while (await uploadSome(components, this.#contents, this.#chains))
-        if (!this.#box.isReady) return;
+        if (!this.#namespace.isReady) return;
     } catch (cause) {
       // The pool must be able to sleep while the mailbox is full. The next event tries again.
       if (!(cause instanceof NotNow && cause.reason === 'full')) throw cause;

@@ -5,11 +5,11 @@ import type { Range } from '@rockpool/protocol/mailbox';
 import { SerialQueue } from '../../base/serial-queue.ts';
 import { recordPlace } from '../../records/logs/entry-id.ts';
 import type { Id } from '../../view/entries.ts';
-import { allItemsOf, Box } from '../box.ts';
 import { FileFetcher } from '../fetch-files.ts';
 import { blocksIn, covers } from '../file-routes.ts';
 import { HelperTurns } from '../helper-turns.ts';
 import { PUT_BLOCKS_MAX, READ_BLOCKS_MAX } from '../limits.ts';
+import { allItemsOf, Namespace } from '../namespace.ts';
 import { cipherFor, isRecent, type OfferedFile, Offers, openBlock, Pace } from '../offers.ts';
 import { StreamIndex } from '../stream-index.ts';
 import { NotNow } from '../task.ts';
@@ -43,22 +43,22 @@ export class BackupFiles {
 
   constructor(components: Components) {
     const { service, openPool, keys } = components;
-    const box = new Box(service, openPool, () => {}, ['file']);
-    const index = new StreamIndex(box, keys);
-    this.#deps = { ...components, box, index };
-    this.#stored = new StoredListing(openPool, box, index);
+    const namespace = new Namespace(service, openPool, () => {}, ['file']);
+    const index = new StreamIndex(namespace, keys);
+    this.#deps = { ...components, namespace, index };
+    this.#stored = new StoredListing(openPool, namespace, index);
     this.#offers = new Offers(openPool, { isForBackup: true });
     this.#pace = new Pace(openPool.deps.platform.clock, PUT_BLOCKS_MAX);
     this.turns = new HelperTurns(openPool);
-    this.fetcher = new FileFetcher(openPool, box, index, this.#offers);
+    this.fetcher = new FileFetcher(openPool, namespace, index, this.#offers);
   }
 
-  get box(): Box {
-    return this.#deps.box;
+  get namespace(): Namespace {
+    return this.#deps.namespace;
   }
 
   get isListed(): boolean {
-    return this.#deps.box.cursor !== undefined;
+    return this.#deps.namespace.cursor !== undefined;
   }
 
   get isStalled(): boolean {
@@ -82,12 +82,12 @@ export class BackupFiles {
   /** `deleted`: entries whose streams must be listed afterwards, although they have no offer any more. */
   look(deleted: readonly Id[] = []): Promise<void> {
     return this.#looks.run(async () => {
-      const { openPool, box, index, keys, setting } = this.#deps;
+      const { openPool, namespace, index, keys, setting } = this.#deps;
       const isInFirstLog = (id: Id) => {
         const [logKey] = recordPlace(id);
         return openPool.logs.log(logKey) !== undefined && !openPool.logs.isSecond(logKey);
       };
-      await box.look();
+      await namespace.look();
       this.#wasOvertaken = !this.isListed;
       await index.update();
       if (keys.hasOpenKey) await this.#stored.showLosses();
@@ -223,12 +223,12 @@ export class BackupFiles {
   }
 
   async #hasValid(offer: OfferedFile, range: Range): Promise<boolean> {
-    const { openPool, box, index } = this.#deps;
+    const { openPool, namespace, index } = this.#deps;
     const { crypto, transferLimits } = openPool.deps.platform;
     const [valid, count] = [new Set<number>(), range[1] - range[0]];
     await transferLimits?.acquire('down', count * BLOCK_BYTES);
     for (const { stream, key } of index.ofFile(offer.entry.id)) {
-      for await (const { items } of box.readSlices([{ stream, range }])) {
+      for await (const { items } of namespace.readSlices([{ stream, range }])) {
         for (const item of items.filter(({ from }) => from >= range[0])) {
           const opened = await openBlock(cipherFor(offer, key), item, item.data);
           const leaf = opened && (await crypto.sha256(leafInput(opened.data)));
@@ -246,7 +246,7 @@ export class BackupFiles {
   }
 
   async dropRetracted(): Promise<void> {
-    const { openPool, box, index } = this.#deps;
+    const { openPool, namespace, index } = this.#deps;
     const parts = [];
     for (const id of index.fileEntries().filter((it) => !openPool.files.ofEntry(it))) {
       const [record] = await openPool.logs.reader.readAt([recordPlace(id)]);
@@ -256,7 +256,7 @@ export class BackupFiles {
     const allowed = parts.filter(
       (it) => openPool.isOwner || toHex(it.stream.account) === openPool.userId,
     );
-    if (allowed.length > 0) await box.drop(allowed);
+    if (allowed.length > 0) await namespace.drop(allowed);
   }
 
   /** This device's own files come first, then the recent ones, and the smallest: a photo waits for no history and no film. */

@@ -19,7 +19,7 @@ import {
   WAIT_PAUSE_MS,
 } from '../limits.ts';
 import type { OfferedFile } from '../offers.ts';
-import { StoredBox } from '../stored-box.ts';
+import { StoredNamespace } from '../stored-namespace.ts';
 import { NotNow, Task } from '../task.ts';
 import { BackupFiles } from './backup-files.ts';
 import type { Components } from './components.ts';
@@ -58,7 +58,7 @@ export class BackupSync implements BackupRoute {
   readonly #mail: MailRoute;
   readonly #onFetched: () => void;
   readonly #rewriter: Rewriter;
-  readonly #stored: StoredBox;
+  readonly #stored: StoredNamespace;
   /** Looks again while the room is open. It does not keep it open. */
   readonly #later: Task;
   /** [BKP-21] Lists the files again while one is awaited. It does not keep the room open either. */
@@ -86,7 +86,7 @@ export class BackupSync implements BackupRoute {
     this.#components = components;
     this.#onFetched = onFetched;
     this.#rewriter = new Rewriter(components);
-    this.#stored = new StoredBox(components.openPool, components.box, 'records');
+    this.#stored = new StoredNamespace(components.openPool, components.namespace, 'records');
     this.files = new BackupFiles(components);
     this.#later = new Task(components.openPool.scope, () => this.tasks.read.run());
     this.#laterFiles = new Task(components.openPool.scope, async () => {
@@ -135,7 +135,7 @@ export class BackupSync implements BackupRoute {
     return (
       this.maySeal &&
       this.#components.setting.isOn &&
-      this.#components.box.switch?.on !== 0 &&
+      this.#components.namespace.switch?.on !== 0 &&
       !this.#isPaused &&
       !this.#isWithoutKey
     );
@@ -156,7 +156,7 @@ export class BackupSync implements BackupRoute {
   }
 
   get trouble(): PoolBackup['trouble'] {
-    const { service, openPool, box, setting } = this.#components;
+    const { service, openPool, namespace, setting } = this.#components;
     const refused = (why: string) => [...this.#refusals].filter(([, it]) => it.reason === why);
     if (this.#isPaused) return 'paused';
     if (service.offer === 'none') return 'absent';
@@ -164,7 +164,7 @@ export class BackupSync implements BackupRoute {
     if (service.offer && !service.hasBackup) return 'absent';
     const staysOff =
       setting.isOn &&
-      box.switch?.on === 0 &&
+      namespace.switch?.on === 0 &&
       !this.tasks.upkeep.isPending &&
       !this.tasks.read.isPending;
     if (refused('down').length + refused('off').length > 0 || staysOff) return 'down';
@@ -176,10 +176,15 @@ export class BackupSync implements BackupRoute {
   }
 
   stateOf(offer: OfferedFile): BackupState {
-    const { service, setting, box } = this.#components;
+    const { service, setting, namespace } = this.#components;
     const { files } = this;
     // The backup has no files without an entry.
-    if (!setting.isOn || !service.hasBackup || box.switch?.on === 0 || 'recipients' in offer.entry)
+    if (
+      !setting.isOn ||
+      !service.hasBackup ||
+      namespace.switch?.on === 0 ||
+      'recipients' in offer.entry
+    )
       return 'absent';
     if (covers(files.blocksOf(offer), [0, offer.file.blocks])) return 'stored';
     if (!files.knows(offer) || !this.maySeal) return 'unknown';
@@ -273,8 +278,9 @@ export class BackupSync implements BackupRoute {
   }
 
   #lookLater(): void {
-    const { box, setting } = this.#components;
-    const isWaiting = this.waitsForKey || (setting.isOn && (this.trouble || box.switch?.on === 0));
+    const { namespace, setting } = this.#components;
+    const isWaiting =
+      this.waitsForKey || (setting.isOn && (this.trouble || namespace.switch?.on === 0));
     if (!isWaiting) this.#waits = 0;
     this.#later.runAfter(
       isWaiting
@@ -285,16 +291,16 @@ export class BackupSync implements BackupRoute {
 
   /** Resolves with false if the switch must be read again once the chains have grown. */
   #list(): Promise<boolean> {
-    const { openPool, box, keys, index, setting } = this.#components;
+    const { openPool, namespace, keys, index, setting } = this.#components;
     return this.#listings.run(async () => {
       this.#listedMs = openPool.deps.session.nowMs();
-      await box.look();
+      await namespace.look();
       await keys.restore(this.#stored.takeKeys());
       const isSwitchRead = await setting.read();
       await keys.read();
       await index.update();
-      const isFilled = box.ofKind('key').length > 0;
-      if (this.wasFilled && !isFilled && box.switch?.on !== 0)
+      const isFilled = namespace.ofKind('key').length > 0;
+      if (this.wasFilled && !isFilled && namespace.switch?.on !== 0)
         this.#emptiedMs = openPool.scope.nowMs();
       this.wasFilled = isFilled;
       await this.#trackLacking(keys.lacking().length > 0);
@@ -313,7 +319,7 @@ export class BackupSync implements BackupRoute {
   }
 
   async #read(): Promise<void> {
-    const { service, openPool, box, fetcher, removals, setting, uploader } = this.#components;
+    const { service, openPool, namespace, fetcher, removals, setting, uploader } = this.#components;
     if (!openPool.isOwn) await service.scheduler.afterMail(openPool);
     const wasEmpty = ((await msSince(openPool, 'foundEmpty')) ?? Infinity) < FOUND_EMPTY_MS;
     if (wasEmpty && !setting.wasChosen && !this.mayLackSetting) {
@@ -329,7 +335,7 @@ export class BackupSync implements BackupRoute {
     const isFetched = openPool.deps.platform.onlySends || (await this.#fetch());
     this.stage = 'fetched';
     this.#onFetched();
-    if (!setting.wasChosen && box.streams.size === 0 && isSwitchRead)
+    if (!setting.wasChosen && namespace.streams.size === 0 && isSwitchRead)
       return trackMoment(openPool, 'foundEmpty');
     if (isFetched && !openPool.deps.platform.onlySends && fetcher.contradicting.size === 0)
       await store(async () => ({ keys: await this.#components.keys.stored() }));
@@ -342,7 +348,7 @@ export class BackupSync implements BackupRoute {
     this.#waits += 1;
     await openPool.allEntries();
     const hasFiles = openPool.history.hasSettled || openPool.entries.fileEntries().length > 0;
-    if (hasFiles && (setting.isOn || box.switch?.on !== 0)) await this.files.look();
+    if (hasFiles && (setting.isOn || namespace.switch?.on !== 0)) await this.files.look();
     for (const task of [this.tasks.download, this.tasks.upload]) void task.run();
     await removals.review();
     if (!isSwitchRead || !isFetched) throw new NotNow('later');
@@ -367,11 +373,11 @@ export class BackupSync implements BackupRoute {
   }
 
   async #keepUp(): Promise<void> {
-    const { openPool, box, keys, setting } = this.#components;
+    const { openPool, namespace, keys, setting } = this.#components;
     if (!this.maySeal || this.stage !== 'fetched') return;
-    const wasOff = box.switch?.on === 0;
+    const wasOff = namespace.switch?.on === 0;
     await setting.write();
-    if (box.switch?.on === 0) return;
+    if (namespace.switch?.on === 0) return;
     if (wasOff) return void this.tasks.read.run();
     void this.tasks.own.run();
     void this.tasks.others.run();
@@ -406,11 +412,11 @@ export class BackupSync implements BackupRoute {
   }
 
   async #uploadOthers(): Promise<void> {
-    const { openPool, box, needs } = this.#components;
+    const { openPool, namespace, needs } = this.#components;
     if (openPool.deps.platform.onlySends) return;
     // A new limit hides younger messages too, which must go again at once.
     const hasLimit =
-      openPool.isOwner && (openPool.rules.current.keptDays > 0 || !!box.limit?.beforeMs);
+      openPool.isOwner && (openPool.rules.current.keptDays > 0 || !!namespace.limit?.beforeMs);
     const isDue = (logKey: string) => {
       if (needs.isOwn(logKey) || (this.#isPatient && !hasLimit)) return false;
       const ms = openPool.logs.log(logKey)?.newest?.header.ms ?? 0;
@@ -446,7 +452,7 @@ export class BackupSync implements BackupRoute {
   }
 
   async #writeLimit(): Promise<void> {
-    const { openPool, box, service, fetcher } = this.#components;
+    const { openPool, namespace, service, fetcher } = this.#components;
     if (!this.#mayUpload || !openPool.isOwner || this.stage !== 'fetched') return;
     const [nowMs, keptMs] = [
       Math.floor(openPool.deps.session.nowMs()),
@@ -455,7 +461,7 @@ export class BackupSync implements BackupRoute {
     // What an earlier, shorter limit has deleted stays deleted.
     const expiredMs = openPool.rules.expiredBeforeMs(nowMs);
     const beforeMs = keptMs > 0 && expiredMs <= nowMs - keptMs ? 0 : expiredMs;
-    const there = box.limit ?? { keptMs: 0, beforeMs: 0 };
+    const there = namespace.limit ?? { keptMs: 0, beforeMs: 0 };
     if (there.keptMs === keptMs && there.beforeMs === beforeMs) return;
     // A device that may lack the setting must not lift the limit.
     if (keptMs + beforeMs === 0 && (this.waitsForKey || fetcher.hasGap)) return;
@@ -464,7 +470,7 @@ export class BackupSync implements BackupRoute {
     await this.#list();
     // Items that it hides may have had younger messages too.
     this.#components.uploader.forgetUploads();
-    if (box.limit?.keptMs === keptMs && box.limit.beforeMs === beforeMs)
+    if (namespace.limit?.keptMs === keptMs && namespace.limit.beforeMs === beforeMs)
       this.tasks.read.runAfter(WAIT_PAUSE_MS);
   }
 

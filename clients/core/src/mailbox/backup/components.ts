@@ -2,9 +2,9 @@
 
 import type { OpenPool } from '../../pool/open-pool.ts';
 import { deviceOf } from '../../records/logs/device-log.ts';
-import { Box } from '../box.ts';
-import { type ComponentEvents, componentsOfBox } from '../components.ts';
+import { type ComponentEvents, componentsOfNamespace } from '../components.ts';
 import { DueDrops } from '../drops.ts';
+import { Namespace } from '../namespace.ts';
 import type { MailboxService } from '../service.ts';
 import { Switch } from '../switch.ts';
 import { RecordUploader } from '../upload-records.ts';
@@ -16,12 +16,12 @@ export function createComponents(
   openPool: OpenPool,
   events: ComponentEvents,
 ) {
-  const box = new Box(service, openPool, () => {}, ['key', 'records']);
+  const namespace = new Namespace(service, openPool, () => {}, ['key', 'records']);
   const {
     recordFetcher,
     switch: setting,
     ...shared
-  } = componentsOfBox(service, openPool, box, events);
+  } = componentsOfNamespace(service, openPool, namespace, events);
   // A backup is for a device that has nothing.
   const needs = {
     of: async () => [{ user: openPool.userId, from: 0 }],
@@ -29,7 +29,11 @@ export function createComponents(
   };
   return {
     ...{ ...shared, needs, setting, fetcher: recordFetcher },
-    mailboxSetting: new Switch(openPool, new Box(service, openPool, () => {}), events.onSwitched),
+    mailboxSetting: new Switch(
+      openPool,
+      new Namespace(service, openPool, () => {}),
+      events.onSwitched,
+    ),
     drops: new DueDrops(openPool, '/backup'),
     uploader: new RecordUploader({ ...shared, needs }),
   };

@@ -4,8 +4,8 @@ import { encodeCbor, toHex } from '@rockpool/protocol';
 import { rangesWithout } from '@rockpool/protocol/mailbox';
 import type { SerialQueue } from '../../base/serial-queue.ts';
 import { deviceOf } from '../../records/logs/device-log.ts';
-import { endOf, type Stream, UNLISTED } from '../box.ts';
 import { type LogSlice, recordsIn } from '../fetch-records.ts';
+import { endOf, type Stream, UNLISTED } from '../namespace.ts';
 import type { Source } from '../stream-index.ts';
 import type { Components } from './components.ts';
 import { DUPLICATES_AT_ONCE } from './limits.ts';
@@ -18,7 +18,7 @@ type Candidate = readonly [spare: LogSlice, ...survivors: LogSlice[]];
  * A few go at a time, because a phone may be open for seconds only.
  */
 export async function dropDuplicates(components: Components, writes: SerialQueue): Promise<void> {
-  const { openPool, box, index } = components;
+  const { openPool, namespace, index } = components;
   // Under a time limit the survivor may end first.
   if (openPool.rules.current.keptDays > 0) return;
   const found = index.logKeys().flatMap((logKey) => candidatesOf(components, logKey));
@@ -30,8 +30,9 @@ export async function dropDuplicates(components: Components, writes: SerialQueue
     if (proven.length === 0) return;
     await writes.run(async () => {
       // A retraction may have moved an item from the survivor into the duplicate meanwhile.
-      const isUnchanged = ({ stream }: LogSlice) => isSame(stream, box.streams.get(stream.id));
-      await box.drop(proven.filter((it) => it.every(isUnchanged)).map(([spare]) => spare));
+      const isUnchanged = ({ stream }: LogSlice) =>
+        isSame(stream, namespace.streams.get(stream.id));
+      await namespace.drop(proven.filter((it) => it.every(isUnchanged)).map(([spare]) => spare));
       await index.update();
     });
   }
@@ -64,9 +65,9 @@ function candidatesOf({ openPool, index, keys }: Components, logKey: string): re
 }
 
 /** Those whose survivors have given out each of their records, with the same body. */
-async function provenOf({ box }: Components, candidates: readonly Candidate[]) {
+async function provenOf({ namespace }: Components, candidates: readonly Candidate[]) {
   const read = new Map<string, Set<string>>();
-  for await (const { slice, items } of box.readSlices(candidates.flat())) {
+  for await (const { slice, items } of namespace.readSlices(candidates.flat())) {
     const records = read.get(slice.stream.id) ?? new Set();
     for (const item of items)
       for (const wire of (await recordsIn(item, slice)) ?? []) records.add(toHex(encodeCbor(wire)));

@@ -3,8 +3,8 @@
 import { isOfSecondLog, type WireRecord } from '@rockpool/protocol';
 import type { Range } from '@rockpool/protocol/mailbox';
 import { deviceOf } from '../../records/logs/device-log.ts';
-import { endOf } from '../box.ts';
 import { type LogSlice, recordsIn } from '../fetch-records.ts';
+import { endOf } from '../namespace.ts';
 import type { Components } from './components.ts';
 import {
   FIRST_RECORDS,
@@ -23,7 +23,7 @@ export async function fetchNewest(components: Components): Promise<void> {
   while (devices.length > 0) {
     const some = devices.splice(0, NEWEST_AT_ONCE_DEVICES).flat();
     const pages: (readonly WireRecord[])[] = [];
-    for await (const { slice, items } of components.box.readSlices(
+    for await (const { slice, items } of components.namespace.readSlices(
       some.flatMap(({ ends }) => ends),
     )) {
       const [from, to] = slice.range;

@@ -73,7 +73,7 @@ export class BackupInPool implements PoolPlugin, ScheduledPool {
 
   /** A pool without a backup costs one look on each day that it opens, because nothing else tells an empty device. */
   get #isInUse(): boolean {
-    return this.components.setting.wasChosen || this.components.box.streams.size > 0;
+    return this.components.setting.wasChosen || this.components.namespace.streams.size > 0;
   }
 
   get #mayExist(): boolean {

@@ -6,10 +6,10 @@ import { MAILBOX_ITEM_SPAN_MAX } from '@rockpool/protocol/limits';
 import { type Range, rangesWithout } from '@rockpool/protocol/mailbox';
 import type { StoredRecord } from '../../records/logs/device-log.ts';
 import { recordIn } from '../../records/logs/loose-records.ts';
-import { allItemsOf, endOf, type Item } from '../box.ts';
 import { type LogSlice, recordsIn } from '../fetch-records.ts';
 import { FOR_ALL } from '../key-rules.ts';
 import { RECORD_ITEM_BYTES } from '../limits.ts';
+import { allItemsOf, endOf, type Item } from '../namespace.ts';
 import type { Source } from '../stream-index.ts';
 import { NotNow } from '../task.ts';
 import { writtenMsOf } from '../upload-records.ts';
@@ -28,10 +28,10 @@ export class Rewriter {
 
   /** Runs an upload, and notes which streams it has made longer. */
   async noting<T>(upload: () => Promise<T>): Promise<T> {
-    const { box } = this.#components;
-    const before = new Map(box.streams);
+    const { namespace } = this.#components;
+    const before = new Map(namespace.streams);
     const result = await upload();
-    for (const [id, stream] of box.streams) {
+    for (const [id, stream] of namespace.streams) {
       const end = endOf(before.get(id));
       if (end > 0 && end < endOf(stream) && !this.#grown.has(id)) this.#grown.set(id, end);
     }
@@ -39,7 +39,7 @@ export class Rewriter {
   }
 
   async merge(): Promise<void> {
-    const { openPool, box } = this.#components;
+    const { openPool, namespace } = this.#components;
     if (this.#grown.size === 0) return;
     // Under a time limit, an item ends with its oldest message.
     const mayMerge = (it: Source) =>
@@ -51,7 +51,7 @@ export class Rewriter {
         return range ? [{ ...it, range }] : [];
       });
     this.#grown.clear();
-    for await (const { slice: part, items } of box.readSlices(components)) {
+    for await (const { slice: part, items } of namespace.readSlices(components)) {
       for (const run of runsOf(items).filter(({ length }) => length > 1)) {
         const opened = await Promise.all(run.map((item) => open(item, part)));
         if (opened.every((it) => it !== undefined)) await this.#put(part, opened.flat());
@@ -61,7 +61,7 @@ export class Rewriter {
 
   /** Takes the retracted bodies out, and the records that this device has moved. */
   async carryOutDrops(): Promise<void> {
-    const { openPool, box, drops, needs, uploader } = this.#components;
+    const { openPool, namespace, drops, needs, uploader } = this.#components;
     const { due } = drops;
     if (due.length === 0) return;
     const found = await Promise.all(
@@ -77,7 +77,7 @@ export class Rewriter {
     await this.#clean(slices.filter((it) => openPool.isOwner || this.#isOwn(it)));
     if (due.some(({ what }) => what === 'moved')) {
       const isEarlier = (key: string) => needs.isOwn(key) && !openPool.logs.ownKeys.includes(key);
-      await box.drop(this.#streams().filter((it) => this.#isOwn(it) && isEarlier(it.logKey)));
+      await namespace.drop(this.#streams().filter((it) => this.#isOwn(it) && isEarlier(it.logKey)));
     }
     uploader.forgetUploads();
     drops.onDone(due);
@@ -85,7 +85,7 @@ export class Rewriter {
 
   /** Each late member brings a key under which all headers are uploaded again. Nobody needs the earlier copies then. */
   async dropSpareHeaders(): Promise<void> {
-    const { box, index, keys } = this.#components;
+    const { namespace, index, keys } = this.#components;
     const isForAll = ({ key }: Source) => keys.rules.hasSameAudience(key.statement, FOR_ALL);
     const spare = this.#streams().filter((it) => {
       if (it.layer !== 'headers' || !this.#isOwn(it) || isForAll(it)) return false;
@@ -95,13 +95,13 @@ export class Rewriter {
       const ranges = newer.flatMap(({ stream }) => stream.ranges);
       return it.stream.ranges.every((range) => rangesWithout(range, ranges).length === 0);
     });
-    if (spare.length > 0) await box.drop(spare);
+    if (spare.length > 0) await namespace.drop(spare);
   }
 
   async #clean(slices: readonly LogSlice[]): Promise<void> {
-    const { box, openPool } = this.#components;
+    const { namespace, openPool } = this.#components;
     const cleaned = new Set<string>();
-    for await (const { slice, items } of box.readSlices(slices)) {
+    for await (const { slice, items } of namespace.readSlices(slices)) {
       const replaced: LogSlice[] = [];
       for (const item of items) {
         const place = `${slice.stream.id}/${item.from}/${item.to}`;
@@ -122,7 +122,7 @@ export class Rewriter {
         if (!isStored || !this.#isOwn(slice))
           replaced.push({ ...slice, range: [item.from, item.to] });
       }
-      if (replaced.length > 0) await box.drop(replaced);
+      if (replaced.length > 0) await namespace.drop(replaced);
     }
   }
 
@@ -130,14 +130,14 @@ export class Rewriter {
     { stream: { kind, name }, key }: LogSlice,
     all: readonly StoredRecord[],
   ): Promise<void> {
-    const { openPool, box, index } = this.#components;
+    const { openPool, namespace, index } = this.#components;
     const records = all.map((it) =>
       this.#isRetracted(it) ? { ...it, wire: { record: it.wire.record } } : it,
     );
     const from = records[0]?.header.seq ?? 0;
     const place = { kind, name, from, to: from + records.length };
     const data = await key.cipher.seal(place, [encodeCbor(records.map(({ wire }) => wire))]);
-    await box.put([{ ...place, data, writtenMs: await writtenMsOf(openPool, records) }]);
+    await namespace.put([{ ...place, data, writtenMs: await writtenMsOf(openPool, records) }]);
     await index.update();
   }
 

@@ -13,10 +13,10 @@ import {
 import type { Row } from '../../base/store/row-writer.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import type { Id } from '../../view/entries.ts';
-import { type Box, idOf, type Stream, UNLISTED } from '../box.ts';
 import { decoded } from '../forms.ts';
-import { STORED_BOX_BYTES_MAX } from '../limits.ts';
-import { listingSchema, streamSchema } from '../stored-box.ts';
+import { STORED_NAMESPACE_BYTES_MAX } from '../limits.ts';
+import { idOf, type Namespace, type Stream, UNLISTED } from '../namespace.ts';
+import { listingSchema, streamSchema } from '../stored-namespace.ts';
 import type { StreamIndex } from '../stream-index.ts';
 
 const cursorSchema = map({ v: oneOf(1), user: bytesUpTo(32), cursor: bytesUpTo(32) });
@@ -25,7 +25,7 @@ export class StoredListing {
   /** The backup has been listed anew, so any settled file may be missing from it. */
   #wasListedAnew = false;
   readonly #openPool: OpenPool;
-  readonly #box: Box;
+  readonly #namespace: Namespace;
   readonly #index: StreamIndex;
   readonly #prefix: string;
   /** By key: the version in each row that has been read or written. */
@@ -38,13 +38,13 @@ export class StoredListing {
   #unexplained: Stream[] = [];
   #cursor: Bytes | undefined;
 
-  constructor(openPool: OpenPool, box: Box, index: StreamIndex) {
+  constructor(openPool: OpenPool, namespace: Namespace, index: StreamIndex) {
     this.#openPool = openPool;
-    this.#box = box;
+    this.#namespace = namespace;
     this.#index = index;
     this.#prefix = `mailboxLeft/${openPool.id}/stored/`;
-    box.loadStored = () => this.#load();
-    box.onAnswer = (isWhole, gone) => {
+    namespace.loadStored = () => this.#load();
+    namespace.onAnswer = (isWhole, gone) => {
       this.#wasListedAnew ||= isWhole;
       for (const stream of this.#entries ? gone : []) {
         this.#gone.set(stream.id, stream);
@@ -93,7 +93,7 @@ export class StoredListing {
   /** Reads the one row in which releases up to 0.5.0 stored the whole list. `save` replaces it. */
   async #readRowOf050() {
     const bytes = await this.#openPool.deps.platform.store.get(`${this.#prefix}files`);
-    const row = bytes && decodeCbor(bytes, listingSchema, STORED_BOX_BYTES_MAX);
+    const row = bytes && decodeCbor(bytes, listingSchema, STORED_NAMESPACE_BYTES_MAX);
     if (bytes) this.#versions.set(`${this.#prefix}files`, undefined);
     if (!row?.ok) return undefined;
     return { ...row.value, streams: row.value.streams.map((it) => ({ ...it, id: idOf(it) })) };
@@ -128,7 +128,7 @@ export class StoredListing {
   async #addPart(part: string): Promise<number> {
     const streams = await this.#read(part);
     for (const stream of streams)
-      if (!this.#wasListedAnew && !this.#gone.has(stream.id)) this.#box.addStored(stream);
+      if (!this.#wasListedAnew && !this.#gone.has(stream.id)) this.#namespace.addStored(stream);
     return streams.length;
   }
 
@@ -144,7 +144,7 @@ export class StoredListing {
 
   /** Returns the rows that have changed, for one batch. Undefined if the cursor does not vouch for the list. */
   changes(isSettled: (entryId: Id) => boolean): readonly Row[] | undefined {
-    const { cursor, streams } = this.#box;
+    const { cursor, streams } = this.#namespace;
     if (cursor === undefined || this.#unexplained.length > 0) return undefined;
     const versions = new Map<string, number>();
     const rows: Row[] = [];

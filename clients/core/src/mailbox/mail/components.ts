@@ -1,11 +1,11 @@
 // Makes the parts that work with the mail of one pool.
 
 import type { OpenPool } from '../../pool/open-pool.ts';
-import { Box } from '../box.ts';
-import { type ComponentEvents, componentsOfBox } from '../components.ts';
+import { type ComponentEvents, componentsOfNamespace } from '../components.ts';
 import { Drops } from '../drops.ts';
 import { FileFetcher } from '../fetch-files.ts';
 import type { BackupRoute } from '../file-routes.ts';
+import { Namespace } from '../namespace.ts';
 import { Needs } from '../needs.ts';
 import { Offers } from '../offers.ts';
 import { OwnItems } from '../own-items.ts';
@@ -17,7 +17,7 @@ import { RecordUploader } from '../upload-records.ts';
 export type Components = ReturnType<typeof createComponents>;
 
 /** A feature that has streams of its own in the box. */
-export interface BoxUser {
+export interface NamespaceUser {
   /** It expects something in the box, even if this device knows no setting of the mailbox. */
   readonly needsLook: boolean;
   /** It has not fetched that yet. */
@@ -32,14 +32,14 @@ export function createComponents(
   events: ComponentEvents & { onLooked(): void },
   backup: () => BackupRoute,
 ) {
-  const shared = componentsOfBox(
+  const shared = componentsOfNamespace(
     service,
     openPool,
-    new Box(service, openPool, events.onLooked),
+    new Namespace(service, openPool, events.onLooked),
     events,
   );
-  const { box, keys, index } = shared;
-  const statuses = new Statuses(openPool, box, keys);
+  const { namespace, keys, index } = shared;
+  const statuses = new Statuses(openPool, namespace, keys);
   const [needs, offers, ownItems] = [
     new Needs(openPool, statuses),
     new Offers(openPool),
@@ -49,10 +49,10 @@ export function createComponents(
   const fileBytesMax = () => (typeof service.offer === 'object' ? service.offer.fileBytesMax : 0);
   return {
     ...common,
-    users: new Set<BoxUser>(),
+    users: new Set<NamespaceUser>(),
     drops: new Drops(common),
     recordUploader: new RecordUploader(common),
-    fileFetcher: new FileFetcher(openPool, box, index, offers),
+    fileFetcher: new FileFetcher(openPool, namespace, index, offers),
     fileUploader: new FileUploader({ ...common, fileBytesMax }),
   };
 }

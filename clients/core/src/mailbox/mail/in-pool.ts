@@ -19,7 +19,7 @@ import type { Source } from '../stream-index.ts';
 import type { Task } from '../task.ts';
 import { type Components, createComponents } from './components.ts';
 import { Reader } from './reader.ts';
-import type { MailboxMemo, SleepingBoxes } from './sleeping-boxes.ts';
+import type { MailboxMemo, SleepingNamespaces } from './sleeping-namespaces.ts';
 import { Writer } from './writer.ts';
 
 export class MailboxInPool implements PoolPlugin, ScheduledPool, Watched, MailRoute {
@@ -31,7 +31,7 @@ export class MailboxInPool implements PoolPlugin, ScheduledPool, Watched, MailRo
   readonly urgent: readonly Task[];
   readonly #reader: Reader;
   readonly #writer: Writer;
-  readonly #sleeping: SleepingBoxes;
+  readonly #sleeping: SleepingNamespaces;
   readonly #memo: MailboxMemo | undefined;
   #role: MailboxMemo['role'];
   #view: PoolMailbox | undefined;
@@ -40,7 +40,7 @@ export class MailboxInPool implements PoolPlugin, ScheduledPool, Watched, MailRo
 
   constructor(
     service: MailboxService,
-    sleeping: SleepingBoxes,
+    sleeping: SleepingNamespaces,
     openPool: OpenPool,
     memo: MailboxMemo | undefined,
     backup: () => BackupRoute,
@@ -74,7 +74,8 @@ export class MailboxInPool implements PoolPlugin, ScheduledPool, Watched, MailRo
         this.#writer.tasks.upkeep.runAfter(hasNews ? 0 : CONFIRMATION_WAIT_MS);
         this.#writer.tasks.files.runAfter(0);
         if (hasNews && !this.#isCatchingUp) openPool.deps.followUpRemovalsSoon();
-        const mayHaveLost = this.components.box.own('status', openPool.self.device) === undefined;
+        const mayHaveLost =
+          this.components.namespace.own('status', openPool.self.device) === undefined;
         for (const plugin of openPool.plugins.values()) plugin.onCaughtUp?.(mayHaveLost);
       },
     });
@@ -93,7 +94,7 @@ export class MailboxInPool implements PoolPlugin, ScheduledPool, Watched, MailRo
   }
 
   get cursor(): Bytes | undefined {
-    return this.components.box.cursor;
+    return this.components.namespace.cursor;
   }
 
   get needsLook(): boolean {
@@ -141,7 +142,7 @@ export class MailboxInPool implements PoolPlugin, ScheduledPool, Watched, MailRo
   }
 
   look(): Promise<void> {
-    return this.components.box.look();
+    return this.components.namespace.look();
   }
 
   /** [BOX-18] */

@@ -1,10 +1,10 @@
 // Takes in what a look at the box has listed: the switch, keys, statuses, records and files, in that order.
 
 import { toHex } from '@rockpool/protocol';
-import type { Stream } from '../box.ts';
 import { WAIT_PAUSE_MS } from '../limits.ts';
+import type { Stream } from '../namespace.ts';
 import type { DeviceStatus } from '../statuses.ts';
-import { StoredBox } from '../stored-box.ts';
+import { StoredNamespace } from '../stored-namespace.ts';
 import { NotNow, Task } from '../task.ts';
 import type { Components } from './components.ts';
 import { WantedOffers } from './wanted-offers.ts';
@@ -33,7 +33,7 @@ export class Reader {
   readonly tasks: Readonly<Record<'records' | 'files' | 'look' | 'wanted', Task>>;
   readonly #components: Components;
   readonly #events: ReaderEvents;
-  readonly #stored: StoredBox;
+  readonly #stored: StoredNamespace;
   readonly #wanted: WantedOffers;
   #hadFaults = false;
 
@@ -41,13 +41,13 @@ export class Reader {
     const { scope } = components.openPool;
     this.#components = components;
     this.#events = events;
-    this.#stored = new StoredBox(components.openPool, components.box, 'mail');
+    this.#stored = new StoredNamespace(components.openPool, components.namespace, 'mail');
     this.#wanted = new WantedOffers(components.openPool, components.offers);
     this.tasks = {
       wanted: new Task(scope, () => this.#readWanted()),
       records: new Task(scope, () => this.#read()),
       files: new Task(scope, () => this.#download()),
-      look: new Task(scope, () => components.box.look()),
+      look: new Task(scope, () => components.namespace.look()),
     };
   }
 
@@ -56,16 +56,16 @@ export class Reader {
   }
 
   async #read(): Promise<void> {
-    const { box, keys, index, statuses, ownItems, recordFetcher } = this.#components;
-    if (!this.isUsable || this.isStale || box.cursor === undefined) return;
+    const { namespace, keys, index, statuses, ownItems, recordFetcher } = this.#components;
+    if (!this.isUsable || this.isStale || namespace.cursor === undefined) return;
     const isSwitchRead = await this.#components.switch.read();
     for (const user of this.#components.users) await user.fetch();
     const store = this.#stored.trackListing();
-    const reading = box.readAhead(this.#stored);
+    const reading = namespace.readAhead(this.#stored);
     // Its failure is thrown below.
     reading.catch(() => {});
     // With the stored grants, the request for the records need not wait for the statuses.
-    if (!box.ofKind('key').every(this.#stored.itemsOf)) await reading;
+    if (!namespace.ofKind('key').every(this.#stored.itemsOf)) await reading;
     await keys.read();
     await index.update();
     const [ahead, hasStatuses] = await Promise.all([
@@ -92,7 +92,7 @@ export class Reader {
     if (this.isStale) return;
     this.stage = 'fetched';
     if (isFirst) this.#components.openPool.changed();
-    const wasEmptied = box.switch === undefined;
+    const wasEmptied = namespace.switch === undefined;
     this.#events.onFetched(isFirst || isBehind || hasStatuses || this.waitsForKey || wasEmptied);
     void this.tasks.files.run();
     await this.#components.removals.review();

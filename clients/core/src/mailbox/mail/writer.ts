@@ -63,7 +63,7 @@ export class Writer {
   }
 
   runAllAfter(delayMs: number): void {
-    if (!this.#components.switch.wasChosen && this.#components.box.streams.size === 0) return;
+    if (!this.#components.switch.wasChosen && this.#components.namespace.streams.size === 0) return;
     for (const task of [this.tasks.own, this.tasks.upkeep, this.tasks.files])
       task.runAfter(delayMs);
   }
@@ -97,7 +97,7 @@ export class Writer {
 
   /** Another look should bring the setting of the owner who has turned it off. Otherwise the mailbox refuses wrongly. */
   async #onRefusedAsOff(): Promise<void> {
-    await this.#components.box.look();
+    await this.#components.namespace.look();
     await this.#reader.tasks.records.run();
     if (this.#components.switch.isOn) this.#show('faulty');
   }
@@ -111,7 +111,7 @@ export class Writer {
   }
 
   async #keepUp(): Promise<boolean> {
-    const { box, keys, needs, drops, ownItems, index, recordUploader } = this.#components;
+    const { namespace, keys, needs, drops, ownItems, index, recordUploader } = this.#components;
     if (this.#reader.stage !== 'fetched') return false;
     this.#nameLoss();
     if (await this.#queue.run(() => drops.carryOut())) {
@@ -120,7 +120,7 @@ export class Writer {
       recordUploader.forgetUploads();
       void this.tasks.own.run();
     }
-    if (box.switch?.on === 0) return false;
+    if (namespace.switch?.on === 0) return false;
     await keys.grantAll();
     this.#hasKeptUp = true;
     if (this.#components.openPool.deps.platform.onlySends) return false;

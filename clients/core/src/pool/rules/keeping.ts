@@ -23,8 +23,8 @@ import { type StoredRecord, shownTime } from '../../records/logs/device-log.ts';
 import { isExpiringRelation, wholeOf } from '../../records/logs/expiring-relations.ts';
 import type { PoolLogs } from '../../records/logs/pool-logs.ts';
 import {
-  EXPIRY_BOX_PAUSES_MAX,
   EXPIRY_CHECK_MS,
+  EXPIRY_NAMESPACE_PAUSES_MAX,
   EXPIRY_PAUSE_MS,
   EXPIRY_PAUSES_MAX,
 } from '../limits.ts';
@@ -68,7 +68,7 @@ export class Keeping {
   /** How long this device keeps the pool's messages; 0: as long as the pool does. */
   daysHere = 0;
   /** Whether records may wait on a server that this device has yet to read. The mailbox sets it. */
-  hasUnreadBox = () => false;
+  hasUnreadNamespace = () => false;
   readonly #deps: KeepingDeps;
   /** The time before which this device's own limit deletes. It never goes back, so that what was deleted is not fetched again. */
   #hereBeforeMs = 0;
@@ -227,8 +227,9 @@ export class Keeping {
     const isDue = rules.current.keptDays > 0 || isWithholdingDue;
     // Nothing expires without the servers' time, so a start without them must not use up the pauses.
     const mayExpire = rules.current.keptDays > 0 && session.isClockRight;
-    const waitsForBox = mayExpire && this.#pauses < EXPIRY_BOX_PAUSES_MAX && this.hasUnreadBox();
-    const isPaused = isDue && this.#pauses < EXPIRY_PAUSES_MAX && (waitsForBox || isBehind());
+    const waitsForNamespace =
+      mayExpire && this.#pauses < EXPIRY_NAMESPACE_PAUSES_MAX && this.hasUnreadNamespace();
+    const isPaused = isDue && this.#pauses < EXPIRY_PAUSES_MAX && (waitsForNamespace || isBehind());
     this.#pauses = isPaused ? this.#pauses + 1 : 0;
     // Afterwards, because the records that are being read may have further rules.
     if (!isPaused) void Promise.resolve().then(() => this.#expire());
@@ -240,7 +241,7 @@ export class Keeping {
 
   /** Ends a pause early if its reason is gone, so that expired messages are shown no longer than they must be. */
   resume(): void {
-    if (this.#pauses > 0 && !this.hasUnreadBox() && !this.#deps.isBehind()) this.check();
+    if (this.#pauses > 0 && !this.hasUnreadNamespace() && !this.#deps.isBehind()) this.check();
   }
 
   /** Hides expired messages at once, without waiting for the store or for a deletion that is running. */

@@ -3,7 +3,7 @@ import t from 'tap';
 import { rowKeys } from '../../../src/base/store/row-keys.ts';
 import type { Id } from '../../../src/index.ts';
 import { SETTLED_FILES_MIN } from '../../../src/mailbox/backup/limits.ts';
-import { boxesOf } from '../../../src/mailbox/pool-boxes.ts';
+import { namespacesOf } from '../../../src/mailbox/pool-namespaces.ts';
 import { visit } from '../../../testing/apart.ts';
 import { contentHash, hashOf, offer, untilComplete } from '../../../testing/files.ts';
 import { addRowsOfFiles, poolWithOldFiles } from '../../../testing/old-files.ts';
@@ -43,7 +43,7 @@ t.test('[FILE-26] [FILE-27] [BKP-22] opening and sending touch no old file', asy
     await world.time.pass(30_000);
     t.match(it.pool, { hasOlderFiles: true, files: { length: 1 } });
     t.equal(it.engine.swarm.files().length, 1);
-    t.equal(boxesOf(it.openPool).backup.backupSync.files.box.streams.size, 1);
+    t.equal(namespacesOf(it.openPool).backup.backupSync.files.namespace.streams.size, 1);
   });
   await shown();
   const written = [...owner.store.rows].filter(([key, row]) => before.get(key) !== row);
@@ -133,7 +133,7 @@ t.test('[FILE-26] [BKP-22] an old file that the backup has lost is uploaded agai
         { account: it.openPool.self.user[1], kind: 'file', name: lost?.name, from: 0, to: 1 },
       ];
       return world.time.settled(
-        boxesOf(it.openPool).backup.components.service.askBackup(it.openPool.ref, 'drop', {
+        namespacesOf(it.openPool).backup.components.service.askBackup(it.openPool.ref, 'drop', {
           v: 1,
           parts,
         } as never),

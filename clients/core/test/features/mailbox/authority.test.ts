@@ -15,12 +15,12 @@ import { offer, untilComplete } from '../../../testing/files.ts';
 import { borrowedComputer, furtherDevice, stopAll } from '../../../testing/own-devices.ts';
 import { pretend } from '../../../testing/pretend.ts';
 import { fileOf, type TestClient, TestWorld, twoInAPool } from '../../../testing/test-client.ts';
-import { LocalBox } from './kit.ts';
+import { LocalNamespace } from './kit.ts';
 
 // These tests run the mailbox's parts step by step, which the engine's own must not do beside them.
 withoutDefaults(t);
 
-type Parts = ReturnType<LocalBox['partsOf']>;
+type Parts = ReturnType<LocalNamespace['partsOf']>;
 
 const LATER = new NotNow('later');
 const NO_NEWS = { failed: [], has: [], wants: [], contradicting: [], hasGap: false };
@@ -41,9 +41,15 @@ async function upload({
 }
 
 /** All that these parts can open of the items of a kind. */
-async function opened(box: LocalBox, parts: Parts, kind: 'records' | 'file'): Promise<string[]> {
+async function opened(
+  namespace: LocalNamespace,
+  parts: Parts,
+  kind: 'records' | 'file',
+): Promise<string[]> {
   await parts.read();
-  const opening = box.ofKind(kind).map((it) => parts.keys.of(it.name)?.cipher.open(it, it.data));
+  const opening = namespace
+    .ofKind(kind)
+    .map((it) => parts.keys.of(it.name)?.cipher.open(it, it.data));
   return (await parts.done(Promise.all(opening))).flatMap((plain) => (plain ? latin1(plain) : []));
 }
 
@@ -53,9 +59,9 @@ interface Forgery extends Partial<Status> {
 }
 
 /** Puts a status of `author` into the box, as the protocol says it, apart from `forgery`. */
-async function putStatus(box: LocalBox, author: TestClient, forgery: Forgery = {}) {
+async function putStatus(namespace: LocalNamespace, author: TestClient, forgery: Forgery = {}) {
   const { signer = author, uploader = author, ...more } = forgery;
-  const { keys, box: own, read, done } = box.partsOf(uploader);
+  const { keys, namespace: own, read, done } = namespace.partsOf(uploader);
   const { ref, self } = author.openPool;
   const { hasGap: _, ...news } = NO_NEWS;
   const status = encodeCbor({ v: 1, pool: ref[1], ms: 5, logs: [], ...news, ...more });
@@ -76,10 +82,10 @@ async function readStatuses({ read, done, statuses }: Parts) {
 t.test('[BOX-15] a status counts only as its device has signed it for this pool', async (t) => {
   const { a, b, c } = await threeInAPool();
   const timeRead = async (...forgeries: Forgery[]) => {
-    const box = new LocalBox();
-    const parts = box.partsOf(a);
+    const namespace = new LocalNamespace();
+    const parts = namespace.partsOf(a);
     for (const forgery of forgeries) {
-      await putStatus(box, b, forgery);
+      await putStatus(namespace, b, forgery);
       await readStatuses(parts);
     }
     return parts.statuses.all.get(b.openPool.deviceId)?.ms;
@@ -96,14 +102,16 @@ t.test('[BOX-15] the status of a device that is out is no receipt', async (t) =>
   const { client: phone } = await furtherDevice(placeB);
   await say(a, 'first');
   await world.time.pass(5_000);
-  const [box, [logKey = '']] = [new LocalBox(), a.openPool.logs.ownKeys];
+  const [namespace, [logKey = '']] = [new LocalNamespace(), a.openPool.logs.ownKeys];
   const devices = [b, c, phone].map(({ openPool }) => openPool.deviceId);
   const { length = 0, head = new Uint8Array() } = a.openPool.logs.log(logKey) ?? {};
   for (const client of [b, c, phone])
-    await putStatus(box, client, { logs: [[tagOf(logKey), length, head.slice(0, 8), length]] });
+    await putStatus(namespace, client, {
+      logs: [[tagOf(logKey), length, head.slice(0, 8), length]],
+    });
   await phone.succeeds(phone.rockpool.signOut());
   await act(a, (it, pool) => it.endMembership(pool, userOf(c)));
-  const parts = box.partsOf(a);
+  const parts = namespace.partsOf(a);
   t.equal((await readStatuses(parts)).size, 3);
   const counted = t.capture(a.openPool.entries, 'updateHolders');
   await parts.done(parts.statuses.count());
@@ -126,30 +134,30 @@ t.test('[BOX-7] nothing is sent if the device has paused since it chose the key'
   };
   await a.world.time.pass(60_000);
   for (const [kind, step] of Object.entries(steps)) {
-    const box = new LocalBox();
-    const parts = box.partsOf(a);
+    const namespace = new LocalNamespace();
+    const parts = namespace.partsOf(a);
     const key = await parts.done(parts.keys.forSealing(FOR_ALL));
     pretend(parts.keys, 'forSealing', async () => key);
     parts.state.maySeal = false;
     await t.rejects(parts.done<unknown>(step(parts)), LATER, kind);
-    t.same(box.items, box.ofKind('key'), kind);
+    t.same(namespace.items, namespace.ofKind('key'), kind);
   }
   await stopAll(a);
 });
 
 t.test('[BOX-5] only an owner turns the mailbox on, and tells the box', async (t) => {
   const { world, a, b } = await twoInAPool();
-  const box = new LocalBox();
-  const [ofOwner, ofMember] = [box.partsOf(a), box.partsOf(b)];
+  const namespace = new LocalNamespace();
+  const [ofOwner, ofMember] = [namespace.partsOf(a), namespace.partsOf(b)];
   t.equal(await b.failureOf(b.rockpool.setMailbox(b.pool.id, true)), 'POOL_OWNERS_ONLY');
   await ofMember.done(ofMember.switch.set(true));
   await world.time.pass(5_000);
   t.same([ofOwner.switch.isOn, ofMember.switch.isOn], [false, false]);
   await act(a, (it, pool) => it.setMailbox(pool, true));
   await ofMember.done(ofMember.switch.write());
-  t.same([ofMember.switch.isOn, box.switches.length], [true, 0]);
+  t.same([ofMember.switch.isOn, namespace.switches.length], [true, 0]);
   await ofOwner.done(ofOwner.switch.write());
-  t.equal(box.switches.length, 1);
+  t.equal(namespace.switches.length, 1);
   pretend(b.openPool.authors, 'isUnconfirmed', () => true);
   t.notOk(ofMember.switch.isOn, '[REC-15] while the setting is unconfirmed');
   await stopAll(a, b);
@@ -161,8 +169,8 @@ t.test('[BOX-5] [BOX-7] a device uploads only with the switch and the chains', a
   await offer(a, FILE);
   await world.time.pass(60_000);
   const kindsUploaded = async (isOn: boolean, hasReadChains: boolean) => {
-    const box = new LocalBox();
-    const parts = box.partsOf(a);
+    const namespace = new LocalNamespace();
+    const parts = namespace.partsOf(a);
     pretend(parts.switch, 'isOn', isOn);
     parts.service.hasReadChains = hasReadChains;
     const scope = new OwnScope(a.engine.platform);
@@ -171,7 +179,7 @@ t.test('[BOX-5] [BOX-7] a device uploads only with the switch and the chains', a
     restore();
     for (const task of Object.values(writer.tasks)) await parts.done(task.run());
     await scope.close();
-    return [...new Set(box.items.map(({ kind }) => kind))].sort();
+    return [...new Set(namespace.items.map(({ kind }) => kind))].sort();
   };
   t.same(await kindsUploaded(true, true), ['file', 'key', 'records', 'status']);
   t.same([await kindsUploaded(false, true), await kindsUploaded(true, false)], [[], []]);
@@ -191,12 +199,12 @@ t.test("[BOX-13] only the owner who has deleted drops another's items", async (t
   const { world, a, b, c } = await threeInAPool();
   await c.stop();
   const ofMember = [await say(b, 'one'), await say(b, 'two')] as const;
-  const box = new LocalBox();
-  await upload(box.partsOf(b));
+  const namespace = new LocalNamespace();
+  await upload(namespace.partsOf(b));
   // The same items once more, as if the owner had uploaded them too.
   const account = a.openPool.self.user[1];
-  box.items.push(...box.ofKind('records').map((it) => ({ ...it, account })));
-  const all = [a, b].map((client) => box.partsOf(client));
+  namespace.items.push(...namespace.ofKind('records').map((it) => ({ ...it, account })));
+  const all = [a, b].map((client) => namespace.partsOf(client));
   /** For each of the two, the accounts whose items it drops after this deletion. */
   const dropsAfter = async ({ openPool }: TestClient, entryId: string) => {
     const message = await world.time.settled(openPool.record(entryId));
@@ -208,7 +216,7 @@ t.test("[BOX-13] only the owner who has deleted drops another's items", async (t
       await read();
       for (const record of written) drops.onRecord(record);
       await done(drops.carryOut());
-      accounts.push([...new Set(box.dropped.splice(0).map((it) => toHex(it.account)))]);
+      accounts.push([...new Set(namespace.dropped.splice(0).map((it) => toHex(it.account)))]);
     }
     return accounts;
   };
@@ -228,12 +236,12 @@ t.test('[BOX-9] a late member opens no earlier text, edit or file', async (t) =>
   await world.time.pass(60_000);
   await act(a, (it, pool) => it.editText(pool, id, 'hidden edit'));
   await say(a, 'for all');
-  const box = new LocalBox();
-  await upload(box.partsOf(a));
+  const namespace = new LocalNamespace();
+  await upload(namespace.partsOf(a));
   const found = async (client: TestClient) => {
-    const parts = box.partsOf(client);
-    const texts = (await opened(box, parts, 'records')).join().match(/hidden \w{4}|for all/g);
-    return [texts?.sort(), (await opened(box, parts, 'file')).length];
+    const parts = namespace.partsOf(client);
+    const texts = (await opened(namespace, parts, 'records')).join().match(/hidden \w{4}|for all/g);
+    return [texts?.sort(), (await opened(namespace, parts, 'file')).length];
   };
   t.same(await found(a), [['for all', 'hidden edit', 'hidden text'], 1]);
   t.same(await found(c), [['for all'], 0]);
@@ -247,8 +255,8 @@ t.test('[BOX-9] somebody who has joined again seals nothing of their first time'
   await say(b, 'of the first time');
   await offer(b, FILE);
   await world.time.pass(60_000);
-  const box = new LocalBox();
-  const parts = box.partsOf(b);
+  const namespace = new LocalNamespace();
+  const parts = namespace.partsOf(b);
   const { rules } = parts.keys;
   pretend(rules, 'hasLateMembers', true);
   pretend(rules, 'beforeFor', () => 1);
@@ -256,8 +264,8 @@ t.test('[BOX-9] somebody who has joined again seals nothing of their first time'
   const chosen = t.capture(parts.keys, 'forSealing', parts.keys.forSealing);
   await upload(parts);
   t.same(new Set(chosen().map(({ args }) => args[0])), new Set([FOR_ALL]));
-  t.same(box.ofKind('file'), []);
-  t.notMatch((await opened(box, parts, 'records')).join(), 'of the first time');
+  t.same(namespace.ofKind('file'), []);
+  t.notMatch((await opened(namespace, parts, 'records')).join(), 'of the first time');
   await stopAll(b, c);
 });
 
@@ -266,15 +274,15 @@ t.test("[BOX-12] an author does not rely on another account's copies", async (t)
   await c.stop();
   await untilComplete(b, await offer(a, FILE));
   await world.time.pass(60_000);
-  const box = new LocalBox();
-  await upload(box.partsOf(a));
+  const namespace = new LocalNamespace();
+  await upload(namespace.partsOf(a));
   const [own, other] = [a, b].map(({ openPool }) => openPool.self.user[1]);
   const kinds = ['records', 'file'];
-  for (const item of box.items.filter(({ kind }) => kinds.includes(kind)))
+  for (const item of namespace.items.filter(({ kind }) => kinds.includes(kind)))
     Object.assign(item, { account: other });
-  const before = box.items.length;
-  await upload(box.partsOf(a));
-  const again = box.items.slice(before).filter(({ account }) => account === own);
+  const before = namespace.items.length;
+  await upload(namespace.partsOf(a));
+  const again = namespace.items.slice(before).filter(({ account }) => account === own);
   t.same([...new Set(again.map(({ kind }) => kind))], kinds);
   await stopAll(a, b);
 });
@@ -285,14 +293,14 @@ t.test("[BOX-16] the pool's key alone tells nothing of a whispered file", async 
   await b.stop();
   const sent = await a.succeeds(a.rockpool.offerFile(a.pool.id, FILE, { whisperTo }));
   await world.time.pass(60_000);
-  const box = new LocalBox();
-  const parts = box.partsOf(a);
+  const namespace = new LocalNamespace();
+  const parts = namespace.partsOf(a);
   await upload(parts);
   t.same(
-    box.ofKind('file').map(({ reader }) => reader && toHex(reader)),
+    namespace.ofKind('file').map(({ reader }) => reader && toHex(reader)),
     [whisperTo],
   );
-  t.same(await opened(box, box.partsOf(c), 'file'), []);
+  t.same(await opened(namespace, namespace.partsOf(c), 'file'), []);
   const [{ tag } = {}] = parts.offers.all();
   t.ok(tag);
   t.notSame(tag, tagOf(sent.entryId));
@@ -302,8 +310,8 @@ t.test("[BOX-16] the pool's key alone tells nothing of a whispered file", async 
 t.test('[BOX-20] a listing proves only the streams that have not changed since', async (t) => {
   const { a, b, c } = await threeInAPool();
   await c.stop();
-  const [box, [logKey]] = [new LocalBox(), b.openPool.logs.ownKeys];
-  const [parts, ofAuthor] = [box.partsOf(a), box.partsOf(b)];
+  const [namespace, [logKey]] = [new LocalNamespace(), b.openPool.logs.ownKeys];
+  const [parts, ofAuthor] = [namespace.partsOf(a), namespace.partsOf(b)];
   const leave = async (text: string) => {
     await say(b, text);
     await upload(ofAuthor);

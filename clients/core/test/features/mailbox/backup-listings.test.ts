@@ -12,9 +12,14 @@ import {
   type BackupRequestName,
 } from '@rockpool/protocol/mailbox';
 import t from 'tap';
-import { allItemsOf, Box, type NewItem, type Stream } from '../../../src/mailbox/box.ts';
 import type { Keys } from '../../../src/mailbox/keys.ts';
 import { ANSWER_CONTAINERS_MAX, READ_PAGES_MAX } from '../../../src/mailbox/limits.ts';
+import {
+  allItemsOf,
+  Namespace,
+  type NewItem,
+  type Stream,
+} from '../../../src/mailbox/namespace.ts';
 import type { MailboxService } from '../../../src/mailbox/service.ts';
 import { StreamIndex } from '../../../src/mailbox/stream-index.ts';
 import { NotNow } from '../../../src/mailbox/task.ts';
@@ -34,13 +39,13 @@ const numberOf = (name: Bytes) => name.subarray(16).reduceRight((sum, byte) => 2
 const item = (kind: Kind, number: number, from = 0): NewItem => ({
   ...{ kind, name: nameOf(number), from, to: from + 1, data: randomBytes(4) },
 });
-const contentOf = ({ streams }: Box) =>
+const contentOf = ({ streams }: Namespace) =>
   [...streams.values()].map(({ id, ranges, version }) => `${id} ${ranges} ${version}`).sort();
 
-function boxOver(ask: Ask, kinds: readonly Kind[] = ['key', 'records', 'file']): Box {
+function namespaceOver(ask: Ask, kinds: readonly Kind[] = ['key', 'records', 'file']): Namespace {
   const service = { askBackup: (_: unknown, ...asked: Parameters<Ask>) => ask(...asked) };
   const openPool = { ref: [0, pool], scope: { isClosed: false }, self: { user: [0, user] } };
-  return new Box(
+  return new Namespace(
     service as unknown as MailboxService,
     openPool as unknown as OpenPool,
     () => {},
@@ -80,9 +85,9 @@ class Server {
   }
 
   /** The number of streams that a look of this box is sent. */
-  async costOf(box: Box): Promise<number> {
+  async costOf(namespace: Namespace): Promise<number> {
     this.looks.length = 0;
-    await box.look();
+    await namespace.look();
     return this.looks.reduce((sum, { streams }) => sum + streams.length, 0);
   }
 }
@@ -95,66 +100,67 @@ t.test('[BKP-13] a backup that is larger than one answer', async (t) => {
 
   await t.test('a listing goes on after a failure, and shows only at its end', async (t) => {
     const sizes: number[] = [];
-    const box: Box = boxOver(async (name, request) => {
-      if (sizes.push(box.streams.size) === 3) throw new Error('lost');
+    const namespace: Namespace = namespaceOver(async (name, request) => {
+      if (sizes.push(namespace.streams.size) === 3) throw new Error('lost');
       return server.ask(name, request);
     });
-    await t.rejects(box.look());
+    await t.rejects(namespace.look());
     await server.drop('records', 10_000);
-    t.equal(await server.costOf(box), 17_053 - 2 * BACKUP_PAGE_RANGES + 1);
-    t.same([box.streams.size, new Set(sizes)], [17_052, new Set([0])]);
-    t.equal(box.own('records', nameOf(10_000)), undefined);
+    t.equal(await server.costOf(namespace), 17_053 - 2 * BACKUP_PAGE_RANGES + 1);
+    t.same([namespace.streams.size, new Set(sizes)], [17_052, new Set([0])]);
+    t.equal(namespace.own('records', nameOf(10_000)), undefined);
   });
 });
 
 t.test('[BKP-13] [BKP-14] a look costs what has changed', async (t) => {
   const server = new Server();
-  const box = boxOver(server.ask);
+  const namespace = namespaceOver(server.ask);
   await server.fill('file', 100);
-  await box.put([{ ...item('file', 100), writtenMs: server.nowMs }]);
+  await namespace.put([{ ...item('file', 100), writtenMs: server.nowMs }]);
   await server.ask('limit', { v: 1, keptMs: 30 * DAY_MS, beforeMs: 0 });
-  t.equal(await server.costOf(box), 101);
+  t.equal(await server.costOf(namespace), 101);
   await server.drop('file', 0);
   server.nowMs += 8 * DAY_MS;
-  t.equal(await server.costOf(box), 1, 'after a stream was erased');
+  t.equal(await server.costOf(namespace), 1, 'after a stream was erased');
   server.nowMs += 30 * DAY_MS;
-  t.same([await server.costOf(box), box.streams.size], [1, 99], 'after the time limit');
-  await box.put([item('file', 101)]);
+  t.same([await server.costOf(namespace), namespace.streams.size], [1, 99], 'after the time limit');
+  await namespace.put([item('file', 101)]);
   await server.drop('file', 1);
   server.store.restart();
-  t.same([await server.costOf(box), box.streams.size], [2, 99], 'after a restart');
+  t.same([await server.costOf(namespace), namespace.streams.size], [2, 99], 'after a restart');
   for (const number of [101, 102]) {
-    if (number === 102) await box.put([item('file', number)]);
+    if (number === 102) await namespace.put([item('file', number)]);
     server.store.restart((name) => name.includes(`/${toHex(nameOf(number))}/`));
-    await box.look();
-    t.equal(box.own('file', nameOf(number)), undefined, 'a loss is noticed');
+    await namespace.look();
+    t.equal(namespace.own('file', nameOf(number)), undefined, 'a loss is noticed');
   }
 });
 
 t.test('[BKP-13] a cursor that is older than the remembered erasures begins anew', async (t) => {
   const server = new Server();
-  const box = boxOver(server.ask);
+  const namespace = namespaceOver(server.ask);
   await server.fill('file', 300);
-  await box.look();
+  await namespace.look();
   for (const number of numbers(299)) await server.drop('file', number);
   server.nowMs += 8 * DAY_MS;
-  t.same([await server.costOf(box), box.streams.size], [1, 1]);
+  t.same([await server.costOf(namespace), namespace.streams.size], [1, 1]);
 });
 
 t.test('[BKP-13] [BKP-14] whatever happens, a cursor leads to the whole listing', async (t) => {
   const server = new Server();
   const below = (end: number) => (randomBytes(1)[0] ?? 0) % end;
-  const boxes = [server.ask, server.ask, server.ask].map((ask) => boxOver(ask));
-  const anyBox = () => boxes[below(boxes.length)] as Box;
+  const namespaces = [server.ask, server.ask, server.ask].map((ask) => namespaceOver(ask));
+  const anyNamespace = () => namespaces[below(namespaces.length)] as Namespace;
   const put = async () => {
     const writtenMs = server.nowMs - below(40) * DAY_MS;
-    await anyBox().put([{ ...item('file', below(8), below(3)), writtenMs }]);
+    await anyNamespace().put([{ ...item('file', below(8), below(3)), writtenMs }]);
   };
   const setSwitch = (on: number) => server.ask('switch', { v: 1, on, setting: Uint8Array.of(1) });
-  const compare = async (box = anyBox()) => {
-    const fresh = boxOver(server.ask);
-    await Promise.all([box.look(), fresh.look()]);
-    if (`${contentOf(box)}` !== `${contentOf(fresh)}`) t.same(contentOf(box), contentOf(fresh));
+  const compare = async (namespace = anyNamespace()) => {
+    const fresh = namespaceOver(server.ask);
+    await Promise.all([namespace.look(), fresh.look()]);
+    if (`${contentOf(namespace)}` !== `${contentOf(fresh)}`)
+      t.same(contentOf(namespace), contentOf(fresh));
   };
   const steps = [
     ...[put, put, put, compare, compare, compare],
@@ -178,29 +184,29 @@ t.test('[BKP-13] [BKP-14] whatever happens, a cursor leads to the whole listing'
 t.test('[BKP-13] a server that always has more pages is not asked for ever', async (t) => {
   for (const whole of [0, 1]) {
     let count = 0;
-    const box = boxOver(async () => {
+    const namespace = namespaceOver(async () => {
       if (++count > 2_000) throw new Error('it goes on');
       return { cursor: randomBytes(4), whole, streams: [], more: 1 };
     });
-    await t.rejects(box.look(), new NotNow('down'));
+    await t.rejects(namespace.look(), new NotNow('down'));
   }
 });
 
 t.test('[BKP-13] all streams of a large listing can be read', async (t) => {
-  const box = boxOver(async () => ({ items: [], more: 0 }));
+  const namespace = namespaceOver(async () => ({ items: [], more: 0 }));
   const part = allItemsOf({ ranges: [[0, 1]] } as unknown as Stream);
   const parts = numbers(READ_PAGES_MAX * MAILBOX_SLICES_MAX + 1).map(() => part);
-  t.equal((await Array.fromAsync(box.readSlices(parts))).length, parts.length);
+  t.equal((await Array.fromAsync(namespace.readSlices(parts))).length, parts.length);
 });
 
 t.test('the index of labels looks only at the streams that have changed', async (t) => {
   const server = new Server();
-  const box = boxOver(server.ask);
+  const namespace = namespaceOver(server.ask);
   const labelOf = async (name: Bytes) => ['file', user, new Uint8Array(8), numberOf(name)];
   let key: object | undefined;
-  const index = new StreamIndex(box, { of: () => key } as unknown as Keys);
+  const index = new StreamIndex(namespace, { of: () => key } as unknown as Keys);
   const count = async () => {
-    await box.look();
+    await namespace.look();
     await index.update();
     return index.fileEntries().length;
   };
@@ -209,11 +215,11 @@ t.test('the index of labels looks only at the streams that have changed', async 
   key = { cipher: { labelOf } };
   t.equal(await count(), 100, 'a key that comes later opens them');
   const scans = ['keys', 'values', 'entries', Symbol.iterator] as const;
-  for (const name of scans) box.streams[name] = () => t.fail('it walks through all') as never;
-  await box.put([item('file', 100), item('file', 101)]);
+  for (const name of scans) namespace.streams[name] = () => t.fail('it walks through all') as never;
+  await namespace.put([item('file', 100), item('file', 101)]);
   await server.drop('file', 0);
   t.equal(await count(), 101);
-  box.streams = new Map();
+  namespace.streams = new Map();
   await index.update();
   t.same(index.fileEntries(), [], 'it follows a listing that is replaced');
 });
@@ -223,9 +229,9 @@ t.test('[BOX-23] all grants are read ahead, so that all can be stored', async (t
   const count = MAILBOX_SLICES_MAX + 10;
   await server.fill('key', count);
   const readAhead = async () => {
-    const box = boxOver(server.ask);
-    await box.look();
-    return box.readAhead({ has: () => false, itemsOf: () => undefined });
+    const namespace = namespaceOver(server.ask);
+    await namespace.look();
+    return namespace.readAhead({ has: () => false, itemsOf: () => undefined });
   };
   t.equal((await readAhead()).size, count);
 

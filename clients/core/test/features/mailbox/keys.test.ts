@@ -22,7 +22,7 @@ import { borrowedComputer, furtherDevice, reopen, stopAll } from '../../../testi
 import { pretend } from '../../../testing/pretend.ts';
 import { type TestClient, TestWorld, twoInAPool } from '../../../testing/test-client.ts';
 import { randomBytes } from '../../../testing/test-seed.ts';
-import { LocalBox, statementOf } from './kit.ts';
+import { LocalNamespace, statementOf } from './kit.ts';
 
 // These tests run the mailbox's parts step by step, which the engine's own must not do beside them.
 withoutDefaults(t);
@@ -37,7 +37,12 @@ interface Forgery extends Partial<KeyStatement> {
 }
 
 /** Puts a key of `maker` with a grant for `reader` into the box, as the protocol says it, apart from `forgery`. */
-async function putKey(box: LocalBox, maker: TestClient, reader: TestClient, forgery: Forgery = {}) {
+async function putKey(
+  namespace: LocalNamespace,
+  maker: TestClient,
+  reader: TestClient,
+  forgery: Forgery = {},
+) {
   const secret = bytes(32);
   const { signer = maker, granted = secret, listedAs, ...more } = forgery;
   const hash = taggedHash('mailboxsecret', secret);
@@ -53,7 +58,7 @@ async function putKey(box: LocalBox, maker: TestClient, reader: TestClient, forg
   );
   const data = encodeCbor({ v: 1, statement, sig, grants: [[self.device.slice(0, 16), sealed]] });
   const [name, account] = [concatBytes(listedAs ?? id, self.device), maker.openPool.self.user[1]];
-  box.items.push({ account, kind: 'key', name, from: 0, to: 1, lifeMs: 1, data });
+  namespace.items.push({ account, kind: 'key', name, from: 0, to: 1, lifeMs: 1, data });
   return { id };
 }
 
@@ -68,17 +73,17 @@ async function withDeafDevice() {
   world.cluster.tamper = (frame) => (pushes.includes(frame.type) ? undefined : frame);
   const owner = await reopen(placeA);
   await world.time.pass(60_000);
-  const box = new LocalBox();
-  return { world, a: owner, b, box, parts: box.partsOf(b), placePhone, ...ids };
+  const namespace = new LocalNamespace();
+  return { world, a: owner, b, namespace, parts: namespace.partsOf(b), placePhone, ...ids };
 }
 
 t.test('[BOX-6] a key counts only as a full device of this pool has signed it', async (t) => {
   const { world, a, b, placeA } = await twoInAPool();
   const cafe = await borrowedComputer(placeA);
   const opens = async (forgery: Forgery, maker = a) => {
-    const box = new LocalBox();
-    const { id } = await putKey(box, maker, b, forgery);
-    const parts = box.partsOf(b);
+    const namespace = new LocalNamespace();
+    const { id } = await putKey(namespace, maker, b, forgery);
+    const parts = namespace.partsOf(b);
     await parts.read();
     return parts.keys.of(id) !== undefined;
   };
@@ -100,13 +105,13 @@ t.test('[BOX-6] a key counts only as a full device of this pool has signed it', 
 
 t.test("[BOX-8] the grants of one key do not count as another's", async (t) => {
   const { a, b } = await twoInAPool();
-  const box = new LocalBox();
-  const key = await putKey(box, a, a);
-  await putKey(box, b, b, { listedAs: key.id });
-  const parts = box.partsOf(a);
+  const namespace = new LocalNamespace();
+  const key = await putKey(namespace, a, a);
+  await putKey(namespace, b, b, { listedAs: key.id });
+  const parts = namespace.partsOf(a);
   await parts.read();
   t.same((await parts.done(parts.keys.forSealing(FOR_ALL))).id, key.id);
-  const other = box.partsOf(b);
+  const other = namespace.partsOf(b);
   await other.read();
   t.ok(other.keys.of(key.id));
   await stopAll(a, b);
@@ -114,10 +119,10 @@ t.test("[BOX-8] the grants of one key do not count as another's", async (t) => {
 
 t.test('[BOX-6] only the newest keys of an account count', async (t) => {
   const { world, a, b } = await twoInAPool();
-  const [box, keys] = [new LocalBox(), [] as { id: Bytes }[]];
+  const [namespace, keys] = [new LocalNamespace(), [] as { id: Bytes }[]];
   for (let age = 0; age <= KEYS_PER_ACCOUNT_MAX; age++)
-    keys.push(await putKey(box, a, b, { ms: Math.floor(world.time.nowMs()) - age }));
-  const parts = box.partsOf(b);
+    keys.push(await putKey(namespace, a, b, { ms: Math.floor(world.time.nowMs()) - age }));
+  const parts = namespace.partsOf(b);
   await parts.read();
   t.same(
     keys.filter(({ id }) => !parts.keys.of(id)),
@@ -128,7 +133,7 @@ t.test('[BOX-6] only the newest keys of an account count', async (t) => {
 
 t.test('[BOX-7] a device seals nothing while it may lack a removal', async (t) => {
   const { world, a, b, c } = await threeInAPool();
-  const { keys, state, done } = new LocalBox().partsOf(b);
+  const { keys, state, done } = new LocalNamespace().partsOf(b);
   const key = await done(keys.forSealing(FOR_ALL));
   const refuses = async (why: string) => {
     await t.rejects(done(keys.forSealing(FOR_ALL)), LATER, why);
@@ -149,9 +154,9 @@ t.test('[BOX-7] a device seals nothing while it may lack a removal', async (t) =
 
 t.test('[BOX-7] a key is replaced after 30 days, and after an ending', async (t) => {
   const { world, a, b, c } = await threeInAPool();
-  const box = new LocalBox();
-  const old = await putKey(box, a, b, { ms: Math.floor(world.time.nowMs()) - 31 * DAY_MS });
-  const { keys, done, read } = box.partsOf(b);
+  const namespace = new LocalNamespace();
+  const old = await putKey(namespace, a, b, { ms: Math.floor(world.time.nowMs()) - 31 * DAY_MS });
+  const { keys, done, read } = namespace.partsOf(b);
   await read();
   const key = await done(keys.forSealing(FOR_ALL));
   t.notSame(key.id, old.id);
@@ -165,28 +170,28 @@ t.test('[BOX-7] a key is replaced after 30 days, and after an ending', async (t)
 t.test('[BOX-9] a key reaches no late member who must not read what it seals', async (t) => {
   const { world, a, b } = await twoInAPool();
   await act(a, (it, pool) => it.setRules(pool, { history: 'sinceJoining' }));
-  const box = new LocalBox();
-  const { keys, done } = box.partsOf(a);
+  const namespace = new LocalNamespace();
+  const { keys, done } = namespace.partsOf(a);
   const earlier = await done(keys.forSealing(FOR_ALL));
   const c = await join(a, world.device());
   await world.time.pass(5_000);
   const wide = await done(keys.forSealing(FOR_ALL));
-  const anew = box.partsOf(b);
+  const anew = namespace.partsOf(b);
   const narrow = await anew.done(anew.keys.forSealing(a.openPool.head[0]));
   t.same(
-    [earlier, narrow, wide].map((key) => box.hasGrant(key, c.openPool.deviceId)),
+    [earlier, narrow, wide].map((key) => namespace.hasGrant(key, c.openPool.deviceId)),
     [false, false, true],
   );
   await stopAll(a, b, c);
 });
 
 t.test('[BOX-6] a device reads all chains anew before it makes a key', async (t) => {
-  const { a, b, box, parts, lost, userC, deviceC } = await withDeafDevice();
+  const { a, b, namespace, parts, lost, userC, deviceC } = await withDeafDevice();
   await act(a, (it) => it.shutOutDevice(lost));
   await act(a, (it, pool) => it.endMembership(pool, userC));
   t.ok(b.openPool.device(lost) && b.openPool.device(deviceC), 'it has not heard');
   const key = await parts.done(parts.keys.forSealing(FOR_ALL));
-  t.same([box.hasGrant(key, lost), box.hasGrant(key, deviceC)], [false, false]);
+  t.same([namespace.hasGrant(key, lost), namespace.hasGrant(key, deviceC)], [false, false]);
   t.same(
     [key.statement.head, key.statement.endings],
     [a.openPool.head, statementOf(a.openPool).endings],
@@ -208,7 +213,7 @@ t.test("[BOX-6] also for an ending that the pool's chain does not mention", asyn
 t.test('[BOX-6] it makes none while it cannot read them', async (t) => {
   const { a, b } = await twoInAPool();
   for (const result of ['offline', refuse('CLUSTER_UNAVAILABLE', 'no leader')]) {
-    const { keys, done } = new LocalBox().partsOf(b);
+    const { keys, done } = new LocalNamespace().partsOf(b);
     const undo = pretend(b.engine.chains, 'refreshUser', async () => result);
     await t.rejects(done(keys.forSealing(FOR_ALL)), LATER);
     undo();
@@ -227,11 +232,11 @@ t.test('[BOX-7] a device that is not online in the pool reads its chain each tim
 });
 
 t.test("[BOX-7] another's key makes a device read the chain whose ending it names", async (t) => {
-  const { world, a, b, box, parts, lost } = await withDeafDevice();
+  const { world, a, b, namespace, parts, lost } = await withDeafDevice();
   await parts.done(parts.keys.forSealing(FOR_ALL));
   await act(a, (it) => it.shutOutDevice(lost));
   await world.time.pass(11_000);
-  const newer = await putKey(box, a, b);
+  const newer = await putKey(namespace, a, b);
   await parts.read();
   t.ok(b.openPool.device(lost), 'it has not heard');
   t.same((await parts.done(parts.keys.forSealing(FOR_ALL))).id, newer.id);
@@ -239,12 +244,12 @@ t.test("[BOX-7] another's key makes a device read the chain whose ending it name
 });
 
 t.test("[BOX-8] a device reads the recipients' chains before it grants", async (t) => {
-  const { a, b, box, parts, lost, deviceC } = await withDeafDevice();
-  const key = await putKey(box, b, b);
+  const { a, b, namespace, parts, lost, deviceC } = await withDeafDevice();
+  const key = await putKey(namespace, b, b);
   await act(a, (it) => it.shutOutDevice(lost));
   await parts.read();
   await parts.done(parts.keys.forSealing(FOR_ALL));
-  t.same([box.hasGrant(key, lost), box.hasGrant(key, deviceC)], [false, true]);
+  t.same([namespace.hasGrant(key, lost), namespace.hasGrant(key, deviceC)], [false, true]);
   await stopAll(a, b);
 });
 
@@ -253,15 +258,15 @@ t.test('[BOX-8] a grant is not sent if something has changed while it was sealed
   const { crypto } = b.engine.platform;
   const { seal } = crypto;
   for (const change of ['a pause', 'an ending']) {
-    const box = new LocalBox();
-    const { keys, state, done } = box.partsOf(b);
+    const namespace = new LocalNamespace();
+    const { keys, state, done } = namespace.partsOf(b);
     t.capture(crypto, 'seal', (...args: Parameters<typeof seal>) => {
       if (change === 'a pause') state.maySeal = false;
       else pretend(b.openPool, 'device', () => undefined);
       return seal(...args);
     });
     await t.rejects(done(keys.forSealing(FOR_ALL)), LATER, change);
-    t.same(box.items, []);
+    t.same(namespace.items, []);
   }
   await stopAll(a, b);
 });

@@ -5,7 +5,7 @@ import type { MailboxItem, MailboxRequest, MailboxSlice } from '@rockpool/protoc
 import { decoded, grantsSchema, type KeyStatement } from '../../../src/mailbox/forms.ts';
 import { KeyRules } from '../../../src/mailbox/key-rules.ts';
 import { createComponents } from '../../../src/mailbox/mail/components.ts';
-import { boxesOf } from '../../../src/mailbox/pool-boxes.ts';
+import { namespacesOf } from '../../../src/mailbox/pool-namespaces.ts';
 import { Scheduler } from '../../../src/mailbox/scheduler.ts';
 import type { MailboxService } from '../../../src/mailbox/service.ts';
 import { UploadCounts } from '../../../src/mailbox/upload-counts.ts';
@@ -18,7 +18,7 @@ const streamOf = ({ account, kind, name }: Stored | MailboxSlice) =>
   toHex(encodeCbor([account, kind, name]));
 
 /** It refuses nothing, and never drops. */
-export class LocalBox {
+export class LocalNamespace {
   readonly items: Stored[] = [];
   readonly dropped: MailboxSlice[] = [];
   readonly switches: unknown[] = [];
@@ -40,14 +40,14 @@ export class LocalBox {
       service as unknown as MailboxService,
       openPool,
       events,
-      () => boxesOf(openPool).backup.route,
+      () => namespacesOf(openPool).backup.route,
     );
     openPool.plugins.set(`beside ${openPool.plugins.size}`, {
       onMembersChanged: () => components.keys.outdate(),
     });
     const done = <T>(work: Promise<T>) => world.time.settled(work);
     const read = async () => {
-      await components.box.look();
+      await components.namespace.look();
       await components.keys.read();
       await components.index.update();
     };

@@ -214,10 +214,10 @@ async function fetchedBeside(
   const [author, reader] = [a.open(), b.open()];
   links.uploadRates.set(author.tab, blocksPerSecond * BLOCK_BYTES);
   await world.time.pass(5_000);
-  let fromBox = 0;
+  let fromNamespace = 0;
   Object.assign(mailbox, { state, roundTripMs: 500 });
   mailbox.lie = (item) => {
-    if (item.kind === 'file') fromBox++;
+    if (item.kind === 'file') fromNamespace++;
     return [item];
   };
   const startMs = world.time.nowMs();
@@ -229,19 +229,25 @@ async function fetchedBeside(
   const hashes = await Array.fromAsync(ids, (id) => contentHash(reader, id));
   const isIntact = hashes.join() === contents.map(hashOf).join();
   await Promise.all([author.stop(), reader.stop()]);
-  return { seconds, fromBox, fromPeer, isIntact };
+  return { seconds, fromBox: fromNamespace, fromPeer, isIntact };
 }
 
 t.test('[BOX-17] the box and a slow device share a file, and few blocks come twice', async (t) => {
-  const { seconds, fromBox, fromPeer, isIntact } = await fetchedBeside(4);
+  const { seconds, fromBox: fromNamespace, fromPeer, isIntact } = await fetchedBeside(4);
   t.ok(isIntact);
   t.ok(seconds < 8, `${seconds} s of virtual time, where the device alone needs 32`);
-  t.ok(fromPeer >= 16 && fromBox + fromPeer <= 140, `${fromBox} and ${fromPeer} blocks`);
+  t.ok(
+    fromPeer >= 16 && fromNamespace + fromPeer <= 140,
+    `${fromNamespace} and ${fromPeer} blocks`,
+  );
 });
 
 t.test('[BOX-17] the box and a slow device share many small files', async (t) => {
-  const { fromBox, fromPeer, isIntact } = await fetchedBeside(6, 'up', 64);
-  t.ok(isIntact && fromBox >= 64 && fromBox + fromPeer <= 140, `${fromBox} and ${fromPeer} blocks`);
+  const { fromBox: fromNamespace, fromPeer, isIntact } = await fetchedBeside(6, 'up', 64);
+  t.ok(
+    isIntact && fromNamespace >= 64 && fromNamespace + fromPeer <= 140,
+    `${fromNamespace} and ${fromPeer} blocks`,
+  );
 });
 
 t.test('[BOX-17] the box is left alone while a device sends fast', async (t) => {

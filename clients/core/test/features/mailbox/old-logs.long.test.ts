@@ -9,7 +9,7 @@ import {
   statusItemSchema,
   statusSchema,
 } from '../../../src/mailbox/forms.ts';
-import { boxesOf } from '../../../src/mailbox/pool-boxes.ts';
+import { namespacesOf } from '../../../src/mailbox/pool-namespaces.ts';
 import { deviceOf } from '../../../src/records/logs/device-log.ts';
 import { DAY_MS, textsAt, threeApart, visit } from '../../../testing/apart.ts';
 import { messageAt, say } from '../../../testing/conversation.ts';
@@ -32,10 +32,12 @@ async function renew(times: number, places: readonly TestDevice[]): Promise<void
 
 /** The number of entries in this device's status, as the box has it. */
 async function entriesOfStatus({ openPool, world }: TestClient): Promise<number | undefined> {
-  const { box, keys } = boxesOf(openPool).mail.components;
+  const { namespace, keys } = namespacesOf(openPool).mail.components;
   const read = async () => {
-    await box.look();
-    for await (const [, [item]] of box.readAll([box.own('status', openPool.self.device)!])) {
+    await namespace.look();
+    for await (const [, [item]] of namespace.readAll([
+      namespace.own('status', openPool.self.device)!,
+    ])) {
       const [key, sealed] = decoded(item?.data, statusItemSchema)!.sealed!;
       const signed = decoded(await keys.of(key)?.cipher.open(item!, sealed), signedStatusSchema);
       return decoded(signed?.[0], statusSchema)?.logs.length;
@@ -47,7 +49,8 @@ async function entriesOfStatus({ openPool, world }: TestClient): Promise<number 
 }
 
 /** The logs of which the box has records. */
-const listedLogs = ({ openPool }: TestClient) => boxesOf(openPool).mail.components.index.logKeys();
+const listedLogs = ({ openPool }: TestClient) =>
+  namespacesOf(openPool).mail.components.index.logKeys();
 
 t.test(
   '[BOX-22] a status does not grow with the years, and still says what is lacking',
@@ -104,7 +107,7 @@ t.test('finding the devices that need a record takes no longer after renewals', 
       const { chains } = openPool.deps;
       const [user, read] = [chains.user.bind(chains), [] as unknown[]];
       const undo = pretend(chains, 'user', (ref: Ref) => read.push(ref) && user(ref));
-      t.ok([...boxesOf(openPool).mail.components.needs.devices()].length > 0);
+      t.ok([...namespacesOf(openPool).mail.components.needs.devices()].length > 0);
       undo();
       return read.length;
     });

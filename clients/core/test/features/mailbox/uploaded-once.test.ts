@@ -2,7 +2,7 @@ import { BLOCK_BYTES } from '@rockpool/protocol';
 import t from 'tap';
 import type { Id } from '../../../src/index.ts';
 import { STATUS_FILES_MAX } from '../../../src/mailbox/limits.ts';
-import { boxesOf } from '../../../src/mailbox/pool-boxes.ts';
+import { namespacesOf } from '../../../src/mailbox/pool-namespaces.ts';
 import { deliveryStatus } from '../../../src/pool/delivery/delivery-status.ts';
 import { DAY_MS, joinApart, threeApart, visit } from '../../../testing/apart.ts';
 import type { FakeMailbox } from '../../../testing/fake-mailbox.ts';
@@ -15,7 +15,8 @@ const content = new Uint8Array(randomBytes((BLOCKS - 0.5) * BLOCK_BYTES));
 const send = (it: TestClient) => offer(it, fileOf('crab.jpg', content, 'image/jpeg'));
 const itemsIn = ({ disk }: FakeMailbox) =>
   disk.items.filter((it) => it.kind === 'file' && !it.isDeleted);
-const blocksIn = (box: FakeMailbox) => itemsIn(box).filter(({ from }) => from < BLOCKS).length;
+const blocksIn = (namespace: FakeMailbox) =>
+  itemsIn(namespace).filter(({ from }) => from < BLOCKS).length;
 /** In whole copies of the file. */
 const uploadsTo = ({ requests }: FakeMailbox) =>
   Math.round(requests.reduce((sum, { body }) => sum + body.length, 0) / content.length);
@@ -123,11 +124,11 @@ t.test('[BKP-21] a recipient who waits gets a photo as soon as the backup has it
   const { world, mailbox, a, b } = await threeApart();
   const id = await visit(a, send);
   const [mail, backup] = [mailbox.disk, mailbox.backup.disk];
-  for (const [box, disk] of [
+  for (const [namespace, disk] of [
     [mailbox, mail],
     [mailbox.backup, backup],
   ] as const)
-    box.restore({ ...disk, items: disk.items.filter(({ kind }) => kind !== 'file') });
+    namespace.restore({ ...disk, items: disk.items.filter(({ kind }) => kind !== 'file') });
   const reader = b.open();
   await world.time.pass(2_000);
   t.equal(transferOf(reader, id)?.state, 'waiting');
@@ -188,7 +189,7 @@ t.test('[BOX-17] a pass over the files lists the devices once', async (t) => {
   await visit(a, async (it) => {
     for (let at = 0; at < 5; at++) await offer(it, fileOf('a.jpg', Uint8Array.of(at)));
     await world.time.pass(3_000);
-    const { needs, fileUploader } = boxesOf(it.openPool).mail.components;
+    const { needs, fileUploader } = namespacesOf(it.openPool).mail.components;
     const calls = t.capture(needs, 'devices', needs.devices);
     await fileUploader.uploadSome();
     t.equal(calls().length, 1);
@@ -210,11 +211,11 @@ async function sixOnline() {
 t.test('[BOX-26] one member uploads a photo whose sender has gone', async (t) => {
   const { world, mailbox, online, absent } = await sixOnline();
   const [sender, ...others] = online as [TestClient, ...TestClient[]];
-  for (const box of [mailbox, mailbox.backup]) box.state = 'silent';
+  for (const namespace of [mailbox, mailbox.backup]) namespace.state = 'silent';
   const id = await send(sender);
   await world.time.pass(1_000);
   await sender.stop();
-  for (const box of [mailbox, mailbox.backup]) box.state = 'up';
+  for (const namespace of [mailbox, mailbox.backup]) namespace.state = 'up';
   const before = uploadsTo(mailbox.backup);
   await world.time.pass(180_000);
   t.same([blocksIn(mailbox.backup), uploadsTo(mailbox.backup) - before], [BLOCKS, 1]);
@@ -238,8 +239,8 @@ t.test('[BOX-26] one member mails a photo when the backup is turned off', async 
 t.test('[BOX-17] [BOX-24] many files need few requests, and none goes twice', async (t) => {
   const count = STATUS_FILES_MAX + 20;
   const { world, mailbox, a, b, c } = await threeApart();
-  const sum = (box: FakeMailbox, name: string) =>
-    box.requests.filter((it) => it.name === name).length;
+  const sum = (namespace: FakeMailbox, name: string) =>
+    namespace.requests.filter((it) => it.name === name).length;
   await visit(a, async ({ rockpool, pool }) => {
     const offers = Array.from({ length: count }, (_, at) =>
       rockpool.offerFile(pool.id, fileOf(`${at}.jpg`, Uint8Array.of(at, at >> 8), 'image/jpeg')),

@@ -4,7 +4,7 @@ import { BLOCK_BYTES, type Bytes, concatBytes, equalBytes, toHex } from '@rockpo
 import { type Range, rangesWithout } from '@rockpool/protocol/mailbox';
 import type { BackupInPool } from '../../../mailbox/backup/in-pool.ts';
 import { KEY_WAIT_MS } from '../../../mailbox/backup/limits.ts';
-import { boxesOf } from '../../../mailbox/pool-boxes.ts';
+import { namespacesOf } from '../../../mailbox/pool-namespaces.ts';
 import { NotNow, Task } from '../../../mailbox/task.ts';
 import type { OpenPool } from '../../../pool/open-pool.ts';
 import { deviceOf, type StoredRecord } from '../../../records/logs/device-log.ts';
@@ -56,8 +56,8 @@ export class BackupParcels implements RecordReader {
     this.#openPool = openPool;
     this.#records = records;
     this.#changed = changed;
-    this.#backup = boxesOf(openPool).backup;
-    this.streams = new SealedParcels(openPool, this.#backup.backupSync.files.box);
+    this.#backup = namespacesOf(openPool).backup;
+    this.streams = new SealedParcels(openPool, this.#backup.backupSync.files.namespace);
     this.#ending = new Task(openPool.scope, () => this.#dropEnded());
   }
 
@@ -80,13 +80,15 @@ export class BackupParcels implements RecordReader {
   get isRead(): boolean {
     const openPool = this.#openPool;
     return (
-      openPool.isRead && this.#backup.backupSync.hasFetchedAll && !boxesOf(openPool).mail.isBehind()
+      openPool.isRead &&
+      this.#backup.backupSync.hasFetchedAll &&
+      !namespacesOf(openPool).mail.isBehind()
     );
   }
 
   /** Whether `isNamed` has an answer. */
   get hasListedRecords(): boolean {
-    return this.#backup.components.box.cursor !== undefined;
+    return this.#backup.components.namespace.cursor !== undefined;
   }
 
   /** The size of the largest parcel. The last item of its head is not full. */
@@ -97,7 +99,7 @@ export class BackupParcels implements RecordReader {
 
   /** [BKP-19] As of the last look. Undefined before it, and if the servers do not say. */
   get lastFreeBytes(): number | undefined {
-    return this.#backup.backupSync.files.box.freeBytes;
+    return this.#backup.backupSync.files.namespace.freeBytes;
   }
 
   /** The bytes that folders may still add. Undefined if the servers do not say. */
@@ -157,7 +159,9 @@ export class BackupParcels implements RecordReader {
     const isAwaited = (device: string) =>
       (short.has(device) || (components.index.hasLocked && !open.has(device))) && mayCome(device);
     const named = new Set([...this.#known.values()].map(({ key }) => key));
-    const unnamed = [...backupSync.files.box.streams.values()].filter(({ id }) => !named.has(id));
+    const unnamed = [...backupSync.files.namespace.streams.values()].filter(
+      ({ id }) => !named.has(id),
+    );
     return unnamed.flatMap(({ account, name }) => {
       const prefix = toHex(name.subarray(0, DEVICE_BYTES));
       const devices = [...(members.all().get(toHex(account))?.devices.keys() ?? [])];
@@ -260,15 +264,15 @@ export class BackupParcels implements RecordReader {
   /** Drops this device's streams that no record names: an upload was interrupted, or an `undo` has brought one back. */
   async dropUnfinished(): Promise<void> {
     if (!this.isRead || this.#backup.components.fetcher.hasGap) return;
-    const [{ box }, { self }] = [this.#backup.backupSync.files, this.#openPool];
+    const [{ namespace }, { self }] = [this.#backup.backupSync.files, this.#openPool];
     const named = new Set([...this.#known.values()].map(({ key }) => key));
-    const unfinished = [...box.streams.values()].filter(
+    const unfinished = [...namespace.streams.values()].filter(
       ({ id, account, name }) =>
         equalBytes(name.subarray(0, DEVICE_BYTES), this.#namePrefix) &&
         equalBytes(account, self.user[1]) &&
         !(named.has(id) || this.#begun.has(toHex(name))),
     );
-    if (unfinished.length > 0) await box.dropStreams(unfinished);
+    if (unfinished.length > 0) await namespace.dropStreams(unfinished);
   }
 
   /** Called whenever the pool may have changed. */

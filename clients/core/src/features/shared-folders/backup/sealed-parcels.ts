@@ -5,9 +5,9 @@ import { BLOCK_BYTES, type Bytes, concatBytes } from '@rockpool/protocol';
 import { MAILBOX_SLICES_MAX } from '@rockpool/protocol/limits';
 import { rangesWithout } from '@rockpool/protocol/mailbox';
 import type { FileSource } from '../../../blocks/files/file-source.ts';
-import { type Box, idOf, type Slice, type Stream } from '../../../mailbox/box.ts';
 import { Cipher } from '../../../mailbox/cipher.ts';
 import { PUT_BLOCKS_MAX, READ_BLOCKS_MAX } from '../../../mailbox/limits.ts';
+import { idOf, type Namespace, type Slice, type Stream } from '../../../mailbox/namespace.ts';
 import { Pace } from '../../../mailbox/offers.ts';
 import { NotNow } from '../../../mailbox/task.ts';
 import type { OpenPool } from '../../../pool/open-pool.ts';
@@ -36,7 +36,7 @@ const READ_PAUSES_MS = [500, 2_000];
 
 export class SealedParcels {
   readonly #openPool: OpenPool;
-  readonly #box: Box;
+  readonly #namespace: Namespace;
   readonly #pace: Pace;
   readonly #ciphers = new WeakMap<Bytes, Cipher>();
   /** By stream and item: those that are awaited, and the last ones that have come. */
@@ -45,15 +45,15 @@ export class SealedParcels {
   readonly #queue: Wanted[] = [];
   #reads = 0;
 
-  constructor(openPool: OpenPool, box: Box) {
+  constructor(openPool: OpenPool, namespace: Namespace) {
     this.#openPool = openPool;
-    this.#box = box;
+    this.#namespace = namespace;
     this.#pace = new Pace(openPool.deps.platform.clock, PUT_BLOCKS_MAX);
   }
 
   /** Whether the last listing has all its items. */
   isListed(parcel: SealedParcel): boolean {
-    const { ranges = [] } = this.#box.streams.get(streamOf(parcel).id) ?? {};
+    const { ranges = [] } = this.#namespace.streams.get(streamOf(parcel).id) ?? {};
     return rangesWithout([0, itemCountOf(parcel)], ranges).length === 0;
   }
 
@@ -62,7 +62,7 @@ export class SealedParcels {
     const { name, id } = streamOf(parcel);
     const [[first, count] = [0, 0]] = rangesWithout(
       [0, itemCountOf(parcel)],
-      this.#box.streams.get(id)?.ranges.slice(0, 1) ?? [],
+      this.#namespace.streams.get(id)?.ranges.slice(0, 1) ?? [],
     );
     let items = [];
     for (let from = 0; from < count; from++) {
@@ -76,7 +76,7 @@ export class SealedParcels {
       const some = items;
       items = [];
       await this.#openPool.deps.platform.transferLimits?.acquire('up', some.length * BLOCK_BYTES);
-      await this.#pace.time(() => this.#box.put(some));
+      await this.#pace.time(() => this.#namespace.put(some));
     }
   }
 
@@ -92,7 +92,7 @@ export class SealedParcels {
   }
 
   drop(parcels: readonly SealedParcel[]): Promise<void> {
-    return this.#box.dropStreams(parcels.map(streamOf));
+    return this.#namespace.dropStreams(parcels.map(streamOf));
   }
 
   #item(parcel: SealedParcel, number: number): Promise<Bytes | undefined> {
@@ -153,13 +153,13 @@ export class SealedParcels {
     const { platform, session } = this.#openPool.deps;
     for (const pauseMs of READ_PAUSES_MS) {
       try {
-        return await this.#box.read(wanted);
+        return await this.#namespace.read(wanted);
       } catch (cause) {
         if (!(cause instanceof NotNow && cause.reason === 'later' && session.online)) throw cause;
       }
       await new Promise<void>((resolve) => platform.clock.after(pauseMs, resolve));
     }
-    return this.#box.read(wanted);
+    return this.#namespace.read(wanted);
   }
 
   #cipher({ name, secret }: SealedParcel): Cipher {

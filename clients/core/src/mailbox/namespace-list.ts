@@ -4,11 +4,11 @@
 import { type Bytes, equalBytes, type Ref, toHex } from '@rockpool/protocol';
 
 /** By pool (hex). */
-type Boxes = ReadonlyMap<string, { readonly ref: Ref; readonly cursor: Bytes | undefined }>;
+type Namespaces = ReadonlyMap<string, { readonly ref: Ref; readonly cursor: Bytes | undefined }>;
 
 export const NO_CURSOR = new Uint8Array(0);
 
-export class BoxList {
+export class NamespaceList {
   readonly ticket: Bytes;
   readonly sinceMs: number;
   /** The pools (hex) for which the node was asked. */
@@ -19,26 +19,26 @@ export class BoxList {
   readonly #first: readonly (readonly [Bytes, Bytes])[];
 
   constructor(
-    boxes: Boxes,
+    namespaces: Namespaces,
     answer: { ticket: Bytes; without: readonly number[] },
     sinceMs: number,
   ) {
-    const granted = [...boxes.values()].filter((_, at) => !answer.without.includes(at));
+    const granted = [...namespaces.values()].filter((_, at) => !answer.without.includes(at));
     this.ticket = answer.ticket;
     this.sinceMs = sinceMs;
-    this.asked = new Set(boxes.keys());
+    this.asked = new Set(namespaces.keys());
     this.ids = granted.map(({ ref }) => toHex(ref[1]));
     this.#first = granted.map(({ ref, cursor = NO_CURSOR }) => [ref[1], cursor]);
   }
 
   /** The fields of a `wait` for these boxes. */
-  request(boxes: Boxes) {
+  request(namespaces: Namespaces) {
     const moved: [number, Bytes][] = [];
     const skipped: number[] = [];
     for (const [at, [pool, first]] of this.#first.entries()) {
-      const box = boxes.get(toHex(pool));
-      const cursor = box?.cursor ?? NO_CURSOR;
-      if (box === undefined) skipped.push(at);
+      const namespace = namespaces.get(toHex(pool));
+      const cursor = namespace?.cursor ?? NO_CURSOR;
+      if (namespace === undefined) skipped.push(at);
       else if (!equalBytes(cursor, first)) moved.push([at, cursor]);
     }
     const list = { moved, skipped, ...(!this.isRemembered && { boxes: this.#first }) };

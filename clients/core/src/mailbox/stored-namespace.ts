@@ -16,8 +16,8 @@ import {
 } from '@rockpool/protocol';
 import { MAILBOX_ITEM_BYTES_MAX, MAILBOX_NAME_BYTES_MAX } from '@rockpool/protocol/limits';
 import type { OpenPool } from '../pool/open-pool.ts';
-import { type Box, type Item, idOf, type Stream, UNLISTED } from './box.ts';
-import { STORED_BOX_BYTES_MAX as MAX } from './limits.ts';
+import { STORED_NAMESPACE_BYTES_MAX as MAX } from './limits.ts';
+import { type Item, idOf, type Namespace, type Stream, UNLISTED } from './namespace.ts';
 
 export const streamSchema = map(
   {
@@ -46,9 +46,9 @@ interface Contents {
   itemsOf?(stream: Stream): readonly Item[] | undefined;
 }
 
-export class StoredBox {
+export class StoredNamespace {
   readonly #openPool: OpenPool;
-  readonly #box: Box;
+  readonly #namespace: Namespace;
   readonly #rowKey: string;
   /** By id. */
   #streams = new Map<string, SchemaType<typeof streamSchema>>();
@@ -56,11 +56,11 @@ export class StoredBox {
   #cursor: Bytes | undefined;
   #isSaved = false;
 
-  constructor(openPool: OpenPool, box: Box, name: 'mail' | 'records') {
+  constructor(openPool: OpenPool, namespace: Namespace, name: 'mail' | 'records') {
     this.#openPool = openPool;
-    this.#box = box;
+    this.#namespace = namespace;
     this.#rowKey = `mailboxLeft/${openPool.id}/stored/${name}`;
-    box.loadStored = () => this.#load();
+    namespace.loadStored = () => this.#load();
   }
 
   async #load() {
@@ -99,10 +99,10 @@ export class StoredBox {
    * megabytes, so it is written at most once while the room is open.
    */
   trackListing(): (contents?: () => Promise<Contents>) => Promise<void> {
-    const { cursor } = this.#box;
+    const { cursor } = this.#namespace;
     if (this.#isSaved || !cursor || (this.#cursor && equalBytes(cursor, this.#cursor)))
       return async () => {};
-    const listed = [...this.#box.streams.values()];
+    const listed = [...this.#namespace.streams.values()];
     const isUseless = listed.length === 0 && this.#cursor === undefined;
     // The cursor does not vouch for what this device has put since.
     if (isUseless || listed.some(({ version }) => version === UNLISTED)) return async () => {};

@@ -73,7 +73,7 @@ interface Pages {
 /** The version of a stream that this device has changed and not seen listed since. */
 export const UNLISTED = -1;
 
-export class Box {
+export class Namespace {
   streams = new Map<string, Stream>();
   switch: MailboxAnswer<'look'>['switch'];
   limit: BackupAnswer<'look'>['limit'];

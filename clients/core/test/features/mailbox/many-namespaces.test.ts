@@ -1,5 +1,5 @@
 import { type Bytes, decodeClientFrame, type Ref } from '@rockpool/protocol';
-import { BoxLists } from '@rockpool/protocol/mailbox';
+import { NamespaceLists } from '@rockpool/protocol/mailbox';
 import t, { type Test } from 'tap';
 import { OwnScope } from '../../../src/base/scope.ts';
 import { MailboxService } from '../../../src/mailbox/service.ts';
@@ -10,7 +10,7 @@ import { twoInAPool } from '../../../testing/index.ts';
 withoutDefaults(t);
 
 /** A service with 500 pools that only note their looks. The engine's own one has found no mailbox, and rests. */
-async function withBoxes(t: Test) {
+async function withNamespaces(t: Test) {
   const {
     world: { cluster, time },
     a,
@@ -43,7 +43,7 @@ async function withBoxes(t: Test) {
 }
 
 t.test('[BOX-21] 500 boxes take one ticket, and their list is sent once', async (t) => {
-  const { cluster, time, mailbox, looked, write } = await withBoxes(t);
+  const { cluster, time, mailbox, looked, write } = await withNamespaces(t);
   const asked = cluster.seen.map(decodeClientFrame).map((it) => (it.ok ? it.value.type : ''));
   t.same(
     asked.filter((type) => /ticket/i.test(type)),
@@ -57,7 +57,7 @@ t.test('[BOX-21] 500 boxes take one ticket, and their list is sent once', async 
   await write(499);
   await time.pass(1_000);
   t.same(looked, [499]);
-  mailbox.lists = new BoxLists();
+  mailbox.lists = new NamespaceLists();
   await time.pass(30_000);
   await write(7);
   await time.pass(1_000);
@@ -69,7 +69,7 @@ t.test('[BOX-21] 500 boxes take one ticket, and their list is sent once', async 
 });
 
 t.test('a pool is replaced without a request, and its successor gets the news', async (t) => {
-  const { time, mailbox, service, pools, write } = await withBoxes(t);
+  const { time, mailbox, service, pools, write } = await withNamespaces(t);
   const successors = pools.slice(0, 20).map((pool) => ({ ...pool }));
   for (const [at, next] of successors.entries()) {
     service.remove(pools[at]!);

@@ -8,7 +8,7 @@ import { deviceOf } from '../records/logs/device-log.ts';
 import { BackupInPool } from './backup/in-pool.ts';
 import { CATCH_UP_MS, GATHER_MS } from './limits.ts';
 import { MailboxInPool } from './mail/in-pool.ts';
-import type { SleepingBoxes } from './mail/sleeping-boxes.ts';
+import type { SleepingNamespaces } from './mail/sleeping-namespaces.ts';
 import type { MailboxService } from './service.ts';
 
 const all = new WeakMap<
@@ -17,14 +17,17 @@ const all = new WeakMap<
 >();
 
 /** Must be called before the room gets the parts of features. */
-export function addBoxes(
+export function addNamespaces(
   openPool: PoolInstance,
-  { mailbox: service, sleepingBoxes }: { mailbox: MailboxService; sleepingBoxes: SleepingBoxes },
+  {
+    mailbox: service,
+    sleepingNamespaces,
+  }: { mailbox: MailboxService; sleepingNamespaces: SleepingNamespaces },
   memos: Summary['memos'] | undefined,
 ): void {
   const mail = new MailboxInPool(
     service,
-    sleepingBoxes,
+    sleepingNamespaces,
     openPool,
     memos?.mailbox,
     () => backup.route,
@@ -34,27 +37,27 @@ export function addBoxes(
   openPool.addPlugin('box of mail', mail);
   openPool.addPlugin('box of the backup', backup);
   // A passive room reads no box. Whether a room is passive is decided only when the engine lists it.
-  openPool.keeping.hasUnreadBox = () =>
+  openPool.keeping.hasUnreadNamespace = () =>
     openPool.isMember &&
     !(openPool.isPassive && openPool.deps.openPools.has(openPool.id)) &&
-    hasUnreadBox(openPool);
+    hasUnreadNamespace(openPool);
 }
 
-export function boxesOf(openPool: OpenPool) {
-  const boxes = all.get(openPool);
-  if (boxes === undefined) throw new Error('this room has no boxes');
-  return boxes;
+export function namespacesOf(openPool: OpenPool) {
+  const namespaces = all.get(openPool);
+  if (namespaces === undefined) throw new Error('this room has no boxes');
+  return namespaces;
 }
 
 /** Whether records may wait on the servers that this device has yet to read. */
-export function hasUnreadBox(openPool: OpenPool): boolean {
-  const { mail, backup } = boxesOf(openPool);
+export function hasUnreadNamespace(openPool: OpenPool): boolean {
+  const { mail, backup } = namespacesOf(openPool);
   return mail.isBehind() || backup.lacksOlder;
 }
 
 /** Fetches them, and sends a changed switch of the backup. */
-export function readBoxes(openPool: OpenPool): Promise<unknown> {
-  const { mail, backup } = boxesOf(openPool);
+export function readNamespaces(openPool: OpenPool): Promise<unknown> {
+  const { mail, backup } = namespacesOf(openPool);
   return Promise.all([mail.catchUp(), backup.catchUp()]);
 }
 
@@ -64,7 +67,7 @@ export function readBoxes(openPool: OpenPool): Promise<unknown> {
  */
 export function catchUp(openPool: OpenPool): Promise<unknown> {
   const { platform } = openPool.deps;
-  const fetched = readBoxes(openPool).catch(
+  const fetched = readNamespaces(openPool).catch(
     logOf(platform, 'pool').warning('Waiting records were not fetched before a removal.'),
   );
   return new Promise((resolve) => {
@@ -79,14 +82,15 @@ export async function untilUploaded(openPool: OpenPool): Promise<void> {
   const { clock } = openPool.deps.platform;
   for (let waitedMs = 0; waitedMs < CATCH_UP_MS; waitedMs += GATHER_MS) {
     await new Promise<void>((resolve) => clock.after(GATHER_MS, resolve));
-    if (Object.values(boxesOf(openPool)).every((box) => box.hasUnsent() === false)) return;
+    if (Object.values(namespacesOf(openPool)).every((namespace) => namespace.hasUnsent() === false))
+      return;
   }
 }
 
 /** [POOL-15] Whether others may have records of a device (hex) that are not here: some are known, or somebody was not heard. */
 export function mayLackRecords(openPool: PoolInstance, device: string): boolean {
   const { logs, entries, peers, members, deps } = openPool;
-  const { mail, backup } = boxesOf(openPool);
+  const { mail, backup } = namespacesOf(openPool);
   const isShort = entries.holders
     .lengthsElsewhere(device)
     .some(([key, length]) => length > (logs.log(key)?.length ?? 0));

@@ -7,22 +7,25 @@ import { hashOfPools, type MailboxTicket } from './ticket.ts';
 type List = NonNullable<MailboxRequest<'wait'>['list']>;
 
 /** Of all lists together. A device whose list was dropped sends it again. */
-const BOXES_MAX = 200_000;
+const NAMESPACES_MAX = 200_000;
 
-export class BoxLists {
+export class NamespaceLists {
   /** By device (hex), the oldest first. */
   readonly #lists = new Map<string, { ticket: MailboxTicket; boxes: NonNullable<List['boxes']> }>();
-  #boxes = 0;
+  #namespaces = 0;
 
   /** The boxes to wait for, each as if it had a ticket of its own. Undefined if the list of this valid ticket is not known. */
-  resolve(ticket: MailboxTicket, { boxes, moved, skipped }: List) {
+  resolve(ticket: MailboxTicket, { boxes: namespaces, moved, skipped }: List) {
     const device = toHex(ticket.device);
-    if (boxes?.length && equalBytes(hashOfPools(boxes.map(([pool]) => pool)), ticket.pool)) {
+    if (
+      namespaces?.length &&
+      equalBytes(hashOfPools(namespaces.map(([pool]) => pool)), ticket.pool)
+    ) {
       this.#drop(device);
-      this.#lists.set(device, { ticket, boxes });
-      this.#boxes += boxes.length;
+      this.#lists.set(device, { ticket, boxes: namespaces });
+      this.#namespaces += namespaces.length;
       for (const oldest of this.#lists.keys()) {
-        if (this.#boxes <= BOXES_MAX) break;
+        if (this.#namespaces <= NAMESPACES_MAX) break;
         this.#drop(oldest);
       }
     }
@@ -32,17 +35,17 @@ export class BoxLists {
     const [cursors, left] = [new Map<number, Bytes>(moved), new Set(skipped)];
     return known.boxes.flatMap(([pool, first], place) => {
       const cursor = cursors.get(place) ?? first;
-      const box = {
+      const namespace = {
         place,
         ticket: { ...ticket, pool },
         cursor: cursor.length > 0 ? cursor : undefined,
       };
-      return left.has(place) ? [] : [box];
+      return left.has(place) ? [] : [namespace];
     });
   }
 
   #drop(device: string): void {
-    this.#boxes -= this.#lists.get(device)?.boxes.length ?? 0;
+    this.#namespaces -= this.#lists.get(device)?.boxes.length ?? 0;
     this.#lists.delete(device);
   }
 }

@@ -18,7 +18,7 @@ declare module '../../pool/sleep/summary.ts' {
   }
 }
 
-export class SleepingBoxes {
+export class SleepingNamespaces {
   readonly #service: MailboxService;
   readonly #watched = new Map<Id, Watched>();
 
