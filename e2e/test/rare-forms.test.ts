@@ -13,7 +13,7 @@ import { serviceOf } from '../../cli/src/service/services.ts';
 import { stateOf } from '../../cli/src/service/unit-file.ts';
 import { begunSchema } from '../../clients/core/src/features/shared-folders/backup/backup-sender.ts';
 import { BEGUN_ROW } from '../../clients/core/src/features/shared-folders/backup/stored-folder.ts';
-import { unpackParcel } from '../../clients/core/src/features/shared-folders/parcel-file.ts';
+import { unpackBundle } from '../../clients/core/src/features/shared-folders/bundle-file.ts';
 import { sharedSecrets } from '../../clients/core/src/features/welcome/shared-secrets.ts';
 import { loadUnread } from '../../clients/core/src/pool/unread/stored-unread.ts';
 import { isLeft } from '../../clients/core/testing/apart.ts';
@@ -21,10 +21,10 @@ import { joinsUnasked } from '../../clients/desktop/src/agent/joins-unasked.ts';
 import { LostOriginals } from '../../clients/desktop/src/features/files/lost-originals.ts';
 import { OwnReceiver } from '../../clients/desktop/src/features/nearby/own-receiver.ts';
 import { AccessEnds } from '../../clients/desktop/src/features/paid-access/access-ends.ts';
+import { HEAD_ROWS } from '../../clients/desktop/src/features/shared-folders/bundles/backup.ts';
+import { Owed } from '../../clients/desktop/src/features/shared-folders/bundles/owed.ts';
 import { loadSettings } from '../../clients/desktop/src/features/shared-folders/folder-settings.ts';
 import { FormerVersions } from '../../clients/desktop/src/features/shared-folders/former-versions.ts';
-import { HEAD_ROWS } from '../../clients/desktop/src/features/shared-folders/parcels/backup.ts';
-import { Owed } from '../../clients/desktop/src/features/shared-folders/parcels/owed.ts';
 import { Rows } from '../../clients/desktop/src/features/shared-folders/rows.ts';
 import { InPlaceOriginals } from '../../clients/desktop/src/platform/adapters/in-place-originals.ts';
 import { openMasterKey } from '../../clients/desktop/src/platform/adapters/master-key.ts';
@@ -444,8 +444,8 @@ for (const [commit, forms] of rare.rareSamples()) {
       t.has(decodeCbor(begun, begunSchema, begun.length), { ok: true, value: { head } });
       const read = async (offset: number, length: number) =>
         head?.subarray(offset, offset + length) ?? Uint8Array.of();
-      const parcel = await unpackParcel({ size: (head?.length ?? 0) + 1, read });
-      t.same([parcel?.batches.length, parcel?.times?.length, parcel?.files.size], [1, 1, 1]);
+      const bundle = await unpackBundle({ size: (head?.length ?? 0) + 1, read });
+      t.same([bundle?.batches.length, bundle?.times?.length, bundle?.files.size], [1, 1, 1]);
       await eve.stop();
     });
 

@@ -296,9 +296,9 @@ export const FILE_BYTES_MAX = 2 ** 40;
 export const FILE_NAME_BYTES_MAX = 255;
 export const MEDIA_TYPE_BYTES_MAX = 127;
 /** The batches of a shared folder that one parcel carries. */
-export const PARCEL_BATCHES_MAX = 1024;
+export const BUNDLE_BATCHES_MAX = 1024;
 /** The computers to which one parcel is addressed. */
-export const PARCEL_RECIPIENTS_MAX = 256;
+export const BUNDLE_RECIPIENTS_MAX = 256;
 /** Payload of one block frame. Five frames hold a block, and each stays below 64 KiB with its header. */
 export const BLOCK_FRAME_PAYLOAD_BYTES = 60 * 1024;
 

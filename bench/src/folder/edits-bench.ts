@@ -63,7 +63,7 @@ async function measure(seconds: number): Promise<Sample> {
 async function backedUp(pool: FolderPool, { folders, folder }: Member): Promise<void> {
   await pool.during(folder.scanNow());
   await pool.until('the backup has all', () => {
-    const state = folders.parcelsOf(folder)?.backup.state();
+    const state = folders.bundlesOf(folder)?.backup.state();
     return !folder.isBusy && state?.reading === 'done' && state.files === 0;
   });
 }

@@ -8,7 +8,7 @@ import { FolderPool, type Member } from './kit/folder-pool.ts';
 
 const DAY_MS = 86_400_000;
 const text = (bytes: Buffer) => bytes.toString('latin1');
-const stateOf = (it: Member) => it.folders.parcelsOf(it.folder)?.backup.state();
+const stateOf = (it: Member) => it.folders.bundlesOf(it.folder)?.backup.state();
 
 async function withBackup<Name extends string>(
   test: Parameters<typeof FolderPool.of>[0],
@@ -27,7 +27,7 @@ async function withBackup<Name extends string>(
       () => JSON.stringify(stateOf(it)),
       () => {
         const state = stateOf(it);
-        it.folders.parcelsOf(it.folder)?.backup.hurry();
+        it.folders.bundlesOf(it.folder)?.backup.hurry();
         return !it.folder.isBusy && state?.reading === 'done' && (!state.files || !!state.trouble);
       },
     );

@@ -203,7 +203,7 @@ t.test('[FOLD-21] a parcel that is withdrawn while it is read fails no action', 
   const { read } = engine.swarm;
   engine.swarm.read = async (id, ...range) => {
     engine.swarm.read = read;
-    for (const parcel of [...openPool.files.entriesOf(id)]) await openPool.retract(parcel);
+    for (const bundle of [...openPool.files.entriesOf(id)]) await openPool.retract(bundle);
     while (engine.swarm.file(id)) await sleep(1);
     return engine.swarm.read(id, ...range);
   };
@@ -220,7 +220,7 @@ t.test("[FOLD-21] a new phone undoes anybody's deletion from the backup", async 
   await pool.pass(5_000);
   const isSaved = (lacked: number) =>
     pool.until('the backup has what it can', async () => {
-      a.isOn && a.folders.parcelsOf(a.folder)?.backup.hurry();
+      a.isOn && a.folders.bundlesOf(a.folder)?.backup.hurry();
       return (await phone.list()).notBackedUp === lacked && phone.shown?.waiting === 0;
     });
   a.write('Minutes/May', 'first');
@@ -330,11 +330,11 @@ t.test('only a computer that writes ends the wait of a parcel', async (t) => {
   await pool.only(reader, phone);
   await phone.add('photo', 'photo');
   await reader.holds({ photo: 'photo' });
-  const { parcels } = reader.folders.mailOf(reader.client.pool.id) ?? {};
+  const { bundles } = reader.folders.mailOf(reader.client.pool.id) ?? {};
   const copies = [...reader.folder.context.ledger.owed.copies(), reader.folder.settings.writer];
-  for (const parcel of parcels?.all() ?? []) {
+  for (const bundle of bundles?.all() ?? []) {
     for (const copy of copies)
-      await pool.during(parcels?.confirm(parcel, copy, { files: 0, bytes: 0, misses: 0 }));
+      await pool.during(bundles?.confirm(bundle, copy, { files: 0, bytes: 0, misses: 0 }));
   }
   await pool.pass(5_000);
   t.match(phone.shown, { waiting: 1, waitsIn: 'mailbox' });
@@ -491,7 +491,7 @@ t.test('[FOLD-22] what waits for guests is renewed, and goes with the folder', a
   pool.world.time.jump(20 * 86_400_000);
   await pool.only(a);
   await pool.until('it is renewed', () => {
-    const [only, ...more] = a.folders.mailOf(a.client.pool.id)?.parcels.all() ?? [];
+    const [only, ...more] = a.folders.mailOf(a.client.pool.id)?.bundles.all() ?? [];
     return more.length === 0 && (only?.timeMs ?? 0) > pool.world.time.nowMs() - 86_400_000;
   });
   await pool.pass(3_000);
@@ -516,8 +516,8 @@ t.test('[FOLD-22] a newcomer who gets no history gets the folder', async (t) => 
   const late = await pool.add('phone2');
   await pool.pass(10_000);
   await pool.until('it is left anew', () => {
-    const { parcels } = a.folders.mailOf(shown.id) ?? {};
-    return parcels?.all().every((it) => !parcels.isHiddenFromSomebody(it)) === true;
+    const { bundles } = a.folders.mailOf(shown.id) ?? {};
+    return bundles?.all().every((it) => !bundles.isHiddenFromSomebody(it)) === true;
   });
   await pool.pass(3_000);
   await pool.only();

@@ -23,7 +23,7 @@ async function backedUp<Name extends string>(test: Test, names: readonly Name[])
 async function isSaved(pool: FolderPool, { folders, folder }: Member, trouble?: string) {
   await pool.during(folder.scanNow());
   await pool.until('it has sent all that can go', () => {
-    const state = folders.parcelsOf(folder)?.backup.state();
+    const state = folders.bundlesOf(folder)?.backup.state();
     const isSent = trouble ? state?.trouble === trouble : state?.files === 0;
     return !folder.isBusy && state?.reading === 'done' && isSent;
   });
@@ -108,10 +108,10 @@ t.test('[FOLD-25] "up to date" waits for the record of a phone', async (t) => {
   await phone.lists(['plan']);
   await pool.until('they are connected', () => phone.client.connectedDevices === 1);
   const { backup } = pool.mailbox;
-  const parcels = () => a.folders.mailOf(a.client.pool.id)?.backup.all().length ?? 0;
-  const [before, { disk }] = [parcels(), backup];
+  const bundles = () => a.folders.mailOf(a.client.pool.id)?.backup.all().length ?? 0;
+  const [before, { disk }] = [bundles(), backup];
   await phone.add('photo', 'photo');
-  await pool.until('the computer has the record', () => parcels() > before);
+  await pool.until('the computer has the record', () => bundles() > before);
   await phone.losePower();
   // The phone has put its file, and none of its records has arrived.
   const files = backup.disk.items.filter(({ kind }) => kind === 'file');

@@ -7,7 +7,7 @@ import { troublesOf } from '../src/features/shared-folders/folder-troubles.ts';
 import { folderWarnings, stayingWarning } from '../src/features/shared-folders/folder-warnings.ts';
 import { folderLines } from '../src/features/shared-folders/folder-words.ts';
 import { sendLastChanges } from '../src/features/shared-folders/last-changes.ts';
-import { DAY_MS, PARCELS } from '../src/features/shared-folders/limits.ts';
+import { BUNDLES, DAY_MS } from '../src/features/shared-folders/limits.ts';
 import { FolderPool, type Member } from './kit/folder-pool.ts';
 
 const rowOf = async (it: Member) => rowsOf(await it.ask({ action: 'status' }), 'folder')[0];
@@ -36,7 +36,7 @@ async function save(pool: FolderPool, member: Member, content: string | Uint8Arr
 
 /** The next parcel has to wait for the pause. */
 async function saveOften(pool: FolderPool, member: Member) {
-  for (let count = 1; count <= PARCELS.burst; count++) {
+  for (let count = 1; count <= BUNDLES.burst; count++) {
     await save(pool, member, `save ${count}`);
     await pool.until('it has left', () => member.others[0]?.isInMailbox === true);
   }
@@ -48,7 +48,7 @@ t.test('[FOLD-19] a parcel stays in the mailbox until its successor is there', a
   await save(pool, a, 'the last save');
   t.match(await rowOf(a), { state: 'alone', overall: 'sending', unsent: { changes: 1 } });
   await pool.only(b);
-  await b.holds({ minutes: `save ${PARCELS.burst}` });
+  await b.holds({ minutes: `save ${BUNDLES.burst}` });
 });
 
 /** The time does not run out, however slow the machine is. Resolves to the warnings. */

@@ -12,14 +12,14 @@ import type { BrowserTest } from '../journey.ts';
 import { Person } from '../person.ts';
 import { RunningCluster } from '../servers/cluster.ts';
 import { RELEASED, rockpoolWithClock, unpack } from './released-data.ts';
-import { HARBOUR, outputOf, PARCEL, PORT, repeatablePasskeySecrets, TEXTS } from './sample.ts';
+import { BUNDLE, HARBOUR, outputOf, PORT, repeatablePasskeySecrets, TEXTS } from './sample.ts';
 import { shiftClock } from './shift-clock.ts';
 import { pack } from './write-data.ts';
 
 /** Mail has expired by then, and only the backup is left. */
 const LATER_MS = 35 * 24 * 3_600_000;
 /** A computer waits for further changes before it leaves a parcel. Only the writer waits for that, once for each release. */
-const PARCEL_UPLOADED_MS = 20_000;
+const BUNDLE_UPLOADED_MS = 20_000;
 
 const archiveOf = (commit: string) => join(RELEASED, commit, 'servers.tar.gz');
 export const hasServersSample = (commit: string) => existsSync(archiveOf(commit));
@@ -34,7 +34,7 @@ export async function writeOnServers(test: BrowserTest, commit: string, director
     await ada.createAccount(await cluster.firstAdminLink(), 'Ada');
     await ada.createPool(HARBOUR);
     await desk.joinAccount(ada, 2);
-    await ada.drop(PARCEL.name, 'application/octet-stream', Buffer.from(PARCEL.content));
+    await ada.drop(BUNDLE.name, 'application/octet-stream', Buffer.from(BUNDLE.content));
     await ada.say(TEXTS.question);
     await desk.waitForMessage(TEXTS.question);
     const papers = join(desk.directory, 'Papers');
@@ -45,7 +45,7 @@ export async function writeOnServers(test: BrowserTest, commit: string, director
     await choosePool(ada, 'My devices');
     await ada.page.getByRole('heading', { name: 'My devices' }).first().waitFor();
     await ada.say(TEXTS.note);
-    await setTimeout(PARCEL_UPLOADED_MS);
+    await setTimeout(BUNDLE_UPLOADED_MS);
     const facts = { timeMs: Date.now(), invite, passkeys: await ada.passkeys.credentials() };
     await writeFile(join(directory, 'facts.json'), JSON.stringify(facts));
   }
@@ -86,7 +86,7 @@ export async function openOnServers(test: BrowserTest, commit: string, directory
   await step('an empty browser restores messages, files and notes', LATER_MS, async (ada) => {
     await signIn(ada);
     await ada.reads(TEXTS.question);
-    assert.equal(await readFile(await ada.save(PARCEL.name), 'utf8'), PARCEL.content);
+    assert.equal(await readFile(await ada.save(BUNDLE.name), 'utf8'), BUNDLE.content);
     await choosePool(ada, 'My devices');
     await ada.reads(TEXTS.note);
   });

@@ -16,12 +16,12 @@ import { WAIT_MAX_MS } from '../waiting.ts';
 import type { Answers } from './answers.ts';
 import type { ReleasedData } from './released-data.ts';
 import {
+  BUNDLE,
   emptyHome,
   HARBOUR,
   HOME,
   NOTICES,
   outputOf,
-  PARCEL,
   POST,
   READER,
   repeatablePasskeySecrets,
@@ -166,7 +166,7 @@ export class Everything {
     await choosePool(ben, POST);
     await ben.list('Messages').getByText(TEXTS.poll).first().waitFor();
     await ben.reads(TEXTS.letter);
-    assert.equal(await readFile(await ben.save(PARCEL.name, WAIT_MAX_MS), 'utf8'), PARCEL.content);
+    assert.equal(await readFile(await ben.save(BUNDLE.name, WAIT_MAX_MS), 'utf8'), BUNDLE.content);
   }
 
   async inExportOfPage(): Promise<void> {

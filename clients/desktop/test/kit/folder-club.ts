@@ -76,7 +76,7 @@ export class Club {
     const { folders, folder } = device;
     const { state, overall } = rowOf(device);
     const files = [...(sizesOn(device) ?? [])].filter(([path]) => !path.startsWith('kept/'));
-    const backup = folders.parcelsOf(folder)?.backup.state();
+    const backup = folders.bundlesOf(folder)?.backup.state();
     return JSON.stringify([
       state,
       overall,

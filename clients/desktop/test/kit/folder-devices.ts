@@ -45,7 +45,7 @@ export const TIMING: Timing = {
   burstGapMs: 1_000,
   lastingMs: 100,
   recallMs: 1_000,
-  parcelMs: 10,
+  bundleMs: 10,
 };
 
 /** By path: the text of a file, with `*` if it is executable; `/` for a folder; `-> target` for a link. */

@@ -169,10 +169,10 @@ export class Member {
   /** Resolves when the mailbox has all its batches for guests. */
   async uploadsForOnDemandDevices(): Promise<void> {
     await this.#pool.during(this.folder.scanNow());
-    const { parcels } = required(this.folders.mailOf(this.client.pool.id));
+    const { bundles } = required(this.folders.mailOf(this.client.pool.id));
     await this.#pool.until('all is left for guests', () => {
-      const all = parcels.forOnDemandDevices(this.folder.settings.id);
-      const uploaded = all.filter((it) => !parcels.isOwn(it) || parcels.isUploaded(it));
+      const all = bundles.forOnDemandDevices(this.folder.settings.id);
+      const uploaded = all.filter((it) => !bundles.isOwn(it) || bundles.isUploaded(it));
       const named = new Set(uploaded.flatMap(({ batches }) => batches));
       // A file that has just been written is read only after the scan.
       return (

@@ -1,7 +1,7 @@
 // Shared folders: which computers have them, and the parcels in which changes wait for a computer or stay in the backup.
 
 import { array, bytes, map, oneOf, text, uint } from '../../encoding/schema.ts';
-import { FILE_BYTES_MAX, PARCEL_BATCHES_MAX, PARCEL_RECIPIENTS_MAX } from '../../limits.ts';
+import { BUNDLE_BATCHES_MAX, BUNDLE_RECIPIENTS_MAX, FILE_BYTES_MAX } from '../../limits.ts';
 import { id, on, v } from './kind.ts';
 import { BOOKKEEPING, CHANGE } from './meaning.ts';
 
@@ -44,9 +44,9 @@ export const FOLDERS_KINDS = {
         folder: id,
         root: id,
         size: uint(FILE_BYTES_MAX),
-        batches: array(id, PARCEL_BATCHES_MAX, 1),
+        batches: array(id, BUNDLE_BATCHES_MAX, 1),
       },
-      { to: array(uint(), PARCEL_RECIPIENTS_MAX), thin: on },
+      { to: array(uint(), BUNDLE_RECIPIENTS_MAX), thin: on },
     ),
   },
   /** Whether the pool's backup keeps the folder, which then needs no computer. */

@@ -2,6 +2,8 @@
 
 export { FolderBackup, type FolderBackupState } from './backup/folder-backup.ts';
 export { acceptedChanges, decoded, inBatches, isWriter, signedBatch } from './batch-rules.ts';
+export { type BundleContent, LINE_BYTES, packedBytesOf } from './bundle-file.ts';
+export type { Bundle } from './bundles.ts';
 export { ChunkRequests } from './chunk-requests.ts';
 export { originOf } from './conflict-origin.ts';
 export { blockBytesOf, blockCountOf, HASH_BYTES, hashAt, lengthOf } from './file-chunks.ts';
@@ -45,6 +47,4 @@ export {
   MANIFEST_BYTES_MAX,
 } from './limits.ts';
 export { type ComputerConnection, OnDemandIndex } from './on-demand/on-demand-index.ts';
-export { LINE_BYTES, type ParcelContent, packedBytesOf } from './parcel-file.ts';
-export type { Parcel } from './parcels.ts';
 export type { FolderMail } from './shared-folders.ts';

@@ -21,7 +21,7 @@ export const CONNECTION_WAIT_MS = 15_000;
 /** The most bytes of a parcel's manifest that are read. */
 export const MANIFEST_BYTES_MAX = 16 * 2 ** 20;
 /** A parcel that nobody has taken is sent anew after this share of the time for which the mailbox keeps it. */
-export const PARCEL_LIFE_SHARE = 0.95;
+export const BUNDLE_LIFE_SHARE = 0.95;
 /** A guest withdraws this many parcels at a time, with a pause in which the mailbox can follow. */
 export const WITHDRAWALS = { atOnce: 100, pauseMs: 3_000 };
 /**

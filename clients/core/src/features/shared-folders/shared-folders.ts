@@ -7,17 +7,17 @@ import type { OpenPool } from '../../pool/open-pool.ts';
 import type { PoolMailbox } from '../../view/mailbox.ts';
 import type { PlatformWithTopics } from '../program-topics/api.ts';
 import { failed, type sharedFolders } from './api.ts';
-import { BackupParcels } from './backup/backup-parcels.ts';
+import { BackupBundles } from './backup/backup-bundles.ts';
 import type { BackupDeps } from './backup/copy.ts';
+import { Bundles } from './bundles.ts';
 import { FolderRecords } from './folder-records.ts';
 import { OnDemandFolders } from './on-demand/on-demand-folders.ts';
-import { Parcels } from './parcels.ts';
 
 /** What an agent's folders use of a pool beside their topic. */
 export interface FolderMail extends BackupDeps {
   /** Hex. */
   readonly pool: string;
-  readonly parcels: Parcels;
+  readonly bundles: Bundles;
   /** The pool's mailbox takes files of up to this size now. Undefined if it is off. */
   fileBytesMax(): number | undefined;
   /** The members' devices (hex) that cannot keep a directory. */
@@ -73,8 +73,8 @@ function forAgent(engine: FeatureContext, openPool: OpenPool): PoolPluginOf<type
     onChanged?.();
   });
   const records = new FolderRecords(openPool, changing.request);
-  const parcels = new Parcels(openPool, records, changing.request);
-  const backup = new BackupParcels(openPool, records, changing.request);
+  const bundles = new Bundles(openPool, records, changing.request);
+  const backup = new BackupBundles(openPool, records, changing.request);
   const fileBytesMax = () => {
     const offer = engine.view().me?.mailbox;
     if (!openPool.view().mailbox?.isOn) return undefined;
@@ -89,7 +89,7 @@ function forAgent(engine: FeatureContext, openPool: OpenPool): PoolPluginOf<type
     pool: openPool.id,
     openPool,
     records,
-    parcels,
+    bundles,
     backup,
     fileBytesMax,
     onDemandDevices,
@@ -98,7 +98,7 @@ function forAgent(engine: FeatureContext, openPool: OpenPool): PoolPluginOf<type
   const onChanged = platform.onFolderMail?.(mail);
   const refuse = () => failed('FOLDER_UNKNOWN');
   return {
-    readers: [parcels, backup],
+    readers: [bundles, backup],
     onPublished: changing.request,
     view: () => records.view(),
     actions: {

@@ -117,7 +117,7 @@ export class Rewriter {
         );
         cleaned.add(place);
         // Nobody has deleted anything here, and the other records may be all that names a folder's files.
-        const isRoutine = (it: StoredRecord) => !this.#isRetracted(it) || isParcel(it);
+        const isRoutine = (it: StoredRecord) => !this.#isRetracted(it) || isBundle(it);
         if (!isStored && records.every(isRoutine)) continue;
         if (!isStored || !this.#isOwn(slice))
           replaced.push({ ...slice, range: [item.from, item.to] });
@@ -159,7 +159,7 @@ export class Rewriter {
   }
 }
 
-function isParcel({ header }: StoredRecord): boolean {
+function isBundle({ header }: StoredRecord): boolean {
   return header.kind === 'parcel' || header.kind === 'backupParcel';
 }
 

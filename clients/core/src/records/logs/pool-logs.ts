@@ -488,8 +488,8 @@ export class PoolLogs {
     if (record.header.kind === 'file')
       ids.push(...(await this.partsOf(record.id)).map(({ id }) => id));
     const { kind } = record.header;
-    const isParcel = kind === 'parcel' || kind === 'backupParcel';
-    const flags = isParcel ? FLAG_ROUTINE : kind === 'board' ? FLAG_BULK : 0;
+    const isBundle = kind === 'parcel' || kind === 'backupParcel';
+    const flags = isBundle ? FLAG_ROUTINE : kind === 'board' ? FLAG_BULK : 0;
     return this.#second.appendTogether(
       ids.map((of) => ({ kind: 'retract', flags, body: encodeCbor({ v: 1, of }) })),
     );

@@ -2,14 +2,14 @@
 
 import type { FolderMail } from '@rockpool/client-core/folders';
 import type { FolderHere } from '@rockpool/client-core/window';
+import type { ComputerBackup } from './bundles/backup.ts';
 import type { Folder } from './folder.ts';
 import type { BackupFit } from './folder-rows.ts';
-import type { ComputerBackup } from './parcels/backup.ts';
 import type { OfferedFolder, SharedFolders } from './shared-folders.ts';
 
 /** Undefined unless the backup keeps the folder. */
 export function backupOf(folders: SharedFolders, folder: Folder): ComputerBackup | undefined {
-  const backup = folders.parcelsOf(folder)?.backup;
+  const backup = folders.bundlesOf(folder)?.backup;
   return backup?.isOn && isInBackup(folders, folder.settings) ? backup : undefined;
 }
 

@@ -87,7 +87,7 @@ export async function download(
     promised.bytes -= neededBytes;
   });
   const donors = openDonors(context, target, files);
-  const holders = donors.length + context.sources.size + context.parcels.size;
+  const holders = donors.length + context.sources.size + context.bundles.size;
   if (holders === 0 && !context.backup?.isOn && target.size > 0) throw new Problem('unavailable');
   const hashes = await hashesOf(context, target);
   let opened: number | undefined;
@@ -224,14 +224,14 @@ async function fill(
 }
 
 async function fetchChunk(
-  { sources, parcels, backup, stop }: FolderContext,
+  { sources, bundles, backup, stop }: FolderContext,
   target: Wanted,
   chunk: number,
   { hash, length }: { readonly hash: string; readonly length: number },
 ): Promise<Bytes> {
-  for (const parcel of [...parcels]) {
+  for (const bundle of [...bundles]) {
     // It may have been withdrawn a moment ago.
-    const content = await parcel.get(target.data, chunk, length).catch(() => undefined);
+    const content = await bundle.get(target.data, chunk, length).catch(() => undefined);
     if (content?.length === length && sha256(content) === hash) return new Uint8Array(content);
   }
   for (const source of [...sources]) {

@@ -59,7 +59,7 @@ export interface FolderContext {
   /** The connected devices, in the order in which downloads ask them. A device that fails to deliver moves to the end. */
   readonly sources: Set<Source>;
   /** The parcels that are here and not confirmed yet. Downloads ask them first. */
-  readonly parcels: Set<Pick<Source, 'get'>>;
+  readonly bundles: Set<Pick<Source, 'get'>>;
   /** Downloads ask it last. Undefined until the pool's records are read. */
   backup?: Pick<FolderBackup, 'get' | 'isOn' | 'reading' | 'state' | 'stored'>;
   /** Undefined unless the folder obeys its `.gitignore` files. */

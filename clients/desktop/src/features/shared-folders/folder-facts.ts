@@ -124,9 +124,9 @@ function stateWithoutBackup(folders: SharedFolders, folder: Folder): FolderState
   const others = folders.followings(folder);
   const isInterrupted = failure !== undefined || halt !== undefined;
   if (isInterrupted || folder.isBusy || others.some((it) => !it.hasCaughtUp)) return 'working';
-  const parcels = awaitedParcels(folders, folder);
-  if (parcels === 'coming' || isMailUnread(folders, folder)) return 'working';
-  if (parcels || folders.hasNewerChanges(folder) || needsWriter(folders, folder))
+  const bundles = awaitedBundles(folders, folder);
+  if (bundles === 'coming' || isMailUnread(folders, folder)) return 'working';
+  if (bundles || folders.hasNewerChanges(folder) || needsWriter(folders, folder))
     return 'incomplete';
   if (puller.problems.size + scanner.problems.size > 0) return 'incomplete';
   if (others.length === 0) return 'alone';
@@ -135,19 +135,19 @@ function stateWithoutBackup(folders: SharedFolders, folder: Folder): FolderState
 
 function isMailUnread(folders: SharedFolders, { settings }: Folder): boolean {
   const mail = folders.mailOf(settings.pool);
-  return mail !== undefined && (!mail.parcels.isRead || mail.mailbox().isUnread);
+  return mail !== undefined && (!mail.bundles.isRead || mail.mailbox().isUnread);
 }
 
 /** [FOLD-19] Whether there are changes in parcels that this device lacks. `away`: they come only when their senders are on. */
-function awaitedParcels(folders: SharedFolders, folder: Folder) {
-  const awaited = folders.parcelsOf(folder)?.receiver.awaited() ?? [];
+function awaitedBundles(folders: SharedFolders, folder: Folder) {
+  const awaited = folders.bundlesOf(folder)?.receiver.awaited() ?? [];
   if (awaited.length === 0 || folders.hasNewerChanges(folder)) return undefined;
   const mail = folders.mailOf(folder.settings.pool);
-  return awaited.some((it) => mail?.parcels.canCome(it)) ? 'coming' : 'away';
+  return awaited.some((it) => mail?.bundles.canCome(it)) ? 'coming' : 'away';
 }
 
 export function needsSender(folders: SharedFolders, folder: Folder): boolean {
-  return awaitedParcels(folders, folder) === 'away' || readingOf(folders, folder) === 'missing';
+  return awaitedBundles(folders, folder) === 'away' || readingOf(folders, folder) === 'missing';
 }
 
 export function isKept(folders: SharedFolders, { settings }: Folder): boolean {
@@ -181,7 +181,7 @@ export function devicesOf(folders: SharedFolders, folder: Folder): readonly Fold
   const all = [...followings.keys(), ...online, ...records.keys(), ...computers.keys()];
   return [...new Set(all)].flatMap((id) => {
     const computer = computers.get(id);
-    const isInMailbox = computer && folders.parcelsOf(folder)?.sender.hasUploadedAllFor(computer);
+    const isInMailbox = computer && folders.bundlesOf(folder)?.sender.hasUploadedAllFor(computer);
     const { name, person, isRemoved } = deps.describe(id);
     if (isRemoved || hasLeft(id) || deps.device(id) === undefined) return [];
     const [following, record] = [followings.get(id), records.get(id)];

@@ -20,12 +20,12 @@ import {
   readFolderPieces,
   readKnownFolders,
 } from '@rockpool/protocol/live';
+import { BundleExchange } from './bundles/bundle-exchange.ts';
 import type { Folder } from './folder.ts';
 import type { FolderPool } from './folder-context.ts';
 import { after, FolderExchange } from './folder-exchange.ts';
 import type { Following } from './following.ts';
 import { LISTED_PAST_KEPT_MS, WANTED_DEVICES_MAX } from './limits.ts';
-import { ParcelExchange } from './parcels/parcel-exchange.ts';
 
 export class FolderTopic implements ProgramTopic, FolderPool {
   readonly deps: ProgramTopicDeps;
@@ -36,7 +36,7 @@ export class FolderTopic implements ProgramTopic, FolderPool {
   readonly newerDevices = new Set<string>();
   /** Folders with a batch that only a newer version can read. They lack its changes, also after its sender has gone. */
   readonly newerFolders = new WeakSet<Folder>();
-  readonly parcels = new Map<Folder, ParcelExchange>();
+  readonly bundles = new Map<Folder, BundleExchange>();
   /** Set right after the topic is made. */
   mail: FolderMail | undefined;
   /** The folder that the person thinks of joining. */
@@ -66,8 +66,8 @@ export class FolderTopic implements ProgramTopic, FolderPool {
     for (const [id, folder] of this.#folders) {
       if (joined.includes(folder)) continue;
       this.#folders.delete(id);
-      this.parcels.get(folder)?.close();
-      this.parcels.delete(folder);
+      this.bundles.get(folder)?.close();
+      this.bundles.delete(folder);
       folder.setPool(undefined);
     }
     for (const folder of joined) {
@@ -94,19 +94,19 @@ export class FolderTopic implements ProgramTopic, FolderPool {
     );
   }
 
-  checkParcels(folders: Iterable<Folder> = this.#folders.values()): void {
+  checkBundles(folders: Iterable<Folder> = this.#folders.values()): void {
     const { mail, deps } = this;
     if (mail === undefined) return;
     for (const folder of folders) {
       const { id } = folder.settings;
-      const parcelsDeps = {
+      const bundlesDeps = {
         ...{ folder, mail, topic: deps },
         computers: () => mail.records.computersOf(id),
         followings: () => this.followings(id),
         onNewer: () => this.#onNewer(folder),
       };
-      const exchange = this.parcels.get(folder) ?? new ParcelExchange(parcelsDeps, deps.log);
-      this.parcels.set(folder, exchange);
+      const exchange = this.bundles.get(folder) ?? new BundleExchange(bundlesDeps, deps.log);
+      this.bundles.set(folder, exchange);
       exchange.check();
     }
   }
@@ -140,9 +140,9 @@ export class FolderTopic implements ProgramTopic, FolderPool {
     this.#onChanged();
   }
 
-  #checkParcelsOf(id: string): void {
+  #checkBundlesOf(id: string): void {
     const folder = this.#folders.get(id);
-    if (folder !== undefined) this.checkParcels([folder]);
+    if (folder !== undefined) this.checkBundles([folder]);
   }
 
   mayWrite({ settings }: Pick<Folder, 'settings'>): boolean {
@@ -159,7 +159,7 @@ export class FolderTopic implements ProgramTopic, FolderPool {
 
   onTurnEnded({ settings }: Pick<Folder, 'settings'>): void {
     for (const connection of this.connections.values()) connection.onTurnEnded(settings.id);
-    this.#checkParcelsOf(settings.id);
+    this.#checkBundlesOf(settings.id);
     this.#onChanged();
   }
 
@@ -199,7 +199,7 @@ export class FolderTopic implements ProgramTopic, FolderPool {
     if (!frame.ok || connection === undefined || !this.deps.device(peer.device)) return;
     const [{ value }, previewed] = [frame, this.#preview?.index];
     connection.onFrame(value);
-    if (value.type === 'progress') this.#checkParcelsOf(toHex(value.folder));
+    if (value.type === 'progress') this.#checkBundlesOf(toHex(value.folder));
     if (value.type === 'ids' && toHex(value.folder) === previewed?.id)
       this.deps.log.spawn(previewed.onIds(connection, value), 'A shared folder was not listed.');
   }

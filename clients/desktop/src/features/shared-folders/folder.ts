@@ -89,7 +89,7 @@ export class Folder {
       ...{ tree, ledger, timing, clock, bin, stop },
       spares: new Spares({ tree, ledger, bin, stop, binBytes: () => this.settings.binBytes }),
       sources: new Set(),
-      parcels: new Set(),
+      bundles: new Set(),
       settings: () => this.settings,
       change: (changed) => this.change(changed),
       pool: () => this.#requirePool(),

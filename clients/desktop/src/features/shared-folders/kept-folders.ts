@@ -79,7 +79,7 @@ export class KeptFolders {
       definition,
     }: Pick<Folder['settings'], 'id' | 'pool' | 'definition'>) => {
       const mail = folders.mailOf(pool);
-      return mail?.parcels.isRead ? mail.records.isKept(id, definition) : undefined;
+      return mail?.bundles.isRead ? mail.records.isKept(id, definition) : undefined;
     };
     for (const folder of this.#all()) {
       const { settings, hasPool } = folder;

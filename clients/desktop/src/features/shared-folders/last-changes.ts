@@ -31,7 +31,7 @@ export async function sendLastChanges(
 
 /** What waits for a pause goes now. */
 export function hurry(folders: SharedFolders): void {
-  for (const folder of folders.joined.values()) folders.parcelsOf(folder)?.hurry();
+  for (const folder of folders.joined.values()) folders.bundlesOf(folder)?.hurry();
 }
 
 /** A folder that has stopped does not look at its disk, so it may have such changes. */
@@ -55,6 +55,6 @@ function isReading({ isStarting, isBusy, scanner, puller }: Folder): boolean {
 }
 
 function isSending(folders: SharedFolders, folder: Folder): boolean {
-  if (isReading(folder) || folders.parcelsOf(folder)?.isBusy) return true;
+  if (isReading(folder) || folders.bundlesOf(folder)?.isBusy) return true;
   return unsentOf(folders, folder).some(({ reason }) => reason === undefined);
 }

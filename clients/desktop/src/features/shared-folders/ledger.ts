@@ -13,12 +13,12 @@ import type { Bytes } from '@rockpool/protocol';
 import type { FolderChange } from '@rockpool/protocol/live';
 import { Batches, type Times } from './batches.ts';
 import { sha256 } from './blocks.ts';
+import { Owed } from './bundles/owed.ts';
 import { ContentPaths } from './content-paths.ts';
 import { isGitignore } from './folder-index/git-rules.ts';
 import { FormerVersions } from './former-versions.ts';
 import type { Generation } from './generation.ts';
 import { asStored, type Held, ledgerMaps } from './ledger-maps.ts';
-import { Owed } from './parcels/owed.ts';
 import { heldRowSchema, totalsSchema } from './row-schemas.ts';
 import type { Rows } from './rows.ts';
 

@@ -21,7 +21,7 @@ export const FOLDER_TIMING = {
   /** How long a device waits for the index and the history of the others, before it judges files that may be old copies. */
   recallMs: 15_000,
   /** Changes are gathered for this long before they go into a parcel. It is short, because people close their laptops. */
-  parcelMs: 1_000,
+  bundleMs: 1_000,
 };
 export type Timing = typeof FOLDER_TIMING;
 
@@ -108,7 +108,7 @@ export const WANTED_DEVICES_MAX = 8;
  * Limits for the parcels of one folder on this device. All together have at most `bytesMax`, and at most twice the mailbox's largest
  * file; outdated ones that wait for their successors have as much again. Batches are packed together up to `usualBytes`. After `burst` parcels in `burst` times `pauseMs`, each waits for `pauseMs`.
  */
-export const PARCELS = {
+export const BUNDLES = {
   bytesMax: 512 * 2 ** 20,
   usualBytes: 32 * 2 ** 20,
   countMax: 64,

@@ -16,6 +16,7 @@ import { renameSync } from '@rockpool/system/files';
 import { AgentError } from '../../platform/agent-errors.ts';
 import { BATCH_ROWS } from './batches.ts';
 import { BIN_ROWS } from './bin.ts';
+import type { BundleExchange } from './bundles/bundle-exchange.ts';
 import { Folder } from './folder.ts';
 import {
   drawWriter,
@@ -28,7 +29,6 @@ import { FolderTopic } from './folder-topic.ts';
 import type { Following } from './following.ts';
 import { removeMarkers } from './generation.ts';
 import { FOLDER_TIMING, type Timing } from './limits.ts';
-import type { ParcelExchange } from './parcels/parcel-exchange.ts';
 import { reasonOf } from './problem.ts';
 import { Rows } from './rows.ts';
 import { Tree } from './tree.ts';
@@ -109,10 +109,10 @@ export class SharedFolders {
 
   #onPoolChanged(pool: string): void {
     const topic = this.#topics.get(pool);
-    if (this.#isClosed || topic === undefined || !topic.mail?.parcels.isRead) return;
+    if (this.#isClosed || topic === undefined || !topic.mail?.bundles.isRead) return;
     const telling = this.#changes.run(() => this.#tell(topic));
     topic.deps.log.spawn(telling, 'The pool was not told which folders this device keeps.');
-    topic.checkParcels();
+    topic.checkBundles();
     this.onRecords?.();
   }
 
@@ -131,9 +131,9 @@ export class SharedFolders {
       this.#told.set(id, number);
     }
     // Nobody takes a parcel from a computer that has left its folder.
-    const { parcels } = mail;
-    const orphans = parcels.all().filter((it) => parcels.isOwn(it) && !this.joined.has(it.folder));
-    await Promise.all(orphans.map((it) => parcels.withdraw(it)));
+    const { bundles } = mail;
+    const orphans = bundles.all().filter((it) => bundles.isOwn(it) && !this.joined.has(it.folder));
+    await Promise.all(orphans.map((it) => bundles.withdraw(it)));
   }
 
   mailOf(pool: string): FolderMail | undefined {
@@ -141,8 +141,8 @@ export class SharedFolders {
     return topic?.isStopped ? undefined : topic?.mail;
   }
 
-  parcelsOf(folder: Folder): ParcelExchange | undefined {
-    return this.#topics.get(folder.settings.pool)?.parcels.get(folder);
+  bundlesOf(folder: Folder): BundleExchange | undefined {
+    return this.#topics.get(folder.settings.pool)?.bundles.get(folder);
   }
 
   previewOf({ id, pool, definition }: OfferedFolder) {

@@ -1,10 +1,10 @@
 // Which changes of a shared folder have not left this device, and why.
 
 import { backupOf } from './backup-facts.ts';
+import type { Delivery } from './bundles/sender.ts';
 import type { Folder } from './folder.ts';
 import type { UnsentChanges } from './folder-rows.ts';
 import type { Following } from './following.ts';
-import type { Delivery } from './parcels/sender.ts';
 import type { SharedFolders } from './shared-folders.ts';
 
 type Deliveries = ReadonlyMap<string, ReadonlyMap<string, Delivery>>;
@@ -31,7 +31,7 @@ export function unsentOf(folders: SharedFolders, folder: Folder): readonly Unsen
  * computer is safe, so the person is not warned of it.
  */
 function unsentToComputers(folders: SharedFolders, folder: Folder): UnsentChanges | undefined {
-  const sender = folders.parcelsOf(folder)?.sender;
+  const sender = folders.bundlesOf(folder)?.sender;
   const [deliveries, followings] = [deliveriesOf(folders, folder), folders.followings(folder)];
   if (deliveries.size + followings.length === 0) return undefined;
   const [all, here] = [[...deliveries.values()], onlyHere(folders, folder, deliveries)];
@@ -89,7 +89,7 @@ export function inStepMsOf(folders: SharedFolders, folder: Folder): number {
 }
 
 function deliveriesOf(folders: SharedFolders, folder: Folder): Deliveries {
-  return folders.parcelsOf(folder)?.sender.deliveries() ?? new Map();
+  return folders.bundlesOf(folder)?.sender.deliveries() ?? new Map();
 }
 
 /** A computer that only lacks what this one cannot get either has nothing to fetch from here. */

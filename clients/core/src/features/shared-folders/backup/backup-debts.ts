@@ -1,13 +1,13 @@
 // [FOLD-25] What a copy owes to the backup, and what of that goes into the next parcel. The listing is the receipt.
 
 import type { Bytes } from '@rockpool/protocol';
-import { PARCEL_BATCHES_MAX } from '@rockpool/protocol/limits';
+import { BUNDLE_BATCHES_MAX } from '@rockpool/protocol/limits';
+import { LINE_BYTES, packedBytesOf } from '../bundle-file.ts';
 import { type Debt, debtsOf, type Items, isLacked } from '../folder-index/backup-plan.ts';
 import type { Version } from '../folder-index/folder-index.ts';
 import { MatchingPaths } from '../folder-index/matching-paths.ts';
 import { IN_BACKUP, MANIFEST_BYTES_MAX } from '../limits.ts';
-import { LINE_BYTES, packedBytesOf } from '../parcel-file.ts';
-import type { BackupParcel, BackupParcels } from './backup-parcels.ts';
+import type { BackupBundle, BackupBundles } from './backup-bundles.ts';
 import type { Copy } from './copy.ts';
 import type { StoredFolder } from './stored-folder.ts';
 
@@ -15,7 +15,7 @@ import type { StoredFolder } from './stored-folder.ts';
 const OVERHEAD_BYTES = 4 * LINE_BYTES;
 
 export class BackupDebts {
-  readonly #backup: BackupParcels;
+  readonly #backup: BackupBundles;
   readonly #stored: StoredFolder;
   readonly #copy: Copy;
   readonly #lacked: MatchingPaths;
@@ -23,7 +23,7 @@ export class BackupDebts {
   #compared: readonly string[] = [];
   readonly #known = new WeakMap<object, { revision: string; debts: ReadonlyMap<string, Debt> }>();
 
-  constructor(backup: BackupParcels, stored: StoredFolder, copy: Copy) {
+  constructor(backup: BackupBundles, stored: StoredFolder, copy: Copy) {
     this.#backup = backup;
     this.#stored = stored;
     this.#copy = copy;
@@ -43,7 +43,7 @@ export class BackupDebts {
   }
 
   /** The parcels whose records the backup does not list. Another device may have gone before it has put its own. */
-  unnamed(): readonly BackupParcel[] {
+  unnamed(): readonly BackupBundle[] {
     const backup = this.#backup;
     if (!backup.hasListedRecords) return [];
     return this.#stored.listed().filter((it) => !backup.isNamed(it));
@@ -74,7 +74,7 @@ export class BackupDebts {
       const isOver =
         bytes > Math.min(this.#backup.bytesMax, usualBytes) ||
         manifestBytes > MANIFEST_BYTES_MAX / 2 ||
-        batches.length === PARCEL_BATCHES_MAX;
+        batches.length === BUNDLE_BATCHES_MAX;
       return !isOver || batches.length + files.size === 0;
     };
     const there = this.#stored.items();

@@ -11,11 +11,11 @@ import {
   uint,
 } from '@rockpool/protocol';
 import { NotNow } from '../../../mailbox/task.ts';
+import { type BundleContent, packBundle, unpackBundle } from '../bundle-file.ts';
 import { itemsOf } from '../folder-index/backup-plan.ts';
 import { IN_BACKUP, MANIFEST_BYTES_MAX } from '../limits.ts';
-import { type ParcelContent, packParcel, unpackParcel } from '../parcel-file.ts';
+import type { BackupBundle, Upload } from './backup-bundles.ts';
 import { BackupDebts } from './backup-debts.ts';
-import type { BackupParcel, Upload } from './backup-parcels.ts';
 import type { BackupDeps, Copy } from './copy.ts';
 import { BEGUN_ROW, type StoredFolder } from './stored-folder.ts';
 import { planTidying } from './tidying.ts';
@@ -34,7 +34,7 @@ export class BackupSender {
   readonly #stored: StoredFolder;
   readonly #copy: Copy;
   /** It outlasts a failure of the network, so that a long upload goes on where it has stopped. */
-  #begun: { readonly upload: Upload; readonly content: ParcelContent } | undefined;
+  #begun: { readonly upload: Upload; readonly content: BundleContent } | undefined;
   #hasResumed = false;
   #hasRow = false;
   #usualBytes = IN_BACKUP.usualBytes;
@@ -91,14 +91,14 @@ export class BackupSender {
     await look();
     const heads = new Map(await this.#copy.heads.list());
     const listed = stored.listed().filter((it) => backup.isNamed(it));
-    const parcels = listed.flatMap((it) => {
+    const bundles = listed.flatMap((it) => {
       const head = heads.get(it.key);
       return head ? [[it, head] as const] : [];
     });
-    if (parcels.length < listed.length || !isSettled()) return false;
+    if (bundles.length < listed.length || !isSettled()) return false;
     const nowMs = openPool.deps.session.nowMs();
     const { needless, successor } = await planTidying({
-      ...{ stored, parcels: parcels.reverse(), bytesMax: backup.bytesMax, get: this.#copy.get },
+      ...{ stored, bundles: bundles.reverse(), bytesMax: backup.bytesMax, get: this.#copy.get },
       inUse: itemsOf(this.#copy.index),
       sinceMs: {
         content: nowMs - (isShort ? IN_BACKUP.shortKeptMs : IN_BACKUP.keptMs),
@@ -123,25 +123,25 @@ export class BackupSender {
   }
 
   /** The parcels that the backup has lost, and of which others have all that the folder needs. The rest may come back. */
-  #replacedLost(): readonly BackupParcel[] {
+  #replacedLost(): readonly BackupBundle[] {
     const [{ backup }, stored] = [this.#deps, this.#stored];
     const lost = stored.all().filter((it) => stored.isLost(it) && backup.mayDrop(it));
     if (lost.length === 0) return [];
     const [inUse, there] = [itemsOf(this.#copy.index), stored.items()];
-    return lost.filter((parcel) => {
-      const items = stored.itemsOfParcel(parcel);
+    return lost.filter((bundle) => {
+      const items = stored.itemsOfBundle(bundle);
       return items?.every((it) => there.has(it) || !inUse.has(it));
     });
   }
 
-  #begin(content: ParcelContent, earlier?: Upload): void {
+  #begin(content: BundleContent, earlier?: Upload): void {
     this.#begun = { upload: this.#deps.backup.begin(earlier), content };
   }
 
   /** A laptop on a slow line would never finish a film if each start began it again. */
   #remember(): void {
     if (this.#begun === undefined) return;
-    const { head, size } = packParcel(this.#begun.content);
+    const { head, size } = packBundle(this.#begun.content);
     this.#hasRow = size >= IN_BACKUP.resumedBytes;
     const row = this.#hasRow && encodeCbor({ v: 1, ...this.#begun.upload, head, size });
     if (row) this.#copy.heads.put(BEGUN_ROW, row);
@@ -153,7 +153,7 @@ export class BackupSender {
     const { head, size = 0 } = read?.ok ? read.value : {};
     const content =
       head &&
-      (await unpackParcel({ size, read: async (at, length) => head.subarray(at, at + length) }));
+      (await unpackBundle({ size, read: async (at, length) => head.subarray(at, at + length) }));
     const owed = new Set([...this.debts.owed().values()].flatMap(({ files }) => [...files.keys()]));
     const hashes = [...(content?.files.keys() ?? [])];
     [this.#hasResumed, this.#hasRow] = [true, row !== undefined];
@@ -180,7 +180,7 @@ export class BackupSender {
   async #send(): Promise<boolean> {
     const [{ backup, openPool }, begun] = [this.#deps, this.#begun];
     if (begun === undefined) return false;
-    const file = packParcel(begun.content);
+    const file = packBundle(begun.content);
     try {
       await backup.send(this.#copy.id, begun.upload, file);
     } catch (cause) {
@@ -195,8 +195,8 @@ export class BackupSender {
       if (cause instanceof NotNow) return false;
       throw cause;
     }
-    const parcel = this.#stored.all().find(({ name }) => equalBytes(name, begun.upload.name));
-    if (parcel) await this.#stored.track(parcel, file.head);
+    const bundle = this.#stored.all().find(({ name }) => equalBytes(name, begun.upload.name));
+    if (bundle) await this.#stored.track(bundle, file.head);
     this.#end();
     this.#usualBytes = IN_BACKUP.usualBytes;
     return true;

@@ -4,15 +4,15 @@ import type { Bytes } from '@rockpool/protocol';
 import type { FolderChange, FolderDefinition } from '@rockpool/protocol/live';
 import type { OpenPool } from '../../../pool/open-pool.ts';
 import type { acceptedChanges } from '../batch-rules.ts';
+import type { BundleContent } from '../bundle-file.ts';
 import type { FolderIndex } from '../folder-index/folder-index.ts';
 import type { FolderRecords } from '../folder-records.ts';
-import type { ParcelContent } from '../parcel-file.ts';
-import type { BackupParcels } from './backup-parcels.ts';
+import type { BackupBundles } from './backup-bundles.ts';
 
 export interface BackupDeps {
   readonly openPool: OpenPool;
   readonly records: FolderRecords;
-  readonly backup: BackupParcels;
+  readonly backup: BackupBundles;
 }
 
 export interface Copy {
@@ -34,7 +34,7 @@ export interface Copy {
   /** Whether it can upload this batch or content. */
   has(item: string): boolean;
   batch(id: string): Bytes | undefined;
-  readonly get: ParcelContent['get'];
+  readonly get: BundleContent['get'];
   /** Of these batches, those that go now, the oldest first. It calls `check` when others are due. */
   due(ids: ReadonlySet<string>): readonly string[];
   /** `isFull`: more is due than fits into this parcel. */

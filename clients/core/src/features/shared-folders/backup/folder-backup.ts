@@ -5,7 +5,7 @@ import type { Bytes } from '@rockpool/protocol';
 import { NotNow, Task } from '../../../mailbox/task.ts';
 import { isWriter } from '../batch-rules.ts';
 import { IN_BACKUP } from '../limits.ts';
-import type { BackupParcel } from './backup-parcels.ts';
+import type { BackupBundle } from './backup-bundles.ts';
 import { BackupSender } from './backup-sender.ts';
 import type { BackupDeps, Copy } from './copy.ts';
 import { StoredFolder } from './stored-folder.ts';
@@ -56,7 +56,7 @@ export class FolderBackup {
     const [{ records, openPool }, { stored }] = [this.#deps, this];
     if (!this.#knowsAll || !this.#isReachable) return 'coming';
     const senders = new Set(records.computersOf(this.#copy.id).map(({ device }) => device));
-    const mayCome = (it: BackupParcel) =>
+    const mayCome = (it: BackupBundle) =>
       !stored.isLost(it) || senders.has(openPool.members.newestId(it.device));
     return stored.unread().some(mayCome) || stored.awaitsLog ? 'missing' : 'done';
   }

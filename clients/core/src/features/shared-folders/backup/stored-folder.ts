@@ -6,14 +6,14 @@ import { SerialQueue } from '../../../base/serial-queue.ts';
 import { NotNow } from '../../../mailbox/task.ts';
 import type { OpenPool } from '../../../pool/open-pool.ts';
 import { acceptedChanges } from '../batch-rules.ts';
+import { rangeOfChunk, type UnpackedBundle, unpackBundle } from '../bundle-file.ts';
 import { type Items, isOutranked } from '../folder-index/backup-plan.ts';
 import type { Version } from '../folder-index/folder-index.ts';
 import { MatchingPaths } from '../folder-index/matching-paths.ts';
 import { covers } from '../folder-index/version-vector.ts';
-import { rangeOfChunk, type UnpackedParcel, unpackParcel } from '../parcel-file.ts';
-import type { BackupParcel, BackupParcels } from './backup-parcels.ts';
+import type { BackupBundle, BackupBundles } from './backup-bundles.ts';
+import { BundleItems } from './bundle-items.ts';
 import type { Copy } from './copy.ts';
-import { ParcelItems } from './parcel-items.ts';
 
 /** The manifests that are read in one go. */
 const HEADS_AT_ONCE = { count: 256, bytes: 4 * 2 ** 20 };
@@ -26,11 +26,11 @@ export class StoredFolder {
   /** As it was when the folder opened. */
   begunRow: Bytes | undefined;
   readonly #openPool: OpenPool;
-  readonly #parcels: BackupParcels;
+  readonly #bundles: BackupBundles;
   readonly #copy: Copy;
   /** The parcels that have been read, by their key. */
-  readonly #read = new Map<string, BackupParcel>();
-  readonly #places = new ParcelItems();
+  readonly #read = new Map<string, BackupBundle>();
+  readonly #places = new BundleItems();
   readonly #outranked: MatchingPaths;
   readonly #loads = new SerialQueue();
   /** The rows, until their parcels are known. */
@@ -40,21 +40,21 @@ export class StoredFolder {
   /** The last two results of `items`, by the keys of their parcels. */
   readonly #items = new Map<string, Items>();
 
-  constructor(openPool: OpenPool, parcels: BackupParcels, copy: Copy) {
+  constructor(openPool: OpenPool, bundles: BackupBundles, copy: Copy) {
     this.#openPool = openPool;
-    this.#parcels = parcels;
+    this.#bundles = bundles;
     this.#copy = copy;
     this.#outranked = new MatchingPaths(copy.index);
   }
 
   /** Those of writers, the oldest first. */
-  all(): readonly BackupParcel[] {
-    return this.#parcels.all(this.#copy.id).filter(({ account }) => this.#isWriter(account));
+  all(): readonly BackupBundle[] {
+    return this.#bundles.all(this.#copy.id).filter(({ account }) => this.#isWriter(account));
   }
 
   /** Whether the log of a writer is awaited, which may name further parcels. */
   get awaitsLog(): boolean {
-    return this.#parcels.awaitedAccounts().some((it) => this.#isWriter(it));
+    return this.#bundles.awaitedAccounts().some((it) => this.#isWriter(it));
   }
 
   #isWriter(account: Bytes): boolean {
@@ -62,29 +62,29 @@ export class StoredFolder {
   }
 
   /** Undefined unless the parcel has been read. It takes a pass over all items. */
-  itemsOfParcel({ key }: BackupParcel): readonly string[] | undefined {
+  itemsOfBundle({ key }: BackupBundle): readonly string[] | undefined {
     return this.#read.has(key) ? this.#places.listIn(new Set([key])) : undefined;
   }
 
   /** The parcels that have been read, and that the backup lists. */
-  listed(): readonly BackupParcel[] {
+  listed(): readonly BackupBundle[] {
     return this.all().filter((it) => this.#read.has(it.key) && !this.isLost(it));
   }
 
-  isLost(parcel: BackupParcel): boolean {
-    return this.#parcels.wasLookedFor(parcel) && !this.#parcels.streams.isListed(parcel);
+  isLost(bundle: BackupBundle): boolean {
+    return this.#bundles.wasLookedFor(bundle) && !this.#bundles.streams.isListed(bundle);
   }
 
-  unread(): readonly BackupParcel[] {
+  unread(): readonly BackupBundle[] {
     return this.all().filter(({ key }) => !this.#read.has(key));
   }
 
-  hasFailed({ key }: BackupParcel): boolean {
+  hasFailed({ key }: BackupBundle): boolean {
     return this.#failed.has(key);
   }
 
   /** The items of the listed parcels. The result keeps its identity while they are the same. */
-  items(except: readonly BackupParcel[] = []): Items {
+  items(except: readonly BackupBundle[] = []): Items {
     const listed = this.listed().filter((it) => !except.includes(it));
     const keys = listed.map(({ key }) => key).join();
     const all = this.#items.get(keys) ?? this.itemsIn(listed);
@@ -94,16 +94,16 @@ export class StoredFolder {
     return all;
   }
 
-  itemsIn(parcels: readonly BackupParcel[]): Items {
-    return this.#places.in(new Set(parcels.map(({ key }) => key)));
+  itemsIn(bundles: readonly BackupBundle[]): Items {
+    return this.#places.in(new Set(bundles.map(({ key }) => key)));
   }
 
   /** [FOLD-10] Whoever uses the result must check its hash. Rejects with NotNow if the backup does not answer. */
   async get(hash: string, part: number): Promise<Bytes | undefined> {
-    for (const { parcel: key, size, offset } of this.#places.placesOf(hash)) {
-      const parcel = this.#read.get(key);
-      if (parcel === undefined || offset === undefined) continue;
-      const content = await this.#parcels.streams.read(parcel, ...rangeOfChunk(offset, size, part));
+    for (const { bundle: key, size, offset } of this.#places.placesOf(hash)) {
+      const bundle = this.#read.get(key);
+      if (bundle === undefined || offset === undefined) continue;
+      const content = await this.#bundles.streams.read(bundle, ...rangeOfChunk(offset, size, part));
       if (content?.length) return content;
     }
     return undefined;
@@ -120,14 +120,14 @@ export class StoredFolder {
       this.begunRow = this.#rows.get(BEGUN_ROW);
       this.#rows.delete(BEGUN_ROW);
     }
-    for (const parcel of this.#rows.size > 0 ? this.unread() : []) {
-      const head = this.#rows.get(parcel.key);
-      this.#rows.delete(parcel.key);
-      if (head) await this.track(parcel, head, true);
+    for (const bundle of this.#rows.size > 0 ? this.unread() : []) {
+      const head = this.#rows.get(bundle.key);
+      this.#rows.delete(bundle.key);
+      if (head) await this.track(bundle, head, true);
     }
     this.isLoaded = true;
     const known = new Set(this.all().map(({ key }) => key));
-    const stored = this.#parcels.isRead ? [...this.#read.keys(), ...this.#rows.keys()] : [];
+    const stored = this.#bundles.isRead ? [...this.#read.keys(), ...this.#rows.keys()] : [];
     const gone = new Set(stored.filter((key) => !known.has(key)));
     this.#places.delete(gone);
     for (const key of gone) {
@@ -147,43 +147,43 @@ export class StoredFolder {
         return at === HEADS_AT_ONCE.count || (at > 0 && bytes > HEADS_AT_ONCE.bytes);
       });
       const some = unread.splice(0, full < 0 ? Infinity : full);
-      const heads = await Promise.all(some.map((it) => this.#parcels.streams.read(it, 0, it.head)));
-      for (const [at, parcel] of some.entries()) {
-        const isTaken = await this.#take(parcel, heads[at]);
-        this.#failed[isTaken ? 'delete' : 'add'](parcel.key);
+      const heads = await Promise.all(some.map((it) => this.#bundles.streams.read(it, 0, it.head)));
+      for (const [at, bundle] of some.entries()) {
+        const isTaken = await this.#take(bundle, heads[at]);
+        this.#failed[isTaken ? 'delete' : 'add'](bundle.key);
       }
     }
   }
 
   /** For a parcel whose batches the copy has. */
-  async track(parcel: BackupParcel, head: Bytes, isStored = false): Promise<void> {
-    const [{ batches, files, offsets }, { key }] = [await this.unpack(parcel, head), parcel];
+  async track(bundle: BackupBundle, head: Bytes, isStored = false): Promise<void> {
+    const [{ batches, files, offsets }, { key }] = [await this.unpack(bundle, head), bundle];
     if (!this.#read.has(key)) {
       for (const [hash, size] of files)
-        this.#places.add(hash, { parcel: key, size, offset: offsets.get(hash) });
+        this.#places.add(hash, { bundle: key, size, offset: offsets.get(hash) });
       for (const it of batches)
         this.#places.add(toHex(sha256Bytes(it)), {
-          parcel: key,
+          bundle: key,
           size: it.length,
           offset: undefined,
         });
     }
-    this.#read.set(key, parcel);
-    if (!isStored) this.#copy.heads.put(parcel.key, head);
+    this.#read.set(key, bundle);
+    if (!isStored) this.#copy.heads.put(bundle.key, head);
   }
 
   /** A parcel that cannot be read is empty. */
-  async unpack(parcel: BackupParcel, head: Bytes): Promise<Omit<UnpackedParcel, 'get'>> {
+  async unpack(bundle: BackupBundle, head: Bytes): Promise<Omit<UnpackedBundle, 'get'>> {
     const read = async (offset: number, length: number) => head.subarray(offset, offset + length);
-    const content = await unpackParcel({ size: parcel.size, read });
+    const content = await unpackBundle({ size: bundle.size, read });
     return content ?? { batches: [], files: new Map(), offsets: new Map() };
   }
 
-  async unpackDated(parcel: BackupParcel, head: Bytes) {
-    const { batches, times, files } = await this.unpack(parcel, head);
+  async unpackDated(bundle: BackupBundle, head: Bytes) {
+    const { batches, times, files } = await this.unpack(bundle, head);
     const dated = batches.map((bytes, at) => ({
       ...{ id: toHex(sha256Bytes(bytes)), bytes, changes: changesIn(bytes) },
-      timeMs: Math.min(times?.[at] ?? Infinity, parcel.timeMs),
+      timeMs: Math.min(times?.[at] ?? Infinity, bundle.timeMs),
     }));
     return { dated, files };
   }
@@ -195,9 +195,9 @@ export class StoredFolder {
   async past(): Promise<(file: FolderChange) => readonly FolderChange[]> {
     const heads = new Map(await this.#copy.heads.list());
     const batches = [];
-    for (const parcel of this.listed()) {
-      const head = heads.get(parcel.key);
-      if (head) batches.push(...(await this.unpackDated(parcel, head)).dated);
+    for (const bundle of this.listed()) {
+      const head = heads.get(bundle.key);
+      if (head) batches.push(...(await this.unpackDated(bundle, head)).dated);
     }
     const all = batches.sort((a, b) => a.timeMs - b.timeMs).flatMap(({ changes }) => changes);
     const files = all.filter(({ kind }) => kind === 'file');
@@ -231,10 +231,10 @@ export class StoredFolder {
     });
   }
 
-  async #take(parcel: BackupParcel, head: Bytes | undefined): Promise<boolean> {
+  async #take(bundle: BackupBundle, head: Bytes | undefined): Promise<boolean> {
     const [copy, { platform, session }] = [this.#copy, this.#openPool.deps];
-    if (!head || !equalBytes(await platform.crypto.sha256(head), parcel.hash)) return false;
-    const { batches, times } = await this.unpack(parcel, head);
+    if (!head || !equalBytes(await platform.crypto.sha256(head), bundle.hash)) return false;
+    const { batches, times } = await this.unpack(bundle, head);
     // [FOLD-24] The record has fixed the batches while its author was a writer.
     const read = await Promise.all(
       batches.map((bytes) => acceptedChanges(copy.topic, copy, undefined, bytes)),
@@ -242,12 +242,12 @@ export class StoredFolder {
     if (this.#openPool.scope.isClosed) throw new NotNow('later');
     if (read.includes('newer')) copy.onNewer?.();
     const added = batches.map((bytes, at) => {
-      const [changes, timeMs] = [read[at], Math.min(times?.[at] ?? Infinity, parcel.timeMs)];
+      const [changes, timeMs] = [read[at], Math.min(times?.[at] ?? Infinity, bundle.timeMs)];
       if (typeof changes !== 'object') return changes === undefined;
       return copy.add(bytes, changes, Math.min(timeMs, Math.floor(session.nowMs())));
     });
     if (added.includes(false)) return false;
-    await this.track(parcel, head);
+    await this.track(bundle, head);
     return true;
   }
 }

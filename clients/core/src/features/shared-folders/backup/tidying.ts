@@ -1,11 +1,11 @@
 // [FOLD-25] Finds the parcels that a folder's backup needs no more, and those that are worth packing anew.
 
 import type { Bytes } from '@rockpool/protocol';
-import { PARCEL_BATCHES_MAX } from '@rockpool/protocol/limits';
+import { BUNDLE_BATCHES_MAX } from '@rockpool/protocol/limits';
+import { type BundleContent, LINE_BYTES, packedBytesOf } from '../bundle-file.ts';
 import { neededItems, sharesOf } from '../folder-index/backup-plan.ts';
 import { IN_BACKUP, MANIFEST_BYTES_MAX } from '../limits.ts';
-import { LINE_BYTES, type ParcelContent, packedBytesOf } from '../parcel-file.ts';
-import type { BackupParcel } from './backup-parcels.ts';
+import type { BackupBundle } from './backup-bundles.ts';
 import type { StoredFolder } from './stored-folder.ts';
 
 /** A parcel of which less is needed is packed anew. So the backup has less than 1.5 times what it needs. */
@@ -14,25 +14,25 @@ const NEEDED_SHARE_MIN = 0.7;
 export interface Tidying {
   readonly stored: StoredFolder;
   /** The parcels that count as copies, the newest first, each with its head. */
-  readonly parcels: readonly (readonly [BackupParcel, Bytes])[];
+  readonly bundles: readonly (readonly [BackupBundle, Bytes])[];
   /** The items of this device's own index. A change that has not gone yet may name them. */
   readonly inUse: ReadonlySet<string>;
   /** What was replaced before these times may go. Batches take little room, and without them the history would have holes. */
   readonly sinceMs: { readonly content: number; readonly batches: number };
   readonly bytesMax: number;
-  mayChange(parcel: BackupParcel): boolean;
+  mayChange(bundle: BackupBundle): boolean;
   /** The content from this device, which saves its download. */
-  readonly get: ParcelContent['get'];
+  readonly get: BundleContent['get'];
 }
 
 type Share = Awaited<ReturnType<typeof weigh>>[number];
 
 /** The parcels that a `successor` replaces are needless in a later call, once the backup has its record. */
 export async function planTidying(tidying: Tidying) {
-  const shares = (await weigh(tidying)).filter(({ parcel }) => tidying.mayChange(parcel.of));
-  const needless = shares.filter(({ kept }) => kept.size === 0).map(({ parcel }) => parcel.of);
+  const shares = (await weigh(tidying)).filter(({ bundle }) => tidying.mayChange(bundle.of));
+  const needless = shares.filter(({ kept }) => kept.size === 0).map(({ bundle }) => bundle.of);
   const used = shares.filter(({ kept }) => kept.size > 0).sort((a, b) => a.keptBytes - b.keptBytes);
-  const small = used.filter(({ parcel }) => parcel.of.size < IN_BACKUP.smallBytes);
+  const small = used.filter(({ bundle }) => bundle.of.size < IN_BACKUP.smallBytes);
   const merged =
     small.length > IN_BACKUP.smallCountMax ? small.slice(0, -IN_BACKUP.smallCountMax / 2) : [];
   const worn = used.filter(
@@ -41,9 +41,9 @@ export async function planTidying(tidying: Tidying) {
   return { needless, successor: successorOf(worn, tidying) };
 }
 
-async function weigh({ stored, parcels, inUse, sinceMs }: Tidying) {
+async function weigh({ stored, bundles, inUse, sinceMs }: Tidying) {
   const opened = await Promise.all(
-    parcels.map(async ([of, head]) => {
+    bundles.map(async ([of, head]) => {
       const { dated, files } = await stored.unpackDated(of, head);
       const items = new Map([...files].map(([hash, size]) => [hash, packedBytesOf(size)]));
       for (const { id, bytes } of dated) items.set(id, bytes.length);
@@ -63,23 +63,23 @@ async function weigh({ stored, parcels, inUse, sinceMs }: Tidying) {
 function successorOf(worn: readonly Share[], { stored, bytesMax, get }: Tidying) {
   const [batches, times, files]: [Bytes[], number[], Map<string, number>] = [[], [], new Map()];
   let [bytes, manifestBytes] = [LINE_BYTES, 0];
-  for (const { parcel, kept, keptBytes } of worn) {
-    const dated = parcel.dated.filter(({ id }) => kept.has(id));
+  for (const { bundle, kept, keptBytes } of worn) {
+    const dated = bundle.dated.filter(({ id }) => kept.has(id));
     const lines = LINE_BYTES * kept.size;
     bytes += keptBytes + lines;
     manifestBytes += dated.reduce((sum, it) => sum + it.bytes.length, lines);
     const isOver =
       bytes > Math.min(bytesMax, IN_BACKUP.usualBytes) ||
       manifestBytes > MANIFEST_BYTES_MAX / 2 ||
-      batches.length + dated.length > PARCEL_BATCHES_MAX;
+      batches.length + dated.length > BUNDLE_BATCHES_MAX;
     // What is left of one parcel always fits into another.
     if (isOver && batches.length + files.size > 0) break;
     batches.push(...dated.map((it) => it.bytes));
     times.push(...dated.map((it) => it.timeMs));
-    for (const [hash, size] of parcel.files) if (kept.has(hash)) files.set(hash, size);
+    for (const [hash, size] of bundle.files) if (kept.has(hash)) files.set(hash, size);
   }
   if (batches.length + files.size === 0) return undefined;
-  const either: ParcelContent['get'] = async (...part) =>
+  const either: BundleContent['get'] = async (...part) =>
     (await get(...part)) ?? stored.get(...part);
   return { batches, times, files, get: either };
 }

@@ -97,13 +97,13 @@ interface Weighed {
  * The bytes that each parcel must keep. `parcels` has the newest first. An item that several of them have counts for the newest one,
  * on all devices alike, so two devices never each drop a copy for the sake of the other.
  */
-export function sharesOf<P extends Weighed>(parcels: readonly P[], needed: Items) {
+export function sharesOf<P extends Weighed>(bundles: readonly P[], needed: Items) {
   const seen = new Set<string>();
-  return parcels.map((parcel) => {
-    const kept = new Set([...parcel.items.keys()].filter((it) => needed.has(it) && !seen.has(it)));
+  return bundles.map((bundle) => {
+    const kept = new Set([...bundle.items.keys()].filter((it) => needed.has(it) && !seen.has(it)));
     const sum = (items: Iterable<string>) =>
-      [...items].reduce((bytes, it) => bytes + (parcel.items.get(it) ?? 0), 0);
+      [...items].reduce((bytes, it) => bytes + (bundle.items.get(it) ?? 0), 0);
     for (const item of kept) seen.add(item);
-    return { parcel, kept, keptBytes: sum(kept), bytes: sum(parcel.items.keys()) };
+    return { bundle, kept, keptBytes: sum(kept), bytes: sum(bundle.items.keys()) };
   });
 }

@@ -4,8 +4,8 @@ import { type Bytes, concatBytes, toHex } from '@rockpool/protocol';
 import { FOLDER_CHUNK, type FolderContent } from '@rockpool/protocol/live';
 import type { CryptoPort } from '../../../base/ports.ts';
 import type { FileSource } from '../../../blocks/files/file-source.ts';
+import type { BundleContent } from '../bundle-file.ts';
 import { blockBytesOf, blockCountOf, HASH_BYTES, hashAt, lengthOf } from '../file-chunks.ts';
-import type { ParcelContent } from '../parcel-file.ts';
 
 type Hasher = Pick<CryptoPort, 'sha256'>;
 /** Asks one holder for a part that has this length. */
@@ -54,7 +54,7 @@ export async function readerOf(
 export async function hashed(
   crypto: Hasher,
   { size, read }: FileSource,
-): Promise<{ readonly data: string; readonly get: ParcelContent['get'] }> {
+): Promise<{ readonly data: string; readonly get: BundleContent['get'] }> {
   const blockAt = (block: number) => read(block * blockBytesOf(size), lengthOf(size, block));
   const hashes = new Uint8Array(blockCountOf(size) * HASH_BYTES);
   for (let block = 0; block < blockCountOf(size); block++)

@@ -5,37 +5,37 @@ import { rowKeys } from '../../../base/store/row-keys.ts';
 import type { BackupDeps } from '../backup/copy.ts';
 import { FolderBackup } from '../backup/folder-backup.ts';
 import { decoded } from '../batch-rules.ts';
-import type { ParcelContent } from '../parcel-file.ts';
-import type { Parcel, Parcels } from '../parcels.ts';
+import type { BundleContent } from '../bundle-file.ts';
+import type { Bundle, Bundles } from '../bundles.ts';
 import type { OnDemandIndex } from './on-demand-index.ts';
 import type { OnDemandTopic } from './on-demand-topic.ts';
 
 export interface OnDemandDeps extends BackupDeps {
   readonly topic: OnDemandTopic;
-  readonly parcels: Parcels;
+  readonly bundles: Bundles;
   onChanged(): void;
 }
 
 /** The guest's own parcels that it has read. Their batches are in its index. */
-class OwnParcels {
+class OwnBundles {
   revision = 0;
-  readonly contents = new Map<Parcel, ParcelContent>();
+  readonly contents = new Map<Bundle, BundleContent>();
   readonly batches = new Map<string, Bytes>();
-  readonly files = new Map<string, ParcelContent>();
+  readonly files = new Map<string, BundleContent>();
 
   /** Resolves with whether they have changed. */
-  async read({ parcels }: OnDemandDeps, index: OnDemandIndex): Promise<boolean> {
-    const own = parcels.all(index.id).filter((it) => parcels.isOwn(it));
+  async read({ bundles }: OnDemandDeps, index: OnDemandIndex): Promise<boolean> {
+    const own = bundles.all(index.id).filter((it) => bundles.isOwn(it));
     const before = [...this.contents.keys()];
-    for (const parcel of own.filter((it) => !this.contents.has(it))) {
-      const content = await parcels.open(parcel);
+    for (const bundle of own.filter((it) => !this.contents.has(it))) {
+      const content = await bundles.open(bundle);
       for (const bytes of content?.batches ?? []) index.add(bytes, decoded(bytes).changes);
-      if (content) this.contents.set(parcel, content);
+      if (content) this.contents.set(bundle, content);
     }
     const known = new Set(own);
     const gone = before.filter((it) => !known.has(it));
     if (gone.length === 0 && this.contents.size === before.length) return false;
-    for (const parcel of gone) this.contents.delete(parcel);
+    for (const bundle of gone) this.contents.delete(bundle);
     this.batches.clear();
     this.files.clear();
     for (const [{ batches }, content] of this.contents) {
@@ -51,12 +51,12 @@ class OwnParcels {
 export class OnDemandBackup extends FolderBackup {
   readonly #deps: OnDemandDeps;
   readonly #index: OnDemandIndex;
-  readonly #own: OwnParcels;
+  readonly #own: OwnBundles;
 
   constructor(deps: OnDemandDeps, index: OnDemandIndex) {
     const { openPool, records, topic } = deps;
     const { platform, writer } = openPool.deps;
-    const [prefix, own] = [rowKeys.folderHeads(openPool.ref[1], index.id), new OwnParcels()];
+    const [prefix, own] = [rowKeys.folderHeads(openPool.ref[1], index.id), new OwnBundles()];
     const mayTidy = () =>
       !platform.network.isMetered?.() &&
       (this.state()?.trouble === 'noRoom' ||
@@ -101,10 +101,10 @@ export class OnDemandBackup extends FolderBackup {
   }
 
   /** The own parcels of which the backup has all that the folder needs. */
-  saved(): ReadonlySet<Parcel> {
+  saved(): ReadonlySet<Bundle> {
     const lacked = this.#own.contents.size > 0 ? this.lacked() : undefined;
-    const isSaved = ([{ batches }, { files }]: readonly [Parcel, ParcelContent]) =>
+    const isSaved = ([{ batches }, { files }]: readonly [Bundle, BundleContent]) =>
       lacked && ![...batches, ...files.keys()].some((it) => lacked.has(it));
-    return new Set([...this.#own.contents].filter(isSaved).map(([parcel]) => parcel));
+    return new Set([...this.#own.contents].filter(isSaved).map(([bundle]) => bundle));
   }
 }

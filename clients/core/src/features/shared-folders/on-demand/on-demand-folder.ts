@@ -1,7 +1,7 @@
 // One shared folder that a guest has opened. Its batches stay in the store, so that it lists at once, and while no computer is on.
 
 import type { Bytes } from '@rockpool/protocol';
-import { PARCEL_BATCHES_MAX } from '@rockpool/protocol/limits';
+import { BUNDLE_BATCHES_MAX } from '@rockpool/protocol/limits';
 import {
   encodeFolderChanges,
   type FolderChange,
@@ -23,6 +23,8 @@ import {
   type OnDemandVersion,
 } from '../api.ts';
 import { decoded, inBatches, signedBatch } from '../batch-rules.ts';
+import type { BundleContent } from '../bundle-file.ts';
+import type { Bundle } from '../bundles.ts';
 import { originOf } from '../conflict-origin.ts';
 import { bytesOf } from '../file-chunks.ts';
 import {
@@ -57,12 +59,10 @@ import {
   FOR_ON_DEMAND_DEVICES,
   MANIFEST_BYTES_MAX,
 } from '../limits.ts';
-import type { ParcelContent } from '../parcel-file.ts';
-import type { Parcel } from '../parcels.ts';
 import { ChunkMissing, type GetChunk, hashed, readerOf } from './file-content.ts';
 import { OnDemandBackup, type OnDemandDeps } from './on-demand-backup.ts';
 import { OnDemandIndex } from './on-demand-index.ts';
-import { UploadedParcels } from './uploaded-parcels.ts';
+import { UploadedBundles } from './uploaded-bundles.ts';
 
 const REFUSALS = {
   invalid: 'FOLDER_NAME_INVALID',
@@ -72,11 +72,11 @@ const REFUSALS = {
 } as const;
 const POLL_MS = 100;
 
-type Carried = Pick<ParcelContent, 'files' | 'get'>;
+type Carried = Pick<BundleContent, 'files' | 'get'>;
 
 export class OnDemandFolder {
   readonly index: OnDemandIndex;
-  readonly uploaded: UploadedParcels;
+  readonly uploaded: UploadedBundles;
   readonly backup: OnDemandBackup;
   readonly #deps: OnDemandDeps;
   /** Each change must see the one before, or two files could get one name. */
@@ -100,19 +100,19 @@ export class OnDemandFolder {
         ),
       onChanged: openPool.changed,
     });
-    this.uploaded = new UploadedParcels(this.index, topic, deps.parcels);
+    this.uploaded = new UploadedBundles(this.index, topic, deps.bundles);
     this.backup = new OnDemandBackup(deps, this.index);
   }
 
   static async open(deps: OnDemandDeps, id: string, definition: FolderDefinition) {
-    const { openPool, topic, parcels } = deps;
+    const { openPool, topic, bundles } = deps;
     const folder = new OnDemandFolder(deps, id, definition);
     const prefix = rowKeys.folderBatches(openPool.ref[1], id);
     for (const [key, bytes] of await openPool.deps.platform.store.list(prefix))
       folder.index.add(bytes, decoded(bytes).changes, key.slice(prefix.length));
     // The page may have stopped between a parcel and the rows of its batches.
-    for (const parcel of folder.#waiting()) {
-      for (const bytes of (await parcels.open(parcel))?.batches ?? [])
+    for (const bundle of folder.#waiting()) {
+      for (const bytes of (await bundles.open(bundle))?.batches ?? [])
         folder.index.add(bytes, decoded(bytes).changes);
     }
     await folder.backup.stored.load();
@@ -130,10 +130,10 @@ export class OnDemandFolder {
    * would hide the versions that exist.
    */
   get isOutlived(): boolean {
-    const [{ index, backup }, { records, parcels }] = [this, this.#deps];
+    const [{ index, backup }, { records, bundles }] = [this, this.#deps];
     if (!backup.isOn || backup.reading !== 'done' || index.isPartial) return false;
     if (!index.isCurrent && records.computersOf(index.id).length > 0) return false;
-    const own = parcels.all(index.id).filter((it) => parcels.isOwn(it));
+    const own = bundles.all(index.id).filter((it) => bundles.isOwn(it));
     const [sent, there] = [new Set(own.flatMap(({ batches }) => batches)), backup.stored.items()];
     return index.unlisted().some((id) => !there.has(id) && !sent.has(id));
   }
@@ -221,7 +221,7 @@ export class OnDemandFolder {
     const file = isEarlier ? await this.#savedBefore(newest) : newest;
     if (file === undefined) return failed('FOLDER_FILE_AWAY');
     const { crypto } = this.#deps.openPool.deps.platform;
-    const own = await this.#parcelHolders(file.data);
+    const own = await this.#bundleHolders(file.data);
     try {
       const read = await readerOf(crypto, file, () => this.#holders(file.data, own));
       return succeeded({ name: nameOf(path), size: file.size, mediaType: '', read });
@@ -285,15 +285,15 @@ export class OnDemandFolder {
 
   /** A file that still waits is not sent any more. Its deletion goes all the same, because a computer may have seen the file. */
   async delete(path: string): Acted {
-    const [{ index }, { parcels }] = [this.index, this.#deps];
+    const [{ index }, { bundles }] = [this.index, this.#deps];
     const hashes = new Set([...versionsIn(index, path)].map(({ data }) => data));
     const nowMs = Math.floor(this.#deps.openPool.deps.session.nowMs());
     const deleted = await this.#change((writer) => deleting(index, path, writer, nowMs));
     if (!deleted.ok) return deleted;
     for (const { data } of versionsIn(index, '')) hashes.delete(data);
-    for (const parcel of this.#waiting()) {
-      const [hash = ''] = (await parcels.open(parcel))?.files.keys() ?? [];
-      if (hash !== '' && hashes.has(hash)) await parcels.withdraw(parcel);
+    for (const bundle of this.#waiting()) {
+      const [hash = ''] = (await bundles.open(bundle))?.files.keys() ?? [];
+      if (hash !== '' && hashes.has(hash)) await bundles.withdraw(bundle);
     }
     return deleted;
   }
@@ -414,8 +414,8 @@ export class OnDemandFolder {
   }
 
   /** The parcels that are on this device. */
-  async #contents(): Promise<readonly ParcelContent[]> {
-    const own = await Promise.all(this.#waiting().map((it) => this.#deps.parcels.open(it)));
+  async #contents(): Promise<readonly BundleContent[]> {
+    const own = await Promise.all(this.#waiting().map((it) => this.#deps.bundles.open(it)));
     return [...own.flatMap((it) => it ?? []), ...this.uploaded.contents()];
   }
 
@@ -423,7 +423,7 @@ export class OnDemandFolder {
     changesBy: (writer: number) => readonly FolderChange[] | keyof typeof REFUSALS,
     carried: Carried = { files: new Map(), get: async () => undefined },
   ): Acted {
-    const { openPool, topic, parcels } = this.#deps;
+    const { openPool, topic, bundles } = this.#deps;
     return this.#changes.run(async () => {
       const drawn = openPool.deps.platform.random.bytes(4);
       const changes = changesBy(drawn.reduce((number, byte) => number * 256 + byte, 0));
@@ -432,8 +432,8 @@ export class OnDemandFolder {
       const batches = await Promise.all(
         groups.map((it) => signedBatch(topic.deps, this.index.id, encodeFolderChanges(it))),
       );
-      if (!fitsParcel(batches)) return failed('FOLDER_CHANGE_TOO_LARGE');
-      if (batches.length > 0) await parcels.send(this.index.id, { ...carried, batches });
+      if (!fitsBundle(batches)) return failed('FOLDER_CHANGE_TOO_LARGE');
+      if (batches.length > 0) await bundles.send(this.index.id, { ...carried, batches });
       for (const [at, bytes] of batches.entries()) this.index.add(bytes, groups[at] ?? []);
       openPool.changed();
       return succeeded();
@@ -441,21 +441,21 @@ export class OnDemandFolder {
   }
 
   /** The own parcels that neither a computer nor the backup has taken. */
-  waiting(): readonly Parcel[] {
+  waiting(): readonly Bundle[] {
     const saved = this.backup.saved();
     return this.#waiting().filter((it) => !saved.has(it));
   }
 
-  #waiting(): readonly Parcel[] {
-    return this.#deps.parcels.untaken(this.index.id);
+  #waiting(): readonly Bundle[] {
+    return this.#deps.bundles.untaken(this.index.id);
   }
 
   #waitingBatches(): ReadonlySet<string> {
     return new Set(this.waiting().flatMap(({ batches }) => batches));
   }
 
-  async #parcelHolders(hash: string): Promise<readonly GetChunk[]> {
-    const own = await Promise.all(this.#waiting().map((it) => this.#deps.parcels.open(it)));
+  async #bundleHolders(hash: string): Promise<readonly GetChunk[]> {
+    const own = await Promise.all(this.#waiting().map((it) => this.#deps.bundles.open(it)));
     const find = () => [...own, ...this.uploaded.contents()].find((it) => it?.files.has(hash));
     const isComing = () => this.uploaded.isFetching || this.#isReadingBackup;
     const isFound = () => find() || this.backup.stored.items().has(hash) || this.index.isCurrent;
@@ -501,7 +501,7 @@ function rowOf({ path, deletedMs, versions }: Deletion): OnDemandDeletion {
   };
 }
 
-function fitsParcel(batches: readonly Bytes[]): boolean {
+function fitsBundle(batches: readonly Bytes[]): boolean {
   const bytes = batches.reduce((sum, { length }) => sum + length, 0);
-  return batches.length <= PARCEL_BATCHES_MAX && bytes < MANIFEST_BYTES_MAX / 2;
+  return batches.length <= BUNDLE_BATCHES_MAX && bytes < MANIFEST_BYTES_MAX / 2;
 }

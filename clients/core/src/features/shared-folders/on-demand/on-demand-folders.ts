@@ -17,12 +17,12 @@ import type { Id } from '../../../view/entries.ts';
 import type { PoolView } from '../../../view/pool.ts';
 import { depsOf } from '../../program-topics/program-topics.ts';
 import { failed, type OnDemandFolderView, type sharedFolders } from '../api.ts';
-import { BackupParcels } from '../backup/backup-parcels.ts';
+import { BackupBundles } from '../backup/backup-bundles.ts';
 import { isWriter } from '../batch-rules.ts';
+import { type Bundle, Bundles } from '../bundles.ts';
 import { bytesOf } from '../file-chunks.ts';
 import { FolderRecords } from '../folder-records.ts';
 import { WITHDRAWALS } from '../limits.ts';
-import { type Parcel, Parcels } from '../parcels.ts';
 import type { OnDemandFolder } from './on-demand-folder.ts';
 import { OnDemandTopic } from './on-demand-topic.ts';
 
@@ -54,8 +54,8 @@ export class OnDemandFolders implements Plugin {
   readonly #openPool: OpenPool;
   readonly #topic: OnDemandTopic;
   readonly #records: FolderRecords;
-  readonly #parcels: Parcels;
-  readonly #backup: BackupParcels;
+  readonly #bundles: Bundles;
+  readonly #backup: BackupBundles;
   readonly #changed: () => void;
   readonly #folders = new Map<string, Promise<OnDemandFolder>>();
   readonly #opened = new Map<string, OnDemandFolder>();
@@ -86,12 +86,12 @@ export class OnDemandFolders implements Plugin {
       (deps) => new OnDemandTopic(depsOf(openPool, deps)),
     );
     this.#records = new FolderRecords(openPool, changed);
-    this.#parcels = new Parcels(openPool, this.#records, changed);
-    this.#parcels.isOnDemand = true;
-    this.#parcels.isCovered = (parcel) => this.#isCovered(parcel);
-    this.#backup = new BackupParcels(openPool, this.#records, changed);
+    this.#bundles = new Bundles(openPool, this.#records, changed);
+    this.#bundles.isOnDemand = true;
+    this.#bundles.isCovered = (bundle) => this.#isCovered(bundle);
+    this.#backup = new BackupBundles(openPool, this.#records, changed);
     this.#changed = changed;
-    this.readers = [this.#parcels, this.#backup];
+    this.readers = [this.#bundles, this.#backup];
   }
 
   onPeer(peer: Peer): PluginPeerHandlers {
@@ -113,7 +113,7 @@ export class OnDemandFolders implements Plugin {
 
   /** Whether the backup is yet to take a change of this device, and can. */
   hasUnsent(): boolean {
-    return this.#parcels.untaken().some(({ folder }) => {
+    return this.#bundles.untaken().some(({ folder }) => {
       const opened = this.#opened.get(folder);
       const isDue = opened ? opened.waiting().length > 0 && !opened.backup.state()?.trouble : true;
       return isDue && this.#records.isBackedUp(folder) && this.#records.mayWrite;
@@ -141,7 +141,7 @@ export class OnDemandFolders implements Plugin {
   }
 
   #all(pool: PoolView): OnDemandFolderView[] {
-    const [topic, parcels] = [this.#topic, this.#parcels];
+    const [topic, bundles] = [this.#topic, this.#bundles];
     return [...this.#definitions()].map(([id, definition]) => {
       const [opened, online] = [topic.opened.get(id), topic.computersOf(id)];
       const folder = this.#opened.get(id);
@@ -156,8 +156,8 @@ export class OnDemandFolders implements Plugin {
       const takers = computers.filter(({ writes }) => writes);
       const mayWrite =
         this.#records.mayWrite && isWriter(topic.deps, definition, this.#openPool.deviceId);
-      const waiting = folder?.waiting() ?? parcels.untaken(id);
-      const isStuck = ({ id }: Parcel) =>
+      const waiting = folder?.waiting() ?? bundles.untaken(id);
+      const isStuck = ({ id }: Bundle) =>
         !pool.mailbox?.isOn || ['tooLarge', 'noRoom'].includes(pool.mailbox.files[id]?.state ?? '');
       const isSaving = isBackedUp && saved?.trouble === undefined;
       const isTakerOn = takers.some(({ device }) => online.includes(device));
@@ -177,7 +177,7 @@ export class OnDemandFolders implements Plugin {
           this.#records.mayEnd(id, definition) && { mayEnd: true }),
         ...(saved?.trouble && { backupTrouble: saved.trouble }),
         waiting: waiting.length,
-        waitsIn: waiting.every((it) => parcels.isUploaded(it, pool)) ? 'mailbox' : elsewhere,
+        waitsIn: waiting.every((it) => bundles.isUploaded(it, pool)) ? 'mailbox' : elsewhere,
         revision: [
           ...listed,
           uploaded?.unreadCount,
@@ -199,7 +199,7 @@ export class OnDemandFolders implements Plugin {
     const definition = this.#definitions().get(id);
     if (definition === undefined) return failed('FOLDER_UNKNOWN');
     const deps = {
-      ...{ openPool: this.#openPool, topic: this.#topic, parcels: this.#parcels },
+      ...{ openPool: this.#openPool, topic: this.#topic, bundles: this.#bundles },
       ...{ records: this.#records, backup: this.#backup, onChanged: this.#changed },
     };
     // Most people never open a folder.
@@ -244,19 +244,19 @@ export class OnDemandFolders implements Plugin {
   }
 
   /** [FOLD-26] Whether the computers get the parcel's changes from the backup. */
-  #isCovered({ folder }: Parcel): boolean {
+  #isCovered({ folder }: Bundle): boolean {
     const trouble = this.#opened.get(folder)?.backup.state()?.trouble;
     return this.#records.isBackedUp(folder) && trouble === undefined;
   }
 
   /** [FOLD-25] A parcel stays until the backup has it, if that can take it. */
-  #needless(own: readonly Parcel[]): readonly Parcel[] {
+  #needless(own: readonly Bundle[]): readonly Bundle[] {
     return [...Map.groupBy(own, ({ folder }) => folder)].flatMap(([id, all]) => {
       const backup = this.#opened.get(id)?.backup;
       const saved = backup?.saved();
       const isSaving = this.#records.isBackedUp(id) && backup?.state()?.trouble === undefined;
       return all.filter((it) =>
-        this.#parcels.receiptsOf(it).size > 0 ? !isSaving || saved?.has(it) : saved?.has(it),
+        this.#bundles.receiptsOf(it).size > 0 ? !isSaving || saved?.has(it) : saved?.has(it),
       );
     });
   }
@@ -297,7 +297,7 @@ export class OnDemandFolders implements Plugin {
 
   /** Withdraws the parcels that a computer has taken, renews old ones, and forgets the names in a folder that all computers have left. */
   async #tidy(): Promise<void> {
-    const [openPool, parcels] = [this.#openPool, this.#parcels];
+    const [openPool, bundles] = [this.#openPool, this.#bundles];
     const { platform } = openPool.deps;
     await openPool.allEntries();
     const gone = this.#recorded.filter((id) => !this.#records.folders().has(id));
@@ -305,7 +305,7 @@ export class OnDemandFolders implements Plugin {
     for (const id of gone) await this.#forget(id);
     for (const [id, folder] of [...this.#opened]) if (folder.isOutlived) await this.#beginAnew(id);
     if (!this.#records.mayWrite || openPool.scope.isClosed) return;
-    const own = parcels.all().filter((it) => parcels.isOwn(it));
+    const own = bundles.all().filter((it) => bundles.isOwn(it));
     for (const id of new Set([...own.map(({ folder }) => folder), ...this.#opened.keys()])) {
       if (!this.#records.isBackedUp(id)) continue;
       await this.#with(id, async (folder) => {
@@ -315,16 +315,16 @@ export class OnDemandFolders implements Plugin {
       });
     }
     const taken = this.#needless(own);
-    const untaken = parcels.untaken().filter((it) => !taken.includes(it));
-    await Promise.all(taken.slice(0, WITHDRAWALS.atOnce).map((it) => parcels.withdraw(it)));
+    const untaken = bundles.untaken().filter((it) => !taken.includes(it));
+    await Promise.all(taken.slice(0, WITHDRAWALS.atOnce).map((it) => bundles.withdraw(it)));
     if (taken.length > WITHDRAWALS.atOnce)
       await new Promise<void>((resolve) => platform.clock.after(WITHDRAWALS.pauseMs, resolve));
-    const old = untaken.filter((it) => parcels.isOld(it) && this.#recorded.includes(it.folder));
-    for (const parcel of openPool.view().mailbox?.isOn ? old : []) {
-      const content = await parcels.open(parcel);
+    const old = untaken.filter((it) => bundles.isOld(it) && this.#recorded.includes(it.folder));
+    for (const bundle of openPool.view().mailbox?.isOn ? old : []) {
+      const content = await bundles.open(bundle);
       if (!content?.batches.length || openPool.scope.isClosed) continue;
-      await parcels.send(parcel.folder, content);
-      await parcels.withdraw(parcel);
+      await bundles.send(bundle.folder, content);
+      await bundles.withdraw(bundle);
     }
   }
 }

@@ -14,7 +14,7 @@ import {
   tuple,
   uint,
 } from '@rockpool/protocol';
-import { PARCEL_BATCHES_MAX } from '@rockpool/protocol/limits';
+import { BUNDLE_BATCHES_MAX } from '@rockpool/protocol/limits';
 import {
   FOLDER_BATCH_BYTES_MAX,
   FOLDER_BATCH_CHANGES_MAX,
@@ -29,18 +29,18 @@ const LENGTH_BYTES = 4;
 const manifestSchema = map(
   {
     v: oneOf(1),
-    batches: array(bytesUpTo(FOLDER_BATCH_BYTES_MAX), PARCEL_BATCHES_MAX),
+    batches: array(bytesUpTo(FOLDER_BATCH_BYTES_MAX), BUNDLE_BATCHES_MAX),
     files: array(
       tuple(bytes(HASH_BYTES), uint(FOLDER_FILE_BYTES_MAX)),
-      PARCEL_BATCHES_MAX * FOLDER_BATCH_CHANGES_MAX,
+      BUNDLE_BATCHES_MAX * FOLDER_BATCH_CHANGES_MAX,
     ),
   },
-  { times: array(uint(), PARCEL_BATCHES_MAX) },
+  { times: array(uint(), BUNDLE_BATCHES_MAX) },
 );
 /** A batch's and a file's share of the manifest are at most this much beyond their own bytes. */
 export const LINE_BYTES = 48;
 
-export interface ParcelContent {
+export interface BundleContent {
   readonly batches: readonly Bytes[];
   /** Only in the backup: when each batch first went there. */
   readonly times?: readonly number[] | undefined;
@@ -50,7 +50,7 @@ export interface ParcelContent {
   get(hash: string, chunk: number): Promise<Bytes | undefined>;
 }
 
-export interface UnpackedParcel extends ParcelContent {
+export interface UnpackedBundle extends BundleContent {
   /** Where each file begins, by its hash. */
   readonly offsets: ReadonlyMap<string, number>;
 }
@@ -73,7 +73,7 @@ function hashesBytesOf(size: number): number {
 }
 
 /** The result can be read once, in order. A read rejects if `get` lacks a part. `head` is what comes before the files. */
-export function packParcel(content: ParcelContent): FileSource & { readonly head: Bytes } {
+export function packBundle(content: BundleContent): FileSource & { readonly head: Bytes } {
   const { batches, times, files, get } = content;
   const listed = [...files].map(([hash, size]) => [bytesOf(hash), size]);
   const manifest = encodeCbor({ v: 1, batches, files: listed, ...(times && { times }) });
@@ -114,10 +114,10 @@ export function packParcel(content: ParcelContent): FileSource & { readonly head
 }
 
 /** Undefined if the file is no parcel. */
-export async function unpackParcel({
+export async function unpackBundle({
   size,
   read,
-}: Pick<FileSource, 'size' | 'read'>): Promise<UnpackedParcel | undefined> {
+}: Pick<FileSource, 'size' | 'read'>): Promise<UnpackedBundle | undefined> {
   if (size < LENGTH_BYTES) return undefined;
   const start = await read(0, LENGTH_BYTES);
   const length = new DataView(start.buffer, start.byteOffset).getUint32(0);

@@ -1,9 +1,9 @@
 // Decides when the next parcel goes. Each leaves records that all members store, so a file that keeps changing must not send one each time.
 
 import type { Folder } from '../folder.ts';
-import { PARCELS } from '../limits.ts';
+import { BUNDLES } from '../limits.ts';
 
-export class ParcelPace {
+export class BundlePace {
   readonly #folder: Folder;
   readonly #pauseMs: number;
   #sentMs: readonly number[] = [];
@@ -24,8 +24,8 @@ export class ParcelPace {
     const { context, puller } = this.#folder;
     const [nowMs, [oldestMs = 0]] = [performance.now(), this.#sentMs];
     const isFrequent =
-      this.#sentMs.length === PARCELS.burst && nowMs - oldestMs < PARCELS.burst * this.#pauseMs;
-    this.#dueMs ??= nowMs + (isFrequent ? this.#pauseMs : context.timing.parcelMs);
+      this.#sentMs.length === BUNDLES.burst && nowMs - oldestMs < BUNDLES.burst * this.#pauseMs;
+    this.#dueMs ??= nowMs + (isFrequent ? this.#pauseMs : context.timing.bundleMs);
     if (nowMs < this.#dueMs) context.wake(this.#dueMs - nowMs);
     // The content of other devices' batches may still be on its way.
     return nowMs >= this.#dueMs && !puller.isBusy;
@@ -44,7 +44,7 @@ export class ParcelPace {
 
   /** Full parcels are no sign of a file that keeps changing. */
   onSending(isFull: boolean): void {
-    if (!isFull) this.#sentMs = [...this.#sentMs, performance.now()].slice(-PARCELS.burst);
+    if (!isFull) this.#sentMs = [...this.#sentMs, performance.now()].slice(-BUNDLES.burst);
     this.#dueMs = undefined;
   }
 }

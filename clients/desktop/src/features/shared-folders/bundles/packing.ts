@@ -1,18 +1,18 @@
 // [FOLD-19] Chooses what goes into a parcel.
 
 import {
+  type BundleContent,
   decoded,
   LINE_BYTES,
   MANIFEST_BYTES_MAX,
-  type ParcelContent,
   packedBytesOf,
 } from '@rockpool/client-core/folders';
 import type { Bytes } from '@rockpool/protocol';
-import { PARCEL_BATCHES_MAX } from '@rockpool/protocol/limits';
+import { BUNDLE_BATCHES_MAX } from '@rockpool/protocol/limits';
 import type { Summary } from '../batches.ts';
 import type { FolderContext } from '../folder-context.ts';
 import type { Ledger } from '../ledger.ts';
-import { PARCELS } from '../limits.ts';
+import { BUNDLES } from '../limits.ts';
 import { pace } from '../pace.ts';
 import { readChunk } from '../read-chunk.ts';
 
@@ -48,13 +48,13 @@ export async function pack(ledger: Ledger, packing: Packing): Promise<Packed> {
     packed.batches.push(batch);
     for (const [hash, size] of files) packed.files.set(hash, size);
     [bytes, manifestBytes] = [bytes + added, manifestBytes + lines];
-    const isFull = bytes >= PARCELS.usualBytes || manifestBytes >= MANIFEST_BYTES_MAX / 2;
-    if (isFull || packed.batches.length === PARCEL_BATCHES_MAX) break;
+    const isFull = bytes >= BUNDLES.usualBytes || manifestBytes >= MANIFEST_BYTES_MAX / 2;
+    if (isFull || packed.batches.length === BUNDLE_BATCHES_MAX) break;
   }
   return packed;
 }
 
-export function contentOf(context: FolderContext, packed: Packed): ParcelContent {
+export function contentOf(context: FolderContext, packed: Packed): BundleContent {
   const get = async (hash: string, chunk: number) => {
     context.stop.throwIfAborted();
     const content = readChunk(context, hash, chunk);

@@ -2,104 +2,104 @@
 
 import {
   acceptedChanges,
+  type Bundle,
+  type BundleContent,
   decoded,
   isWriter,
-  type Parcel,
-  type ParcelContent,
 } from '@rockpool/client-core/folders';
 import type { FolderChange } from '@rockpool/protocol/live';
 import type { ReplacedBatch } from '../batches.ts';
-import { PARCELS, VERSIONS_MAX } from '../limits.ts';
+import { BUNDLES, VERSIONS_MAX } from '../limits.ts';
 import { keepOutranked } from './outranked.ts';
-import type { ParcelsDeps } from './sender.ts';
+import type { BundlesDeps } from './sender.ts';
 
 interface Taking {
   /** Set once this device has all its batches. */
   files?: readonly FolderChange[] | undefined;
-  content?: ParcelContent | undefined;
+  content?: BundleContent | undefined;
 }
 
-export class ParcelReceiver {
-  readonly #deps: ParcelsDeps;
-  readonly #taking = new Map<Parcel, Taking>();
+export class BundleReceiver {
+  readonly #deps: BundlesDeps;
+  readonly #taking = new Map<Bundle, Taking>();
 
-  constructor(deps: ParcelsDeps) {
+  constructor(deps: BundlesDeps) {
     this.#deps = deps;
   }
 
   /** The parcels with changes that the index lacks. One that the mailbox has dropped counts while its sender may still return. */
-  awaited(): readonly Parcel[] {
+  awaited(): readonly Bundle[] {
     const { folder, mail, topic } = this.#deps;
     const { batches } = folder.context.ledger;
-    const mayCome = (it: Parcel) =>
-      !mail.parcels.isOld(it) || topic.device(topic.describe(it.device).id) !== undefined;
-    const isHere = (it: Parcel) =>
+    const mayCome = (it: Bundle) =>
+      !mail.bundles.isOld(it) || topic.device(topic.describe(it.device).id) !== undefined;
+    const isHere = (it: Bundle) =>
       this.#taking.get(it)?.files || it.batches.every((id) => batches.has(id));
     return this.#forThisCopy().filter((it) => !isHere(it) && mayCome(it));
   }
 
   async receive(): Promise<void> {
     const { folder, mail } = this.#deps;
-    const parcels = this.#forThisCopy();
-    for (const [parcel, { content }] of this.#taking) {
-      if (parcels.includes(parcel)) continue;
-      this.#taking.delete(parcel);
-      if (content) folder.context.parcels.delete(content);
-      await mail.parcels.discard(parcel);
+    const bundles = this.#forThisCopy();
+    for (const [bundle, { content }] of this.#taking) {
+      if (bundles.includes(bundle)) continue;
+      this.#taking.delete(bundle);
+      if (content) folder.context.bundles.delete(content);
+      await mail.bundles.discard(bundle);
     }
-    const fresh = parcels.filter((it) => !this.#taking.has(it));
+    const fresh = bundles.filter((it) => !this.#taking.has(it));
     const replaced = fresh.length > 0 ? await folder.context.ledger.batches.replaced() : new Map();
     for (const it of fresh) this.#taking.set(it, { files: this.#storedFiles(it, replaced) });
-    for (const [parcel, taking] of this.#taking) await this.#take(parcel, taking);
+    for (const [bundle, taking] of this.#taking) await this.#take(bundle, taking);
   }
 
-  #forThisCopy(): readonly Parcel[] {
+  #forThisCopy(): readonly Bundle[] {
     const { folder, mail, topic } = this.#deps;
     const { id, writer: copy, definition } = folder.settings;
     const senders = new Set(this.#deps.computers().map(({ device }) => device));
-    return mail.parcels.all(id).filter((parcel) => {
-      const [{ to, device, size }, receipts] = [parcel, mail.parcels.receiptsOf(parcel)];
+    return mail.bundles.all(id).filter((bundle) => {
+      const [{ to, device, size }, receipts] = [bundle, mail.bundles.receiptsOf(bundle)];
       const sender = topic.describe(device);
-      if (sender.isRemoved && !mail.parcels.isBeforeEnd(parcel)) return false;
+      if (sender.isRemoved && !mail.bundles.isBeforeEnd(bundle)) return false;
       if (to === undefined) return receipts.size === 0 && isWriter(topic, definition, device);
-      const isPossible = senders.has(sender.id) && size <= PARCELS.bytesMax;
+      const isPossible = senders.has(sender.id) && size <= BUNDLES.bytesMax;
       return isPossible && to.includes(copy) && !receipts.has(copy);
     });
   }
 
-  async #take(parcel: Parcel, taking: Taking): Promise<void> {
+  async #take(bundle: Bundle, taking: Taking): Promise<void> {
     const { folder, mail } = this.#deps;
     const { context, puller } = folder;
     // A connected computer may be sending the same files.
     if (taking.files && puller.isBusy) return;
-    if (taking.files && parcel.to === undefined) await keepOutranked(folder, taking.files);
-    if (taking.files && !this.#needs(parcel, taking)) return this.#confirm(parcel, taking.files);
+    if (taking.files && bundle.to === undefined) await keepOutranked(folder, taking.files);
+    if (taking.files && !this.#needs(bundle, taking)) return this.#confirm(bundle, taking.files);
     if (taking.content === undefined) {
-      taking.content = await mail.parcels.open(parcel);
+      taking.content = await mail.bundles.open(bundle);
       if (taking.content === undefined) return;
-      context.parcels.add(taking.content);
+      context.bundles.add(taking.content);
       puller.retry('unavailable');
       context.wake();
     }
-    taking.files ??= await this.#store(parcel, taking.content);
+    taking.files ??= await this.#store(bundle, taking.content);
   }
 
   /** Undefined unless this device has had all batches of the parcel. */
-  #storedFiles(parcel: Parcel, replaced: ReadonlyMap<string, ReplacedBatch>): Taking['files'] {
+  #storedFiles(bundle: Bundle, replaced: ReadonlyMap<string, ReplacedBatch>): Taking['files'] {
     const { batches } = this.#deps.folder.context.ledger;
-    const found = parcel.batches.flatMap((id) => batches.get(id) ?? replaced.get(id)?.bytes ?? []);
-    if (found.length < parcel.batches.length) return undefined;
+    const found = bundle.batches.flatMap((id) => batches.get(id) ?? replaced.get(id)?.bytes ?? []);
+    if (found.length < bundle.batches.length) return undefined;
     return found.flatMap((bytes) => decoded(bytes).changes).filter(({ kind }) => kind === 'file');
   }
 
   /** Undefined if a batch may count later. */
-  async #store(parcel: Parcel, content: ParcelContent): Promise<Taking['files']> {
+  async #store(bundle: Bundle, content: BundleContent): Promise<Taking['files']> {
     const { folder, topic, mail, onNewer } = this.#deps;
-    const { device, timeMs } = parcel;
+    const { device, timeMs } = bundle;
     const { ledger, clock, wake } = folder.context;
     const { settings } = folder;
     // [FOLD-21] The file was fixed while its sender was a member, so this device can vouch for it.
-    const isVouchedFor = parcel.to === undefined && mail.parcels.isBeforeEnd(parcel);
+    const isVouchedFor = bundle.to === undefined && mail.bundles.isBeforeEnd(bundle);
     const sender = isVouchedFor ? topic.self : device;
     const read = await Promise.all(
       content.batches.map((bytes) => acceptedChanges(topic, settings, sender, bytes)),
@@ -120,7 +120,7 @@ export class ParcelReceiver {
   }
 
   /** Whether the parcel may have content that this device still needs. Of a guest's files it may have the only copy. */
-  #needs({ to }: Parcel, { files = [], content }: Taking): boolean {
+  #needs({ to }: Bundle, { files = [], content }: Taking): boolean {
     const { context, puller } = this.#deps.folder;
     const { ledger } = context;
     const hashes = new Set(content?.files.keys() ?? files.map(({ data }) => data));
@@ -134,17 +134,17 @@ export class ParcelReceiver {
     return files.some(({ path }) => isLacked(path)) || [...ledger.index.paths()].some(isLacked);
   }
 
-  async #confirm(parcel: Parcel, files: readonly FolderChange[]): Promise<void> {
+  async #confirm(bundle: Bundle, files: readonly FolderChange[]): Promise<void> {
     const { folder, mail } = this.#deps;
     const { ledger, save, mayWrite } = folder.context;
     // A computer that only reads makes no conflict copy if another file takes the name.
-    if (parcel.to === undefined && !mayWrite()) return;
+    if (bundle.to === undefined && !mayWrite()) return;
     const misses = files.some(({ path }) => folder.puller.problems.get(path) === 'unavailable');
     // The guest may be gone before the other computers are on.
-    for (const id of parcel.to ? [] : parcel.batches)
+    for (const id of bundle.to ? [] : bundle.batches)
       if (ledger.batches.has(id)) ledger.owed.add(id);
     await folder.enqueue(save);
-    await mail.parcels.confirm(parcel, folder.settings.writer, {
+    await mail.bundles.confirm(bundle, folder.settings.writer, {
       ...ledger.lacked,
       misses: misses ? 1 : 0,
     });

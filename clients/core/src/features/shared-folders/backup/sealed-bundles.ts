@@ -12,7 +12,7 @@ import { Pace } from '../../../mailbox/offers.ts';
 import { NotNow } from '../../../mailbox/task.ts';
 import type { OpenPool } from '../../../pool/open-pool.ts';
 
-export interface SealedParcel {
+export interface SealedBundle {
   readonly account: Bytes;
   readonly name: Bytes;
   readonly secret: Bytes;
@@ -22,7 +22,7 @@ export interface SealedParcel {
 }
 
 interface Wanted extends Slice {
-  readonly parcel: SealedParcel;
+  readonly bundle: SealedBundle;
   readonly bytes: number;
   readonly key: string;
   readonly done: PromiseWithResolvers<Bytes | undefined>;
@@ -34,7 +34,7 @@ const CACHED_ITEMS = 32;
 /** A read that meets the limit on requests waits this long before each further attempt. */
 const READ_PAUSES_MS = [500, 2_000];
 
-export class SealedParcels {
+export class SealedBundles {
   readonly #openPool: OpenPool;
   readonly #namespace: Namespace;
   readonly #pace: Pace;
@@ -52,25 +52,25 @@ export class SealedParcels {
   }
 
   /** Whether the last listing has all its items. */
-  isListed(parcel: SealedParcel): boolean {
-    const { ranges = [] } = this.#namespace.streams.get(streamOf(parcel).id) ?? {};
-    return rangesWithout([0, itemCountOf(parcel)], ranges).length === 0;
+  isListed(bundle: SealedBundle): boolean {
+    const { ranges = [] } = this.#namespace.streams.get(streamOf(bundle).id) ?? {};
+    return rangesWithout([0, itemCountOf(bundle)], ranges).length === 0;
   }
 
   /** Reads `source` once, in order, and leaves out the items that are listed. */
-  async put(parcel: SealedParcel, source: Pick<FileSource, 'read'>): Promise<void> {
-    const { name, id } = streamOf(parcel);
+  async put(bundle: SealedBundle, source: Pick<FileSource, 'read'>): Promise<void> {
+    const { name, id } = streamOf(bundle);
     const [[first, count] = [0, 0]] = rangesWithout(
-      [0, itemCountOf(parcel)],
+      [0, itemCountOf(bundle)],
       this.#namespace.streams.get(id)?.ranges.slice(0, 1) ?? [],
     );
     let items = [];
     for (let from = 0; from < count; from++) {
-      const content = await source.read(...placeOf(parcel, from));
+      const content = await source.read(...placeOf(bundle, from));
       if (from < first) continue;
       const place = { kind: 'file', name, from, to: from + 1 } as const;
       const isPadded = content.length < BLOCK_BYTES;
-      items.push({ ...place, data: await this.#cipher(parcel).seal(place, [content], isPadded) });
+      items.push({ ...place, data: await this.#cipher(bundle).seal(place, [content], isPadded) });
       // A small parcel takes one request, although it has two items.
       if (items.length < Math.max(2, this.#pace.blocks) && from + 1 < count) continue;
       const some = items;
@@ -81,29 +81,29 @@ export class SealedParcels {
   }
 
   /** Undefined if the backup lacks some of it. Rejects with NotNow if the backup does not answer. */
-  async read(parcel: SealedParcel, offset: number, length: number): Promise<Bytes | undefined> {
-    const [first, last] = [itemAt(parcel, offset), itemAt(parcel, offset + length - 1)];
+  async read(bundle: SealedBundle, offset: number, length: number): Promise<Bytes | undefined> {
+    const [first, last] = [itemAt(bundle, offset), itemAt(bundle, offset + length - 1)];
     const numbers = Array.from({ length: last - first + 1 }, (_, at) => first + at);
-    const items = await Promise.all(numbers.map((it) => this.#item(parcel, it)));
+    const items = await Promise.all(numbers.map((it) => this.#item(bundle, it)));
     if (!items.every((it) => it !== undefined)) return undefined;
-    const start = offset - placeOf(parcel, first)[0];
+    const start = offset - placeOf(bundle, first)[0];
     const [only] = items;
     return (only && items.length === 1 ? only : concatBytes(...items)).slice(start, start + length);
   }
 
-  drop(parcels: readonly SealedParcel[]): Promise<void> {
-    return this.#namespace.dropStreams(parcels.map(streamOf));
+  drop(bundles: readonly SealedBundle[]): Promise<void> {
+    return this.#namespace.dropStreams(bundles.map(streamOf));
   }
 
-  #item(parcel: SealedParcel, number: number): Promise<Bytes | undefined> {
-    const stream = streamOf(parcel);
+  #item(bundle: SealedBundle, number: number): Promise<Bytes | undefined> {
+    const stream = streamOf(bundle);
     const key = `${stream.id}/${number}`;
     const known = this.#items.get(key);
     if (known !== undefined) return known;
     const done = Promise.withResolvers<Bytes | undefined>();
-    const [, bytes] = placeOf(parcel, number);
+    const [, bytes] = placeOf(bundle, number);
     this.#items.set(key, done.promise);
-    this.#queue.push({ parcel, stream, range: [number, number + 1], bytes, key, done });
+    this.#queue.push({ bundle, stream, range: [number, number + 1], bytes, key, done });
     if (this.#reads < READS_AT_ONCE) void this.#readQueued();
     return done.promise;
   }
@@ -138,7 +138,7 @@ export class SealedParcels {
     const answers = await this.#ask(wanted);
     for (const { slice: part, items } of answers) {
       const [item] = items;
-      const opened = item && (await this.#cipher(part.parcel).open(item, item.data));
+      const opened = item && (await this.#cipher(part.bundle).open(item, item.data));
       const isValid = opened?.length === part.bytes && item?.from === part.range[0];
       part.done.resolve(isValid ? opened : undefined);
       if (isValid) this.#cached.push(part.key);
@@ -162,7 +162,7 @@ export class SealedParcels {
     return this.#namespace.read(wanted);
   }
 
-  #cipher({ name, secret }: SealedParcel): Cipher {
+  #cipher({ name, secret }: SealedBundle): Cipher {
     const cipher =
       this.#ciphers.get(secret) ?? new Cipher(this.#openPool.deps.platform, name, secret);
     this.#ciphers.set(secret, cipher);
@@ -170,22 +170,22 @@ export class SealedParcels {
   }
 }
 
-export function streamOf(parcel: SealedParcel): Stream {
-  const named = { account: parcel.account, kind: 'file', name: parcel.name } as const;
-  return { ...named, id: idOf(named), ranges: [[0, itemCountOf(parcel)]], version: 0 };
+export function streamOf(bundle: SealedBundle): Stream {
+  const named = { account: bundle.account, kind: 'file', name: bundle.name } as const;
+  return { ...named, id: idOf(named), ranges: [[0, itemCountOf(bundle)]], version: 0 };
 }
 
-function itemCountOf(parcel: SealedParcel): number {
-  return itemAt(parcel, parcel.size - 1) + 1;
+function itemCountOf(bundle: SealedBundle): number {
+  return itemAt(bundle, bundle.size - 1) + 1;
 }
 
-function itemAt({ head }: SealedParcel, offset: number): number {
+function itemAt({ head }: SealedBundle, offset: number): number {
   if (offset < head) return Math.floor(offset / BLOCK_BYTES);
   return Math.ceil(head / BLOCK_BYTES) + Math.floor((offset - head) / BLOCK_BYTES);
 }
 
 function placeOf(
-  { head, size }: SealedParcel,
+  { head, size }: SealedBundle,
   item: number,
 ): readonly [offset: number, length: number] {
   const after = item - Math.ceil(head / BLOCK_BYTES);

@@ -1,24 +1,24 @@
 // [FOLD-22] Reads the parcels that computers have left for guests, while none of them is on.
 
 import { acceptedChanges } from '../batch-rules.ts';
-import type { ParcelContent } from '../parcel-file.ts';
-import type { Parcel, Parcels } from '../parcels.ts';
+import type { BundleContent } from '../bundle-file.ts';
+import type { Bundle, Bundles } from '../bundles.ts';
 import type { OnDemandIndex } from './on-demand-index.ts';
 import type { OnDemandTopic } from './on-demand-topic.ts';
 
-export class UploadedParcels {
+export class UploadedBundles {
   /** A parcel had a batch that could not be taken in. */
   isPartial = false;
   readonly #index: OnDemandIndex;
   readonly #topic: OnDemandTopic;
-  readonly #parcels: Parcels;
-  readonly #read = new WeakMap<Parcel, ParcelContent>();
-  readonly #reading = new Set<Parcel>();
+  readonly #bundles: Bundles;
+  readonly #read = new WeakMap<Bundle, BundleContent>();
+  readonly #reading = new Set<Bundle>();
 
-  constructor(index: OnDemandIndex, topic: OnDemandTopic, parcels: Parcels) {
+  constructor(index: OnDemandIndex, topic: OnDemandTopic, bundles: Bundles) {
     this.#index = index;
     this.#topic = topic;
-    this.#parcels = parcels;
+    this.#bundles = bundles;
   }
 
   get unreadCount(): number {
@@ -26,12 +26,12 @@ export class UploadedParcels {
   }
 
   get isFetching(): boolean {
-    const isAsked = (it: Parcel) => this.#reading.has(it) || this.#parcels.isRequested(it);
-    return this.#unread().some((it) => isAsked(it) && this.#parcels.canCome(it));
+    const isAsked = (it: Bundle) => this.#reading.has(it) || this.#bundles.isRequested(it);
+    return this.#unread().some((it) => isAsked(it) && this.#bundles.canCome(it));
   }
 
-  contents(): readonly ParcelContent[] {
-    return this.#parcels
+  contents(): readonly BundleContent[] {
+    return this.#bundles
       .forOnDemandDevices(this.#index.id)
       .flatMap((it) => this.#read.get(it) ?? []);
   }
@@ -39,34 +39,34 @@ export class UploadedParcels {
   /** Begins the downloads, and takes in those that have ended. Resolves to whether there were any. */
   async read(): Promise<boolean> {
     const due = this.#unread().filter((it) => !this.#reading.has(it));
-    for (const parcel of due) this.#reading.add(parcel);
+    for (const bundle of due) this.#reading.add(bundle);
     const taken = await Promise.all(
       due.map((it) => this.#take(it).finally(() => this.#reading.delete(it))),
     );
     return taken.includes(true);
   }
 
-  #unread(): readonly Parcel[] {
+  #unread(): readonly Bundle[] {
     const { id } = this.#index;
     if (this.#topic.computersOf(id).length > 0) return [];
-    return this.#parcels.forOnDemandDevices(id).filter((it) => !this.#read.has(it));
+    return this.#bundles.forOnDemandDevices(id).filter((it) => !this.#read.has(it));
   }
 
-  async #take(parcel: Parcel): Promise<boolean> {
-    const content = await this.#parcels.open(parcel);
+  async #take(bundle: Bundle): Promise<boolean> {
+    const content = await this.#bundles.open(bundle);
     if (content === undefined) return false;
     const { deps } = this.#topic;
     for (const bytes of content.batches) {
       const changes = await acceptedChanges(
         deps,
         this.#index,
-        deps.describe(parcel.device).id,
+        deps.describe(bundle.device).id,
         bytes,
       );
       if (typeof changes === 'string' || !this.#index.hasSpace) this.isPartial = true;
       else if (changes) this.#index.add(bytes, changes);
     }
-    this.#read.set(parcel, content);
+    this.#read.set(bundle, content);
     return true;
   }
 }

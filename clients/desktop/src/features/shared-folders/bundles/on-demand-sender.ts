@@ -1,29 +1,29 @@
 // [FOLD-22] Leaves a folder's list and its newest small files in the mailbox, for the time when all its computers are off.
 
 import {
+  type Bundle,
   FOR_ON_DEMAND_DEVICES,
   type FolderBackup,
   type FolderIndex,
-  type Parcel,
 } from '@rockpool/client-core/folders';
+import { BundlePace } from './bundle-pace.ts';
 import { contentOf, pack } from './packing.ts';
-import { ParcelPace } from './parcel-pace.ts';
-import type { ParcelsDeps } from './sender.ts';
+import type { BundlesDeps } from './sender.ts';
 
 /** At least what a small file adds to a parcel beyond its content. */
 const FILE_OVERHEAD_BYTES = 600;
 
-export class OnDemandParcelSender {
-  readonly pace: ParcelPace;
-  readonly #deps: ParcelsDeps;
+export class OnDemandBundleSender {
+  readonly pace: BundlePace;
+  readonly #deps: BundlesDeps;
   readonly #backup: FolderBackup;
   /** Own parcels whose current batches are to go again. */
-  readonly #retired = new WeakSet<Parcel>();
+  readonly #retired = new WeakSet<Bundle>();
 
-  constructor(deps: ParcelsDeps, backup: FolderBackup) {
+  constructor(deps: BundlesDeps, backup: FolderBackup) {
     this.#deps = deps;
     this.#backup = backup;
-    this.pace = new ParcelPace(deps.folder, FOR_ON_DEMAND_DEVICES.pauseMs);
+    this.pace = new BundlePace(deps.folder, FOR_ON_DEMAND_DEVICES.pauseMs);
   }
 
   /** Whether the mailbox is about to get something. */
@@ -31,26 +31,26 @@ export class OnDemandParcelSender {
     const { folder, mail } = this.#deps;
     const { obstacle, files } = mail.mailbox();
     if (obstacle !== undefined || mail.fileBytesMax() === undefined) return false;
-    const isOnItsWay = (it: Parcel) =>
+    const isOnItsWay = (it: Bundle) =>
       !this.#retired.has(it) && !this.#isUploaded(it) && files[it.id]?.state !== 'noRoom';
     return (
-      this.pace.isWaiting || mail.parcels.forOnDemandDevices(folder.settings.id).some(isOnItsWay)
+      this.pace.isWaiting || mail.bundles.forOnDemandDevices(folder.settings.id).some(isOnItsWay)
     );
   }
 
   async send(): Promise<void> {
     const { folder, mail } = this.#deps;
-    const { parcels } = mail;
+    const { bundles } = mail;
     const bytesMax = mail.fileBytesMax();
     const isWanted =
       bytesMax !== undefined && !this.#backup.isOn && mail.onDemandDevices().length > 0;
     const current = new Set(isWanted ? this.#listed(bytesMax || Infinity) : []);
-    const all = parcels.forOnDemandDevices(folder.settings.id);
-    const own = all.filter((it) => parcels.isOwn(it));
-    const isUseless = ({ batches }: Parcel) => !batches.some((id) => current.has(id));
+    const all = bundles.forOnDemandDevices(folder.settings.id);
+    const own = all.filter((it) => bundles.isOwn(it));
+    const isUseless = ({ batches }: Bundle) => !batches.some((id) => current.has(id));
     this.#retire(own, isUseless);
     const usable = all.filter((it) =>
-      own.includes(it) ? !this.#retired.has(it) : !this.#isOutdated(it) && parcels.canCome(it),
+      own.includes(it) ? !this.#retired.has(it) : !this.#isOutdated(it) && bundles.canCome(it),
     );
     const uploaded = new Set(usable.flatMap(({ batches }) => batches));
     // With 0 the mailbox is nearly full, or has not answered yet.
@@ -64,20 +64,20 @@ export class OnDemandParcelSender {
     const isMuch =
       bytesOf(own) >= 2 * FOR_ON_DEMAND_DEVICES.bytesMax ||
       own.length >= 2 * FOR_ON_DEMAND_DEVICES.countMax;
-    const mayGo = (it: Parcel) => isReplaced || isMuch || (bytesMax === 0 && isUseless(it));
+    const mayGo = (it: Bundle) => isReplaced || isMuch || (bytesMax === 0 && isUseless(it));
     const gone = own.filter((it) => this.#retired.has(it) && mayGo(it));
-    await Promise.all(gone.map((it) => parcels.withdraw(it)));
+    await Promise.all(gone.map((it) => bundles.withdraw(it)));
   }
 
-  readonly #isUploaded = (parcel: Parcel) => {
-    const { parcels } = this.#deps.mail;
-    return !parcels.isOwn(parcel) || parcels.isUploaded(parcel);
+  readonly #isUploaded = (bundle: Bundle) => {
+    const { bundles } = this.#deps.mail;
+    return !bundles.isOwn(bundle) || bundles.isUploaded(bundle);
   };
 
-  #isOutdated(parcel: Parcel): boolean {
-    const { parcels } = this.#deps.mail;
+  #isOutdated(bundle: Bundle): boolean {
+    const { bundles } = this.#deps.mail;
     return (
-      parcels.isOld(parcel, FOR_ON_DEMAND_DEVICES.lifeShare) || parcels.isHiddenFromSomebody(parcel)
+      bundles.isOld(bundle, FOR_ON_DEMAND_DEVICES.lifeShare) || bundles.isHiddenFromSomebody(bundle)
     );
   }
 
@@ -89,7 +89,7 @@ export class OnDemandParcelSender {
     return bytes <= Math.min(bytesMax, FOR_ON_DEMAND_DEVICES.listBytes) ? ids : [];
   }
 
-  #retire(own: readonly Parcel[], isUseless: (parcel: Parcel) => boolean): void {
+  #retire(own: readonly Bundle[], isUseless: (bundle: Bundle) => boolean): void {
     const used = own.filter((it) => !this.#retired.has(it));
     const isFull =
       used.length >= FOR_ON_DEMAND_DEVICES.countMax ||
@@ -102,7 +102,7 @@ export class OnDemandParcelSender {
   #ownShareOf(ids: readonly string[]): readonly string[] {
     const { folder, mail, topic, computers } = this.#deps;
     const on = computers().filter(
-      (it) => it.device === topic.self || !mail.parcels.isAway(it.device),
+      (it) => it.device === topic.self || !mail.bundles.isAway(it.device),
     );
     const [first] = on.toSorted((a, b) => b.writes - a.writes || a.number - b.number);
     return ids.filter((id) => {
@@ -122,13 +122,13 @@ export class OnDemandParcelSender {
     const packed = await pack(ledger, { ids, stop, had, bytesMax, freeBytesFor: () => bytesMax });
     this.pace.onSending(packed.batches.length > 0 && packed.batches.length < ids.length);
     if (packed.batches.length === 0) return;
-    await mail.parcels.send(folder.settings.id, contentOf(folder.context, packed), { to: [] });
+    await mail.bundles.send(folder.settings.id, contentOf(folder.context, packed), { to: [] });
     wake();
   }
 }
 
-function bytesOf(parcels: readonly Parcel[]): number {
-  return parcels.reduce((sum, { size }) => sum + size, 0);
+function bytesOf(bundles: readonly Bundle[]): number {
+  return bundles.reduce((sum, { size }) => sum + size, 0);
 }
 
 /** The hashes of the newest small files. Content counts once for each of its paths, because each may go in another parcel. */

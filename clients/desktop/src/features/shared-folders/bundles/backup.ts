@@ -1,16 +1,16 @@
 // [FOLD-25] Joins a computer's folder to its backup, and decides when this computer uploads.
 
 import { FolderBackup, IN_BACKUP } from '@rockpool/client-core/folders';
-import { PARCELS, VERSIONS_MAX } from '../limits.ts';
+import { BUNDLES, VERSIONS_MAX } from '../limits.ts';
 import { readChunk } from '../read-chunk.ts';
+import { BundlePace } from './bundle-pace.ts';
 import { keepOutranked } from './outranked.ts';
-import { ParcelPace } from './parcel-pace.ts';
-import type { ParcelsDeps } from './sender.ts';
+import type { BundlesDeps } from './sender.ts';
 
 export const HEAD_ROWS = 'p/';
 
 export class ComputerBackup extends FolderBackup {
-  readonly #deps: ParcelsDeps;
+  readonly #deps: BundlesDeps;
   readonly #slot: UploadSlot;
   /** The index and the backup in which `keepOutranked` has last looked. */
   #searched: readonly [string, object] | undefined;
@@ -18,7 +18,7 @@ export class ComputerBackup extends FolderBackup {
   #reported: string | undefined;
 
   /** `isRunning`: the folder works, and knows its disk. */
-  constructor(deps: ParcelsDeps, isRunning: () => boolean) {
+  constructor(deps: BundlesDeps, isRunning: () => boolean) {
     const { folder, mail, topic, onNewer } = deps;
     const { ledger, bin, stop, wake } = folder.context;
     const { batches, rows } = ledger;
@@ -106,7 +106,7 @@ export class ComputerBackup extends FolderBackup {
     if (!this.isOn || this.reading !== 'done' || folder.puller.isBusy) return;
     const there = this.stored.items();
     const on = computers().filter(
-      (it) => it.device === topic.self || !mail.parcels.isAway(it.device),
+      (it) => it.device === topic.self || !mail.bundles.isAway(it.device),
     );
     const key = `${batches.newestSeq} ${on.length}`;
     if (this.#searched?.[0] === key && this.#searched[1] === there) return;
@@ -120,18 +120,18 @@ export class ComputerBackup extends FolderBackup {
 }
 
 class UploadSlot {
-  readonly pace: ParcelPace;
+  readonly pace: BundlePace;
   /** It ends once nothing is owed. */
   isHurried = false;
-  readonly #deps: ParcelsDeps;
+  readonly #deps: BundlesDeps;
   readonly #newest: () => string | undefined;
   /** Since when others have added nothing to the backup, although it was their turn. */
   #waiting: { readonly newest: string | undefined; readonly sinceMs: number } | undefined;
 
-  constructor(deps: ParcelsDeps, newest: () => string | undefined) {
+  constructor(deps: BundlesDeps, newest: () => string | undefined) {
     this.#deps = deps;
     this.#newest = newest;
-    this.pace = new ParcelPace(deps.folder, PARCELS.pauseMs);
+    this.pace = new BundlePace(deps.folder, BUNDLES.pauseMs);
   }
 
   due(owed: ReadonlySet<string>): readonly string[] {
@@ -152,10 +152,10 @@ class UploadSlot {
    */
   #ownShareOf(ids: readonly string[]): readonly string[] {
     const { folder, mail, topic, computers } = this.#deps;
-    const uploads = (device: string) => device === topic.self || !mail.parcels.isAway(device);
+    const uploads = (device: string) => device === topic.self || !mail.bundles.isAway(device);
     const on = computers().filter((it) => it.writes && uploads(it.device));
     const [first] = on.toSorted((a, b) => a.number - b.number);
-    const ofOnDemandDevices = mail.parcels
+    const ofOnDemandDevices = mail.bundles
       .all(folder.settings.id)
       .filter(({ to }) => to === undefined);
     const offered = new Set(ofOnDemandDevices.flatMap(({ batches }) => batches));

@@ -2,29 +2,29 @@
 
 import type { Log } from '@rockpool/client-core';
 import { ComputerBackup } from './backup.ts';
-import { OnDemandParcelSender } from './on-demand-sender.ts';
-import { ParcelReceiver } from './receiver.ts';
-import { ParcelSender, type ParcelsDeps } from './sender.ts';
+import { OnDemandBundleSender } from './on-demand-sender.ts';
+import { BundleReceiver } from './receiver.ts';
+import { BundleSender, type BundlesDeps } from './sender.ts';
 
-export class ParcelExchange {
-  readonly sender: ParcelSender;
-  readonly receiver: ParcelReceiver;
+export class BundleExchange {
+  readonly sender: BundleSender;
+  readonly receiver: BundleReceiver;
   readonly backup: ComputerBackup;
-  readonly #forOnDemandDevices: OnDemandParcelSender;
-  readonly #deps: ParcelsDeps;
+  readonly #forOnDemandDevices: OnDemandBundleSender;
+  readonly #deps: BundlesDeps;
   readonly #log: Log;
   #isRunning = false;
   #isDue = false;
   #restsUntilMs = 0;
 
-  constructor(deps: ParcelsDeps, log: Log) {
+  constructor(deps: BundlesDeps, log: Log) {
     this.#deps = deps;
     this.#log = log;
     this.backup = new ComputerBackup(deps, () => this.#mayWork);
     deps.folder.context.backup = this.backup;
-    this.sender = new ParcelSender(deps, this.backup);
-    this.receiver = new ParcelReceiver(deps);
-    this.#forOnDemandDevices = new OnDemandParcelSender(deps, this.backup);
+    this.sender = new BundleSender(deps, this.backup);
+    this.receiver = new BundleReceiver(deps);
+    this.#forOnDemandDevices = new OnDemandBundleSender(deps, this.backup);
   }
 
   /** Called after each turn of the folder, and whenever the pool may have changed. */
@@ -52,7 +52,7 @@ export class ParcelExchange {
   close(): void {
     this.#restsUntilMs = Infinity;
     this.backup.close();
-    this.#deps.folder.context.parcels.clear();
+    this.#deps.folder.context.bundles.clear();
   }
 
   get #mayWork(): boolean {
@@ -63,7 +63,7 @@ export class ParcelExchange {
     const isTold = computers().some(
       (it) => it.device === topic.self && it.number === settings.writer,
     );
-    const isReady = mail.parcels.isRead && mail.records.mayWrite && isTold;
+    const isReady = mail.bundles.isRead && mail.records.mayWrite && isTold;
     return hasPool && isReady && !(isStarting || isStopped || isPaused);
   }
 

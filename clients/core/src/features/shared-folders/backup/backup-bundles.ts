@@ -11,18 +11,18 @@ import { deviceOf, type StoredRecord } from '../../../records/logs/device-log.ts
 import { entryId, recordPlace } from '../../../records/logs/entry-id.ts';
 import { secondBodyOf } from '../../../records/logs/second-body.ts';
 import type { RecordReader } from '../../../records/readers.ts';
+import type { packBundle } from '../bundle-file.ts';
 import { bytesOf } from '../file-chunks.ts';
 import type { FolderRecords } from '../folder-records.ts';
 import { IN_BACKUP, MANIFEST_BYTES_MAX } from '../limits.ts';
-import type { packParcel } from '../parcel-file.ts';
-import { type SealedParcel, SealedParcels, streamOf } from './sealed-parcels.ts';
+import { type SealedBundle, SealedBundles, streamOf } from './sealed-bundles.ts';
 
 /** A stream's name begins with this much of its device's id, by which that device finds the uploads that it has not finished. */
 const DEVICE_BYTES = 16;
 const RANDOM_BYTES = 16;
 const SECRET_BYTES = 32;
 
-export interface BackupParcel extends SealedParcel {
+export interface BackupBundle extends SealedBundle {
   /** The id that its record would have as an entry. */
   readonly id: string;
   /** The id of its stream. A record that was moved (REC-11) names the same one as its copy. */
@@ -35,19 +35,19 @@ export interface BackupParcel extends SealedParcel {
 }
 
 /** An upload that has begun. Given to `send` again, it goes on where it has failed. */
-export type Upload = Pick<SealedParcel, 'name' | 'secret'>;
+export type Upload = Pick<SealedBundle, 'name' | 'secret'>;
 
-export class BackupParcels implements RecordReader {
-  readonly streams: SealedParcels;
+export class BackupBundles implements RecordReader {
+  readonly streams: SealedBundles;
   readonly #openPool: OpenPool;
   readonly #records: FolderRecords;
   readonly #backup: BackupInPool;
   readonly #changed: () => void;
   /** By `id`. */
-  readonly #known = new Map<string, BackupParcel>();
+  readonly #known = new Map<string, BackupBundle>();
   /** The parcels that were known when the last look began. Only of these does the listing say that they are lost. */
-  #looked = new WeakSet<BackupParcel>();
-  readonly #sought = new WeakSet<BackupParcel>();
+  #looked = new WeakSet<BackupBundle>();
+  readonly #sought = new WeakSet<BackupBundle>();
   /** The names (hex) of the uploads that may go on. */
   readonly #begun = new Set<string>();
   readonly #ending: Task;
@@ -57,7 +57,7 @@ export class BackupParcels implements RecordReader {
     this.#records = records;
     this.#changed = changed;
     this.#backup = namespacesOf(openPool).backup;
-    this.streams = new SealedParcels(openPool, this.#backup.backupSync.files.namespace);
+    this.streams = new SealedBundles(openPool, this.#backup.backupSync.files.namespace);
     this.#ending = new Task(openPool.scope, () => this.#dropEnded());
   }
 
@@ -120,12 +120,12 @@ export class BackupParcels implements RecordReader {
     this.#looked = known;
   }
 
-  wasLookedFor(parcel: BackupParcel): boolean {
-    return this.#looked.has(parcel);
+  wasLookedFor(bundle: BackupBundle): boolean {
+    return this.#looked.has(bundle);
   }
 
   /** The oldest first. [REC-16] A removed device's parcel counts only within the end of its log. */
-  all(folder?: string): readonly BackupParcel[] {
+  all(folder?: string): readonly BackupBundle[] {
     const found = [...this.#known.values()].filter(
       (it) =>
         (folder ?? it.folder) === it.folder &&
@@ -169,11 +169,11 @@ export class BackupParcels implements RecordReader {
     });
   }
 
-  isOwn({ device }: BackupParcel): boolean {
+  isOwn({ device }: BackupBundle): boolean {
     return this.#openPool.members.newestId(device) === this.#openPool.deviceId;
   }
 
-  mayDrop({ account }: BackupParcel): boolean {
+  mayDrop({ account }: BackupBundle): boolean {
     return this.#openPool.isOwner || toHex(account) === this.#openPool.userId;
   }
 
@@ -181,7 +181,7 @@ export class BackupParcels implements RecordReader {
    * [FOLD-25] Whether the backup keeps its record, without which an empty device would not find it. The earlier records must be there
    * too, because a removal ends a log at its first gap. A time limit deletes whole items, and spares only the layer `headers`.
    */
-  isNamed({ id }: BackupParcel): boolean {
+  isNamed({ id }: BackupBundle): boolean {
     const [[log, seq], { logs, rules }] = [recordPlace(id), this.#openPool];
     const ranges = this.#backup.components.index
       .ofLog(log)
@@ -193,9 +193,9 @@ export class BackupParcels implements RecordReader {
   }
 
   /** The records are listed only now and then, and so one that came from its author would seem to be lacking for some seconds. */
-  lookForRecords(parcels: readonly BackupParcel[]): void {
-    const fresh = parcels.filter((it) => !this.isOwn(it) && !this.#sought.has(it));
-    for (const parcel of fresh) this.#sought.add(parcel);
+  lookForRecords(bundles: readonly BackupBundle[]): void {
+    const fresh = bundles.filter((it) => !this.isOwn(it) && !this.#sought.has(it));
+    for (const bundle of fresh) this.#sought.add(bundle);
     if (fresh.length > 0) this.#backup.backupSync.tasks.read.runAfter(IN_BACKUP.soonMs);
   }
 
@@ -240,7 +240,7 @@ export class BackupParcels implements RecordReader {
   }
 
   /** The record comes last, so it never names a parcel that was not whole. */
-  async send(folder: string, upload: Upload, file: ReturnType<typeof packParcel>): Promise<void> {
+  async send(folder: string, upload: Upload, file: ReturnType<typeof packBundle>): Promise<void> {
     const { self, deps } = this.#openPool;
     const named = { ...upload, head: file.head.length, size: file.size };
     await this.streams.put({ ...named, account: self.user[1] }, file);
@@ -254,9 +254,9 @@ export class BackupParcels implements RecordReader {
   }
 
   /** The streams go first, because nobody can find them once their records are retracted. */
-  async drop(parcels: readonly BackupParcel[]): Promise<void> {
-    const keys = new Set(parcels.map(({ key }) => key));
-    await this.streams.drop(parcels);
+  async drop(bundles: readonly BackupBundle[]): Promise<void> {
+    const keys = new Set(bundles.map(({ key }) => key));
+    await this.streams.drop(bundles);
     const records = [...this.#known.values()].filter(({ key }) => keys.has(key));
     await Promise.all(records.map(({ id }) => this.#openPool.retract(id)));
   }
@@ -285,7 +285,7 @@ export class BackupParcels implements RecordReader {
   }
 
   /** [FOLD-23] */
-  #ended(): readonly BackupParcel[] {
+  #ended(): readonly BackupBundle[] {
     if (this.#known.size === 0 || !this.isReachable || !this.isRead || !this.#records.mayWrite)
       return [];
     const beforeMs = this.#openPool.deps.session.nowMs() - IN_BACKUP.endedMs;

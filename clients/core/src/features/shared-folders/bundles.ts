@@ -12,10 +12,10 @@ import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import type { RecordReader } from '../../records/readers.ts';
 import type { PoolView } from '../../view/pool.ts';
+import { type BundleContent, packBundle, unpackBundle } from './bundle-file.ts';
 import { bytesOf } from './file-chunks.ts';
 import type { FolderRecords } from './folder-records.ts';
-import { FOR_ON_DEMAND_DEVICES, PARCEL_LIFE_SHARE } from './limits.ts';
-import { type ParcelContent, packParcel, unpackParcel } from './parcel-file.ts';
+import { BUNDLE_LIFE_SHARE, FOR_ON_DEMAND_DEVICES } from './limits.ts';
 
 const DAY_MS = 86_400_000;
 
@@ -27,7 +27,7 @@ export interface Receipt {
   readonly misses: 0 | 1;
 }
 
-export interface Parcel {
+export interface Bundle {
   /** The id that its record would have as an entry. */
   readonly id: string;
   readonly recordId: Bytes;
@@ -46,16 +46,16 @@ export interface Parcel {
   readonly claims: Map<string, Receipt & { readonly device: string; readonly copy: number }>;
 }
 
-export class Parcels implements RecordReader {
+export class Bundles implements RecordReader {
   readonly #openPool: OpenPool;
   readonly #records: FolderRecords;
   readonly #changed: () => void;
   isOnDemand = false;
   /** [FOLD-26] Whether a computer (hex) gets a guest's parcel from the backup. */
-  isCovered: (parcel: Parcel) => boolean = () => false;
+  isCovered: (bundle: Bundle) => boolean = () => false;
   /** By the id (hex) of their record. A parcel is in `#ready` once its stored receipts are read. */
-  readonly #known = new Map<string, Parcel>();
-  readonly #ready = new Set<Parcel>();
+  readonly #known = new Map<string, Bundle>();
+  readonly #ready = new Set<Bundle>();
 
   constructor(openPool: OpenPool, records: FolderRecords, changed: () => void) {
     this.#openPool = openPool;
@@ -68,23 +68,23 @@ export class Parcels implements RecordReader {
   }
 
   /** The oldest first. Without `folder`, those of all folders. */
-  all(folder?: string): readonly Parcel[] {
+  all(folder?: string): readonly Bundle[] {
     const found = [...this.#ready].filter((it) => folder === undefined || it.folder === folder);
     return found.sort((a, b) => a.timeMs - b.timeMs);
   }
 
   /** [FOLD-22] The newest first. */
-  forOnDemandDevices(folder: string): readonly Parcel[] {
+  forOnDemandDevices(folder: string): readonly Bundle[] {
     const found = this.all(folder).filter(({ to }) => to?.length === 0);
     const senders = found.length > 0 ? this.#records.computersOf(folder) : [];
-    const isFromComputer = ({ device }: Parcel) =>
+    const isFromComputer = ({ device }: Bundle) =>
       senders.some((it) => it.device === this.#openPool.members.newestId(device));
     return found
       .filter((it) => isFromComputer(it) && it.size <= FOR_ON_DEMAND_DEVICES.bytesMax)
       .reverse();
   }
 
-  isOwn({ device, to, root, size }: Parcel): boolean {
+  isOwn({ device, to, root, size }: Bundle): boolean {
     const { members, deviceId, authors, userId, deps } = this.#openPool;
     if (members.newestId(device) === deviceId) return true;
     // A sign-in after months gives a device an id that has no link to its former one. A guest has the file of no other guest's parcel.
@@ -93,7 +93,7 @@ export class Parcels implements RecordReader {
   }
 
   /** By the number of a copy. Only that copy's computer can confirm, and a guest's parcel only if it writes. */
-  receiptsOf({ folder, to, claims }: Parcel): ReadonlyMap<number, Receipt> {
+  receiptsOf({ folder, to, claims }: Bundle): ReadonlyMap<number, Receipt> {
     const computers = claims.size === 0 ? [] : this.#records.computersOf(folder);
     const counted = [...claims.values()].filter(({ device, copy }) => {
       const id = this.#openPool.members.newestId(device);
@@ -103,30 +103,30 @@ export class Parcels implements RecordReader {
   }
 
   /** This device's parcels as a guest that no computer has taken yet. */
-  untaken(folder?: string): readonly Parcel[] {
+  untaken(folder?: string): readonly Bundle[] {
     return this.all(folder).filter((it) => this.isOwn(it) && this.receiptsOf(it).size === 0);
   }
 
   /** [POOL-15] Whether its sender is out of the pool, and the statement that ends the log includes the parcel. */
-  isBeforeEnd({ id }: Parcel): boolean {
+  isBeforeEnd({ id }: Bundle): boolean {
     const [log, seq] = recordPlace(id);
     const { chainEnds, logs } = this.#openPool;
     return seq < (chainEnds.endOf(log)?.count ?? 0) && !logs.isUnconfirmed([log, seq]);
   }
 
   /** Whether a member has joined since who gets no history, and so no key for it. */
-  isHiddenFromSomebody({ timeMs }: Parcel): boolean {
+  isHiddenFromSomebody({ timeMs }: Bundle): boolean {
     const { members, keeping } = this.#openPool;
     return [...members.all().keys()].some((user) => timeMs < (keeping.hiddenBeforeMs(user) ?? 0));
   }
 
   /** Whether `open` has begun its download. It does not while the device lacks room. */
-  isRequested({ id }: Parcel): boolean {
+  isRequested({ id }: Bundle): boolean {
     return this.#openPool.files.ofEntry(id) !== undefined;
   }
 
   /** Whether the mailbox is about to delete it for its age. */
-  isOld({ timeMs }: Parcel, lifeShare = PARCEL_LIFE_SHARE): boolean {
+  isOld({ timeMs }: Bundle, lifeShare = BUNDLE_LIFE_SHARE): boolean {
     const { rules, deps } = this.#openPool;
     const lifeMs = Math.min(MAILBOX_ITEM_LIFE_MAX_MS, rules.current.keptDays * DAY_MS || Infinity);
     return deps.session.nowMs() > timeMs + lifeMs * lifeShare;
@@ -137,7 +137,7 @@ export class Parcels implements RecordReader {
     const body = record.header.kind === 'parcel' ? secondBodyOf(record) : undefined;
     if (body?.kind !== 'parcel' || this.#known.has(toHex(record.id))) return;
     const { logKey, header } = record;
-    const parcel: Parcel = {
+    const bundle: Bundle = {
       ...{ id: entryId(logKey, header.seq), recordId: record.id, device: deviceOf(logKey) },
       ...{ folder: toHex(body.folder), batches: body.batches.map(toHex), to: body.to },
       ...{
@@ -148,11 +148,11 @@ export class Parcels implements RecordReader {
         claims: new Map(),
       },
     };
-    this.#known.set(toHex(record.id), parcel);
-    if (this.isOwn(parcel)) this.#offer(parcel);
+    this.#known.set(toHex(record.id), bundle);
+    if (this.isOwn(bundle)) this.#offer(bundle);
     const read = async () => {
       for (const note of await this.#openPool.logs.relationsTo(record.id)) this.#addReceipt(note);
-      if (this.#known.get(toHex(record.id)) === parcel) this.#ready.add(parcel);
+      if (this.#known.get(toHex(record.id)) === bundle) this.#ready.add(bundle);
       this.#changed();
     };
     read().catch(this.#openPool.onReadFailed);
@@ -178,11 +178,11 @@ export class Parcels implements RecordReader {
   /** Resolves once the parcel and its record are durable. */
   async send(
     folder: string,
-    content: ParcelContent,
+    content: BundleContent,
     address?: { readonly to: readonly number[]; readonly thin?: 1 },
   ): Promise<void> {
     const { deps, id: pool } = this.#openPool;
-    const file = await deps.swarm.importFile(packParcel(content));
+    const file = await deps.swarm.importFile(packBundle(content));
     const { root, size } = file;
     const batches = content.batches.map((batch) => sha256Bytes(batch));
     try {
@@ -199,38 +199,38 @@ export class Parcels implements RecordReader {
   }
 
   /** Begins to download the parcel. Undefined unless it is here. One that cannot be read is empty. */
-  async open(parcel: Parcel): Promise<ParcelContent | undefined> {
+  async open(bundle: Bundle): Promise<BundleContent | undefined> {
     const { files, deps } = this.#openPool;
-    const { size } = parcel;
-    const id = fileId(parcel.root, size);
-    if (files.ofEntry(parcel.id) === undefined) {
+    const { size } = bundle;
+    const id = fileId(bundle.root, size);
+    if (files.ofEntry(bundle.id) === undefined) {
       // [FILE-8] Nobody here has asked for it.
       if (((await deps.platform.blobs.freeBytes()) ?? Infinity) < size + FREE_BYTES_RESERVED)
         return undefined;
-      this.#offer(parcel);
-      await files.fetch(parcel.id);
+      this.#offer(bundle);
+      await files.fetch(bundle.id);
       // The cache must not take it before it is used. One for guests is never used up, and may outlast its sender.
-      if (parcel.to?.length !== 0) await deps.swarm.setKept(id, true);
-    } else if (deps.swarm.transferFacts(id)?.state === 'failed') await files.fetch(parcel.id);
-    if (!files.hasCome(parcel.id)) return undefined;
+      if (bundle.to?.length !== 0) await deps.swarm.setKept(id, true);
+    } else if (deps.swarm.transferFacts(id)?.state === 'failed') await files.fetch(bundle.id);
+    if (!files.hasCome(bundle.id)) return undefined;
     const read = (offset: number, length: number) => deps.swarm.read(id, offset, length);
     const empty = { batches: [], files: new Map(), get: async () => undefined };
     try {
-      return (await unpackParcel({ size, read })) ?? empty;
+      return (await unpackBundle({ size, read })) ?? empty;
     } catch (cause) {
-      if (files.hasCome(parcel.id)) throw cause;
+      if (files.hasCome(bundle.id)) throw cause;
       // A parcel is withdrawn once the backup or a computer has it, which may be while it is read.
       return undefined;
     }
   }
 
   /** Whether its sender is online, or the mailbox has it. */
-  canCome({ id, device }: Parcel): boolean {
+  canCome({ id, device }: Bundle): boolean {
     return !this.isAway(device) || this.#openPool.view().mailbox?.listed?.includes(id) === true;
   }
 
   /** Whether the mailbox has the record and the file of an own parcel. Guests that were online got the record directly. */
-  isUploaded({ id, to }: Parcel, { mailbox }: PoolView = this.#openPool.view()): boolean {
+  isUploaded({ id, to }: Bundle, { mailbox }: PoolView = this.#openPool.view()): boolean {
     const [log, seq] = recordPlace(id);
     const hasRecord =
       mailbox?.uploaded[log]?.some(([from, to]) => from <= seq && seq < to) === true;
@@ -243,66 +243,66 @@ export class Parcels implements RecordReader {
   }
 
   /** Writes the receipt, and deletes this device's copy. */
-  async confirm(parcel: Parcel, copy: number, receipt: Receipt): Promise<void> {
+  async confirm(bundle: Bundle, copy: number, receipt: Receipt): Promise<void> {
     await this.#openPool.writeSecond('parcelTaken', {
       v: 1,
-      of: parcel.recordId,
+      of: bundle.recordId,
       copy,
       ...receipt,
     });
-    await this.discard(parcel);
+    await this.discard(bundle);
   }
 
   /** Deletes this device's copy of somebody else's parcel. */
-  async discard(parcel: Parcel): Promise<void> {
-    this.#openPool.files.remove(parcel.id);
-    await this.#deleteFile(parcel);
+  async discard(bundle: Bundle): Promise<void> {
+    this.#openPool.files.remove(bundle.id);
+    await this.#deleteFile(bundle);
   }
 
   /** Deletes an own parcel on all devices and in the mailbox. */
-  withdraw({ id }: Parcel): Promise<void> {
+  withdraw({ id }: Bundle): Promise<void> {
     return this.#openPool.retract(id);
   }
 
-  #offer(parcel: Parcel): void {
+  #offer(bundle: Bundle): void {
     const { files, authors, people, userId } = this.#openPool;
-    const { id, root, size, timeMs, device: deviceId } = parcel;
+    const { id, root, size, timeMs, device: deviceId } = bundle;
     const user = authors.userOf(deviceId) ?? '';
     const entry = { id, deviceId, timeMs, mine: user === userId, author: people.person(user) };
-    files.addUnshown({ ...entry, recipients: () => this.#recipientsOf(parcel) }, { root, size });
+    files.addUnshown({ ...entry, recipients: () => this.#recipientsOf(bundle) }, { root, size });
   }
 
-  #recipientsOf(parcel: Parcel): readonly string[] | 'anybody' {
-    const { folder, to } = parcel;
+  #recipientsOf(bundle: Bundle): readonly string[] | 'anybody' {
+    const { folder, to } = bundle;
     if (to?.length === 0) return 'anybody';
-    const [computers, receipts] = [this.#records.computersOf(folder), this.receiptsOf(parcel)];
+    const [computers, receipts] = [this.#records.computersOf(folder), this.receiptsOf(bundle)];
     // Each computer counts for a guest's parcel, because the one that is on may not want its file.
     const waiting = computers.filter(({ number, writes }) =>
       to ? to.includes(number) && !receipts.has(number) : writes && receipts.size === 0,
     );
-    return this.isCovered(parcel) ? [] : waiting.map(({ device }) => device);
+    return this.isCovered(bundle) ? [] : waiting.map(({ device }) => device);
   }
 
   #addReceipt(record: StoredRecord): void {
     const body = secondBodyOf(record);
     if (body?.kind !== 'parcelTaken') return;
-    const [parcel, device] = [this.#known.get(toHex(body.of)), deviceOf(record.logKey)];
+    const [bundle, device] = [this.#known.get(toHex(body.of)), deviceOf(record.logKey)];
     const key = `${device} ${body.copy}`;
-    if (parcel === undefined || parcel.claims.has(key)) return;
-    parcel.claims.set(key, { ...body, device });
+    if (bundle === undefined || bundle.claims.has(key)) return;
+    bundle.claims.set(key, { ...body, device });
     this.#changed();
   }
 
   #forget(key: string): void {
-    const parcel = this.#known.get(key);
-    if (parcel === undefined) return;
+    const bundle = this.#known.get(key);
+    if (bundle === undefined) return;
     this.#known.delete(key);
-    this.#ready.delete(parcel);
-    this.#openPool.files.remove(parcel.id);
+    this.#ready.delete(bundle);
+    this.#openPool.files.remove(bundle.id);
     this.#changed();
   }
 
-  #deleteFile({ root, size }: Pick<Parcel, 'root' | 'size'>): Promise<void> {
+  #deleteFile({ root, size }: Pick<Bundle, 'root' | 'size'>): Promise<void> {
     return this.#openPool.files.withdraw(fileId(root, size), undefined);
   }
 }

@@ -1,21 +1,21 @@
 // [FOLD-19] Sends the changes of one folder in parcels to its computers that are off, and withdraws those that have done their work.
 
 import type {
+  Bundle,
   Computer,
   FolderBackup,
   FolderMail,
   isWriter,
-  Parcel,
 } from '@rockpool/client-core/folders';
-import { PARCEL_RECIPIENTS_MAX } from '@rockpool/protocol/limits';
+import { BUNDLE_RECIPIENTS_MAX } from '@rockpool/protocol/limits';
 import type { Folder } from '../folder.ts';
 import type { UnsentReason } from '../folder-rows.ts';
 import type { Following } from '../following.ts';
-import { PARCELS } from '../limits.ts';
+import { BUNDLES } from '../limits.ts';
+import { BundlePace } from './bundle-pace.ts';
 import { contentOf, movedContent, pack, tooLargeFiles } from './packing.ts';
-import { ParcelPace } from './parcel-pace.ts';
 
-export interface ParcelsDeps {
+export interface BundlesDeps {
   readonly folder: Folder;
   readonly mail: FolderMail;
   readonly topic: Parameters<typeof isWriter>[0] & { readonly self: string };
@@ -29,19 +29,19 @@ export interface ParcelsDeps {
 /** Where a batch is on its way to a computer, or why it does not get there. `byBackup`: the backup is about to have it. */
 export type Delivery = 'left' | 'sending' | 'byBackup' | UnsentReason;
 
-export class ParcelSender {
-  readonly pace: ParcelPace;
-  readonly #deps: ParcelsDeps;
+export class BundleSender {
+  readonly pace: BundlePace;
+  readonly #deps: BundlesDeps;
   readonly #backup: FolderBackup;
   /** What the last attempt that found no room has depended on, and the revision of the debts then. */
   #withoutSpace: { readonly basis: string; readonly revision: number } | undefined;
   /** Own parcels whose batches are to go again, together. */
-  readonly #merged = new WeakSet<Parcel>();
+  readonly #merged = new WeakSet<Bundle>();
 
-  constructor(deps: ParcelsDeps, backup: FolderBackup) {
+  constructor(deps: BundlesDeps, backup: FolderBackup) {
     this.#deps = deps;
     this.#backup = backup;
-    this.pace = new ParcelPace(deps.folder, PARCELS.pauseMs);
+    this.pace = new BundlePace(deps.folder, BUNDLES.pauseMs);
   }
 
   /** Whether the mailbox or the backup has all that this device owes to the computer. */
@@ -60,7 +60,7 @@ export class ParcelSender {
   /** How many files of the batch are too large for any parcel. None while the mailbox is off. */
   tooLargeFiles(id: string): number {
     const { folder, mail } = this.#deps;
-    const bytesMax = largestParcel(mail.mailbox().limitBytes ?? Infinity);
+    const bytesMax = largestBundle(mail.mailbox().limitBytes ?? Infinity);
     const count = tooLargeFiles(folder.context.ledger, id, bytesMax);
     return count > 0 && mail.fileBytesMax() !== undefined ? count : 0;
   }
@@ -70,16 +70,16 @@ export class ParcelSender {
     const { owed } = folder.context.ledger;
     if (owed.to(number).size === 0) return new Map();
     const { obstacle, files } = mail.mailbox();
-    const isByMail = mail.fileBytesMax() !== undefined && mail.parcels.isAway(device);
+    const isByMail = mail.fileBytesMax() !== undefined && mail.bundles.isAway(device);
     const packed = isByMail ? (obstacle ?? 'sending') : 'needsComputer';
     // The computer must first fetch what waits for it.
     const isOverBudget = this.#withoutSpace?.revision === owed.revision;
     const unpacked = packed === 'sending' && isOverBudget ? 'needsComputer' : packed;
     const all = new Map<string, Delivery>([...owed.to(number)].map((id) => [id, unpacked]));
-    for (const parcel of this.#addressedTo(number)) {
-      const isUploaded = mail.parcels.isUploaded(parcel);
-      const isRefused = isByMail && files[parcel.id]?.state === 'noRoom';
-      for (const id of parcel.batches.filter((it) => all.has(it) && all.get(it) !== 'left'))
+    for (const bundle of this.#addressedTo(number)) {
+      const isUploaded = mail.bundles.isUploaded(bundle);
+      const isRefused = isByMail && files[bundle.id]?.state === 'noRoom';
+      for (const id of bundle.batches.filter((it) => all.has(it) && all.get(it) !== 'left'))
         all.set(id, isUploaded ? 'left' : isRefused ? 'noRoom' : packed);
     }
     for (const [id, it] of all)
@@ -113,11 +113,11 @@ export class ParcelSender {
     const fileBytesMax = mail.fileBytesMax();
     this.#mergeIfMany();
     const unneeded = fileBytesMax === undefined ? this.#own() : this.#unneeded();
-    await Promise.all(unneeded.map((it) => mail.parcels.withdraw(it)));
+    await Promise.all(unneeded.map((it) => mail.bundles.withdraw(it)));
     const due = fileBytesMax ? this.#due() : new Map<Computer, readonly string[]>();
     if (due.size === 0) this.pace.onNothingDue();
     if (!fileBytesMax || due.size === 0 || !this.pace.isTime()) return;
-    const budget = 2 * largestParcel(fileBytesMax);
+    const budget = 2 * largestBundle(fileBytesMax);
     const freeBytes = this.#current().reduce((remaining, { size }) => remaining - size, budget);
     const [computers, { ledger, stop, wake }] = [[...due.keys()], folder.context];
     const to = computers.map(({ number }) => number);
@@ -131,14 +131,14 @@ export class ParcelSender {
     const wasWrong = this.#own().some((it) => to.some((copy) => this.#wasTooThin(it, copy)));
     const had = await movedContent(ledger, ids, wasWrong ? 0 : hadMs, stop);
     const packed = await pack(ledger, {
-      ...{ ids, stop, had, bytesMax: largestParcel(fileBytesMax) },
+      ...{ ids, stop, had, bytesMax: largestBundle(fileBytesMax) },
       // What a new computer lacks from before its time must leave room for new changes.
       freeBytesFor: (id) => (madeMsOf(id) < joinedMs ? freeBytes - budget / 2 : freeBytes),
     });
     this.#withoutSpace = packed.batches.length === 0 ? { basis, revision } : undefined;
     if (packed.batches.length === 0) return;
     this.pace.onSending(packed.batches.length < ids.length);
-    await mail.parcels.send(folder.settings.id, contentOf(folder.context, packed), {
+    await mail.bundles.send(folder.settings.id, contentOf(folder.context, packed), {
       to,
       ...(had.size > 0 && { thin: 1 }),
     });
@@ -149,10 +149,10 @@ export class ParcelSender {
     return this.#deps.computers().filter(({ device }) => device !== this.#deps.topic.self);
   }
 
-  #own(): readonly Parcel[] {
+  #own(): readonly Bundle[] {
     const { folder, mail } = this.#deps;
-    const forComputers = mail.parcels.all(folder.settings.id).filter(({ to }) => to?.length !== 0);
-    return forComputers.filter((it) => mail.parcels.isOwn(it));
+    const forComputers = mail.bundles.all(folder.settings.id).filter(({ to }) => to?.length !== 0);
+    return forComputers.filter((it) => mail.bundles.isOwn(it));
   }
 
   /** A computer that has joined later gets all batches, because their authors may be gone. */
@@ -181,55 +181,55 @@ export class ParcelSender {
   #readReceipts({ device, number }: Computer): void {
     const { folder, mail } = this.#deps;
     const { ledger, clock } = folder.context;
-    const all = mail.parcels.all(folder.settings.id);
-    const receiptOf = (parcel: Parcel) => mail.parcels.receiptsOf(parcel).get(number);
-    for (const parcel of ledger.owed.to(number).size > 0 ? all : []) {
-      const receipt = receiptOf(parcel);
-      if (!receipt || this.#wasTooThin(parcel, number)) continue;
-      if (!ledger.owed.settle(number, parcel.batches) || ledger.owed.to(number).size > 0) continue;
+    const all = mail.bundles.all(folder.settings.id);
+    const receiptOf = (bundle: Bundle) => mail.bundles.receiptsOf(bundle).get(number);
+    for (const bundle of ledger.owed.to(number).size > 0 ? all : []) {
+      const receipt = receiptOf(bundle);
+      if (!receipt || this.#wasTooThin(bundle, number)) continue;
+      if (!ledger.owed.settle(number, bundle.batches) || ledger.owed.to(number).size > 0) continue;
       // It is not in step with this device while it awaits the changes of a third one.
       const awaited = all.filter((it) => it.to?.includes(number) && !receiptOf(it));
-      if (awaited.some((it) => !mail.parcels.isOwn(it))) continue;
+      if (awaited.some((it) => !mail.bundles.isOwn(it))) continue;
       folder.devices.track(device, receipt, Math.floor(clock.nowMs()));
       folder.devices.flush();
     }
   }
 
   /** Its batches stay owed, and go again with all their content. */
-  #wasTooThin(parcel: Parcel, copy: number): boolean {
-    return parcel.isThin && this.#deps.mail.parcels.receiptsOf(parcel).get(copy)?.misses === 1;
+  #wasTooThin(bundle: Bundle, copy: number): boolean {
+    return bundle.isThin && this.#deps.mail.bundles.receiptsOf(bundle).get(copy)?.misses === 1;
   }
 
   /** The own parcels that bring something to this copy. */
-  #addressedTo(copy: number, parcels = this.#own()): readonly Parcel[] {
-    return parcels.filter((it) => it.to?.includes(copy) && !this.#wasTooThin(it, copy));
+  #addressedTo(copy: number, bundles = this.#own()): readonly Bundle[] {
+    return bundles.filter((it) => it.to?.includes(copy) && !this.#wasTooThin(it, copy));
   }
 
   /** The own parcels that bring an owed batch, and need no successor. */
-  #current(): readonly Parcel[] {
-    const [{ owed }, { parcels }] = [this.#deps.folder.context.ledger, this.#deps.mail];
-    const isOwed = ({ to, batches }: Parcel) =>
+  #current(): readonly Bundle[] {
+    const [{ owed }, { bundles }] = [this.#deps.folder.context.ledger, this.#deps.mail];
+    const isOwed = ({ to, batches }: Bundle) =>
       to?.some((copy) => batches.some((id) => owed.to(copy).has(id)));
-    return this.#own().filter((it) => !this.#merged.has(it) && !parcels.isOld(it) && isOwed(it));
+    return this.#own().filter((it) => !this.#merged.has(it) && !bundles.isOld(it) && isOwed(it));
   }
 
   /** With too many parcels, the smaller half is sent again as one. */
   #mergeIfMany(): void {
     const current = this.#current().toSorted((a, b) => b.size - a.size);
-    if (current.length < PARCELS.countMax) return;
-    for (const it of current.slice(PARCELS.countMax / 2)) this.#merged.add(it);
+    if (current.length < BUNDLES.countMax) return;
+    for (const it of current.slice(BUNDLES.countMax / 2)) this.#merged.add(it);
   }
 
   /**
    * Until its successor has left, a computer is better off with an outdated parcel than with none. Such parcels have
    * limits of their own, so that they never keep their successors out. Beyond those, the oldest go.
    */
-  #unneeded(): readonly Parcel[] {
+  #unneeded(): readonly Bundle[] {
     const { folder, mail } = this.#deps;
     const current = this.#current();
     const outdated = this.#own().filter((it) => !current.includes(it));
     if (outdated.length === 0) return [];
-    const uploaded = current.filter((it) => mail.parcels.isUploaded(it));
+    const uploaded = current.filter((it) => mail.bundles.isUploaded(it));
     const waits = ({ number }: Computer) => {
       const brought = new Set(this.#addressedTo(number, uploaded).flatMap((it) => it.batches));
       const lacked = this.#backup.lacked();
@@ -240,16 +240,16 @@ export class ParcelSender {
       .filter(waits)
       .map(({ number }) => number);
     // One that is old tells its recipients that they lack something, even if the mailbox has dropped its file.
-    const isOfUse = (it: Parcel) =>
-      (mail.parcels.isUploaded(it) || mail.parcels.isOld(it)) &&
-      waiting.some((copy) => it.to?.includes(copy) && !mail.parcels.receiptsOf(it).has(copy));
-    let freeBytes = 2 * largestParcel(mail.mailbox().limitBytes ?? Infinity);
+    const isOfUse = (it: Bundle) =>
+      (mail.bundles.isUploaded(it) || mail.bundles.isOld(it)) &&
+      waiting.some((copy) => it.to?.includes(copy) && !mail.bundles.receiptsOf(it).has(copy));
+    let freeBytes = 2 * largestBundle(mail.mailbox().limitBytes ?? Infinity);
     const kept = outdated
       .filter(isOfUse)
       .reverse()
       .filter(({ size }, at) => {
         freeBytes -= size;
-        return freeBytes >= 0 && at < PARCELS.countMax;
+        return freeBytes >= 0 && at < BUNDLES.countMax;
       });
     return outdated.filter((it) => !kept.includes(it));
   }
@@ -261,7 +261,7 @@ export class ParcelSender {
     const current = this.#current();
     const due = this.#others().flatMap((computer) => {
       const { device, number } = computer;
-      if (owed.to(number).size === 0 || !mail.parcels.isAway(device)) return [];
+      if (owed.to(number).size === 0 || !mail.bundles.isAway(device)) return [];
       const sent = new Set(this.#addressedTo(number, current).flatMap((it) => it.batches));
       const covers = this.#backup.covers();
       const ids = [...owed.to(number)].filter(
@@ -269,10 +269,10 @@ export class ParcelSender {
       );
       return ids.length > 0 ? [[computer, ids] as const] : [];
     });
-    return new Map(due.slice(0, PARCEL_RECIPIENTS_MAX));
+    return new Map(due.slice(0, BUNDLE_RECIPIENTS_MAX));
   }
 }
 
-function largestParcel(fileBytesMax: number): number {
-  return Math.min(fileBytesMax, PARCELS.bytesMax / 2);
+function largestBundle(fileBytesMax: number): number {
+  return Math.min(fileBytesMax, BUNDLES.bytesMax / 2);
 }

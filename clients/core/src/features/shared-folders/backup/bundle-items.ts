@@ -4,7 +4,7 @@ import type { Items } from '../folder-index/backup-plan.ts';
 
 export interface Place {
   /** The key of the parcel. */
-  readonly parcel: string;
+  readonly bundle: string;
   readonly size: number;
   /** Undefined for a batch. */
   readonly offset: number | undefined;
@@ -15,11 +15,11 @@ interface Listed extends Place {
   readonly next: Listed | undefined;
 }
 
-export class ParcelItems {
+export class BundleItems {
   readonly #places = new Map<string, Listed>();
 
-  add(item: string, { parcel, size, offset }: Place): void {
-    this.#places.set(item, { parcel, size, offset, next: this.#places.get(item) });
+  add(item: string, { bundle, size, offset }: Place): void {
+    this.#places.set(item, { bundle, size, offset, next: this.#places.get(item) });
   }
 
   /** The place that was added last comes first. */
@@ -30,18 +30,18 @@ export class ParcelItems {
   }
 
   /** The items that at least one of these parcels has. */
-  in(parcels: ReadonlySet<string>): Items {
-    return { has: (item) => this.placesOf(item).some(({ parcel }) => parcels.has(parcel)) };
+  in(bundles: ReadonlySet<string>): Items {
+    return { has: (item) => this.placesOf(item).some(({ bundle }) => bundles.has(bundle)) };
   }
 
   /** It takes a pass over all items. */
-  listIn(parcels: ReadonlySet<string>): readonly string[] {
-    return [...this.#places.keys()].filter(this.in(parcels).has);
+  listIn(bundles: ReadonlySet<string>): readonly string[] {
+    return [...this.#places.keys()].filter(this.in(bundles).has);
   }
 
-  delete(parcels: ReadonlySet<string>): void {
-    for (const item of parcels.size > 0 ? this.listIn(parcels) : []) {
-      const others = this.placesOf(item).filter(({ parcel }) => !parcels.has(parcel));
+  delete(bundles: ReadonlySet<string>): void {
+    for (const item of bundles.size > 0 ? this.listIn(bundles) : []) {
+      const others = this.placesOf(item).filter(({ bundle }) => !bundles.has(bundle));
       this.#places.delete(item);
       for (const place of others.reverse()) this.add(item, place);
     }
