@@ -81,7 +81,7 @@ export {
   socketProofBytes,
 } from './chain/proofs.ts';
 export { type Replay, replayUser } from './chain/replay.ts';
-export { checkReservedSpace, takesBack } from './chain/reserved-space.ts';
+export { checkReservedSpace, revokesAccess } from './chain/reserved-space.ts';
 export {
   type DeviceEntry,
   decodePoolState,

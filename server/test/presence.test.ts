@@ -39,7 +39,7 @@ t.test('[HUB-3] devices of another node vanish when its lease runs out', (t) => 
   const one = node('1');
   const two = node('2');
   one.enter(POOL, ref('anna'), id('a'), 10);
-  one.takeDeltas();
+  one.applyDeltas();
   deliver(two, '1', one.reset(), 1000);
   t.same(online(two), ['a@1']);
   deliver(two, '1', [one.lease()], 3000);
@@ -56,11 +56,11 @@ t.test('[HUB-3] the state of a restarted node replaces that of its previous run'
   const two = node('2');
   const before = node('1', 1);
   before.enter(POOL, ref('anna'), id('a'), 1);
-  before.takeDeltas();
+  before.applyDeltas();
   deliver(two, '1', before.reset(), 0);
   const after = node('1', 2);
   after.enter(POOL, ref('bela'), id('b'), 2);
-  const [late] = deliver(two, '1', after.takeDeltas(), 10);
+  const [late] = deliver(two, '1', after.applyDeltas(), 10);
   t.equal(late?.ask, true, 'a delta of an unknown boot is not believed');
   t.same(online(two), ['a@1']);
   t.same(deliver(two, '1', after.reset(), 600).at(-1)?.touched, new Set([toHex(POOL[1])]));
@@ -73,9 +73,9 @@ t.test('[HUB-4] a lost delta is found and asked for, not more often than allowed
   const two = node('2');
   deliver(two, '1', one.reset(), 0);
   one.enter(POOL, ref('anna'), id('a'), 1);
-  one.takeDeltas(); // this delta is not delivered
+  one.applyDeltas(); // this delta is not delivered
   one.enter(OTHER, ref('anna'), id('a'), 2);
-  const missed = one.takeDeltas();
+  const missed = one.applyDeltas();
   t.equal(deliver(two, '1', missed, 100)[0]?.ask, true);
   t.equal(deliver(two, '1', [one.lease()], 100 + PRESENCE_ASK_GAP_MS - 1)[0]?.ask, false);
   t.equal(deliver(two, '1', [one.lease()], 100 + PRESENCE_ASK_GAP_MS)[0]?.ask, true);
@@ -90,7 +90,7 @@ t.test('[HUB-4] a full state in parts counts only when it is complete and in ord
   for (let i = 0; i <= PRESENCE_ENTRIES_PER_MESSAGE_MAX; i++) {
     one.enter(POOL, ref(`user ${i}`), id(`device ${i}`), i);
   }
-  one.takeDeltas();
+  one.applyDeltas();
   const parts = one.reset();
   t.equal(parts.length, 2);
   const two = node('2');
@@ -108,7 +108,7 @@ t.test('[HUB-1] a device with sockets on two nodes is shown once, at the newest'
   const one = node('1');
   const two = node('2');
   two.enter(POOL, ref('anna'), id('a'), 50);
-  two.takeDeltas();
+  two.applyDeltas();
   one.enter(POOL, ref('anna'), id('a'), 40);
   deliver(one, '2', two.reset(), 0);
   t.same(online(one), ['a@2']);
@@ -134,7 +134,7 @@ t.test('after any lost messages the next exchange makes both nodes agree', (t) =
       nowMs += PRESENCE_ASK_GAP_MS;
       if (up) one.enter(pool, ref(device), id(device), nowMs);
       else one.leave(pool, id(device));
-      const messages = [...one.takeDeltas(), one.lease()];
+      const messages = [...one.applyDeltas(), one.lease()];
       if (lost) continue;
       const asks = deliver(two, '1', messages, nowMs).some(({ ask }) => ask);
       if (asks) deliver(two, '1', one.reset(), nowMs);

@@ -214,10 +214,10 @@ t.test('[GW-13] a socket that sends frames without end is closed', async (t) => 
   flood(ours, ANONYMOUS_FRAME_LIMIT.burst * 4);
   t.same(known.closes, []);
   const bucket = new TokenBucket(ANONYMOUS_FRAME_LIMIT);
-  for (let at = 0; at < 100; at++) t.ok(bucket.take(at * 1000));
-  for (let at = 0; at < ANONYMOUS_FRAME_LIMIT.burst; at++) bucket.take(100_000);
-  t.notOk(bucket.take(100_000));
-  t.ok(bucket.take(102_000), 'it fills up again');
+  for (let at = 0; at < 100; at++) t.ok(bucket.consume(at * 1000));
+  for (let at = 0; at < ANONYMOUS_FRAME_LIMIT.burst; at++) bucket.consume(100_000);
+  t.notOk(bucket.consume(100_000));
+  t.ok(bucket.consume(102_000), 'it fills up again');
 });
 
 t.test(
@@ -424,12 +424,12 @@ t.test(
   '[GW-10] each key has its own rate limit, and a refusal says how long to wait',
   async (t) => {
     const limits = new RateLimits({ ...RATE_LIMITS, invite: { points: 2, seconds: 60 } });
-    t.equal(await limits.take('invite', 'a'), undefined);
-    t.equal(await limits.take('invite', 'a'), undefined);
-    const waitMs = await limits.take('invite', 'a');
+    t.equal(await limits.consume('invite', 'a'), undefined);
+    t.equal(await limits.consume('invite', 'a'), undefined);
+    const waitMs = await limits.consume('invite', 'a');
     t.ok(waitMs !== undefined && waitMs > 0 && waitMs <= 60_000);
-    t.equal(await limits.take('invite', 'b'), undefined);
-    t.equal(await limits.take('sockets', 'a'), undefined);
+    t.equal(await limits.consume('invite', 'b'), undefined);
+    t.equal(await limits.consume('sockets', 'a'), undefined);
   },
 );
 
@@ -437,7 +437,7 @@ t.test('[GW-10] signals are limited without waiting for the limiter', async (t) 
   const limits = new RateLimits({ ...RATE_LIMITS, signals: { points: 2, seconds: 60 } });
   const allowed = [];
   for (const key of ['a', 'a', 'a', 'b']) {
-    allowed.push(limits.takeWithoutWaiting('signals', key) === undefined);
+    allowed.push(limits.consumeWithoutWaiting('signals', key) === undefined);
     await new Promise(setImmediate);
   }
   t.same(allowed, [true, true, false, true]);

@@ -183,11 +183,11 @@ export class Connection {
     this.#opened();
     for (const message of this.#inbox.add(piece)) {
       if (this.#isEnded) return;
-      this.#take(message);
+      this.#handle(message);
     }
   }
 
-  #take(message: Message | 'broken'): void {
+  #handle(message: Message | 'broken'): void {
     if (message === 'broken' || message.kind === KIND.bye) this.end();
     else if (message.kind === KIND.bytes) this.#deps.onMessage(message.content);
     else if (message.kind === KIND.json) {

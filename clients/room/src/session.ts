@@ -136,7 +136,7 @@ export class Session {
       this.#sync = 'asked';
       socket.onFrame = (frame) => {
         this.#frames = this.#frames
-          .then(() => this.#take(frame))
+          .then(() => this.#receive(frame))
           .catch((error) => (error instanceof RoomError ? this.close(error) : throwLater(error)));
       };
       const card = { pass: grant.pass, ecdh: ecdh.point, sig: cardSig };
@@ -164,7 +164,7 @@ export class Session {
     this.#reconnect = setTimeout(() => this.#connect(), (fullMs * (1 + Math.random())) / 2);
   }
 
-  async #take(frame: AppNodeFrame): Promise<void> {
+  async #receive(frame: AppNodeFrame): Promise<void> {
     if (this.isClosed) return;
     if (frame.type === 'update') await this.#update(frame);
     else if (frame.type === 'changed') this.#ask();

@@ -103,7 +103,7 @@ export class SignaledPeer {
     const cipher = this.#cipher;
     if (cipher && this.#isValid) {
       this.#incoming = this.#incoming
-        .then(async () => this.#take(await cipher.open(sealed)))
+        .then(async () => this.#receive(await cipher.open(sealed)))
         .catch(throwLater);
     } else if (this.#early.length < EARLY_SIGNALS_MAX) this.#early.push(sealed);
   }
@@ -126,7 +126,7 @@ export class SignaledPeer {
     this.review();
   }
 
-  #take(plain: Bytes | undefined): void {
+  #receive(plain: Bytes | undefined): void {
     const signal = plain && readSignal(plain);
     if (!signal || !this.#isValid || signal.seq <= this.#seq) return;
     this.#seq = signal.seq;

@@ -49,11 +49,11 @@ export class FrameReceiver {
 
   /** Throws when an invariant of a core is broken. */
   received(frame: PeerFrame): void {
-    if (!this.#take(frame)) this.#unreadable(frame);
+    if (!this.#receive(frame)) this.#unreadable(frame);
   }
 
   /** False for a payload that cannot be decoded. */
-  #take(frame: PeerFrame): boolean {
+  #receive(frame: PeerFrame): boolean {
     const { members, submissions, snapshots } = this.#deps;
     const { sender, payload } = frame;
     switch (frame.kind) {

@@ -56,7 +56,7 @@ export class SnapshotReceiver {
 
   /** One chunk at a time. Chunks that arrive during a write are ignored; the sender repeats them. */
   chunk(from: string, chunk: SnapshotChunk): void {
-    this.#working ??= this.#take(from, chunk)
+    this.#working ??= this.#receive(from, chunk)
       .catch((error: unknown) => this.#ports.fatal(error))
       .finally(() => {
         this.#working = undefined;
@@ -68,7 +68,7 @@ export class SnapshotReceiver {
     this.#receiving = undefined;
   }
 
-  async #take(from: string, chunk: SnapshotChunk): Promise<void> {
+  async #receive(from: string, chunk: SnapshotChunk): Promise<void> {
     const { term, leader, commit } = this.#ports.status();
     if (chunk.term !== term || leader !== from) {
       this.#answer(from, chunk, 0, 'refused');

@@ -20,13 +20,13 @@ export function checkReservedSpace({
   const isOpen =
     state.seq <= CHAIN_ENTRIES_MAX - CHAIN_RESERVED_ENTRIES &&
     state.chainBytes <= CHAIN_BYTES_MAX - CHAIN_RESERVED_BYTES;
-  return isOpen || takesBack(statement)
+  return isOpen || revokesAccess(statement)
     ? undefined
     : refuse('CHAIN_QUOTA', 'the rest of the chain is reserved for links that take something back');
 }
 
 /** Whether the statement shuts out, ends, lowers or withdraws. */
-export function takesBack(statement: UserStatement | PoolStatement): boolean {
+export function revokesAccess(statement: UserStatement | PoolStatement): boolean {
   switch (statement.kind) {
     case 'user.change':
       return (statement.devices ?? statement.passkeys) !== undefined;

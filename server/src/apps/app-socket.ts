@@ -97,7 +97,7 @@ export class AppSocket {
   /** For every frame, also the WebSocket's pings and pongs. False if it must be ignored. */
   countFrame(): boolean {
     this.#isAlive = true;
-    if (!this.#frames.take(performance.now())) this.end('APP_RATE');
+    if (!this.#frames.consume(performance.now())) this.end('APP_RATE');
     else if (this.#socket.bufferedAmount > SOCKET_BUFFER_BYTES_MAX) this.end('APP_UNREACHABLE');
     return !this.#isEnded;
   }
@@ -159,7 +159,7 @@ export class AppSocket {
     } else if (frame.type === 'enter' || occupant === undefined) this.end('APP_PASS_INVALID');
     else if (frame.type === 'signal') {
       const member = toHex(occupant.card.pass.user[1]);
-      if (this.#ports.limits.takeWithoutWaiting('appSignals', member)) this.end('APP_RATE');
+      if (this.#ports.limits.consumeWithoutWaiting('appSignals', member)) this.end('APP_RATE');
       else this.#ports.rooms.signal(occupant, frame.to, frame.body);
     } else if (this.#isAsking) this.end('APP_RATE');
     else {
@@ -180,7 +180,7 @@ export class AppSocket {
       return this.end('APP_PASS_INVALID');
     const refusal = await this.#judge(pass);
     if (refusal !== undefined) return this.end(refusal);
-    if (await limits.take('appEntries', toHex(pass.user[1]))) return this.end('APP_RATE');
+    if (await limits.consume('appEntries', toHex(pass.user[1]))) return this.end('APP_RATE');
     if (this.#isEnded) return;
     const room = toHex(taggedHash('approom', pass.pool[1], frame.room, utf8(pass.origin)));
     const occupant = { room, id: toHex(id), card, send: (it: AppNodeFrame) => this.#send(it) };
@@ -217,7 +217,7 @@ export class AppSocket {
 
   async #update({ room, card: { pass: own } }: Occupant, query: AppQuery): Promise<void> {
     const { commands, limits, rooms } = this.#ports;
-    if (await limits.take('appReads', toHex(own.user[1]))) return this.end('APP_RATE');
+    if (await limits.consume('appReads', toHex(own.user[1]))) return this.end('APP_RATE');
     const passes = query.passes.filter(({ pool }) => equalRefs(pool, own.pool));
     const present = [...rooms.cardsIn(room).values()].map(({ pass }) => pass);
     const ended: Bytes[] = [];

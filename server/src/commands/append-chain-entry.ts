@@ -18,7 +18,7 @@ import {
   type Refusal,
   type Result,
   refuse,
-  takesBack,
+  revokesAccess,
   type UserState,
   validatePoolChainEntry,
   validateUserChainEntry,
@@ -75,7 +75,7 @@ async function appendUserChainEntry(
     const wrong = refusalForUserChainEntry(context, state, envelope);
     if (wrong !== undefined && !isAppended(state, opened.value.hash)) return wrong;
   }
-  if (isCollecting(grace, context.nowMs()) && takesBack(opened.value.statement)) {
+  if (isCollecting(grace, context.nowMs()) && revokesAccess(opened.value.statement)) {
     return collectChainEntry(context, opened.value, { chain: 'user', ref, envelope });
   }
   const early = refusalInGrace(grace, state, opened.value.hash, context.nowMs());
@@ -166,7 +166,7 @@ async function appendPoolChainEntry(
   if (!equalRefs(pool, ref)) return refuse('CHAIN_MALFORMED', 'the link belongs to another pool');
   if (!equalRefs(author.user, by)) return refuse('CHAIN_AUTHORITY', 'another user wrote the link');
   if (
-    takesBack(opened.value.statement) &&
+    revokesAccess(opened.value.statement) &&
     isCollecting(await context.view.grace(pool), context.nowMs())
   ) {
     return collectChainEntry(context, opened.value, { chain: 'pool', ref, envelope });

@@ -35,7 +35,7 @@ export async function installersRoutes(app: FastifyInstance, options: Installers
   const limited = (name: RateLimitName) => ({
     async onRequest(request: FastifyRequest, reply: FastifyReply) {
       reply.header('cache-control', 'no-cache');
-      const waitMs = await limits.take(name, addressKey(addressOf(request)));
+      const waitMs = await limits.consume(name, addressKey(addressOf(request)));
       if (waitMs === undefined) return;
       await sendError(reply.header('retry-after', Math.ceil(waitMs / 1000)), 'LIMIT_RATE');
     },

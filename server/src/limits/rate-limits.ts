@@ -60,7 +60,7 @@ export type Allowances = Readonly<Record<RateLimitName, Allowance>>;
 
 export class RateLimits {
   readonly #limiters: ReadonlyMap<RateLimitName, RateLimiterMemory>;
-  /** By limit and key: until when `takeWithoutWaiting` refuses. */
+  /** By limit and key: until when `consumeWithoutWaiting` refuses. */
   readonly #refusedUntilMs = new Map<string, number>();
 
   constructor(allowances: Partial<Allowances> = {}) {
@@ -74,7 +74,7 @@ export class RateLimits {
   }
 
   /** Undefined if the request is allowed, else the milliseconds to wait. */
-  async take(name: RateLimitName, key: string, points = 1): Promise<number | undefined> {
+  async consume(name: RateLimitName, key: string, points = 1): Promise<number | undefined> {
     try {
       await this.#limiters.get(name)?.consume(key, points);
       return undefined;
@@ -85,7 +85,7 @@ export class RateLimits {
   }
 
   /** For requests that must stay in order. The limiter answers later, so those that arrive together with the last allowed one pass. */
-  takeWithoutWaiting(name: RateLimitName, key: string, points = 1): number | undefined {
+  consumeWithoutWaiting(name: RateLimitName, key: string, points = 1): number | undefined {
     const id = `${name}/${key}`;
     const untilMs = this.#refusedUntilMs.get(id);
     if (untilMs !== undefined) return Math.max(1, Math.ceil(untilMs - performance.now()));

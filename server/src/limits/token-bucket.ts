@@ -18,7 +18,7 @@ export class TokenBucket {
   }
 
   /** False if the limit is reached. */
-  take(nowMs: number): boolean {
+  consume(nowMs: number): boolean {
     const { burst, perSecond } = this.#limit;
     const gained = (Math.max(0, nowMs - this.#atMs) / 1000) * perSecond;
     this.#remaining = Math.min(burst, this.#remaining + gained);

@@ -13,7 +13,7 @@ export class MemoryBudget {
   readonly #byAccount = new Map<string, number>();
 
   /** Returns the function that gives them back, or throws a Refusal. */
-  take(account: string, bytes: number): () => void {
+  reserve(account: string, bytes: number): () => void {
     const isOver = bytes > SMALL_BYTES_MAX && this.#bytes + bytes > BYTES_MAX;
     if (isOver || (this.#byAccount.get(account) ?? 0) + bytes > BYTES_PER_ACCOUNT_MAX)
       throw new Refusal('tooMany', RETRY_AFTER_MS);

@@ -85,13 +85,13 @@ function ticketedRoutes(
     const signed = text === undefined ? undefined : fromBase64url(text);
     const ticket = signed && (await tickets.check(signed));
     if (ticket === undefined || ticket.list) {
-      await limits.take('mailboxAddresses', addressOf(request), POINTS.badTicket);
+      await limits.consume('mailboxAddresses', addressOf(request), POINTS.badTicket);
       throw new Refusal('ticket');
     }
     await pay(limits, 'mailboxDevices', hex(ticket.device));
     if (name === 'switch' && !ticket.owner) throw new Refusal('forbidden');
     if ((name === 'limit' || name === 'undo') && !ticket.owner) throw new Refusal('forbidden');
-    const hold = (more: number) => whenClosed(reply, budget.take(hex(ticket.user), more));
+    const hold = (more: number) => whenClosed(reply, budget.reserve(hex(ticket.user), more));
     hold(bytes);
     admittedRequests.set(request, { ticket, hold });
   };
@@ -148,7 +148,7 @@ async function paidList(
   streams: number,
 ) {
   const points = POINTS.hundredStreams * Math.floor(streams / 100);
-  if (points > 0) await limits.take('mailboxDevices', hex(ticket.device), points);
+  if (points > 0) await limits.consume('mailboxDevices', hex(ticket.device), points);
   const encoded = encodeCbor(answer);
   hold(encoded.length);
   return encoded;
@@ -197,7 +197,7 @@ export async function mailboxRoutes(app: FastifyInstance, deps: RouteDeps): Prom
   );
   route('put', async ({ items }, { ticket }) => {
     const hasFile = items.some(({ kind }) => kind === 'file');
-    keeper.takeSpace(checkedBytes(items, fileBytesMax), hasFile);
+    keeper.reserveSpace(checkedBytes(items, fileBytesMax), hasFile);
     await keeper.use(true, (store) => store.put(ticket, items));
     return DONE;
   });
@@ -228,7 +228,7 @@ async function wait(
   const checked = await Promise.all(namespaces.map(({ ticket }) => tickets.check(ticket)));
   const valid = checked.filter((ticket) => ticket !== undefined);
   const points = POINTS.badTicket * (checked.length - valid.length);
-  if (points > 0) await limits.take('mailboxAddresses', address, points);
+  if (points > 0) await limits.consume('mailboxAddresses', address, points);
   const [first] = checked;
   if (list && !first?.list) throw new Refusal('ticket');
   const waited =
@@ -238,7 +238,11 @@ async function wait(
   if (waited === undefined) return { v: 1, changed: [], listed: 0 };
   // A short request that stands for a long list costs as much as the requests that it replaces.
   if (list)
-    await limits.take('mailboxAddresses', address, Math.ceil(waited.length / MAILBOX_TICKETS_MAX));
+    await limits.consume(
+      'mailboxAddresses',
+      address,
+      Math.ceil(waited.length / MAILBOX_TICKETS_MAX),
+    );
   const changedIn = (store: Store) =>
     waited.flatMap(({ place, ticket, cursor }) =>
       ticket === undefined || store.hasChanged(ticket, cursor) ? [place] : [],
@@ -271,7 +275,7 @@ function decode<Body>(schema: Schema<Body>, { body }: FastifyRequest): Body {
 }
 
 async function pay(limits: RateLimits, name: RateLimitName, key: string): Promise<void> {
-  const waitMs = await limits.take(name, key);
+  const waitMs = await limits.consume(name, key);
   if (waitMs !== undefined) throw new Refusal('tooMany', waitMs);
 }
 

@@ -116,7 +116,7 @@ export class StoreKeeper {
   }
 
   /** Throws a Refusal unless they fit. */
-  takeSpace(bytes: number, isFile: boolean): void {
+  reserveSpace(bytes: number, isFile: boolean): void {
     if (!this.hasSpace(bytes, isFile)) throw new Refusal('full');
   }
 
@@ -135,7 +135,7 @@ export class StoreKeeper {
   /** [STBY-9] Throws a Refusal. */
   adopt(rows: readonly StoredRow[]): Promise<OfferAnswer> {
     const bytes = rows.reduce((sum, { data }) => sum + (data?.length ?? 0), 0);
-    if (bytes > 0) this.takeSpace(bytes, false);
+    if (bytes > 0) this.reserveSpace(bytes, false);
     return this.use(true, (store) => store.adopt(rows, this.#losses.has));
   }
 

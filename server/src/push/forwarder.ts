@@ -75,7 +75,7 @@ export class Forwarder {
       return { outcome: 'unlisted' };
     }
     if (this.isGone(endpoint)) return { outcome: 'gone' };
-    const waitMs = await limits.take('pushes', hashOf(endpoint));
+    const waitMs = await limits.consume('pushes', hashOf(endpoint));
     if (waitMs !== undefined || this.#underWay >= UNDER_WAY_MAX) return { outcome: 'limited' };
     this.#underWay += 1;
     const answer = await signer.send(message).finally(() => {

@@ -92,7 +92,7 @@ export async function notifyRoute(app: FastifyInstance, options: NotifyRouteOpti
 
   acceptOnlyCbor(app);
   app.addHook('onRequest', async (request, reply) => {
-    const waitMs = await limits.take('notifyAddresses', addressKey(addressOf(request)));
+    const waitMs = await limits.consume('notifyAddresses', addressKey(addressOf(request)));
     if (waitMs !== undefined) await sendError(reply, 'LIMIT_RATE');
   });
   app.get(NOTIFY_PATH, async (_request, reply) => {
@@ -142,7 +142,7 @@ async function refusalOf(
   const isRecent = Math.abs(request.time - nowMs()) <= CLOCK_SKEW_MAX_MS;
   if (!isRecent || !(await holds(commands, request.user, isProven))) return 'AUTH_PROOF';
   if (await view.isSuspended(request.user)) return 'AUTH_SUSPENDED';
-  if ((await limits.take('notifyDevices', toHex(request.device))) !== undefined)
+  if ((await limits.consume('notifyDevices', toHex(request.device))) !== undefined)
     return 'LIMIT_RATE';
   return (await isMember(commands, request.pool, request.user)) ? undefined : 'SIGNAL_NOT_MEMBER';
 }

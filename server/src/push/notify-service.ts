@@ -35,7 +35,7 @@ export function createNotifyService(
   const forwarder = new Forwarder({ services: options.services, limits, log: app.log });
   acceptOnlyCbor(app);
   app.addHook('onRequest', async (request, reply) => {
-    const waitMs = await limits.take('notifyAddresses', addressKey(request.ip));
+    const waitMs = await limits.consume('notifyAddresses', addressKey(request.ip));
     if (waitMs !== undefined) await sendError(reply, 'LIMIT_RATE');
   });
   app.get('/livez', async () => ({ status: 'alive' }));

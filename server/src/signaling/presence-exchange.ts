@@ -61,7 +61,7 @@ export class PresenceExchange {
     clearTimeout(this.#flush);
     this.#flush = undefined;
     this.#flushedAtMs = this.#ports.nowMs();
-    for (const message of this.presence.takeDeltas()) {
+    for (const message of this.presence.applyDeltas()) {
       this.#broadcast(message);
       // Changes renew the lease too.
       this.#renewedAtMs = this.#flushedAtMs;

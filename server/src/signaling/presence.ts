@@ -88,7 +88,7 @@ export class Presence {
   }
 
   /** The changes since the last call, as messages for all other nodes. */
-  takeDeltas(): readonly NodeMessage[] {
+  applyDeltas(): readonly NodeMessage[] {
     const messages: NodeMessage[] = [];
     for (const changes of chunks(this.#pending)) {
       this.#seq += 1;
@@ -102,7 +102,7 @@ export class Presence {
     return { v: 1, type: 'lease', ...this.#source(), seq: this.#seq };
   }
 
-  /** The full state of this node. Call takeDeltas first: a reset includes all deltas. */
+  /** The full state of this node. Call applyDeltas first: a reset includes all deltas. */
   reset(): readonly NodeMessage[] {
     const all = [...this.#local.values()].flatMap((devices) => [...devices.values()]);
     const parts = chunks(all);

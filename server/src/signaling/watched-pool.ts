@@ -84,7 +84,7 @@ export class WatchedPool {
   }
 
   mayLookUp(nowMs: number): boolean {
-    return this.#lookups.take(nowMs);
+    return this.#lookups.consume(nowMs);
   }
 
   get empty(): boolean {

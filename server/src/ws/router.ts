@@ -49,7 +49,7 @@ export function createRoute(context: GatewayContext, limits: RateLimits): Route 
   const watches = new PacedQueue();
   const request = async (session: Session, frame: Request): Promise<Outcome> => {
     for (const [limit, key, points] of costsOf(session, frame)) {
-      const retryAfterMs = await limits.take(limit, key, points);
+      const retryAfterMs = await limits.consume(limit, key, points);
       if (retryAfterMs !== undefined) return tooMany(limit, retryAfterMs);
     }
     if (frame.type === 'auth') return handleAuth(context, session, frame, auths);
@@ -59,7 +59,7 @@ export function createRoute(context: GatewayContext, limits: RateLimits): Route 
   const signal = (session: Session, frame: SignalFrame) => {
     if (session.remainingSignals === 0) {
       const device = toHex(session.device);
-      const retryAfterMs = limits.takeWithoutWaiting('signals', device, SIGNALS_COUNTED_AT_ONCE);
+      const retryAfterMs = limits.consumeWithoutWaiting('signals', device, SIGNALS_COUNTED_AT_ONCE);
       if (retryAfterMs !== undefined) return tooMany('signals', retryAfterMs);
       session.remainingSignals = SIGNALS_COUNTED_AT_ONCE;
     }

@@ -128,7 +128,7 @@ export class Session implements HubSocket {
     if (this.#ended) return false;
     this.alive = true;
     const frames = this.state.device === undefined ? this.#anonymousFrames : this.#deviceFrames;
-    if (!frames.take(performance.now())) this.end('LIMIT_RATE');
+    if (!frames.consume(performance.now())) this.end('LIMIT_RATE');
     // The WebSocket library answers pings by itself.
     else if (this.#socket.bufferedAmount > SOCKET_BUFFER_BYTES_MAX) this.end('LIMIT_BACKPRESSURE');
     return !this.#ended;

@@ -89,9 +89,9 @@ export async function websocketRoute(
     const { headers } = request;
     if (gateway.draining) return 'CLUSTER_DRAINING';
     if (isOfApp(request))
-      return (await limits.take('appSockets', address)) === undefined ? undefined : 'LIMIT_RATE';
+      return (await limits.consume('appSockets', address)) === undefined ? undefined : 'LIMIT_RATE';
     if (headers.origin === undefined || !origins.includes(headers.origin)) return 'AUTH_ORIGIN';
-    return (await limits.take('sockets', address)) === undefined ? undefined : 'LIMIT_RATE';
+    return (await limits.consume('sockets', address)) === undefined ? undefined : 'LIMIT_RATE';
   };
   for (const path of PATHS) {
     app.get(path, { websocket: true, preValidation: mayOpen }, (socket, request) => {

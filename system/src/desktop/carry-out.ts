@@ -21,7 +21,7 @@ export function desktopOf(platform: NodeJS.Platform = PLATFORM): Desktop {
 export async function carryOut(steps: readonly Step[], env: Environment): Promise<string[]> {
   const notes: string[] = [];
   for (const step of steps) {
-    const note = await take(step, env).catch((cause: Error) => {
+    const note = await runStep(step, env).catch((cause: Error) => {
       throw new SetupFailed(cause.message, { cause });
     });
     if (note) notes.push(note);
@@ -29,7 +29,7 @@ export async function carryOut(steps: readonly Step[], env: Environment): Promis
   return notes;
 }
 
-async function take(step: Step, env: Environment): Promise<string | undefined> {
+async function runStep(step: Step, env: Environment): Promise<string | undefined> {
   if ('remove' in step) await rm(step.remove, { recursive: true, force: true });
   else if ('makeDirectory' in step) await mkdir(step.makeDirectory, { recursive: true });
   else if ('write' in step) {

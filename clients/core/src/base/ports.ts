@@ -219,7 +219,7 @@ interface VisibilityPort {
 export interface TransferLimitPort {
   readonly isPaused: boolean;
   /** Counts these bytes if they may move now. After false, `watch` tells when to try again. */
-  take(direction: 'up' | 'down', bytes: number): boolean;
+  consume(direction: 'up' | 'down', bytes: number): boolean;
   /** Counts these bytes. Unless they may move now, returns a promise that resolves when they may. */
   acquire(direction: 'up' | 'down', bytes: number): Promise<void> | undefined;
   /** Calls `onReady` when something that was held back may move. The returned function unsubscribes. */

@@ -118,7 +118,7 @@ export class RecordFetcher {
       reading = this.#readNext()
     ) {
       const answers = await reading;
-      const opened = await Promise.all(answers.map((answer) => this.#take(answer)));
+      const opened = await Promise.all(answers.map((answer) => this.#applyAnswer(answer)));
       // Second logs come first, because they say how to read the others: rules, retractions and notes.
       const isSecond = ([, [first]]: (typeof opened)[number]) =>
         Number(first && isOfSecondLog(first.record));
@@ -263,7 +263,9 @@ export class RecordFetcher {
   }
 
   /** Opens an answer, and notes which part of its range is done with. */
-  async #take(answer: SliceAnswer<LogSlice>): Promise<readonly [LogSlice, readonly WireRecord[]]> {
+  async #applyAnswer(
+    answer: SliceAnswer<LogSlice>,
+  ): Promise<readonly [LogSlice, readonly WireRecord[]]> {
     const { slice, items, isComplete } = answer;
     const { records, ranges } = await this.#open(answer);
     const [from, to] = slice.range;

@@ -175,7 +175,7 @@ export class Namespace {
         if (!this.#mayHaveLostPuts(pages)) {
           // With the earlier cursor, the next look says what has really become of the items that were put meanwhile.
           this.cursor = meanwhile.length === 0 ? answer.cursor : cursor;
-          return this.#takeIn(pages, answer, meanwhile);
+          return this.#applyListing(pages, answer, meanwhile);
         }
         pages.cursor = undefined;
       }
@@ -196,7 +196,7 @@ export class Namespace {
     return isReloaded && !isWhole && [...this.streams.values()].some(isLost);
   }
 
-  #takeIn({ isWhole, streams }: Pages, last: Listing, meanwhile: readonly NewItem[]): void {
+  #applyListing({ isWhole, streams }: Pages, last: Listing, meanwhile: readonly NewItem[]): void {
     this.#pages = undefined;
     // No honest mailbox lists more streams than that.
     const streamsMax = this.isBackup ? BACKUP_STREAMS_MAX : MAILBOX_STREAMS_MAX;

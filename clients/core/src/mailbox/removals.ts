@@ -13,7 +13,7 @@ import {
 import { MAILBOX_ITEM_LIFE_MAX_MS, MAILBOX_STREAMS_MAX } from '@rockpool/protocol/limits';
 import type { OpenPool } from '../pool/open-pool.ts';
 import { UNCONFIRMED_RECORDS_MAX } from '../pool/removal/limits.ts';
-import { takeWitnessedRules } from '../pool/removal/witnessed-rules.ts';
+import { applyWitnessedRules } from '../pool/removal/witnessed-rules.ts';
 import { deviceOf, type LogLength } from '../records/logs/device-log.ts';
 import type { RecordFetcher } from './fetch-records.ts';
 import { decoded, TAG_BYTES } from './forms.ts';
@@ -73,7 +73,7 @@ export class Removals {
   /** Keeps what was listed before the removal, and has the person asked about the rest. */
   async review(): Promise<void> {
     const { review } = this.#openPool;
-    for (const logKey of this.#index.logKeys()) await this.#takeRules(logKey);
+    for (const logKey of this.#index.logKeys()) await this.#downloadRules(logKey);
     const endOfLog = (logKey: string) => review.openEndOf(logKey)?.count ?? Infinity;
     const all = (logKey: string) => this.#index.ofLog(logKey);
     const logKeys = this.#index.logKeys().filter((key) => lengthIn(all(key)) > endOfLog(key));
@@ -108,7 +108,7 @@ export class Removals {
   }
 
   /** [REC-18] */
-  async #takeRules(logKey: string): Promise<void> {
+  async #downloadRules(logKey: string): Promise<void> {
     const { logs } = this.#openPool;
     const end = logs.ends.removalEndOf(logKey)?.count;
     if (end === undefined || logs.ends.isDisowned(logKey)) return;
@@ -117,7 +117,7 @@ export class Removals {
     for (let at = Math.max(end, this.#searched.get(logKey) ?? 0); at < upTo; ) {
       const page = await this.#read(logKey, sources, at);
       if (page[0] === undefined) return;
-      await takeWitnessedRules(logs, page);
+      await applyWitnessedRules(logs, page);
       at = isOfSecondLog(page[0].record) ? at + page.length : Infinity;
       this.#searched.set(logKey, at);
     }

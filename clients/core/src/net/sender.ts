@@ -13,7 +13,7 @@ export interface Outlet {
 }
 
 /** `send` needs `turn`, and `maySend` needs `take`. */
-type Limits = Partial<Pick<TransferLimitPort, 'acquire' | 'take'>>;
+type Limits = Partial<Pick<TransferLimitPort, 'acquire' | 'consume'>>;
 
 export class Sender {
   readonly #outlet: Outlet;
@@ -46,6 +46,6 @@ export class Sender {
 
   /** For a caller that cannot wait. Counts these bytes if they may go now; the limits' `watch` tells when to ask again. */
   maySend(bytes: number): boolean {
-    return this.#limits?.take?.('up', bytes) !== false;
+    return this.#limits?.consume?.('up', bytes) !== false;
   }
 }

@@ -2,7 +2,7 @@
 
 import t from 'tap';
 import type { PoolRules } from '../../src/index.ts';
-import { takeWitnessedRules } from '../../src/pool/removal/witnessed-rules.ts';
+import { applyWitnessedRules } from '../../src/pool/removal/witnessed-rules.ts';
 import { DAY_MS, threeApart, visit } from '../../testing/apart.ts';
 import {
   act,
@@ -268,9 +268,9 @@ t.test('[REC-18] a witness cannot make others delete or reveal more', async (t) 
   }));
   const loose = () =>
     owner.openPool.logs.logsWithLoose().flatMap((it) => owner.openPool.logs.looseOf(it));
-  await world.time.settled(takeWitnessedRules(owner.openPool.logs, forged));
+  await world.time.settled(applyWitnessedRules(owner.openPool.logs, forged));
   t.same([wires.length, loose().length], [3, 0]);
-  await world.time.settled(takeWitnessedRules(owner.openPool.logs, wires));
+  await world.time.settled(applyWitnessedRules(owner.openPool.logs, wires));
   world.time.jump(2 * DAY_MS);
   await settle(owner);
   t.equal(loose().length, 1, 'the time limit');
@@ -280,9 +280,9 @@ t.test('[REC-18] a witness cannot make others delete or reveal more', async (t) 
   const { ends } = owner.openPool.logs;
   const taken: unknown[] = [];
   const addFromPeer = async (...args: unknown[]) => taken.push(args) as never;
-  await takeWitnessedRules({ ends, addFromPeer }, wires);
+  await applyWitnessedRules({ ends, addFromPeer }, wires);
   const own = await world.time.settled(owner.openPool.logs.reader.readState());
-  await takeWitnessedRules(
+  await applyWitnessedRules(
     { ends, addFromPeer },
     own.map(({ wire }) => wire),
   );

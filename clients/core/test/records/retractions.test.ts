@@ -123,8 +123,8 @@ t.test('[REC-9] a missing body is asked for once, and filled in', async (t) => {
 t.test('an author has a budget of bytes for each day', (t) => {
   const budget = new BodyBudget();
   const half = BODY_BYTES_PER_DAY_MAX / 2;
-  t.ok(budget.take('ada', 1, half) && budget.take('ada', 1, half));
-  t.notOk(budget.take('ada', 1, 1));
-  t.ok(budget.take('ben', 1, 1) && budget.take('ada', 86_400_001, 1));
+  t.ok(budget.consume('ada', 1, half) && budget.consume('ada', 1, half));
+  t.notOk(budget.consume('ada', 1, 1));
+  t.ok(budget.consume('ben', 1, 1) && budget.consume('ada', 86_400_001, 1));
   t.end();
 });

@@ -236,12 +236,13 @@ class Planner {
     const marked = choices.filter((it) =>
       verb === 'pin' ? it.isPinned : it.reactions.includes(person),
     );
-    const takesBack = (verb === 'pin' || verb === 'react') && marked.length > 0 && dice.chance(0.5);
-    const { label } = dice.pick(takesBack ? marked : choices.slice(-6));
+    const revokesAccess =
+      (verb === 'pin' || verb === 'react') && marked.length > 0 && dice.chance(0.5);
+    const { label } = dice.pick(revokesAccess ? marked : choices.slice(-6));
     if (verb === 'reply') yield `${device} reply ${this.#label('m')} ${label}`;
     else if (verb === 'edit') yield `${device} edit ${label} ${this.#label('e')}`;
     else if (verb === 'delete') yield `${device} delete ${label}`;
-    else yield `${device} ${verb} ${label} ${takesBack ? 'off' : 'on'}`;
+    else yield `${device} ${verb} ${label} ${revokesAccess ? 'off' : 'on'}`;
   }
 
   #read(device: string, { messages }: Screen): string {

@@ -83,7 +83,7 @@ export class Backups {
       findLosses: (pool) => this.#findLosses(pool),
       pools: () => [...this.#pools.keys()],
     });
-    if (directory) mirror?.follow(directory, (name) => this.#takeFromCopy(name));
+    if (directory) mirror?.follow(directory, (name) => this.#restoreFromCopy(name));
   }
 
   /** Requests are refused until `resume` has read the index. */
@@ -308,7 +308,7 @@ export class Backups {
   }
 
   /** [BKP-20] Only the operator's copy has this object. Without a recorded erasure, the store has lost it. */
-  async #takeFromCopy(name: string): Promise<'erased' | undefined> {
+  async #restoreFromCopy(name: string): Promise<'erased' | undefined> {
     if (await this.#options.isErased?.(name)) return 'erased';
     // A standby gets it from the active mailbox.
     if (this.#isLoaded && !this.#options.mirror?.isErasing(name)) this.#checked.trackLoss(name);

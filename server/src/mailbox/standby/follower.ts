@@ -42,7 +42,7 @@ export interface FollowerDeps {
   compared(): void;
   hasSpace(): boolean;
   /** False if these bytes of mail do not fit. */
-  takeSpace(bytes: number): boolean;
+  reserveSpace(bytes: number): boolean;
 }
 
 export class Follower {
@@ -227,13 +227,13 @@ export class Follower {
 
   /** What is stored comes before what is removed, since it may replace that. */
   async #repeat({ changes, position }: FollowAnswer): Promise<void> {
-    const { replica, objects, takeSpace } = this.#deps;
+    const { replica, objects, reserveSpace } = this.#deps;
     const ofBackups = changes.filter((change) => change.type === 'object');
     if (ofBackups.length > 0 && !objects) throw new Error('this mailbox keeps no backups');
     await this.#backups?.store(ofBackups);
     let mail: readonly Change[] = changes.filter(({ type }) => type !== 'object');
     const bytes = mail.reduce((sum, change) => sum + bytesOf(change), 0);
-    if (!takeSpace(bytes) && mail.some(needsSpace)) this.#trackFull();
+    if (!reserveSpace(bytes) && mail.some(needsSpace)) this.#trackFull();
     const isFull = this.#fullSinceMs !== undefined;
     if (isFull) mail = mail.flatMap(erasuresIn);
     if (mail.length > 0) await replica.repeat(mail, this.isWhole ? position : undefined);

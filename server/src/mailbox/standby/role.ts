@@ -347,7 +347,7 @@ export class Role<L extends Transport> {
       failed: () => void this.probe(),
       compared: () => keeper.forgetLosses(),
       hasSpace: () => this.#deps.health().trouble === undefined,
-      takeSpace: (bytes) => keeper.hasSpace(bytes, false),
+      reserveSpace: (bytes) => keeper.hasSpace(bytes, false),
       isOutdated: () =>
         clock.dateMs() - (this.#copiedMs || (this.#file.joinedMs ?? Infinity)) > ERASURES_KEPT_MS,
     });

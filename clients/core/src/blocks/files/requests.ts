@@ -29,7 +29,7 @@ export class BlockRequests {
     const transfer = this.#next;
     const { root, blocks, stored, size } = request.download.file;
     const { block, isAnyWelcome } = request;
-    if (this.#limits?.take('down', blockLength(size, block)) === false) return undefined;
+    if (this.#limits?.consume('down', blockLength(size, block)) === false) return undefined;
     const via = this.#leastBusy();
     const any = isAnyWelcome ? { any: 1 as const } : {};
     if (!via.send({ type: 'request', transfer, root, block, ...any })) return undefined;

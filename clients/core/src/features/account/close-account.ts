@@ -10,7 +10,7 @@ import { readNamespaces } from '../../mailbox/pool-namespaces.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import { BACKUP_SETTING } from '../../pool/rules/rules.ts';
 import { failed } from '../pools/api.ts';
-import { endMembership, isOnlyOwner } from '../pools/take-back.ts';
+import { endMembership, isOnlyOwner } from '../pools/revoke-access.ts';
 import { changeAccount, ownState } from './change-account.ts';
 
 /** Changes nothing until the passkey has signed, and nothing if others would be left in a pool without an owner. */

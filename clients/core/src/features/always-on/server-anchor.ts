@@ -6,7 +6,7 @@ import { failedBy, failureText, succeeded } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import { createInvite } from '../pools/create.ts';
-import { withdrawInvite } from '../pools/take-back.ts';
+import { withdrawInvite } from '../pools/revoke-access.ts';
 import { failed } from './api.ts';
 import { ANCHOR_JOIN_MS } from './limits.ts';
 

@@ -190,7 +190,7 @@ export class Listener {
     this.#checking = Promise.all([checked, this.#checking]).then(([isValid]) => {
       this.#unchecked--;
       if (this.#end !== undefined) return;
-      if (isValid) this.#take(peer, frame);
+      if (isValid) this.#receive(peer, frame);
       else if (this.#parent.sends(peer)) this.#parent.onForged(peer);
     });
   }
@@ -202,7 +202,7 @@ export class Listener {
     return point !== undefined && crypto.verifyP256(point, input, sig).catch(() => false);
   }
 
-  #take(peer: LivePeer, frame: Frame<'packet'>): void {
+  #receive(peer: LivePeer, frame: Frame<'packet'>): void {
     const read = readPacket(frame.body);
     if (!read.ok) return;
     const [{ id, video }, reception] = [this.#broadcast, this.#reception];

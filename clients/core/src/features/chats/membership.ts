@@ -22,7 +22,7 @@ import type { Id } from '../../view/entries.ts';
 import type { PoolView } from '../../view/pool.ts';
 import { createInvite, createPool, signInvite } from '../pools/create.ts';
 import { invitedNamesOf } from '../pools/invited-names.ts';
-import { endMembership, withdrawInvite } from '../pools/take-back.ts';
+import { endMembership, withdrawInvite } from '../pools/revoke-access.ts';
 import { joinPool, proveInvite } from '../sign-in/join-pool.ts';
 import type { Chat, OpenChat } from './chat-list.ts';
 import type { ChatPool } from './chat-pool.ts';

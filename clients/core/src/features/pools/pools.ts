@@ -20,7 +20,7 @@ import {
   removeWithMessages,
   setRole,
   withdrawInvite,
-} from './take-back.ts';
+} from './revoke-access.ts';
 import { say } from './texts.ts';
 
 declare module '../../pool/sleep/summary.ts' {

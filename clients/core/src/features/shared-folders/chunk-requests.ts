@@ -144,7 +144,7 @@ export class ChunkRequests {
       const [request] = lane.waiting;
       if (request === undefined) break;
       const { names, bytesMax, resolve } = request;
-      if (names[2] !== FOLDER_CHUNK.batch && this.#deps.limits?.take('down', bytesMax) === false)
+      if (names[2] !== FOLDER_CHUNK.batch && this.#deps.limits?.consume('down', bytesMax) === false)
         break;
       lane.waiting.shift();
       this.#next = (this.#next + 1) % 2 ** 32;

@@ -45,9 +45,9 @@ export async function fetchWelcome(components: Components, link: KeptLink): Prom
     if (secret?.length === SECRET_BYTES) secrets.push([sealed.slice(-TAIL_BYTES), secret]);
     return secret;
   });
-  const isTaken = await read(components, invite, open);
+  const isDownloaded = await read(components, invite, open);
   if (secrets.length > 0) await shareSecrets(openPool, invite.seq, secrets);
-  return isTaken;
+  return isDownloaded;
 }
 
 /** [WEL-8] Like `fetchWelcome`, with the secrets that another device of the person has found. */
@@ -67,11 +67,15 @@ export async function fetchSharedWelcome(
   if (!isListed() || shared.isRead) return true;
   const find = async (sealed: Bytes) =>
     shared.secrets.find(([tail]) => equalBytes(tail, sealed.subarray(-TAIL_BYTES)))?.[1];
-  const isTaken = await read(components, invite, openerOf(openPool.deps.platform, invite, find));
+  const isDownloaded = await read(
+    components,
+    invite,
+    openerOf(openPool.deps.platform, invite, find),
+  );
   // A room that is closing takes no records.
-  if ((isTaken || isLastTry) && !openPool.scope.isClosed)
+  if ((isDownloaded || isLastTry) && !openPool.scope.isClosed)
     await shareSecrets(openPool, invite.seq, shared.secrets);
-  return isTaken;
+  return isDownloaded;
 }
 
 async function read(

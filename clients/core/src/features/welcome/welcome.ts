@@ -96,8 +96,8 @@ class WelcomeInPool implements PoolPlugin, NamespaceUser, ScheduledPool {
         this.#partialFetches += 1;
       return;
     }
-    const isTaken = await fetchWelcome(this.#namespace.components, link);
-    if (!isTaken && ++this.#partialFetches < FETCHES_MAX) return;
+    const isDownloaded = await fetchWelcome(this.#namespace.components, link);
+    if (!isDownloaded && ++this.#partialFetches < FETCHES_MAX) return;
     // A room that is closing takes no records.
     if (!this.#openPool.scope.isClosed) this.#links.forget(this.#openPool.id);
   }

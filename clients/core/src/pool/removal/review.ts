@@ -29,7 +29,7 @@ import type { UnconfirmedQuestion } from '../../view/pool.ts';
 import type { ChainEnds } from './chain-ends.ts';
 import { UNCONFIRMED_SHOWN_MAX, WITNESS_TIMEOUT_MS } from './limits.ts';
 import { readTail, type Tail, type TailDeps, type Witness } from './read-tail.ts';
-import { takeWitnessedRules } from './witnessed-rules.ts';
+import { applyWitnessedRules } from './witnessed-rules.ts';
 
 export interface ReviewDeps extends TailDeps {
   readonly scope: Scope;
@@ -204,7 +204,7 @@ export class Review {
     const { logs, user } = this.#deps;
     this.#isReadingDue = false;
     if (this.#deps.scope.isClosed) return;
-    for (const { rules } of [...this.#neighbours.values()]) await takeWitnessedRules(logs, rules);
+    for (const { rules } of [...this.#neighbours.values()]) await applyWitnessedRules(logs, rules);
     await this.#keepUnnamed();
     const read = async (logKey: string, from: number) => {
       const records = await logs.reader.read(logKey, from, from + RECORDS_PER_FRAME_MAX);

@@ -8,7 +8,7 @@ import { secondBodyOf } from '../../records/logs/second-body.ts';
 import { parseRule } from '../rules/rules.ts';
 
 /** Ignores all other records. */
-export async function takeWitnessedRules(
+export async function applyWitnessedRules(
   logs: Pick<PoolLogs, 'addFromPeer' | 'ends'>,
   wires: readonly WireRecord[],
 ): Promise<void> {

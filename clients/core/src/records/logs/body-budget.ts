@@ -8,7 +8,7 @@ export class BodyBudget {
   readonly #used = new Map<string, number>();
 
   /** Whether a body fits into what its author may write on the day of the record. If so, its size is charged to that budget. */
-  take(author: string, ms: number, bytes: number): boolean {
+  consume(author: string, ms: number, bytes: number): boolean {
     const day = `${author}/${Math.floor(ms / DAY_MS)}`;
     const used = (this.#used.get(day) ?? 0) + bytes;
     if (used > BODY_BYTES_PER_DAY_MAX) return false;

@@ -57,7 +57,7 @@ export class KeptBodies {
     // Its body was charged to the budget when it became loose.
     if (this.#deps.looseAt(record) === record) return true;
     const author = this.#deps.userOf(header.device) ?? toHex(header.device);
-    const isKept = this.#budget.take(author, header.ms, wire.body?.length ?? 0);
+    const isKept = this.#budget.consume(author, header.ms, wire.body?.length ?? 0);
     if (!isKept && this.#refused.size < MISSING_BODIES_MAX) this.#refused.add(toHex(record.id));
     return isKept;
   }

@@ -224,7 +224,7 @@ t.test('what a link sends obeys the limits of the device', async (t) => {
   const BYTES_PER_MS = 100;
   const transferLimits: TransferLimitPort = {
     isPaused: false,
-    take: () => true,
+    consume: () => true,
     acquire: (_, bytes) =>
       new Promise((resolve) => world.time.after(bytes / BYTES_PER_MS, resolve)),
     watch: () => () => {},

@@ -37,7 +37,7 @@ import { DELIVERIES_MAX, FILE_ACTIONS } from './file-types.ts';
 import { limitedProgress } from './limited-progress.ts';
 import { findFile, listFiles, listLastCopies, listTransfers, poolNamed } from './list-files.ts';
 import { nextFile, wholeFile } from './next-file.ts';
-import { takeOriginal, takePipe, takeSlices } from './take-offers.ts';
+import { receiveOriginal, receivePipe, receiveSlices } from './offer-requests.ts';
 import { waitForDelivery } from './wait-for-delivery.ts';
 
 const file = { pool: anyId, entry: anyId };
@@ -80,13 +80,13 @@ const pages = new Pages<unknown>();
 
 export const FILES = requestTable({
   /** The agent reads slices of the file from the command. */
-  offer: request(map({ ...offer, size: uint(FILE_BYTES_MAX) }, offerOptions), takeSlices),
+  offer: request(map({ ...offer, size: uint(FILE_BYTES_MAX) }, offerOptions), receiveSlices),
   /** The agent reads slices until one is short. */
-  offerPipe: request(map(offer, offerOptions), takePipe),
+  offerPipe: request(map(offer, offerOptions), receivePipe),
   /** The agent reads slices of the record of an original, then the original itself. Returns null if it cannot. */
   offerOriginal: request(
     map({ ...offer, recordBytes: uint(RECORD_BYTES_MAX), isInPlace: flag }, offerOptions),
-    takeOriginal,
+    receiveOriginal,
   ),
   /**
    * Waits until a recipient's device, or the named one of the person, has all of each file, or until an original is lost.

@@ -98,12 +98,12 @@ export class TransferLimits implements TransferLimitPort {
     return () => this.#watchers.delete(onReady);
   }
 
-  take(direction: Direction, bytes: number): boolean {
+  consume(direction: Direction, bytes: number): boolean {
     return this.#lanes[direction].waiting.length === 0 && this.#pass(direction, bytes);
   }
 
   acquire(direction: Direction, bytes: number): Promise<void> | undefined {
-    if (this.take(direction, bytes)) return undefined;
+    if (this.consume(direction, bytes)) return undefined;
     return new Promise((go) => this.#lanes[direction].waiting.push({ bytes, go }));
   }
 

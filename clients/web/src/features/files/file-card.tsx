@@ -162,7 +162,7 @@ function NextStepButton(props: {
   const services = useServices();
   const step = nextStep(entry);
   const Icon = STEP_ICONS[step];
-  const take = () => {
+  const download = () => {
     if (step === 'save') return saveToDisk(services, poolId, entry);
     return services.rockpool[step === 'pause' ? 'pauseFile' : 'fetchFile'](poolId, entry.id);
   };
@@ -172,7 +172,7 @@ function NextStepButton(props: {
       busy={action.busy}
       aria-label={t(`named.${step}`, { name: fileName(entry) })}
       title={t(`step.${step}`)}
-      onClick={() => (step === 'open' ? showFolder(entry) : action.run(take))}
+      onClick={() => (step === 'open' ? showFolder(entry) : action.run(download))}
     >
       {t(`step.${step}`)}
     </Button>

@@ -28,7 +28,7 @@ export function TakeOverPage(props: {
   const code = inLatin(typed).replace(/\D/g, '');
   const confirm = (check: string) =>
     new Promise<boolean>((answer) => setQuestion({ check, answer }));
-  const take = async () => {
+  const download = async () => {
     const taken = await run(() => takeOver(props.platform, code, { confirm }));
     setQuestion(undefined);
     if (!taken.ok) return;
@@ -49,7 +49,7 @@ export function TakeOverPage(props: {
           className="nearby-form"
           onSubmit={(event) => {
             event.preventDefault();
-            if (!busy) void take();
+            if (!busy) void download();
           }}
         >
           {error !== undefined && <Failure error={error} />}

@@ -149,8 +149,8 @@ export class StoredFolder {
       const some = unread.splice(0, full < 0 ? Infinity : full);
       const heads = await Promise.all(some.map((it) => this.#bundles.streams.read(it, 0, it.head)));
       for (const [at, bundle] of some.entries()) {
-        const isTaken = await this.#take(bundle, heads[at]);
-        this.#failed[isTaken ? 'delete' : 'add'](bundle.key);
+        const isDownloaded = await this.#download(bundle, heads[at]);
+        this.#failed[isDownloaded ? 'delete' : 'add'](bundle.key);
       }
     }
   }
@@ -231,7 +231,7 @@ export class StoredFolder {
     });
   }
 
-  async #take(bundle: BackupBundle, head: Bytes | undefined): Promise<boolean> {
+  async #download(bundle: BackupBundle, head: Bytes | undefined): Promise<boolean> {
     const [copy, { platform, session }] = [this.#copy, this.#openPool.deps];
     if (!head || !equalBytes(await platform.crypto.sha256(head), bundle.hash)) return false;
     const { batches, times } = await this.unpack(bundle, head);

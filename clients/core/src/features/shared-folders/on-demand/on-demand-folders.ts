@@ -160,9 +160,9 @@ export class OnDemandFolders implements Plugin {
       const isStuck = ({ id }: Bundle) =>
         !pool.mailbox?.isOn || ['tooLarge', 'noRoom'].includes(pool.mailbox.files[id]?.state ?? '');
       const isSaving = isBackedUp && saved?.trouble === undefined;
-      const isTakerOn = takers.some(({ device }) => online.includes(device));
+      const isDownloaderOnline = takers.some(({ device }) => online.includes(device));
       const elsewhere =
-        !isSaving && !isTakerOn && (takers.length === 0 || waiting.some(isStuck))
+        !isSaving && !isDownloaderOnline && (takers.length === 0 || waiting.some(isStuck))
           ? 'here'
           : 'leaving';
       return {

@@ -41,7 +41,7 @@ export class UploadedBundles {
     const due = this.#unread().filter((it) => !this.#reading.has(it));
     for (const bundle of due) this.#reading.add(bundle);
     const taken = await Promise.all(
-      due.map((it) => this.#take(it).finally(() => this.#reading.delete(it))),
+      due.map((it) => this.#download(it).finally(() => this.#reading.delete(it))),
     );
     return taken.includes(true);
   }
@@ -52,7 +52,7 @@ export class UploadedBundles {
     return this.#bundles.forOnDemandDevices(id).filter((it) => !this.#read.has(it));
   }
 
-  async #take(bundle: Bundle): Promise<boolean> {
+  async #download(bundle: Bundle): Promise<boolean> {
     const content = await this.#bundles.open(bundle);
     if (content === undefined) return false;
     const { deps } = this.#topic;

@@ -13,7 +13,7 @@ import { BUNDLES, VERSIONS_MAX } from '../limits.ts';
 import { keepOutranked } from './outranked.ts';
 import type { BundlesDeps } from './sender.ts';
 
-interface Taking {
+interface Download {
   /** Set once this device has all its batches. */
   files?: readonly FolderChange[] | undefined;
   content?: BundleContent | undefined;
@@ -21,7 +21,7 @@ interface Taking {
 
 export class BundleReceiver {
   readonly #deps: BundlesDeps;
-  readonly #taking = new Map<Bundle, Taking>();
+  readonly #download = new Map<Bundle, Download>();
 
   constructor(deps: BundlesDeps) {
     this.#deps = deps;
@@ -34,23 +34,23 @@ export class BundleReceiver {
     const mayCome = (it: Bundle) =>
       !mail.bundles.isOld(it) || topic.device(topic.describe(it.device).id) !== undefined;
     const isHere = (it: Bundle) =>
-      this.#taking.get(it)?.files || it.batches.every((id) => batches.has(id));
+      this.#download.get(it)?.files || it.batches.every((id) => batches.has(id));
     return this.#forThisCopy().filter((it) => !isHere(it) && mayCome(it));
   }
 
   async receive(): Promise<void> {
     const { folder, mail } = this.#deps;
     const bundles = this.#forThisCopy();
-    for (const [bundle, { content }] of this.#taking) {
+    for (const [bundle, { content }] of this.#download) {
       if (bundles.includes(bundle)) continue;
-      this.#taking.delete(bundle);
+      this.#download.delete(bundle);
       if (content) folder.context.bundles.delete(content);
       await mail.bundles.discard(bundle);
     }
-    const fresh = bundles.filter((it) => !this.#taking.has(it));
+    const fresh = bundles.filter((it) => !this.#download.has(it));
     const replaced = fresh.length > 0 ? await folder.context.ledger.batches.replaced() : new Map();
-    for (const it of fresh) this.#taking.set(it, { files: this.#storedFiles(it, replaced) });
-    for (const [bundle, taking] of this.#taking) await this.#take(bundle, taking);
+    for (const it of fresh) this.#download.set(it, { files: this.#storedFiles(it, replaced) });
+    for (const [bundle, download] of this.#download) await this.#fetchBundle(bundle, download);
   }
 
   #forThisCopy(): readonly Bundle[] {
@@ -67,25 +67,26 @@ export class BundleReceiver {
     });
   }
 
-  async #take(bundle: Bundle, taking: Taking): Promise<void> {
+  async #fetchBundle(bundle: Bundle, download: Download): Promise<void> {
     const { folder, mail } = this.#deps;
     const { context, puller } = folder;
     // A connected computer may be sending the same files.
-    if (taking.files && puller.isBusy) return;
-    if (taking.files && bundle.to === undefined) await keepOutranked(folder, taking.files);
-    if (taking.files && !this.#needs(bundle, taking)) return this.#confirm(bundle, taking.files);
-    if (taking.content === undefined) {
-      taking.content = await mail.bundles.open(bundle);
-      if (taking.content === undefined) return;
-      context.bundles.add(taking.content);
+    if (download.files && puller.isBusy) return;
+    if (download.files && bundle.to === undefined) await keepOutranked(folder, download.files);
+    if (download.files && !this.#needs(bundle, download))
+      return this.#confirm(bundle, download.files);
+    if (download.content === undefined) {
+      download.content = await mail.bundles.open(bundle);
+      if (download.content === undefined) return;
+      context.bundles.add(download.content);
       puller.retry('unavailable');
       context.wake();
     }
-    taking.files ??= await this.#store(bundle, taking.content);
+    download.files ??= await this.#store(bundle, download.content);
   }
 
   /** Undefined unless this device has had all batches of the parcel. */
-  #storedFiles(bundle: Bundle, replaced: ReadonlyMap<string, ReplacedBatch>): Taking['files'] {
+  #storedFiles(bundle: Bundle, replaced: ReadonlyMap<string, ReplacedBatch>): Download['files'] {
     const { batches } = this.#deps.folder.context.ledger;
     const found = bundle.batches.flatMap((id) => batches.get(id) ?? replaced.get(id)?.bytes ?? []);
     if (found.length < bundle.batches.length) return undefined;
@@ -93,7 +94,7 @@ export class BundleReceiver {
   }
 
   /** Undefined if a batch may count later. */
-  async #store(bundle: Bundle, content: BundleContent): Promise<Taking['files']> {
+  async #store(bundle: Bundle, content: BundleContent): Promise<Download['files']> {
     const { folder, topic, mail, onNewer } = this.#deps;
     const { device, timeMs } = bundle;
     const { ledger, clock, wake } = folder.context;
@@ -120,7 +121,7 @@ export class BundleReceiver {
   }
 
   /** Whether the parcel may have content that this device still needs. Of a guest's files it may have the only copy. */
-  #needs({ to }: Bundle, { files = [], content }: Taking): boolean {
+  #needs({ to }: Bundle, { files = [], content }: Download): boolean {
     const { context, puller } = this.#deps.folder;
     const { ledger } = context;
     const hashes = new Set(content?.files.keys() ?? files.map(({ data }) => data));

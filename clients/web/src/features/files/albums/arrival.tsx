@@ -50,7 +50,7 @@ export function Arrival(props: {
     transfer: { ...next.transfer, bytesHeld: held },
   };
   const act = step === 'pause' ? 'pauseFile' : 'fetchFile';
-  const take = () => forEachPart(lacking, (id) => rockpool[act](poolId, id));
+  const download = () => forEachPart(lacking, (id) => rockpool[act](poolId, id));
   // Pictures are not covered with sentences. The message's details have them.
   const shortWords = next.transfer.onRequest ? transferWords(whole) : t('notHereYet');
   const line = (
@@ -68,7 +68,7 @@ export function Arrival(props: {
           tabIndex={props.tabIndex}
           aria-label={t(`named.${step}`, { name })}
           title={t(`step.${step}`)}
-          onClick={() => run(take)}
+          onClick={() => run(download)}
         />
       )}
       {error !== undefined && <Failure error={error} />}

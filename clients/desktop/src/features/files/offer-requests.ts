@@ -22,7 +22,7 @@ interface Offer extends Addressing {
   readonly again?: boolean;
 }
 
-export async function takeSlices(
+export async function receiveSlices(
   input: Offer & { readonly size: number },
   context: RequestContext,
 ): Promise<Offered> {
@@ -31,7 +31,7 @@ export async function takeSlices(
   return { ...(await offer(input, { name, mediaType, size, read }, context)), size };
 }
 
-export async function takePipe(input: Offer, context: RequestContext): Promise<Offered> {
+export async function receivePipe(input: Offer, context: RequestContext): Promise<Offered> {
   const { blobs, caller } = context;
   const { name, mediaType } = input;
   let size = 0;
@@ -56,7 +56,7 @@ export async function takePipe(input: Offer, context: RequestContext): Promise<O
 }
 
 /** Null if the agent cannot read the original. */
-export async function takeOriginal(
+export async function receiveOriginal(
   input: Offer & { readonly recordBytes: number; readonly isInPlace: boolean },
   context: RequestContext,
 ): Promise<Offered | null> {
