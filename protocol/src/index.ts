@@ -311,9 +311,9 @@ export {
 export {
   decodePeerSignal,
   descriptionSignInput,
+  ENCRYPTION_KEY_BYTES,
   type PeerSignal,
   peerSignalSchema,
-  SEAL_KEY_BYTES,
   type SignedDescription,
   sdpFingerprint,
 } from './peer/description.ts';

@@ -238,7 +238,7 @@ export const PUSH_RECORDS_MAX = 8;
 /** The URL at which a push service takes messages for one browser. */
 export const PUSH_ENDPOINT_BYTES_MAX = 1024;
 /** One sealed part of a `push` record, which only nodes can open. */
-export const PUSH_SEALED_BYTES_MAX = 1280;
+export const PUSH_ENCRYPTED_BYTES_MAX = 1280;
 /** Muted and blocked people in one pool whose pushes the nodes drop. */
 export const PUSH_IGNORED_MAX = 64;
 

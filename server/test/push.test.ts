@@ -8,7 +8,7 @@ import { RATE_LIMITS, RateLimits } from '../src/limits/rate-limits.ts';
 import { DelayedPushes } from '../src/push/delayed-pushes.ts';
 import { Forwarder } from '../src/push/forwarder.ts';
 import { nextStep } from '../src/push/push-secret.ts';
-import { deriveKeyPair, open, seal } from '../src/push/seals.ts';
+import { deriveKeyPair, encrypt, open } from '../src/push/seals.ts';
 import { ownSigner } from '../src/push/signers.ts';
 import {
   defaultContact,
@@ -220,7 +220,7 @@ t.test('[PUSH-8] the secret outlasts new nodes and new keys, but not a restore',
   const first = await secretsOf([one, two]);
   t.match(first, [/^\w{64}$/]);
   t.equal(first.length, 1);
-  t.notMatch(row?.nodes.map(({ sealed }) => toHex(sealed!)).join(), first[0]);
+  t.notMatch(row?.nodes.map(({ sealed: encrypted }) => toHex(encrypted!)).join(), first[0]);
   t.same(await secretsOf([three], [one, two, three]), [undefined], 'it waits for the others');
   t.same(await secretsOf([one, two, three]), first);
   three.key = newKey();
@@ -243,15 +243,15 @@ t.test(
     ];
     for (const length of [0, 1, 640]) {
       const [plain, info] = [new Uint8Array(randomBytes(length)), randomBytes(90)];
-      const sealed = await seal(pair.point, plain, info);
-      const wrong = [open(other, sealed, info), open(pair, sealed, info.subarray(1))];
-      for (const [at, byte] of sealed.entries())
+      const encrypted = await encrypt(pair.point, plain, info);
+      const wrong = [open(other, encrypted, info), open(pair, encrypted, info.subarray(1))];
+      for (const [at, byte] of encrypted.entries())
         wrong.push(
-          open(pair, sealed.with(at, byte ^ 2), info),
-          open(pair, sealed.slice(0, at), info),
+          open(pair, encrypted.with(at, byte ^ 2), info),
+          open(pair, encrypted.slice(0, at), info),
         );
       t.same((await Promise.all(wrong)).filter(Boolean), []);
-      t.strictSame(await open(pair, sealed, info), plain);
+      t.strictSame(await open(pair, encrypted, info), plain);
     }
   },
 );

@@ -129,7 +129,7 @@ export const MAILBOX_MUTANTS = [
       '      this.#checkAllowed();\n      if (!this.#host.isF',
       '      if (!this.#host.isF',
     ],
-    ['a device seals before it has read the chains', '!maySeal() || ', ''],
+    ['a device seals before it has read the chains', '!mayEncrypt() || ', ''],
     ['a device seals in a forked pool', 'room.isSendingPaused || ', ''],
     ['a device seals while it may miss a removal', ' || this.rules.mayMissRemoval', ''],
     ['the chain of a resting pool is not read', '!this.#host.isFollowed()', 'false'],
@@ -141,7 +141,7 @@ export const MAILBOX_MUTANTS = [
     ],
     ['the last check ignores a pause', 'void {\n    this.#checkAllowed();', 'void {'],
     ['the last check ignores a new ending', '!this.rules.excludesAllEnded(statement))', 'false)'],
-    ['an old key seals', 'nowMs < statement.ms + KEY_SEALS_MS', 'true'],
+    ['an old key seals', 'nowMs < statement.ms + KEY_ENCRYPTS_MS', 'true'],
     ['a key that an ended device has is chosen', 'this.rules.excludesAllEnded(statement) &&', ''],
     ['a key for other members is chosen', 'this.rules.hasSameAudience(statement, before)', 'true'],
     [
@@ -206,7 +206,7 @@ export const MAILBOX_MUTANTS = [
     ],
     [
       'a status is sent without the last check',
-      'if (key !== undefined) this.#keys.checkSealing([key]);',
+      'if (key !== undefined) this.#keys.checkEncryption([key]);',
       '',
     ],
   ]),
@@ -254,7 +254,7 @@ export const MAILBOX_MUTANTS = [
   ...mutantsOf(source('upload-records'), test('authority'), [
     [
       'records are sent without the last check',
-      'keys.checkSealing(sealed.map(({ key }) => key));',
+      'keys.checkEncryption(sealed.map(({ key }) => key));',
       '',
     ],
     ['earlier records are sealed for late members', '!keys.rules.hasLateMembers', 'true'],
@@ -276,7 +276,7 @@ export const MAILBOX_MUTANTS = [
   ...mutantsOf(source('upload-blocks'), test('authority'), [
     [
       'blocks are sent without the last check',
-      'keys.checkSealing(parts.map(({ key }) => key));',
+      'keys.checkEncryption(parts.map(({ key }) => key));',
       '',
     ],
     [

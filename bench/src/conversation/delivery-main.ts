@@ -88,9 +88,9 @@ function platformOf(device: TestDevice, tab: object): Platform {
     ...real,
     verifyP256: async (...args) => !isMeasuring || real.verifyP256(...args),
     verifyCose: async (...args) => !isMeasuring || real.verifyCose(...args),
-    seal: async (_, plain) => plain,
+    encrypt: async (_, plain) => plain,
   };
-  const keys: Platform['keys'] = { ...realKeys, open: async (_, sealed) => sealed };
+  const keys: Platform['keys'] = { ...realKeys, open: async (_, encrypted) => encrypted };
   return { ...platform, crypto, keys };
 }
 

@@ -29,7 +29,7 @@ export class EngineDevice {
       origin,
       keyring: undefined,
       passphrases: { ask: async () => 'a passphrase for the bench' },
-      sealCost: { costLog2: 4 },
+      scryptCost: { costLog2: 4 },
       onStoreFailed: (error) => {
         throw error;
       },

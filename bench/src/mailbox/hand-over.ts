@@ -21,7 +21,7 @@ import {
   encodePushPart,
   NOTIFY_PATH,
   notifyKeysSchema,
-  pushSealInfo,
+  pushEncryptionInfo,
 } from '@rockpool/protocol/push';
 import {
   PushServiceStub,
@@ -59,8 +59,9 @@ async function timesWith(members: number) {
   const { rockpool, poolId, platform } = owner;
   const answer = await platform.sockets.request?.(NOTIFY_PATH);
   const keys = answer && decodeCbor(answer, notifyKeysSchema, answer.length);
-  const { vapid, seal } = keys?.ok ? keys.value : {};
-  if (vapid === undefined || seal === undefined) throw new Error('the node sends no pushes');
+  const { vapid, seal: encryptionKey } = keys?.ok ? keys.value : {};
+  if (vapid === undefined || encryptionKey === undefined)
+    throw new Error('the node sends no pushes');
 
   const ofOwner = service.subscribe(vapid);
   const { endpoint, key, auth } = ofOwner;
@@ -69,7 +70,12 @@ async function timesWith(members: number) {
   for (const person of others) {
     const browser = service.subscribe(vapid);
     browsers.push(browser);
-    const records = await subscriptionRecords(platform, { state, seal }, person, browser);
+    const records = await subscriptionRecords(
+      platform,
+      { state, seal: encryptionKey },
+      person,
+      browser,
+    );
     succeed(await rockpool.receivePushed(poolId, records));
   }
   const sender = await Person.in(await setting.browser(), 'sender');
@@ -118,21 +124,21 @@ function lastAnswerMs(leftMs: number): number {
 /** What a member's browser writes when it subscribes (PUSH-2). An engine for each would verify the whole pool. */
 async function subscriptionRecords(
   { crypto }: Platform,
-  { state, seal }: { state: PoolState; seal: Bytes },
+  { state, seal: encryptionKey }: { state: PoolState; seal: Bytes },
   { ref, device }: TestPerson,
   { endpoint, key, auth }: TestSubscription,
 ) {
   const pool = state.ref[1];
   const log = { pool, device: device.id, incarnation: new Uint8Array(randomBytes(16)), flags: 0 };
   const time = { ms: Date.now(), poolSeq: state.seq, poolHead: state.head };
-  const sealed = (id: Bytes, ...[part, value]: Parameters<typeof encodePushPart>) =>
-    crypto.seal(seal, encodePushPart(part, value), pushSealInfo(part, pool, id));
+  const encrypted = (id: Bytes, ...[part, value]: Parameters<typeof encodePushPart>) =>
+    crypto.encrypt(encryptionKey, encodePushPart(part, value), pushEncryptionInfo(part, pool, id));
   const body = encodeCbor({
     v: 1,
-    service: sha256Bytes(seal).slice(0, 8),
+    service: sha256Bytes(encryptionKey).slice(0, 8),
     version: 0,
-    rules: await sealed(ref[1], 'rules', { ignored: [] }),
-    target: { address: await sealed(device.id, 'address', { endpoint, zone }), key, auth },
+    rules: await encrypted(ref[1], 'rules', { ignored: [] }),
+    target: { address: await encrypted(device.id, 'address', { endpoint, zone }), key, auth },
   });
   const salt = new Uint8Array(SALT_BYTES);
   const header = encodeRecordHeader({

@@ -9,8 +9,8 @@ import {
   type PushAddress,
   type PushRules,
   pushAddressSchema,
+  pushEncryptionInfo,
   pushRulesSchema,
-  pushSealInfo,
 } from '@rockpool/protocol/push';
 import { MemoryKeys } from '../src/base/memory/memory-keys.ts';
 import { createDeviceKeys } from '../src/base/webcrypto/device-keys.ts';
@@ -66,8 +66,11 @@ export class FakeNotify {
     const gone: number[] = [];
     for (const [place, push] of pushes.entries()) {
       const open = async (part: 'address' | 'rules', owner: Bytes) =>
-        (await this.keys.open(this.keyName, push[part], pushSealInfo(part, pool[1], owner))) ??
-        new Uint8Array(0);
+        (await this.keys.open(
+          this.keyName,
+          push[part],
+          pushEncryptionInfo(part, pool[1], owner),
+        )) ?? new Uint8Array(0);
       const address = decodePushPart(await open('address', push.device), pushAddressSchema);
       const rules = decodePushPart(await open('rules', push.user[1]), pushRulesSchema);
       const send = () => {

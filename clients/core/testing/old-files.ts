@@ -50,7 +50,7 @@ export async function poolWithOldFiles(owner: TestDevice, count: number, seed = 
     const firstId = await offer(it, fileOf('first.jpg', first, 'image/jpeg'));
     await world.time.pass(3_000);
     const key = await world.time.settled(
-      namespacesOf(it.openPool).backup.components.keys.forSealing(FOR_ALL),
+      namespacesOf(it.openPool).backup.components.keys.forEncryption(FOR_ALL),
     );
     return { firstId, pool: it.openPool.ref[1], cipher: key.cipher };
   });

@@ -5,16 +5,16 @@ import { createECDH } from 'node:crypto';
 import {
   type Bytes,
   concatBytes,
+  ENCRYPTION_KEY_BYTES,
   equalBytes,
   parseCoseKey,
-  SEAL_KEY_BYTES,
   type SignatureCheck,
 } from '@rockpool/protocol';
 import { createTestPasskey } from '@rockpool/protocol/testing';
 import type { CryptoPort, DeviceKeyPort } from '../src/base/ports.ts';
 import { createDeviceKeys, type KeyStore } from '../src/base/webcrypto/device-keys.ts';
 import type { Subtle } from '../src/base/webcrypto/subtle.ts';
-import { cheapCrypto, createPoint, open, seal, sign } from './mesh/cheap-crypto.ts';
+import { cheapCrypto, createPoint, encrypt, open, sign } from './mesh/cheap-crypto.ts';
 import type { Dice } from './mesh/dice.ts';
 
 /** The beginning of a COSE_Key for Ed25519, whose signatures have a fixed length. */
@@ -74,8 +74,10 @@ export function seededCryptoPort(dice: Dice): CryptoPort {
   return {
     ...cheapCrypto(dice),
     verifyCose: async (key, message, signature) => verifyCose(key, message, signature),
-    seal: async (point, plain, info) => concatBytes(createPoint(dice), seal(point, plain, info)),
-    open: async ({ pub }, sealed, info) => open(pub, sealed.subarray(SEAL_KEY_BYTES), info),
+    encrypt: async (point, plain, info) =>
+      concatBytes(createPoint(dice), encrypt(point, plain, info)),
+    open: async ({ pub }, encrypted, info) =>
+      open(pub, encrypted.subarray(ENCRYPTION_KEY_BYTES), info),
     createInviteKey: async () => ({ priv: dice.bytes(32), pub: createKey(dice) }),
     signWithInviteKey: async (_, pub, message) =>
       (message.length === ASSERTION_BYTES && !isTagged(message) ? signAssertion : sign)(
@@ -99,8 +101,8 @@ export function seededKeyPort(dice: Dice, stored: StoredKeys): DeviceKeyPort {
     load: async (name) => stored.get(name),
     remove: async (name) => void stored.delete(name),
     sign: async (name, message) => sign(keysOf(name).sign, message),
-    open: async (name, sealed, info) =>
-      open(keysOf(name).ecdh, sealed.subarray(SEAL_KEY_BYTES), info),
+    open: async (name, encrypted, info) =>
+      open(keysOf(name).ecdh, encrypted.subarray(ENCRYPTION_KEY_BYTES), info),
   };
 }
 
@@ -117,10 +119,10 @@ export function seededDeviceKeys(dice: Dice, store: KeyStore): DeviceKeyPort {
   const keys = createDeviceKeys(subtle as unknown as Subtle, store);
   return {
     ...keys,
-    async open(name, sealed, info) {
+    async open(name, encrypted, info) {
       const points = await keys.load(name);
       if (points === undefined) throw new Error(`the key store has no device keys named ${name}`);
-      return open(points.ecdh, sealed.subarray(SEAL_KEY_BYTES), info);
+      return open(points.ecdh, encrypted.subarray(ENCRYPTION_KEY_BYTES), info);
     },
   };
 }

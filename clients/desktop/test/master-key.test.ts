@@ -7,7 +7,7 @@ import fc from 'fast-check';
 import t from 'tap';
 import { passphrasesOf } from '../src/cli/passphrases.ts';
 import { nodeCrypto, subtle } from '../src/platform/adapters/crypto.ts';
-import { sealedKeyStore } from '../src/platform/adapters/key-store.ts';
+import { encryptedKeyStore } from '../src/platform/adapters/key-store.ts';
 import {
   type Keyring,
   KeyringError,
@@ -23,7 +23,7 @@ import { AgentError } from '../src/platform/agent-errors.ts';
 
 const root = t.testdir();
 const freshFile = async () => join(await mkdtemp(join(root, 'key-')), 'master-key');
-const sealCost = { costLog2: 4 };
+const scryptCost = { costLog2: 4 };
 const GOOD = 'correct horse battery staple';
 
 class MemoryKeyring implements Keyring {
@@ -42,7 +42,7 @@ class MemoryKeyring implements Keyring {
 }
 
 function sources(keyring: Keyring | undefined, passphrase?: string): MasterKeySources {
-  return { keyring, passphrases: { ask: async () => passphrase }, sealCost };
+  return { keyring, passphrases: { ask: async () => passphrase }, scryptCost };
 }
 
 function memoryRows(): StorePort & { readonly content: Map<string, Uint8Array> } {
@@ -237,15 +237,15 @@ t.test('a file with a cost or length outside the limits is refused', (t) => {
 t.test("a device's keys are stored, and their private keys cannot be exported", async (t) => {
   const [rows, masterKey] = [memoryRows(), new Uint8Array(randomBytes(32))];
   const port = () =>
-    createDeviceKeys(subtle, sealedKeyStore(rows, masterKey), { exportable: true });
+    createDeviceKeys(subtle, encryptedKeyStore(rows, masterKey), { exportable: true });
   const made = await port().create('me');
   t.same(await port().load('me'), made);
   const message = Uint8Array.of(1, 2, 3);
-  const { verifyP256, seal } = nodeCrypto();
+  const { verifyP256, encrypt } = nodeCrypto();
   t.ok(await verifyP256(made.sign, message, await port().sign('me', message)));
-  const sealed = await seal(made.ecdh, message, Uint8Array.of(9));
-  t.same(await port().open('me', sealed, Uint8Array.of(9)), message);
-  const held = await sealedKeyStore(rows, masterKey).get('me:sign');
+  const encrypted = await encrypt(made.ecdh, message, Uint8Array.of(9));
+  t.same(await port().open('me', encrypted, Uint8Array.of(9)), message);
+  const held = await encryptedKeyStore(rows, masterKey).get('me:sign');
   t.equal(held?.privateKey.extractable, false);
   const privateKey = held?.privateKey as webcrypto.CryptoKey;
   await t.rejects(webcrypto.subtle.exportKey('pkcs8', privateKey));
@@ -255,22 +255,22 @@ t.test("a device's keys are stored, and their private keys cannot be exported", 
 
 t.test('keys with a wrong master key, a wrong name or a changed bit are refused', async (t) => {
   const [rows, masterKey] = [memoryRows(), new Uint8Array(randomBytes(32))];
-  await createDeviceKeys(subtle, sealedKeyStore(rows, masterKey), { exportable: true }).create(
+  await createDeviceKeys(subtle, encryptedKeyStore(rows, masterKey), { exportable: true }).create(
     'me',
   );
   const refused = { code: 'AGENT_KEYS_DAMAGED' };
-  await t.rejects(sealedKeyStore(rows, new Uint8Array(32)).get('me:sign'), refused);
+  await t.rejects(encryptedKeyStore(rows, new Uint8Array(32)).get('me:sign'), refused);
   const row = rows.content.get('me:sign') ?? new Uint8Array();
   rows.content.set('you:sign', row);
-  await t.rejects(sealedKeyStore(rows, masterKey).get('you:sign'), refused);
+  await t.rejects(encryptedKeyStore(rows, masterKey).get('you:sign'), refused);
   for (let at = 0; at < row.length; at += 7) {
     const changed = row.slice();
     changed[at]! ^= 0x10;
     rows.content.set('me:sign', changed);
-    await t.rejects(sealedKeyStore(rows, masterKey).get('me:sign'), refused);
+    await t.rejects(encryptedKeyStore(rows, masterKey).get('me:sign'), refused);
   }
   rows.content.set('me:sign', new Uint8Array(3));
-  await t.rejects(sealedKeyStore(rows, masterKey).get('me:sign'), refused);
+  await t.rejects(encryptedKeyStore(rows, masterKey).get('me:sign'), refused);
 });
 
 t.test('short and long data are hashed correctly, by fast and slow processors', async (t) => {

@@ -18,7 +18,7 @@ function options(dataDirectory: string, origin = 'http://127.0.0.1:1'): DesktopP
     origin,
     keyring: undefined,
     passphrases: { ask: async () => 'correct horse battery staple' },
-    sealCost: { costLog2: 4 },
+    scryptCost: { costLog2: 4 },
     onStoreFailed: (error) => t.fail(error.message),
   };
 }

@@ -42,9 +42,9 @@ export async function sign(key: CryptoKey, message: Bytes): Promise<Bytes> {
 }
 
 export interface Cipher {
-  seal(plain: Bytes): Promise<Bytes>;
+  encrypt(plain: Bytes): Promise<Bytes>;
   /** Undefined unless the other peer has sealed it. */
-  open(sealed: Bytes): Promise<Bytes | undefined>;
+  open(encrypted: Bytes): Promise<Bytes | undefined>;
 }
 
 /** [APP-10] Undefined if `point` is not on the curve. */
@@ -69,17 +69,17 @@ export async function createCipher(
     keyFor(other, self, 'decrypt'),
   ]);
   return {
-    async seal(plain) {
+    async encrypt(plain) {
       const iv = crypto.getRandomValues(new Uint8Array(NONCE_BYTES));
       return concatBytes(
         iv,
         new Uint8Array(await subtle.encrypt({ name: 'AES-GCM', iv }, out, source(plain))),
       );
     },
-    open(sealed) {
-      const iv = source(sealed.subarray(0, NONCE_BYTES));
+    open(encrypted) {
+      const iv = source(encrypted.subarray(0, NONCE_BYTES));
       return subtle
-        .decrypt({ name: 'AES-GCM', iv }, into, source(sealed.subarray(NONCE_BYTES)))
+        .decrypt({ name: 'AES-GCM', iv }, into, source(encrypted.subarray(NONCE_BYTES)))
         .then(
           (plain) => new Uint8Array(plain),
           () => undefined,

@@ -82,7 +82,7 @@ export class SignaledPeer {
       this.#verifying ??= this.#verify(judged.value.check).catch(throwLater);
     else {
       this.#isOwner = judged.value.isOwner;
-      for (const sealed of this.#early.splice(0)) this.receive(sealed);
+      for (const encrypted of this.#early.splice(0)) this.receive(encrypted);
       const isDue = this.isPresent && !this.connection && !this.#retry;
       if (isDue && this.#isOfferer) this.#connect(this.#deps.nextSeq());
     }
@@ -99,13 +99,13 @@ export class SignaledPeer {
     this.#stopRetry();
   }
 
-  receive(sealed: Bytes): void {
+  receive(encrypted: Bytes): void {
     const cipher = this.#cipher;
     if (cipher && this.#isValid) {
       this.#incoming = this.#incoming
-        .then(async () => this.#receive(await cipher.open(sealed)))
+        .then(async () => this.#receive(await cipher.open(encrypted)))
         .catch(throwLater);
-    } else if (this.#early.length < EARLY_SIGNALS_MAX) this.#early.push(sealed);
+    } else if (this.#early.length < EARLY_SIGNALS_MAX) this.#early.push(encrypted);
   }
 
   close(how: 'leave' | 'end'): void {
@@ -164,9 +164,9 @@ export class SignaledPeer {
   }
 
   #send(plain: Bytes): void {
-    const sealing = this.#cipher?.seal(plain);
+    const encryption = this.#cipher?.encrypt(plain);
     this.#outgoing = this.#outgoing
-      .then(async () => sealing && this.#deps.sendSignal(this.#id, await sealing))
+      .then(async () => encryption && this.#deps.sendSignal(this.#id, await encryption))
       .catch(throwLater);
   }
 

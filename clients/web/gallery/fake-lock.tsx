@@ -16,7 +16,7 @@ const record = {
 
 export const lock: OpenedLock = {
   record,
-  seal: { seal: refuse, open: refuse },
+  cipher: { encrypt: refuse, open: refuse },
   openFiles: 2,
   hasExposedKeys: async () => true,
 };

@@ -11,6 +11,7 @@ import { blobSuite, storeSuite } from '@rockpool/client-core/suites';
 import { BLOCK_BYTES } from '@rockpool/protocol';
 import t, { type Test } from 'tap';
 import { LOCK_ROW } from '../src/platform/adapters/database.ts';
+import { type Cipher, cipherWithKey } from '../src/platform/adapters/lock/cipher.ts';
 import {
   finishLocking,
   type Lock,
@@ -19,6 +20,13 @@ import {
   turnLockOn,
 } from '../src/platform/adapters/lock/convert.ts';
 import {
+  encryptedBlobs,
+  partlyEncryptedBlobs,
+  storedNames,
+} from '../src/platform/adapters/lock/encrypted-blobs.ts';
+import { encryptedKeys } from '../src/platform/adapters/lock/encrypted-keys.ts';
+import { encryptedStore } from '../src/platform/adapters/lock/encrypted-store.ts';
+import {
   createLock,
   decodeLock,
   encodeLock,
@@ -26,17 +34,9 @@ import {
   openLock,
 } from '../src/platform/adapters/lock/lock-record.ts';
 import { readPageValues } from '../src/platform/adapters/lock/page-values.ts';
-import { type Seal, sealWithKey } from '../src/platform/adapters/lock/seal.ts';
-import {
-  partlySealedBlobs,
-  sealedBlobs,
-  storedNames,
-} from '../src/platform/adapters/lock/sealed-blobs.ts';
-import { sealedKeys } from '../src/platform/adapters/lock/sealed-keys.ts';
-import { sealedStore } from '../src/platform/adapters/lock/sealed-store.ts';
 
 const text = (value: string) => new TextEncoder().encode(value);
-const seal = await sealWithKey(new Uint8Array(32).fill(7));
+const cipher = await cipherWithKey(new Uint8Array(32).fill(7));
 const secret = new Uint8Array(32).fill(5);
 const passkey = {
   rpId: 'old.example',
@@ -48,14 +48,14 @@ const passkey = {
 t.test('a lock that b3f8dd52 made with an empty secret is recognized, and opens', async (t) => {
   const empty = await createLock({ ...passkey, secret: new Uint8Array(0) });
   const opened = await openEmptyLock(decodeLock(encodeLock(empty.record)));
-  t.same(await opened?.open('row', await empty.seal.seal('row', text('kept'))), text('kept'));
+  t.same(await opened?.open('row', await empty.cipher.encrypt('row', text('kept'))), text('kept'));
   t.equal(await openEmptyLock((await createLock(passkey)).record), undefined);
 });
 
 t.test('the store of a locked browser', async (t) => {
   storeSuite(t, async () => {
     const rows = new MemoryStore();
-    const open = () => sealedStore(rows, seal);
+    const open = () => encryptedStore(rows, cipher);
     return { store: open(), reopen: async () => open(), close: async () => {} };
   });
 });
@@ -63,19 +63,19 @@ t.test('the store of a locked browser', async (t) => {
 t.test('the files of a locked browser', async (t) => {
   blobSuite(t, async () => {
     const blobs = new MemoryBlobs();
-    const open = () => sealedBlobs(blobs, seal);
+    const open = () => encryptedBlobs(blobs, cipher);
     return { blobs: open(), reopen: async () => open(), close: async () => {} };
   });
 });
 
 t.test('a row opens only with the right key, under its own name and whole', async (t) => {
   const rows = new MemoryStore();
-  const store = sealedStore(rows, seal);
+  const store = encryptedStore(rows, cipher);
   await store.write([['pool/a', text('the tide is out')]]);
   const row = (await rows.get('pool/a')) ?? new Uint8Array(0);
   t.notMatch(Buffer.from(row).toString('latin1'), 'tide');
-  const other = await sealWithKey(new Uint8Array(32).fill(8));
-  await t.rejects(sealedStore(rows, other).get('pool/a'));
+  const other = await cipherWithKey(new Uint8Array(32).fill(8));
+  await t.rejects(encryptedStore(rows, other).get('pool/a'));
   await rows.write([['pool/b', row]]);
   await t.rejects(store.get('pool/b'), 'moved');
   for (const changed of [
@@ -91,7 +91,7 @@ t.test('a row opens only with the right key, under its own name and whole', asyn
 
 t.test('a block of a file that was changed, moved or wiped is not read', async (t) => {
   const blobs = new MemoryBlobs();
-  const files = sealedBlobs(blobs, seal);
+  const files = encryptedBlobs(blobs, cipher);
   const content = new Uint8Array(3 * BLOCK_BYTES + 5).map((_, at) => at % 251);
   await files.write('ab', 0, content);
   t.equal(await files.size('ab'), content.length);
@@ -130,13 +130,13 @@ t.test(
 );
 
 t.test('keys that are made under the lock are stored encrypted, and work', async (t) => {
-  const store = sealedStore(new MemoryStore(), seal);
+  const store = encryptedStore(new MemoryStore(), cipher);
   const handles = new MemoryKeys();
-  const keys = createDeviceKeys(crypto.subtle, sealedKeys(store, handles), { exportable: true });
+  const keys = createDeviceKeys(crypto.subtle, encryptedKeys(store, handles), { exportable: true });
   await keys.create('device-1');
   t.equal(await handles.get('device-1:sign'), undefined);
   t.equal((await keys.sign('device-1', text('x'))).length, 64);
-  const pair = await sealedKeys(store, handles).get('device-1:ecdh');
+  const pair = await encryptedKeys(store, handles).get('device-1:ecdh');
   t.equal(pair?.privateKey.extractable, false);
   await keys.remove('device-1');
   t.equal(await keys.load('device-1'), undefined);
@@ -225,7 +225,7 @@ async function usedBrowser(): Promise<Browser> {
 }
 
 /** What the next start does: it continues what was interrupted. */
-async function startAgain(browser: Browser): Promise<Seal | undefined> {
+async function startAgain(browser: Browser): Promise<Cipher | undefined> {
   browser.remainingSteps = Number.POSITIVE_INFINITY;
   const row = await browser.rows.get(LOCK_ROW);
   if (row === undefined) return undefined;
@@ -235,14 +235,14 @@ async function startAgain(browser: Browser): Promise<Seal | undefined> {
     await finishLocking(browser.places(), opened, nothing);
     return opened;
   }
-  await turnLockOff(browser.places(), { record, seal: opened }, nothing);
+  await turnLockOff(browser.places(), { record, cipher: opened }, nothing);
   return undefined;
 }
 
-async function contentOf(browser: Browser, opened: Seal | undefined) {
-  const store: StorePort = opened ? sealedStore(browser.lockedRows, opened) : browser.rows;
-  const blobs = opened ? sealedBlobs(browser.blobs, opened) : browser.blobs;
-  const handles = opened ? sealedKeys(store, browser.lockedKeys) : browser.keys;
+async function contentOf(browser: Browser, opened: Cipher | undefined) {
+  const store: StorePort = opened ? encryptedStore(browser.lockedRows, opened) : browser.rows;
+  const blobs = opened ? encryptedBlobs(browser.blobs, opened) : browser.blobs;
+  const handles = opened ? encryptedKeys(store, browser.lockedKeys) : browser.keys;
   const read = async (key: string) => new TextDecoder().decode(await store.get(key));
   return {
     rows: [await read('account'), await read('pool/a')],
@@ -296,10 +296,10 @@ t.test('a file for whose copy the disk has no space stays open and usable', asyn
   await turnLockOn(browser.places(), lock, nothing);
   const { plain } = await storedNames(browser.blobs);
   t.ok(plain.length > 0);
-  const blobs = partlySealedBlobs(browser.blobs, lock.seal, new Set(plain));
+  const blobs = partlyEncryptedBlobs(browser.blobs, lock.cipher, new Set(plain));
   t.equal(Buffer.compare(await blobs.read('aa', 0, FILE.length), FILE), 0);
   t.same([...(await blobs.names())].sort(), ['aa', 'bb']);
   browser.blobs.bytesMax = Number.POSITIVE_INFINITY;
-  await finishLocking(browser.places(), lock.seal, nothing);
+  await finishLocking(browser.places(), lock.cipher, nothing);
   await assertNothingOpen(t, browser);
 });

@@ -12,9 +12,9 @@ import {
 import { browserBlobs } from '../src/platform/adapters/blobs.ts';
 import { LOCKED_DATABASE, openDatabase } from '../src/platform/adapters/database.ts';
 import { browserKeyStore } from '../src/platform/adapters/key-store.ts';
-import { sealWithKey } from '../src/platform/adapters/lock/seal.ts';
-import { sealedBlobs } from '../src/platform/adapters/lock/sealed-blobs.ts';
-import { sealedStore } from '../src/platform/adapters/lock/sealed-store.ts';
+import { cipherWithKey } from '../src/platform/adapters/lock/cipher.ts';
+import { encryptedBlobs } from '../src/platform/adapters/lock/encrypted-blobs.ts';
+import { encryptedStore } from '../src/platform/adapters/lock/encrypted-store.ts';
 import { browserPeers } from '../src/platform/adapters/peer-connections.ts';
 import {
   fillReserve,
@@ -117,24 +117,24 @@ async function openBlobPlace() {
   };
 }
 
-const seal = sealWithKey(new Uint8Array(32));
+const cipher = cipherWithKey(new Uint8Array(32));
 
 async function openLockedStorePlace() {
   const place = await openStorePlace(LOCKED_DATABASE);
   return {
-    store: sealedStore(place.store, await seal),
-    reopen: async () => sealedStore(await place.reopen(), await seal),
+    store: encryptedStore(place.store, await cipher),
+    reopen: async () => encryptedStore(await place.reopen(), await cipher),
     close: place.close,
   };
 }
 
 async function openLockedBlobPlace() {
   const place = await openBlobPlace();
-  const sealed = async (blobs: typeof place.blobs) =>
-    sealedBlobs({ ...blobs, names: async () => (await blobs.names?.()) ?? [] }, await seal);
+  const encrypted = async (blobs: typeof place.blobs) =>
+    encryptedBlobs({ ...blobs, names: async () => (await blobs.names?.()) ?? [] }, await cipher);
   return {
-    blobs: await sealed(place.blobs),
-    reopen: async () => sealed(await place.reopen()),
+    blobs: await encrypted(place.blobs),
+    reopen: async () => encrypted(await place.reopen()),
     close: place.close,
   };
 }

@@ -25,7 +25,7 @@ export async function newerDataSteps(
 
   await test.step('a whisper of a newer version asks for an update', async () => {
     await reader.rename('Reader');
-    await writer.page.evaluate(sealNextAsNewer);
+    await writer.page.evaluate(encryptNextAsNewer);
     await writer.add('Whisper to a member');
     await writer.page.getByRole('dialog').getByRole('button', { name: 'Reader' }).click();
     await whisper(writer, 'from the future');
@@ -69,7 +69,7 @@ function withNewerStatement(bytes: string | Buffer): string | Buffer {
 }
 
 /** Runs in the page. Raises `v` in the next content that is encrypted, which canonical CBOR has as its first field. */
-function sealNextAsNewer(): void {
+function encryptNextAsNewer(): void {
   const { subtle } = crypto;
   const encrypt = subtle.encrypt.bind(subtle);
   subtle.encrypt = (algorithm, key, data) => {

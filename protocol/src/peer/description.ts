@@ -18,7 +18,7 @@ import {
 import { SDP_BYTES_MAX, SIGNAL_BODY_BYTES_MAX } from '../limits.ts';
 
 /** Length of an HPKE encapsulated P-256 key in front of every sealed body. */
-export const SEAL_KEY_BYTES = 65;
+export const ENCRYPTION_KEY_BYTES = 65;
 
 export const peerSignalSchema = union('type', {
   /** `sig` (tag sdp) covers descriptionSignInput of everything else in the frame. */

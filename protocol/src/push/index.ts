@@ -12,6 +12,16 @@ export {
 } from '../limits.ts';
 export { notifyLevelSchema } from '../records/kinds/notifications.ts';
 export {
+  decodePushPart,
+  encodePushPart,
+  IGNORED_ID_BYTES,
+  type PushAddress,
+  type PushRules,
+  pushAddressSchema,
+  pushEncryptionInfo,
+  pushRulesSchema,
+} from './encrypted.ts';
+export {
   type ForwardRequest,
   forwardRequestSchema,
   NOTIFY_PATH,
@@ -23,16 +33,6 @@ export {
   type Push,
 } from './notify.ts';
 export type { PushPayload } from './payload.ts';
-export {
-  decodePushPart,
-  encodePushPart,
-  IGNORED_ID_BYTES,
-  type PushAddress,
-  type PushRules,
-  pushAddressSchema,
-  pushRulesSchema,
-  pushSealInfo,
-} from './sealed.ts';
 export {
   defaultNotifyLevel,
   isQuiet,

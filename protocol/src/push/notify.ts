@@ -16,9 +16,9 @@ import {
 } from '../encoding/schema.ts';
 import {
   JOIN_HOLD_MAX_MS,
+  PUSH_ENCRYPTED_BYTES_MAX,
   PUSH_ENDPOINT_BYTES_MAX,
   PUSH_PAYLOAD_BYTES,
-  PUSH_SEALED_BYTES_MAX,
   PUSHES_PER_REQUEST_MAX,
 } from '../limits.ts';
 
@@ -26,7 +26,7 @@ export const NOTIFY_PATH = '/notify';
 
 const v = oneOf(1);
 const point = bytes(65);
-const sealed = bytesUpTo(PUSH_SEALED_BYTES_MAX, 1);
+const ciphertext = bytesUpTo(PUSH_ENCRYPTED_BYTES_MAX, 1);
 /** RFC 8291 adds a header of 86 bytes and a tag of 16. */
 const encrypted = bytes(86 + PUSH_PAYLOAD_BYTES + 16);
 
@@ -40,8 +40,8 @@ const pushSchema = map(
   {
     user: refSchema,
     device: bytes(32),
-    address: sealed,
-    rules: sealed,
+    address: ciphertext,
+    rules: ciphertext,
     body: encrypted,
   },
   { holdMs: uint(JOIN_HOLD_MAX_MS), until: oneOf('join') },

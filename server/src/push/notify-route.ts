@@ -26,8 +26,8 @@ import {
   type Push,
   type PushRules,
   pushAddressSchema,
+  pushEncryptionInfo,
   pushRulesSchema,
-  pushSealInfo,
 } from '@rockpool/protocol/push';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { CommandContext } from '../commands/command-context.ts';
@@ -173,8 +173,8 @@ async function start(push: Push, request: NotifyRequest, deps: Deps): Promise<bo
   const { keys, forwarder, delayed, counted } = deps;
   const { pool } = request;
   const [openAddress, openRules] = await Promise.all([
-    open(keys.seal, push.address, pushSealInfo('address', pool[1], push.device)),
-    open(keys.seal, push.rules, pushSealInfo('rules', pool[1], push.user[1])),
+    open(keys.seal, push.address, pushEncryptionInfo('address', pool[1], push.device)),
+    open(keys.seal, push.rules, pushEncryptionInfo('rules', pool[1], push.user[1])),
   ]);
   const address = openAddress && decodePushPart(openAddress, pushAddressSchema);
   const rules = openRules && decodePushPart(openRules, pushRulesSchema);

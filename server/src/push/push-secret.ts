@@ -12,7 +12,7 @@ import { decodeEvent } from '../directory/events.ts';
 import { PUSH_KEY_KEY, RESTORED_PUSH_KEYS_KEY } from '../directory/keys.ts';
 import { type PushKeyRow, pushKeyRow, restoredPushKeysRow } from '../directory/push-key-row.ts';
 import { bytesOf } from '../node-states.ts';
-import { deriveKeyPair, type KeyPair, keyPairOf, open, seal } from './seals.ts';
+import { deriveKeyPair, encrypt, type KeyPair, keyPairOf, open } from './seals.ts';
 
 const INFO = utf8('rockpool/push-secret/v1');
 /** Events start a check at once. This repeats one that failed. */
@@ -40,15 +40,23 @@ export async function nextStep(
   const others = before.filter((node) => listed.includes(toHex(node.id)));
   const isCurrent = row !== undefined && known && equalBytes(sha256Bytes(known), row.hash);
   const secret = isCurrent ? known : own?.sealed && (await open(key, own.sealed, INFO));
-  if (row !== undefined && secret === undefined && others.some(({ sealed }) => sealed))
+  if (
+    row !== undefined &&
+    secret === undefined &&
+    others.some(({ sealed: encrypted }) => encrypted)
+  )
     return own ? {} : { next: { ...row, version: version + 1, nodes: [...others, self] } };
   const wanted = [...others, self];
-  if (secret && wanted.length === before.length && wanted.every(({ sealed }) => sealed))
+  if (
+    secret &&
+    wanted.length === before.length &&
+    wanted.every(({ sealed: encrypted }) => encrypted)
+  )
     return { secret };
   const shared = secret ?? randomBytes(32);
   const nodes = await Promise.all(
     wanted.map(async (node) =>
-      secret && node.sealed ? node : { ...node, sealed: await seal(node.point, shared, INFO) },
+      secret && node.sealed ? node : { ...node, sealed: await encrypt(node.point, shared, INFO) },
     ),
   );
   const next = { version: version + 1, hash: sha256Bytes(shared), nodes };

@@ -9,7 +9,7 @@ import {
   hkdfSync,
 } from 'node:crypto';
 import { Aes256Gcm, CipherSuite, DhkemP256HkdfSha256, HkdfSha256 } from '@hpke/core';
-import { type Bytes, concatBytes, SEAL_KEY_BYTES, toBase64url } from '@rockpool/protocol';
+import { type Bytes, concatBytes, ENCRYPTION_KEY_BYTES, toBase64url } from '@rockpool/protocol';
 
 const P256_ORDER = 0xffffffff00000000ffffffffffffffffbce6faada7179e84f3b9cac2fc632551n;
 
@@ -44,7 +44,7 @@ export function keyPairOf(scalar: Bytes): KeyPair {
 /** The library expects whole buffers. */
 const bufferOf = (bytes: Bytes) => new Uint8Array(bytes).buffer;
 
-export async function seal(point: Bytes, plain: Bytes, info: Bytes): Promise<Bytes> {
+export async function encrypt(point: Bytes, plain: Bytes, info: Bytes): Promise<Bytes> {
   const recipientPublicKey = await suite.kem.deserializePublicKey(bufferOf(point));
   const { enc, ct } = await suite.seal(
     { recipientPublicKey, info: bufferOf(info) },
@@ -64,8 +64,15 @@ const MODE = concatBytes(Uint8Array.of(0), SCHEDULE.extract(NOTHING, 'psk_id_has
  * Undefined if the message was not sealed to this key with this info. Follows sections 4.1 and 5.1 without the library, whose
  * calls of WebCrypto take nine times as long: a sender waits while a node opens two seals for each member.
  */
-export async function open(pair: KeyPair, sealed: Bytes, info: Bytes): Promise<Bytes | undefined> {
-  const [enc, body] = [sealed.subarray(0, SEAL_KEY_BYTES), sealed.subarray(SEAL_KEY_BYTES)];
+export async function open(
+  pair: KeyPair,
+  encrypted: Bytes,
+  info: Bytes,
+): Promise<Bytes | undefined> {
+  const [enc, body] = [
+    encrypted.subarray(0, ENCRYPTION_KEY_BYTES),
+    encrypted.subarray(ENCRYPTION_KEY_BYTES),
+  ];
   try {
     const exchanged = KEM.extract(NOTHING, 'eae_prk', pair.ecdh.computeSecret(enc));
     const shared = KEM.expand(exchanged, 'shared_secret', concatBytes(enc, pair.point), 32);

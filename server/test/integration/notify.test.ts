@@ -298,8 +298,8 @@ t.test('[PUSH-8] a renewal replaces restored keys, also in the next backup', asy
 t.test('[PUSH-8] a renewal reaches devices, and a node that was down', async (t) => {
   const { cluster, owner, at } = await start(t, 3);
   const keysAt = async (name: string) => {
-    const { vapid, seal } = await at(name).keys();
-    return [vapid, seal, await ticketKey(cluster, name)];
+    const { vapid, seal: encryptionKey } = await at(name).keys();
+    return [vapid, encryptionKey, await ticketKey(cluster, name)];
   };
   const before = await keysAt('1');
   for (const name of ['2', '3'])

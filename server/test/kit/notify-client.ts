@@ -10,11 +10,11 @@ import {
   notifySignInput,
   type Push,
   type PushRules,
-  pushSealInfo,
+  pushEncryptionInfo,
 } from '@rockpool/protocol/push';
 import type { TestPerson } from '@rockpool/protocol/testing';
 import { until } from '@rockpool/system/testing';
-import { seal } from '../../src/push/seals.ts';
+import { encrypt } from '../../src/push/seals.ts';
 
 export class NotifyClient {
   readonly url: string;
@@ -46,11 +46,11 @@ export class NotifyClient {
     return {
       user: to.ref,
       device,
-      address: await seal(point, address, pushSealInfo('address', pool, device)),
-      rules: await seal(
+      address: await encrypt(point, address, pushEncryptionInfo('address', pool, device)),
+      rules: await encrypt(
         point,
         encodePushPart('rules', rules),
-        pushSealInfo('rules', pool, to.ref[1]),
+        pushEncryptionInfo('rules', pool, to.ref[1]),
       ),
       body: new Uint8Array(randomBytes(2150)),
     };

@@ -283,7 +283,7 @@ export interface DeviceKeyPort {
   /** ES256 signature, 64 bytes r||s. */
   sign(name: string, message: Bytes): Promise<Bytes>;
   /** Opens an HPKE message (DHKEM(P-256, HKDF-SHA256), AES-256-GCM) sealed to the ECDH key. */
-  open(name: string, sealed: Bytes, info: Bytes): Promise<Bytes | undefined>;
+  open(name: string, encrypted: Bytes, info: Bytes): Promise<Bytes | undefined>;
 }
 
 /** A P-256 private key of 32 bytes, and its point. */
@@ -300,9 +300,9 @@ export interface CryptoPort {
   verifyP256(point: Bytes, message: Bytes, signature: Bytes): Promise<boolean>;
   /** `key` is a COSE_Key with an allowed algorithm, `signature` as WebAuthn returns it. */
   verifyCose(key: Bytes, message: Bytes, signature: Bytes): Promise<boolean>;
-  seal(ecdhPoint: Bytes, plain: Bytes, info: Bytes): Promise<Bytes>;
+  encrypt(ecdhPoint: Bytes, plain: Bytes, info: Bytes): Promise<Bytes>;
   /** Undefined unless it was sealed to this pair with this info. A platform without it restores nothing. */
-  open?(pair: KeyPair, sealed: Bytes, info: Bytes): Promise<Bytes | undefined>;
+  open?(pair: KeyPair, encrypted: Bytes, info: Bytes): Promise<Bytes | undefined>;
   /** A fresh pair whose private key can be read, as for an invite link. */
   createInviteKey(): Promise<{ readonly priv: Bytes; readonly pub: Bytes }>;
   signWithInviteKey(priv: Bytes, pub: Bytes, message: Bytes): Promise<Bytes>;

@@ -55,7 +55,7 @@ export function createMesh(
       return {
         device: account.device,
         sign: (message) => engine.sign(message),
-        open: (sealed, info) => platform.keys.open(account.keys, sealed, info),
+        open: (encrypted, info) => platform.keys.open(account.keys, encrypted, info),
       };
     },
     // A server may send any pool's chain, so connect only in pools of which this person is a member.

@@ -52,7 +52,7 @@ export class Cipher {
   }
 
   /** `isPadded` is false for a whole block, whose length tells nothing. */
-  async seal(place: Place, parts: readonly Bytes[], isPadded = true): Promise<Bytes> {
+  async encrypt(place: Place, parts: readonly Bytes[], isPadded = true): Promise<Bytes> {
     const length = parts.reduce((sum, part) => sum + part.length, LENGTH_BYTES);
     const plain = new Uint8Array(isPadded ? paddedLength(length) : length);
     new DataView(plain.buffer).setUint32(0, length);
@@ -65,8 +65,8 @@ export class Cipher {
   }
 
   /** Undefined unless the item was sealed with this key for this place. */
-  async open(place: Place, sealed: Bytes): Promise<Bytes | undefined> {
-    const plain = await this.#decrypt('item', contextOf(place), sealed);
+  async open(place: Place, encrypted: Bytes): Promise<Bytes | undefined> {
+    const plain = await this.#decrypt('item', contextOf(place), encrypted);
     if (plain === undefined || plain.length < LENGTH_BYTES) return undefined;
     return plain.subarray(LENGTH_BYTES, new DataView(plain.buffer).getUint32(0));
   }
@@ -93,8 +93,8 @@ export class Cipher {
     return concatBytes(iv, await this.#aes('encrypt', purpose, [iv, context], plain));
   }
 
-  #decrypt(purpose: 'label' | 'item', context: Bytes, sealed: Bytes) {
-    const [iv, data] = [sealed.subarray(0, NONCE_BYTES), sealed.subarray(NONCE_BYTES)];
+  #decrypt(purpose: 'label' | 'item', context: Bytes, encrypted: Bytes) {
+    const [iv, data] = [encrypted.subarray(0, NONCE_BYTES), encrypted.subarray(NONCE_BYTES)];
     // Decrypting fails for any changed byte. The caller tells the person that the mailbox is faulty.
     return this.#aes('decrypt', purpose, [iv, context], data).catch(() => undefined);
   }

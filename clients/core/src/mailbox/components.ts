@@ -10,7 +10,7 @@ import { StreamIndex } from './stream-index.ts';
 import { Switch } from './switch.ts';
 
 export interface ComponentEvents {
-  maySeal(): boolean;
+  mayEncrypt(): boolean;
   onSwitched(): void;
 }
 
@@ -21,7 +21,7 @@ export function componentsOfNamespace(
   events: ComponentEvents,
 ) {
   const isFollowed = () => service.engine.connectedPool(openPool.ref) !== undefined;
-  const keys = new Keys({ openPool, namespace, isFollowed, maySeal: events.maySeal });
+  const keys = new Keys({ openPool, namespace, isFollowed, mayEncrypt: events.mayEncrypt });
   const index = new StreamIndex(namespace, keys);
   const recordFetcher = new RecordFetcher(openPool, namespace, index);
   return {

@@ -143,11 +143,11 @@ export class KeyReader {
       untried: new Map(),
       links: new Set(),
     };
-    for (const [to, sealed] of item.grants.slice(0, 1))
-      if (sealed.length === SECRET_BYTES) key.links.add(toHex(concatBytes(to, sealed)));
-    const own = item.grants.flatMap(([device, sealed]) => {
+    for (const [to, encrypted] of item.grants.slice(0, 1))
+      if (encrypted.length === SECRET_BYTES) key.links.add(toHex(concatBytes(to, encrypted)));
+    const own = item.grants.flatMap(([device, encrypted]) => {
       const holder = holders.get(toHex(device));
-      return holder ? [[holder, sealed] as const] : [];
+      return holder ? [[holder, encrypted] as const] : [];
     });
     const grants = [...(key.untried.get(stream.id)?.grants ?? []), ...own].slice(-GRANTS_TRIED_MAX);
     if (!isOpen(key)) key.untried.set(stream.id, { sig: item.sig, grants });
@@ -187,12 +187,12 @@ export class KeyReader {
         secret: linked.secret,
         cipher: new Cipher(platform, key.id, linked.secret),
       });
-    for (const [{ keys, device }, sealed] of grants) {
+    for (const [{ keys, device }, encrypted] of grants) {
       if (isOpen(key)) return;
       const info = grantInfo(key.id, device);
       const secret = await (typeof keys === 'string'
-        ? platform.keys.open(keys, sealed, info)
-        : platform.crypto.open?.(keys, sealed, info));
+        ? platform.keys.open(keys, encrypted, info)
+        : platform.crypto.open?.(keys, encrypted, info));
       // Anybody can seal to this device. Only the key that the signed statement names counts.
       if (secret === undefined || !equalBytes(hashOf(secret), key.statement.secret)) continue;
       Object.assign(key, { secret, cipher: new Cipher(platform, key.id, secret) });

@@ -39,7 +39,7 @@ import {
   shortHex,
 } from './key-reader.ts';
 import { isForPeople, KeyRules } from './key-rules.ts';
-import { GRANTING_ACCOUNTS, GRANTS_PER_ITEM_MAX, KEY_SEALS_MS } from './limits.ts';
+import { GRANTING_ACCOUNTS, GRANTS_PER_ITEM_MAX, KEY_ENCRYPTS_MS } from './limits.ts';
 import { endOf, type Namespace, UNLISTED } from './namespace.ts';
 import { NotNow } from './task.ts';
 
@@ -49,7 +49,7 @@ export interface KeysDeps {
   readonly openPool: OpenPool;
   readonly namespace: Namespace;
   /** Whether this device is online, and has read the box and the chains since it connected. */
-  maySeal(): boolean;
+  mayEncrypt(): boolean;
   /** Whether a node tells this device of the pool's new links. A phone is online in only some of its pools. */
   isFollowed(): boolean;
 }
@@ -136,17 +136,17 @@ export class Keys extends KeyReader {
         : [];
     });
     return point
-      ? deps.platform.crypto.seal(point, encodeCbor(all), STORED_INFO)
+      ? deps.platform.crypto.encrypt(point, encodeCbor(all), STORED_INFO)
       : new Uint8Array(0);
   }
 
   /** Takes back those that the box still lists. To be called before `read` has seen them. */
-  async restore(sealed: Bytes | undefined): Promise<void> {
-    if (!sealed?.length) return;
+  async restore(encrypted: Bytes | undefined): Promise<void> {
+    if (!encrypted?.length) return;
     const { namespace, openPool } = this.#deps;
     const { keys, store } = openPool.deps.platform;
     const open = async (holder?: { keys: string }) =>
-      holder && keys.open(holder.keys, sealed, STORED_INFO);
+      holder && keys.open(holder.keys, encrypted, STORED_INFO);
     const bytes = (await open(openPool.self)) ?? (await open(await loadRetiredKeys(store)));
     const all = bytes && decodeCbor(bytes, storedKeysSchema, bytes.length);
     for (const { statement: encoded, sig, links, secret, streams } of all?.ok ? all.value : []) {
@@ -188,7 +188,7 @@ export class Keys extends KeyReader {
     const newer = this.#find(statement.before);
     const isBehind = !rules.hasHead(statement) || rules.unknownEndings(statement).length > 0;
     if (newer === undefined || newer.statement.ms <= statement.ms || isBehind) return false;
-    this.checkSealing([newer]);
+    this.checkEncryption([newer]);
     const link = [newer.id, masked(key.secret, newer.secret, key.id)] as const;
     await this.#putItem(key, [link]);
     key.links.add(toHex(concatBytes(...link)));
@@ -200,8 +200,8 @@ export class Keys extends KeyReader {
     const { namespace } = this.#deps;
     // The files of a backup are listed apart, and only when they are needed.
     if (namespace.isBackup) return this.valid();
-    const sealed = [...namespace.ofKind('records'), ...namespace.ofKind('file')];
-    const used = new Set(sealed.map(({ name }) => shortHex(name)));
+    const encrypted = [...namespace.ofKind('records'), ...namespace.ofKind('file')];
+    const used = new Set(encrypted.map(({ name }) => shortHex(name)));
     return this.valid().filter(({ id }) => used.has(toHex(id)));
   }
 
@@ -216,10 +216,10 @@ export class Keys extends KeyReader {
   }
 
   /**
-   * A key for what is written with this `before`, of which all recipients have a grant. The caller must call `checkSealing`
+   * A key for what is written with this `before`, of which all recipients have a grant. The caller must call `checkEncryption`
    * right before it uploads.
    */
-  forSealing(before: number): Promise<OpenKey> {
+  forEncryption(before: number): Promise<OpenKey> {
     return this.#queue.run(async () => {
       this.#checkAllowed();
       if (!this.#deps.isFollowed()) await this.chains.read([this.#deps.openPool.ref]);
@@ -240,15 +240,15 @@ export class Keys extends KeyReader {
   }
 
   /** Throws if this device has learned of an ending since it chose these keys. */
-  checkSealing(keys: Iterable<OpenKey>): void {
+  checkEncryption(keys: Iterable<OpenKey>): void {
     this.#checkAllowed();
     for (const { statement } of keys)
       if (!this.rules.excludesAllEnded(statement)) throw new NotNow('later');
   }
 
   #checkAllowed(): void {
-    const { openPool, maySeal } = this.#deps;
-    if (!maySeal() || openPool.isSendingPaused || this.rules.mayMissRemoval)
+    const { openPool, mayEncrypt } = this.#deps;
+    if (!mayEncrypt() || openPool.isSendingPaused || this.rules.mayMissRemoval)
       throw new NotNow('later');
   }
 
@@ -257,7 +257,7 @@ export class Keys extends KeyReader {
     const { isBackup } = this.#deps.namespace;
     const nowMs = this.#deps.openPool.deps.session.nowMs();
     const fits = ({ statement }: Key) =>
-      (isBackup || nowMs < statement.ms + KEY_SEALS_MS) &&
+      (isBackup || nowMs < statement.ms + KEY_ENCRYPTS_MS) &&
       this.rules.excludesAllEnded(statement) &&
       this.rules.hasSameAudience(statement, before);
     const keys = this.valid().filter(isOpen);
@@ -370,10 +370,10 @@ export class Keys extends KeyReader {
     const { platform } = this.#deps.openPool.deps;
     const grants = await Promise.all(
       devices.map(async ({ device, ecdh }) => {
-        const sealing = platform.crypto.seal(ecdh, key.secret, grantInfo(key.id, device));
+        const encryption = platform.crypto.encrypt(ecdh, key.secret, grantInfo(key.id, device));
         // A member may have published an invalid key. The grant without bytes keeps others from trying too.
-        const sealed = await sealing.catch(() => new Uint8Array(0));
-        return [device.subarray(0, SHORT_ID_BYTES), sealed] as const;
+        const encrypted = await encryption.catch(() => new Uint8Array(0));
+        return [device.subarray(0, SHORT_ID_BYTES), encrypted] as const;
       }),
     );
     this.#checkAllowed();

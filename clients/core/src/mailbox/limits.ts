@@ -3,7 +3,7 @@
 const DAY_MS = 24 * 3600 * 1000;
 
 /** A device that has expired still has its keys, so a key stops sealing after this time. */
-export const KEY_SEALS_MS = 30 * DAY_MS;
+export const KEY_ENCRYPTS_MS = 30 * DAY_MS;
 /** Keys of one account that are opened and granted. One is needed after each removal, and after each join of a late member. */
 export const KEYS_PER_ACCOUNT_MAX = 32;
 /** The same in a backup, whose keys never end. */

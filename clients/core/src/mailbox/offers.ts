@@ -103,21 +103,21 @@ export function cipherFor({ whisperKey }: OfferedFile, { cipher }: OpenKey): Cip
 }
 
 /** An item has the number of hashes in the proof, those hashes, and the block. */
-export function sealBlock(
+export function encryptBlock(
   cipher: Cipher,
   place: Place,
   data: Bytes,
   proof: readonly Bytes[],
 ): Promise<Bytes> {
-  return cipher.seal(
+  return cipher.encrypt(
     place,
     [Uint8Array.of(proof.length), ...proof, data],
     data.length < BLOCK_BYTES,
   );
 }
 
-export async function openBlock(cipher: Cipher, place: Place, sealed: Bytes) {
-  const plain = await cipher.open(place, sealed);
+export async function openBlock(cipher: Cipher, place: Place, encrypted: Bytes) {
+  const plain = await cipher.open(place, encrypted);
   const hashes = plain?.[0] ?? 0;
   if (plain === undefined || plain.length <= 1 + hashes * HASH_BYTES) return undefined;
   const hashAt = (at: number) => plain.slice(1 + at * HASH_BYTES, 1 + (at + 1) * HASH_BYTES);

@@ -134,16 +134,16 @@ export class Statuses {
     const user = members.all().get(toHex(stream.account))?.entry.user;
     // In a large pool, this is how the others learn of a member's new device.
     if (user && members.device(device) === undefined) await deps.refreshChains(ref, user);
-    const { lacks = [], sealed } = decoded(item.data, statusItemSchema) ?? {};
-    const key = sealed && this.#keys.of(sealed[0]);
+    const { lacks = [], sealed: encrypted } = decoded(item.data, statusItemSchema) ?? {};
+    const key = encrypted && this.#keys.of(encrypted[0]);
     this.#read.set(stream.id, {
       version: stream.version,
-      ...(sealed && !key && { key: sealed[0] }),
+      ...(encrypted && !key && { key: encrypted[0] }),
     });
     const author = members.device(device);
     if (author === undefined || !equalBytes(author.user[1], stream.account)) return undefined;
     const [content, sig] =
-      decoded(sealed && (await key?.cipher.open(item, sealed[1])), signedStatusSchema) ?? [];
+      decoded(encrypted && (await key?.cipher.open(item, encrypted[1])), signedStatusSchema) ?? [];
     const status = decoded(content, statusSchema);
     const isSigned =
       content &&
@@ -161,7 +161,7 @@ export class Statuses {
     }
     this.#keys.onLacking(device, lacks, wasSeen);
     // Nothing can be concluded from a status that is sealed with a key that this device lacks.
-    if (sealed !== undefined && !isSigned) return undefined;
+    if (encrypted !== undefined && !isSigned) return undefined;
     const read = isSigned ? deviceStatusOf(status) : WITHOUT_KEY;
     // A restored mailbox may have an earlier one.
     if (read.ms < (this.all.get(device)?.ms ?? 0)) return undefined;
@@ -281,7 +281,7 @@ export class Statuses {
   /** Writes this device's status, unless the box has it. Until the switch is known to be on, it only asks, without a sealed part. */
   async write(
     news: OwnNews,
-    { isOn: maySeal, lacksProof }: Pick<Switch, 'isOn' | 'lacksProof'>,
+    { isOn: mayEncrypt, lacksProof }: Pick<Switch, 'isOn' | 'lacksProof'>,
   ): Promise<void> {
     const { deps, self } = this.#openPool;
     const lacks = this.#keys.lacking().slice(0, STATUS_FAULTS_MAX);
@@ -297,17 +297,21 @@ export class Statuses {
     const isThere = stream && this.#own && status.ms < this.#own.ms + STATUS_RENEWAL_MS;
     if (
       (isThere && equalBytes(this.#own?.content ?? NO_BYTES, content)) ||
-      !(maySeal || lacksProof || lacks.length > 0)
+      !(mayEncrypt || lacksProof || lacks.length > 0)
     )
       return;
     const place = { kind: 'status', name: self.device, from: 0, to: 1 } as const;
-    const key = maySeal ? await this.#keys.forSealing(FOR_ALL) : undefined;
+    const key = mayEncrypt ? await this.#keys.forEncryption(FOR_ALL) : undefined;
     const encoded = encodeCbor(status);
     const signed = encodeCbor([encoded, await deps.sign(signInput('mailboxstatus', encoded))]);
-    const sealed = key && [key.id, await key.cipher.seal(place, [signed])];
-    if (key !== undefined) this.#keys.checkSealing([key]);
+    const encrypted = key && [key.id, await key.cipher.encrypt(place, [signed])];
+    if (key !== undefined) this.#keys.checkEncryption([key]);
     await this.#namespace.put([
-      { ...place, lifeMs: MAILBOX_ITEM_LIFE_MAX_MS, data: encodeCbor({ v: 1, lacks, sealed }) },
+      {
+        ...place,
+        lifeMs: MAILBOX_ITEM_LIFE_MAX_MS,
+        data: encodeCbor({ v: 1, lacks, sealed: encrypted }),
+      },
     ]);
     this.#own = { content, ms: status.ms };
   }

@@ -5,7 +5,7 @@ import type { Range } from '@rockpool/protocol/mailbox';
 import { logIdOf } from '../records/logs/device-log.ts';
 import { recordPlace } from '../records/logs/entry-id.ts';
 import type { NewItem } from './namespace.ts';
-import { cipherFor, type OfferedFile, type Pace, sealBlock } from './offers.ts';
+import { cipherFor, encryptBlock, type OfferedFile, type Pace } from './offers.ts';
 import { NotNow } from './task.ts';
 import { lifeOf, type UploadDeps, writtenMsOf } from './upload-records.ts';
 
@@ -23,11 +23,11 @@ export async function uploadBlocks(deps: Deps, due: readonly DueFile[], pace: Pa
   // In turn, because the first may make the key for all.
   for (const { offer, missing } of due) {
     const [from, end] = missing[0] ?? [0, 0];
-    const part = await sealed(deps, offer, [from, Math.min(end, from + pace.blocks)]);
+    const part = await encrypted(deps, offer, [from, Math.min(end, from + pace.blocks)]);
     if (part !== undefined) parts.push(part);
   }
   if (parts.length === 0) return;
-  keys.checkSealing(parts.map(({ key }) => key));
+  keys.checkEncryption(parts.map(({ key }) => key));
   const items = parts.flatMap((it) => it.items);
   await (parts.every((it) => it.isPointer)
     ? namespace.put(items)
@@ -43,7 +43,7 @@ export async function uploadBlocks(deps: Deps, due: readonly DueFile[], pace: Pa
 }
 
 /** Undefined if this device may not upload the file. */
-async function sealed({ openPool, keys, counts }: Deps, offer: OfferedFile, range: Range) {
+async function encrypted({ openPool, keys, counts }: Deps, offer: OfferedFile, range: Range) {
   const [{ entry, file }, [from, to]] = [offer, range];
   const record = await openPool.record(entry.id);
   const before = record && keys.rules.beforeFor(record.header);
@@ -53,7 +53,7 @@ async function sealed({ openPool, keys, counts }: Deps, offer: OfferedFile, rang
   const isPointer = from === file.blocks;
   if (!isPointer)
     await openPool.deps.platform.transferLimits?.acquire('up', (to - from) * BLOCK_BYTES);
-  const key = await keys.forSealing(before);
+  const key = await keys.forEncryption(before);
   const [logKey, seq] = recordPlace(entry.id);
   const name = await key.cipher.nameOf(['file', ...logIdOf(logKey), seq]);
   const [cipher, lifeMs] = [cipherFor(offer, key), Math.max(1, lifeOf(openPool, entry.timeMs))];
@@ -73,7 +73,7 @@ async function sealed({ openPool, keys, counts }: Deps, offer: OfferedFile, rang
       ...place,
       lifeMs,
       writtenMs,
-      data: await sealBlock(cipher, place, data, proof),
+      data: await encryptBlock(cipher, place, data, proof),
       ...(reader && { reader }),
     };
   };

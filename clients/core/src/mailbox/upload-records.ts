@@ -109,9 +109,9 @@ export class RecordUploader {
       bytes += run?.records.reduce((sum, record) => sum + sizeOf(record), 0) ?? 0;
     }
     if (runs.length === 0) return undefined;
-    const sealed = await Promise.all(runs.map((run) => this.#seal(run)));
-    keys.checkSealing(sealed.map(({ key }) => key));
-    await namespace.put(sealed.map(({ item }) => item));
+    const encrypted = await Promise.all(runs.map((run) => this.#encrypt(run)));
+    keys.checkEncryption(encrypted.map(({ key }) => key));
+    await namespace.put(encrypted.map(({ item }) => item));
     await index.update();
     for (const run of runs) this.#counts.add(`${run.layer}/${run.logKey}`, rangeOf(run));
     return runs.flatMap(({ layer, records }) => (layer === 'whole' ? records : []));
@@ -244,10 +244,10 @@ export class RecordUploader {
     return isNeeded && keys.rules.admits(openPool.userId, before) ? before : undefined;
   }
 
-  async #seal(run: Run): Promise<{ readonly key: OpenKey; readonly item: NewItem }> {
+  async #encrypt(run: Run): Promise<{ readonly key: OpenKey; readonly item: NewItem }> {
     const { logKey, layer, before, records } = run;
     const { openPool, namespace, keys } = this.#deps;
-    const key = await keys.forSealing(before);
+    const key = await keys.forEncryption(before);
     const [from, to] = rangeOf(run);
     const place = {
       kind: 'records',
@@ -270,7 +270,7 @@ export class RecordUploader {
         ...place,
         lifeMs,
         writtenMs,
-        data: await key.cipher.seal(place, [encodeCbor(wires)]),
+        data: await key.cipher.encrypt(place, [encodeCbor(wires)]),
       },
     };
   }

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fromHex, toHex } from '@rockpool/protocol';
 import t from 'tap';
-import { openSealed } from '../../src/base/webcrypto/hpke.ts';
+import { decryptWith } from '../../src/base/webcrypto/hpke.ts';
 import { signalInfo } from '../../src/net/mesh/signal-proof.ts';
 
 const page = readFileSync(
@@ -40,7 +40,7 @@ t.test('the sealed signal of the examples opens for the device it names', async 
     exampleOf('device id'),
     exampleOf('target device id'),
   );
-  const plain = await openSealed(await keyPair(0x66), exampleOf('signal sealed'), info);
+  const plain = await decryptWith(await keyPair(0x66), exampleOf('signal sealed'), info);
   t.equal(toHex(plain ?? new Uint8Array(0)), toHex(exampleOf('signal body')));
-  t.equal(await openSealed(await keyPair(0x22), exampleOf('signal sealed'), info), undefined);
+  t.equal(await decryptWith(await keyPair(0x22), exampleOf('signal sealed'), info), undefined);
 });

@@ -75,9 +75,11 @@ t.test('[NEAR-6] a node cannot seal a text of its own after the check', async (t
   const { world, a, passed, take } = await begin();
   const { crypto } = a.engine.platform;
   const forged = encodeCbor({ salt: new Uint8Array(32), kind: 'text', value: utf8('pay me') });
-  const seal = crypto.seal.bind(crypto);
+  const encrypt = crypto.encrypt.bind(crypto);
   Object.assign(a.engine.platform, {
-    crypto: { seal: (key: Uint8Array, _: unknown, info: Uint8Array) => seal(key, forged, info) },
+    crypto: {
+      encrypt: (key: Uint8Array, _: unknown, info: Uint8Array) => encrypt(key, forged, info),
+    },
   });
   t.match(await take(), { error: { code: 'NEARBY_LEFT' } });
   await world.time.pass(100);

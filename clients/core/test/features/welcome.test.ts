@@ -63,8 +63,8 @@ async function club(rules: Partial<PoolRules> = {}) {
     const link = decodeInviteLink(fragment);
     if (!link.ok) throw new Error(link.detail);
     const [platform, invite] = [a.platform('', {}), { hash: fromHex(id)! }];
-    const open = openerOf(platform, invite, async (sealed) =>
-      platform.crypto.open?.(link.value, sealed, secretInfo(invite)),
+    const open = openerOf(platform, invite, async (encrypted) =>
+      platform.crypto.open?.(link.value, encrypted, secretInfo(invite)),
     );
     const wires = await world.time.settled(Promise.all(items.map(open)));
     return wires.map((it) => textOf(it?.body)).join('');

@@ -26,7 +26,8 @@ function keysOf({ keys }: ReturnType<TestDevice['platform']>) {
     load: (name: string) => keys.load(name),
     remove: (name: string) => keys.remove(name),
     sign: (name: string, message: Uint8Array) => keys.sign(name, message),
-    open: (name: string, sealed: Uint8Array, info: Uint8Array) => keys.open(name, sealed, info),
+    open: (name: string, encrypted: Uint8Array, info: Uint8Array) =>
+      keys.open(name, encrypted, info),
   };
 }
 

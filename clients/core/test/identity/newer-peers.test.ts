@@ -121,8 +121,8 @@ t.test('a hand-over asks for an update at a newer kind of content', async (t) =>
   Object.assign(place.a.engine.platform, {
     crypto: {
       ...crypto,
-      seal: (key: Bytes, _: Bytes, info: Bytes) =>
-        place.world.time.track(crypto.seal(key, newer, info)),
+      encrypt: (key: Bytes, _: Bytes, info: Bytes) =>
+        place.world.time.track(crypto.encrypt(key, newer, info)),
     },
   });
   t.match((await handOverIn(place)).receiver, UPDATE);

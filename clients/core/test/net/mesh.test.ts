@@ -19,7 +19,7 @@ import { Negotiation } from '../../src/net/mesh/negotiation.ts';
 import { Ring } from '../../src/net/mesh/neighbours.ts';
 import {
   decodeSignal,
-  sealSignal,
+  encryptSignal,
   signalInfo,
   signDescription,
   type VerifiedDescription,
@@ -135,13 +135,13 @@ t.test('[CLI-1] a sealed signal opens only for its recipient, sender and pool', 
   const [pool, from, to] = [randomBytes(32), randomBytes(32), randomBytes(32)];
   const info = signalInfo(pool, from, to);
   const signal = { type: 'restart' as const, pool, connection: randomBytes(16) };
-  const sealed = await sealSignal(crypto, signal, ecdh, info);
-  const plain = await keys.open('me', sealed, info);
+  const encrypted = await encryptSignal(crypto, signal, ecdh, info);
+  const plain = await keys.open('me', encrypted, info);
   t.match(decodeSignal(plain!, pool), { ok: true, value: { type: 'restart' } });
   t.match(decodeSignal(plain!, randomBytes(32)), { ok: false, code: 'PEER_BINDING' });
-  t.equal(await keys.open('me', sealed, signalInfo(pool, to, from)), undefined);
-  t.equal(await keys.open('me', sealed, signalInfo(randomBytes(32), from, to)), undefined);
-  t.equal(await keys.open('me', sealed.subarray(0, 60), info), undefined);
+  t.equal(await keys.open('me', encrypted, signalInfo(pool, to, from)), undefined);
+  t.equal(await keys.open('me', encrypted, signalInfo(randomBytes(32), from, to)), undefined);
+  t.equal(await keys.open('me', encrypted.subarray(0, 60), info), undefined);
   t.equal(await keys.open('me', randomBytes(200), info), undefined);
   await keys.remove('me');
   t.equal(await keys.load('me'), undefined);

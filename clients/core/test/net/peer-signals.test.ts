@@ -3,7 +3,7 @@
 import { fromHex } from '@rockpool/protocol';
 import t from 'tap';
 import { PASSED_PER_MINUTE_MAX } from '../../src/net/limits.ts';
-import { sealSignal, signalInfo } from '../../src/net/mesh/signal-proof.ts';
+import { encryptSignal, signalInfo } from '../../src/net/mesh/signal-proof.ts';
 import { join, say, threeInAPool } from '../../testing/conversation.ts';
 import { stopAll, type TestClient, type TestWorld } from '../../testing/index.ts';
 import {
@@ -120,7 +120,7 @@ t.test('[MESH-4] a made-up restart does not replace a working connection', async
   const restart = { type: 'restart', pool, connection: new Uint8Array(16) } as const;
   const info = signalInfo(pool, from!.device, to!.device);
   const body = await world.time.settled(
-    sealSignal(a.engine.platform.crypto, restart, to!.ecdh, info),
+    encryptSignal(a.engine.platform.crypto, restart, to!.ecdh, info),
   );
   const before = connectionTo(victim, claimed);
   const passed = [from!.device, own!.device];

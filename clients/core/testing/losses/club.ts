@@ -12,20 +12,22 @@ import { loadRetiredKeys } from '../../src/identity/retired-keys.ts';
 import { visit } from '../apart.ts';
 import { FakeAuthenticator } from '../fake-passkeys.ts';
 import { type TestClient, type TestDevice, TestWorld } from '../test-client.ts';
-import { Sealed } from './sealed.ts';
+import { Encrypted } from './encrypted.ts';
 
 type Steps<T> = (client: TestClient) => T | Promise<T>;
 
 export class Club {
   readonly world = new TestWorld();
   readonly mailbox = this.world.cluster.mailbox;
-  readonly sealed = new Sealed(this.world);
+  readonly encrypted = new Encrypted(this.world);
   poolId = '';
   /** The paper keys of those who have joined without a passkey, by name. */
   readonly firstPapers = new Map<string, string>();
 
   device(authenticator = new FakeAuthenticator()): TestDevice {
-    return Object.assign(this.sealed.watch(this.world.device(authenticator)), { poolsSleep: true });
+    return Object.assign(this.encrypted.watch(this.world.device(authenticator)), {
+      poolsSleep: true,
+    });
   }
 
   /** The first of these people owns the pool. Whoever can make no passkey joins with a paper key. */

@@ -9,7 +9,7 @@ import { textsOf } from '../own-devices.ts';
 import { seeded } from '../seeded.ts';
 import { fileOf, type TestClient, type TestDevice } from '../test-client.ts';
 import { addPaperKey, addSpare, Club, extendAll, replacePasskey } from './club.ts';
-import type { Loot } from './sealed.ts';
+import type { Loot } from './encrypted.ts';
 
 interface Person {
   readonly name: string;
@@ -72,7 +72,7 @@ export class Losses {
     this.#club.world.time.jump(this.#pick([120, 800]) * DAY_MS);
     for (const person of this.#people) await this.#losing.devices(person);
     return this.#thieves.filter(({ what, loot, from }) => {
-      const opened = this.#club.sealed.openedWith(loot);
+      const opened = this.#club.encrypted.openedWith(loot);
       assert.deepEqual(
         this.#written.slice(from).filter((it) => opened.includes(it)),
         [],
@@ -175,7 +175,7 @@ export class Losses {
       );
       this.#club.world.time.jump(60_000);
       assert.equal(await extendAll(lost), 0, 'removed keys are extended');
-      this.#addThief(`a device of ${person.name}`, this.#club.sealed.lootOf(...lost));
+      this.#addThief(`a device of ${person.name}`, this.#club.encrypted.lootOf(...lost));
     },
     passkey: async (person: Person) => {
       if (hasOnlyPaper(person)) return this.#addFirstPasskey(person);
@@ -201,7 +201,7 @@ export class Losses {
       this.#people = this.#people.filter((it) => it !== person);
       const { secrets: passkeySecrets } = inUse(person).authenticator;
       this.#addThief(person.name, {
-        ...this.#club.sealed.lootOf(...person.devices),
+        ...this.#club.encrypted.lootOf(...person.devices),
         passkeySecrets,
       });
     },

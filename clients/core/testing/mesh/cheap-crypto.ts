@@ -24,13 +24,13 @@ export function sign(point: Bytes, message: Bytes): Bytes {
   return checksum(64, point, message);
 }
 
-export function seal(key: Bytes, plain: Bytes, info: Bytes): Bytes {
+export function encrypt(key: Bytes, plain: Bytes, info: Bytes): Bytes {
   return concatBytes(plain, checksum(TAG_BYTES, key, info, plain));
 }
 
-export function open(key: Bytes, sealed: Bytes, info: Bytes): Bytes | undefined {
-  const plain = sealed.slice(0, -TAG_BYTES);
-  const isValid = equalBytes(sealed.subarray(-TAG_BYTES), checksum(TAG_BYTES, key, info, plain));
+export function open(key: Bytes, encrypted: Bytes, info: Bytes): Bytes | undefined {
+  const plain = encrypted.slice(0, -TAG_BYTES);
+  const isValid = equalBytes(encrypted.subarray(-TAG_BYTES), checksum(TAG_BYTES, key, info, plain));
   return isValid ? plain : undefined;
 }
 
@@ -61,13 +61,13 @@ function cheapSubtle(dice: Dice) {
         ? checksum(bits / 8, raw, how.info).buffer
         : raw.slice(1, 33).map((byte, at) => byte ^ (how.public.raw[at + 1] ?? 0)).buffer,
     encrypt: async ({ iv, additionalData = new Uint8Array(0) }: Gcm, { raw }: Key, plain: Bytes) =>
-      seal(raw, plain, concatBytes(iv, additionalData)).buffer,
+      encrypt(raw, plain, concatBytes(iv, additionalData)).buffer,
     decrypt: async (
       { iv, additionalData = new Uint8Array(0) }: Gcm,
       { raw }: Key,
-      sealed: Bytes,
+      encrypted: Bytes,
     ) => {
-      const plain = open(raw, sealed, concatBytes(iv, additionalData));
+      const plain = open(raw, encrypted, concatBytes(iv, additionalData));
       if (plain === undefined) throw new Error('the piece cannot be opened');
       return plain.buffer;
     },
@@ -76,12 +76,12 @@ function cheapSubtle(dice: Dice) {
 
 export function cheapCrypto(
   dice: Dice,
-): Pick<CryptoPort, 'withSubtle' | 'sha256' | 'verifyP256' | 'seal'> {
+): Pick<CryptoPort, 'withSubtle' | 'sha256' | 'verifyP256' | 'encrypt'> {
   const subtle = cheapSubtle(dice);
   return {
     withSubtle: (run) => run(subtle),
     sha256: async (data) => sha256(data),
     verifyP256: async (point, message, signature) => equalBytes(sign(point, message), signature),
-    seal: async (point, plain, info) => seal(point, plain, info),
+    encrypt: async (point, plain, info) => encrypt(point, plain, info),
   };
 }

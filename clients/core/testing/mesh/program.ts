@@ -193,7 +193,7 @@ export class Program implements Client {
     const self = {
       device: owner.device,
       sign: async (message: Bytes) => sign(owner.sign, message),
-      open: async (sealed: Bytes, info: Bytes) => open(owner.ecdh, sealed, info),
+      open: async (encrypted: Bytes, info: Bytes) => open(owner.ecdh, encrypted, info),
     };
     return new Mesh({
       platform: this.#platform,

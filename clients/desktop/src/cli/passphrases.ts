@@ -5,7 +5,7 @@ import { createReadStream } from 'node:fs';
 import type { CommandContext } from '@rockpool/cli';
 import { decodeText } from '@rockpool/protocol/decode-text';
 import type { PassphrasePort, Readings } from '../platform/adapters/master-key.ts';
-import { hasValidLength } from '../platform/adapters/passphrase-seal.ts';
+import { hasValidLength } from '../platform/adapters/passphrase-encryption.ts';
 import { AGENT_ERRORS, AgentError } from '../platform/agent-errors.ts';
 
 const FILE_BYTES_MAX = 4096;

@@ -8,7 +8,7 @@ import { fileBlobs } from './adapters/blobs.ts';
 import { systemClock, systemRandom } from './adapters/clock.ts';
 import { nodeCrypto, subtle } from './adapters/crypto.ts';
 import { nodeHttp } from './adapters/http.ts';
-import { sealedKeyStore } from './adapters/key-store.ts';
+import { encryptedKeyStore } from './adapters/key-store.ts';
 import { type MasterKeySources, openMasterKey } from './adapters/master-key.ts';
 import { nodeNetwork } from './adapters/network.ts';
 import { noPasskeys } from './adapters/passkeys.ts';
@@ -50,7 +50,7 @@ export async function openDesktopPlatform(
   try {
     const keyRows = store.rows(ROW_KIND.deviceKey);
     const masterKey = await openMasterKey(directory.masterKeyFile, options);
-    const keys = sealedKeyStore(keyRows, masterKey);
+    const keys = encryptedKeyStore(keyRows, masterKey);
     // Decrypt every key now: a damaged key should fail the start, not a later signature.
     for (const [name] of await keyRows.list('')) await keys.get(name);
     if (isCopiedBack(directory.store)) await prepareRestoredStore(store.rows(ROW_KIND.engine));

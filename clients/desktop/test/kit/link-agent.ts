@@ -27,6 +27,6 @@ export async function createCheapMasterKey(dir: string): Promise<void> {
   await openMasterKey((await openDataDirectory(dir)).masterKeyFile, {
     keyring: undefined,
     passphrases: { ask: async () => passphrase },
-    sealCost: { costLog2: 4 },
+    scryptCost: { costLog2: 4 },
   });
 }

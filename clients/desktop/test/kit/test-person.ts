@@ -36,7 +36,7 @@ export class TestPerson {
       origin,
       keyring: undefined,
       passphrases: { ask: async () => 'a passphrase for tests' },
-      sealCost: { costLog2: 4 },
+      scryptCost: { costLog2: 4 },
       onStoreFailed: (error) => {
         throw error;
       },

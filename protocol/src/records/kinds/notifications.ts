@@ -1,11 +1,11 @@
 // What members need to wake each other.
 
 import { bytes, bytesUpTo, map, oneOf, uint } from '../../encoding/schema.ts';
-import { PUSH_SEALED_BYTES_MAX } from '../../limits.ts';
+import { PUSH_ENCRYPTED_BYTES_MAX } from '../../limits.ts';
 import { id, v } from './kind.ts';
 import { BOOKKEEPING } from './meaning.ts';
 
-const sealed = bytesUpTo(PUSH_SEALED_BYTES_MAX, 1);
+const encrypted = bytesUpTo(PUSH_ENCRYPTED_BYTES_MAX, 1);
 export const notifyLevelSchema = oneOf('all', 'mentions', 'none');
 
 export const NOTIFICATIONS_KINDS = {
@@ -17,10 +17,10 @@ export const NOTIFICATIONS_KINDS = {
     ...BOOKKEEPING,
     standingRank: 7,
     body: map(
-      { v, service: bytes(8), version: uint(), rules: sealed },
+      { v, service: bytes(8), version: uint(), rules: encrypted },
       {
         level: notifyLevelSchema,
-        target: map({ address: sealed, key: bytes(65), auth: bytes(16) }),
+        target: map({ address: encrypted, key: bytes(65), auth: bytes(16) }),
       },
     ),
     isState: true,

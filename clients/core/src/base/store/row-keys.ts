@@ -161,7 +161,7 @@ export const rowKeys = {
   keeping: (pool: Bytes) => `keeping/${toHex(pool)}`,
   whisperKey: (record: Bytes) => `whisper/${toHex(record)}`,
   /** By the tag of a whisper that this device wrote: how much of the recipient's chain it knew then. */
-  sealedFor: (tag: Bytes) => `sealedFor/${toHex(tag)}`,
+  encryptedFor: (tag: Bytes) => `sealedFor/${toHex(tag)}`,
   retractions: (pool: Bytes) => `retraction/${toHex(pool)}/`,
   vectors: (pool: Bytes) => `vector/${toHex(pool)}/`,
   vector: (pool: Bytes, device: Bytes, page: number) =>

@@ -74,9 +74,9 @@ export function createDeviceKeys(
       const data = message as Uint8Array<ArrayBuffer>;
       return new Uint8Array(await subtle.sign(SIGNATURE, privateKey, data));
     },
-    async open(name, sealed, info) {
-      const { openSealed } = await loadHpke();
-      return openSealed(await loadPair(name, 'ecdh'), sealed, info);
+    async open(name, encrypted, info) {
+      const { decryptWith } = await loadHpke();
+      return decryptWith(await loadPair(name, 'ecdh'), encrypted, info);
     },
   };
 }

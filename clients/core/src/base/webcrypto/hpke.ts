@@ -3,7 +3,7 @@
 // cannot derive the public key from a non-extractable private key.
 
 import { Aes256Gcm, CipherSuite, DhkemP256HkdfSha256, HkdfSha256 } from '@hpke/core';
-import { type Bytes, concatBytes, SEAL_KEY_BYTES } from '@rockpool/protocol';
+import { type Bytes, concatBytes, ENCRYPTION_KEY_BYTES } from '@rockpool/protocol';
 
 const suite = new CipherSuite({
   kem: new DhkemP256HkdfSha256(),
@@ -16,7 +16,7 @@ function copyToOwnBuffer(bytes: Bytes): Uint8Array<ArrayBuffer> {
   return new Uint8Array(bytes);
 }
 
-export async function seal(point: Bytes, plain: Bytes, info: Bytes): Promise<Bytes> {
+export async function encrypt(point: Bytes, plain: Bytes, info: Bytes): Promise<Bytes> {
   const recipientPublicKey = await suite.kem.deserializePublicKey(copyToOwnBuffer(point).buffer);
   const { ct, enc } = await suite.seal(
     { recipientPublicKey, info: copyToOwnBuffer(info).buffer },
@@ -26,20 +26,20 @@ export async function seal(point: Bytes, plain: Bytes, info: Bytes): Promise<Byt
 }
 
 /** Undefined if the message was not sealed to this key with this info. */
-export async function openSealed(
+export async function decryptWith(
   pair: CryptoKeyPair,
-  sealed: Bytes,
+  encrypted: Bytes,
   info: Bytes,
 ): Promise<Bytes | undefined> {
-  if (sealed.length <= SEAL_KEY_BYTES) return undefined;
+  if (encrypted.length <= ENCRYPTION_KEY_BYTES) return undefined;
   try {
     const plain = await suite.open(
       {
         recipientKey: pair,
-        enc: copyToOwnBuffer(sealed.subarray(0, SEAL_KEY_BYTES)).buffer,
+        enc: copyToOwnBuffer(encrypted.subarray(0, ENCRYPTION_KEY_BYTES)).buffer,
         info: copyToOwnBuffer(info).buffer,
       },
-      copyToOwnBuffer(sealed.subarray(SEAL_KEY_BYTES)).buffer,
+      copyToOwnBuffer(encrypted.subarray(ENCRYPTION_KEY_BYTES)).buffer,
     );
     return new Uint8Array(plain);
   } catch {

@@ -12,11 +12,11 @@ const ECDH = { name: 'ECDH', namedCurve: 'P-256' };
 export function createWebCrypto(subtle: Subtle): CryptoPort {
   return {
     ...createVerifier(subtle),
-    seal: async (point, plain, info) => (await loadHpke()).seal(point, plain, info),
-    open: async (pair, sealed, info) => {
+    encrypt: async (point, plain, info) => (await loadHpke()).encrypt(point, plain, info),
+    open: async (pair, encrypted, info) => {
       // Importing fails for halves that do not belong together.
       const keys = await importPair(subtle, pair).catch(() => undefined);
-      return keys && (await loadHpke()).openSealed(keys, sealed, info);
+      return keys && (await loadHpke()).decryptWith(keys, encrypted, info);
     },
     withSubtle: (run) => run(subtle),
     async sha256(data) {

@@ -51,11 +51,12 @@ export class OpenOffer {
     await this.#join(frame.body).finally(() => this.#pendingInvites--);
   }
 
-  async #join(sealed: Bytes): Promise<void> {
+  async #join(encrypted: Bytes): Promise<void> {
     const { platform, writer } = this.#engine;
     const account = this.#engine.account();
     const secret =
-      account && (await platform.keys.open(account.keys, sealed, anchorInviteInfo(account.device)));
+      account &&
+      (await platform.keys.open(account.keys, encrypted, anchorInviteInfo(account.device)));
     if (secret === undefined) return;
     const before = this.#engine.view().pools.map(({ id }) => id);
     const joined = await this.#actions.acceptInvite(String.fromCharCode(...secret));

@@ -46,7 +46,7 @@ async function invite(engine: FeatureContext, openPool: OpenPool): Promise<Actio
   const { id, link } = made.value;
   const { device: to, ecdh } = offer;
   const secret = utf8(link.slice(link.indexOf('#') + 1));
-  const refused = await engine.platform.crypto.seal(ecdh, secret, anchorInviteInfo(to)).then(
+  const refused = await engine.platform.crypto.encrypt(ecdh, secret, anchorInviteInfo(to)).then(
     (body) => engine.session.sendOnce({ type: 'anchorInvite', to, body }),
     () => 'offline' as const,
   );

@@ -99,7 +99,7 @@ export class AnonymousSession {
           node.request({
             type: 'visit',
             user,
-            body: await this.#key.seal('visitor', signal),
+            body: await this.#key.encrypt('visitor', signal),
           }),
         onOpen: () => {},
         onMessage: (message) => (this.#isOpen ? this.#onData(message) : this.#onHeader(message)),

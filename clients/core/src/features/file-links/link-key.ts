@@ -28,16 +28,16 @@ export class LinkKey {
     this.#key = key;
   }
 
-  async seal(sender: SessionSide, signal: AnonymousSessionSignal): Promise<Bytes> {
+  async encrypt(sender: SessionSide, signal: AnonymousSessionSignal): Promise<Bytes> {
     const nonce = this.#platform.random.bytes(NONCE_BYTES);
     return concatBytes(nonce, await this.#run('encrypt', sender, nonce, encodeCbor(signal)));
   }
 
   /** Undefined unless that side sealed a valid signal with this key. */
   async open(sender: SessionSide, body: Bytes): Promise<AnonymousSessionSignal | undefined> {
-    const [nonce, sealed] = [body.subarray(0, NONCE_BYTES), body.subarray(NONCE_BYTES)];
+    const [nonce, encrypted] = [body.subarray(0, NONCE_BYTES), body.subarray(NONCE_BYTES)];
     // A signal for another link does not open with this key.
-    const plain = await this.#run('decrypt', sender, nonce, sealed).catch(() => undefined);
+    const plain = await this.#run('decrypt', sender, nonce, encrypted).catch(() => undefined);
     const decoded = plain && decodeAnonymousSessionSignal(plain);
     return decoded?.ok ? decoded.value : undefined;
   }

@@ -150,7 +150,7 @@ export class ServedLinks {
       const signal = await key.open('visitor', body);
       if (signal === undefined) continue;
       const send = async (answer: AnonymousSessionSignal) =>
-        session.sendOnce({ type: 'visitAnswer', to, body: await key.seal('device', answer) });
+        session.sendOnce({ type: 'visitAnswer', to, body: await key.encrypt('device', answer) });
       const anonymousSession = this.#anonymousSessions.get(toHex(signal.connection));
       if (signal.type === 'offer' && anonymousSession === undefined)
         await this.#admit(link, signal, send);

@@ -54,7 +54,7 @@ async function give(
     await meeting.receive('yes');
     await meeting.send({
       step: 'sealed',
-      sealed: await platform.crypto.seal(key, encodeCbor(content), INFO),
+      sealed: await platform.crypto.encrypt(key, encodeCbor(content), INFO),
     });
     await meeting.receive('done');
     return undefined;

@@ -13,7 +13,7 @@ import {
   IGNORED_ID_BYTES,
   PUSH_IGNORED_MAX,
   type PushAddress,
-  pushSealInfo,
+  pushEncryptionInfo,
 } from '@rockpool/protocol/push';
 import { logOf } from '../../base/log.ts';
 import type { Scope } from '../../base/scope.ts';
@@ -156,23 +156,23 @@ export class OwnPush {
     const written = await platform.store.get(rowKeys.push(pool));
     const isTold = this.#recordsOf(openPool)?.of(toHex(device)) !== undefined;
     if (written && equalBytes(written, row) && isTold) return;
-    const sealAddress = ({ endpoint, zone }: PushAddress) =>
-      platform.crypto.seal(
+    const encryptAddress = ({ endpoint, zone }: PushAddress) =>
+      platform.crypto.encrypt(
         point,
         encodePushPart('address', { endpoint, zone }),
-        pushSealInfo('address', pool, device),
+        pushEncryptionInfo('address', pool, device),
       );
     await openPool.writeSecond('push', {
       v: 1,
       service: sha256Bytes(point).slice(0, 8),
       version,
-      rules: await platform.crypto.seal(
+      rules: await platform.crypto.encrypt(
         point,
         encodePushPart('rules', rules),
-        pushSealInfo('rules', pool, user[1]),
+        pushEncryptionInfo('rules', pool, user[1]),
       ),
       ...(level && { level }),
-      ...(own && { target: { address: await sealAddress(own), key: own.key, auth: own.auth } }),
+      ...(own && { target: { address: await encryptAddress(own), key: own.key, auth: own.auth } }),
     });
     await writer.put(rowKeys.push(pool), row);
   }

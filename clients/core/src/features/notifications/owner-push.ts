@@ -4,7 +4,7 @@ import { PUSHES_PER_REQUEST_MAX } from '@rockpool/protocol/push';
 import { catchUp, hasUnreadNamespace } from '../../mailbox/pool-namespaces.ts';
 import type { Id } from '../../view/entries.ts';
 import type { NotifyClient } from './notify-client.ts';
-import { payloadForOwner, sealedPush } from './push-bodies.ts';
+import { encryptedPush, payloadForOwner } from './push-bodies.ts';
 import type { NotifiedPool } from './push-records.ts';
 import { targetsIn } from './push-targets.ts';
 
@@ -17,7 +17,7 @@ export async function pushToOwner(
   const made = [...targetsIn(openPool, records).values()]
     .filter(({ member }) => member.userId === userId)
     .slice(-PUSHES_PER_REQUEST_MAX)
-    .map((target) => sealedPush(openPool, target, payloadForOwner(openPool, target)));
+    .map((target) => encryptedPush(openPool, target, payloadForOwner(openPool, target)));
   const pushes = (await Promise.all(made)).filter((push) => push !== undefined);
   if (pushes.length === 0) return;
   const keys = await client.serverKeys();

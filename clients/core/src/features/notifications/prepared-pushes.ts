@@ -8,7 +8,7 @@ import { truncate } from '../../base/text/clean-text.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import type { Targets } from './borrowed-targets.ts';
 import { HELPING_BROWSERS_MAX } from './limits.ts';
-import { authorOfPush, isChat, NO_ENTRY, sealedPush } from './push-bodies.ts';
+import { authorOfPush, encryptedPush, isChat, NO_ENTRY } from './push-bodies.ts';
 import type { PushRecords } from './push-records.ts';
 import { type Target, targetsIn } from './push-targets.ts';
 
@@ -51,7 +51,7 @@ export function planPushes(openPool: OpenPool, says: Saying, countMax: number) {
   const message = { ...place, count: says === 'written' ? 1 : 0, text: SAYINGS[says] };
   const payload = encodePush({ message, says });
   const make = (target: Target) =>
-    sealedPush(openPool, target, payload).catch(
+    encryptedPush(openPool, target, payload).catch(
       logOf(openPool.deps.platform, 'notifications').warning(
         'A member has published an invalid key for pushes.',
       ),

@@ -139,7 +139,7 @@ export async function pushToSelf(
     },
     subject: { is, count: 1 },
   });
-  return writer && record && sealedPush(openPool, { writer, record, wishes: record }, payload);
+  return writer && record && encryptedPush(openPool, { writer, record, wishes: record }, payload);
 }
 
 export function isChat({ deps, ref, isOwn }: OpenPool): boolean {
@@ -148,7 +148,7 @@ export function isChat({ deps, ref, isOwn }: OpenPool): boolean {
 }
 
 /** Undefined if the platform cannot encrypt it. Rejects if the member has published an invalid key. */
-export async function sealedPush(
+export async function encryptedPush(
   openPool: OpenPool,
   { writer, record, wishes }: Pick<Target, 'writer' | 'record' | 'wishes'>,
   payload: Bytes,

@@ -32,7 +32,7 @@ import {
 import { isToldApart, isWantedBy, summaryOf } from './news.ts';
 import type { NotifyClient, ServerKeys } from './notify-client.ts';
 import { hasHeardNobody } from './prepared-pushes.ts';
-import { payloadFor, sealedPush, type Told } from './push-bodies.ts';
+import { encryptedPush, payloadFor, type Told } from './push-bodies.ts';
 import type { NotifiedPool } from './push-records.ts';
 import { type Target, targetsIn } from './push-targets.ts';
 
@@ -459,7 +459,7 @@ export class PushSender {
   async #encrypted(target: Target, plan: Plan, carried: CarriedRecords) {
     const { openPool } = this.#pool;
     const payload = await payloadFor(openPool, target, plan, carried);
-    return sealedPush(openPool, target, payload).catch(
+    return encryptedPush(openPool, target, payload).catch(
       this.#log.warning('A member has published an invalid key for pushes.'),
     );
   }

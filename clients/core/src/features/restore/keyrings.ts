@@ -49,7 +49,7 @@ export interface SyncRun {
   /** It also reads the streams whose names are the expected ones. */
   readonly isThorough: boolean;
   /** Throws if the chain has grown since the visit began, or may lack a removal. */
-  checkSealing(): void;
+  checkEncryption(): void;
 }
 
 export class Keyrings {
@@ -211,7 +211,7 @@ export class Keyrings {
     keyring: Keyring,
   ): Promise<Bytes | undefined> {
     const { crypto, keys, store } = this.#engine.platform;
-    const slots = new Map(keyring.slots.map(([id, sealed]) => [toHex(id), sealed]));
+    const slots = new Map(keyring.slots.map(([id, encrypted]) => [toHex(id), encrypted]));
     const slotOf = (point: Bytes | undefined) => point && slots.get(toHex(pointId(point)));
     const { passkey, paperKey } = secrets;
     const unwrapped = keyring.openers.map((it) => passkey && unwrapOpener(it, passkey.secret));
@@ -257,15 +257,15 @@ export class Keyrings {
     const { holders, openers, name } = this.#plan(syncRun);
     // A `put` that has failed may have stored only one of the two items.
     if (`${namespace.own('person', name)?.ranges}` !== '0,2' || !this.#merged.has(toHex(name))) {
-      const seal = async (point: Bytes) => [
+      const encrypt = async (point: Bytes) => [
         pointId(point),
-        await crypto.seal(point, pair.priv, this.#info),
+        await crypto.encrypt(point, pair.priv, this.#info),
       ];
       const others = encodeCbor(this.#row.pairs.filter(({ pub }) => !equalBytes(pub, pair.pub)));
-      const older = await crypto.seal(pair.pub, others, this.#info);
+      const older = await crypto.encrypt(pair.pub, others, this.#info);
       const keyring = encodeCbor({
         v: 1,
-        slots: await Promise.all(holders.map(seal)),
+        slots: await Promise.all(holders.map(encrypt)),
         older,
         openers,
       });
@@ -278,7 +278,7 @@ export class Keyrings {
         statement,
         await this.#engine.sign(signInput('personkey', statement)),
       ]);
-      syncRun.checkSealing();
+      syncRun.checkEncryption();
       await namespace.put(
         [signed, keyring].map((data, from) => ({ kind: 'person', name, from, to: from + 1, data })),
       );

@@ -53,8 +53,8 @@ export function counts(statement: Statement, chain: UserChain): boolean {
 /** Whether the halves belong together. Otherwise a thief could give the newest point a private key that they know. */
 export async function isWhole(crypto: CryptoPort, pair: KeyPair): Promise<boolean> {
   // Sealing fails for what is no point.
-  const sealed = await crypto.seal(pair.pub, pair.pub, pair.pub).catch(() => undefined);
-  return sealed !== undefined && (await crypto.open?.(pair, sealed, pair.pub)) !== undefined;
+  const encrypted = await crypto.encrypt(pair.pub, pair.pub, pair.pub).catch(() => undefined);
+  return encrypted !== undefined && (await crypto.open?.(pair, encrypted, pair.pub)) !== undefined;
 }
 
 /** Sorts the oldest key first, in the same way on all devices. */

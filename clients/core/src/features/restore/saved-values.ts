@@ -126,14 +126,14 @@ export class SavedValues {
         encodeCbor(saved),
       ];
       const sig = await this.#engine.sign(signInput('personvalues', encoded));
-      const data = await cipher.seal(place, [encodeCbor([encoded, sig])]);
+      const data = await cipher.encrypt(place, [encodeCbor([encoded, sig])]);
       items.push({ ...place, data });
       bytes += data.length;
       const hasSpace =
         bytes + MAILBOX_ITEM_BYTES_MAX <= MAILBOX_PUT_BYTES_MAX &&
         items.length < MAILBOX_ITEMS_PER_PUT_MAX;
       if (hasSpace && at + 1 < contents.length) continue;
-      syncRun.checkSealing();
+      syncRun.checkEncryption();
       await namespace.put(items);
       for (const item of items) this.#merged.add(toHex(item.name));
       [items, bytes] = [[], 0];

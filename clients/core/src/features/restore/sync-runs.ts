@@ -177,7 +177,7 @@ export class SyncRuns {
     await this.takeOpeners(chain);
     if (!this.isWorking || !(service.isUsable || this.#isNew)) return;
     const { length } = chain.entries;
-    const checkSealing = () => {
+    const checkEncryption = () => {
       const isSure =
         this.#mayWrite && !openPool.isSendingPaused && !new KeyRules(openPool).mayMissRemoval;
       if (!isSure || chain.entries.length !== length || openPool.scope.isClosed)
@@ -194,7 +194,7 @@ export class SyncRuns {
           chain,
           namespace: this.#namespace,
           secrets: this.#secrets,
-          checkSealing,
+          checkEncryption,
           isThorough,
         },
         openPools,
@@ -258,7 +258,7 @@ export class SyncRuns {
     if (pauseMs !== undefined) this.#signIn.scope.after(pauseMs, () => this.lookAgain());
     if (keyrings.isLocked) await this.#pushes.wakeMembers(syncRun, openPools);
     if (!this.#mayWrite) return false;
-    syncRun.checkSealing();
+    syncRun.checkEncryption();
     for (const it of openPools) if (!it.isOwn) await it.values.list(true, it.name);
     await this.list.save();
     const replaced = await keyrings.write(syncRun);

@@ -40,9 +40,9 @@ export async function fetchWelcome(components: Components, link: KeptLink): Prom
   if (invite === undefined) return true;
   const { platform } = openPool.deps;
   const secrets: Secrets[number][] = [];
-  const open = openerOf(platform, invite, async (sealed) => {
-    const secret = await platform.crypto.open?.(link, sealed, secretInfo(invite));
-    if (secret?.length === SECRET_BYTES) secrets.push([sealed.slice(-TAIL_BYTES), secret]);
+  const open = openerOf(platform, invite, async (encrypted) => {
+    const secret = await platform.crypto.open?.(link, encrypted, secretInfo(invite));
+    if (secret?.length === SECRET_BYTES) secrets.push([encrypted.slice(-TAIL_BYTES), secret]);
     return secret;
   });
   const isDownloaded = await read(components, invite, open);
@@ -65,8 +65,8 @@ export async function fetchSharedWelcome(
   if (!isListed()) await namespace.look();
   if (!isListed()) await forgetSecrets(openPool);
   if (!isListed() || shared.isRead) return true;
-  const find = async (sealed: Bytes) =>
-    shared.secrets.find(([tail]) => equalBytes(tail, sealed.subarray(-TAIL_BYTES)))?.[1];
+  const find = async (encrypted: Bytes) =>
+    shared.secrets.find(([tail]) => equalBytes(tail, encrypted.subarray(-TAIL_BYTES)))?.[1];
   const isDownloaded = await read(
     components,
     invite,
@@ -119,20 +119,20 @@ type Opener = (item: Item) => Promise<WireRecord | undefined>;
 export function openerOf(
   platform: Pick<Platform, 'crypto' | 'random'>,
   invite: Pick<Invite, 'hash'>,
-  openSecret: (sealed: Bytes) => Promise<Bytes | undefined>,
+  openSecret: (encrypted: Bytes) => Promise<Bytes | undefined>,
 ): Opener {
   const ciphers = new Map<string, Promise<Cipher | undefined>>();
   return async (item) => {
-    const [sealedSecret, sealed] = decoded(item.data, itemSchema) ?? [];
-    if (sealedSecret === undefined || sealed === undefined) return undefined;
-    const id = toHex(sealedSecret);
+    const [encryptedSecret, encrypted] = decoded(item.data, itemSchema) ?? [];
+    if (encryptedSecret === undefined || encrypted === undefined) return undefined;
+    const id = toHex(encryptedSecret);
     if (!ciphers.has(id) && ciphers.size < SECRETS_TRIED_MAX) {
-      const cipher = openSecret(sealedSecret).then(
+      const cipher = openSecret(encryptedSecret).then(
         (secret) => secret && new Cipher(platform, invite.hash, secret),
       );
       ciphers.set(id, cipher);
     }
-    return decoded(await (await ciphers.get(id))?.open(item, sealed), wireRecordSchema);
+    return decoded(await (await ciphers.get(id))?.open(item, encrypted), wireRecordSchema);
   };
 }
 

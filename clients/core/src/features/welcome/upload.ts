@@ -95,18 +95,18 @@ async function put(components: Components, invite: Invite, due: readonly Due[]):
   const { openPool, namespace, keys, counts } = components;
   const { platform } = openPool.deps;
   // The key seals nothing here. Getting it reads the chains in which another device knows of an ending.
-  const key = await keys.forSealing(FOR_ALL);
+  const key = await keys.forEncryption(FOR_ALL);
   const secret = platform.random.bytes(SECRET_BYTES);
-  const sealedSecret = await platform.crypto.seal(invite.key, secret, secretInfo(invite));
+  const encryptedSecret = await platform.crypto.encrypt(invite.key, secret, secretInfo(invite));
   const cipher = new Cipher(platform, invite.hash, secret);
-  const sealed = await Promise.all(
-    due.map(({ place, record }) => cipher.seal(place, [encodeCbor(record.wire)])),
+  const encrypted = await Promise.all(
+    due.map(({ place, record }) => cipher.encrypt(place, [encodeCbor(record.wire)])),
   );
-  keys.checkSealing([key]);
+  keys.checkEncryption([key]);
   const items = due.flatMap((it, at): MailboxItem[] => {
     const lifeMs = lifeMsOf(components, invite, it);
     return lifeMs > 0
-      ? [{ ...it.place, lifeMs, data: encodeCbor([sealedSecret, sealed[at]]) }]
+      ? [{ ...it.place, lifeMs, data: encodeCbor([encryptedSecret, encrypted[at]]) }]
       : [];
   });
   if (items.length === 0 || !invitesToFill(components).some(({ seq }) => seq === invite.seq))

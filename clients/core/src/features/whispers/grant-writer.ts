@@ -49,9 +49,9 @@ export class GrantWriter {
       const due = this.#lackingKeys(user, all);
       for (let at = 0; member !== undefined && at < due.length; at += GRANT_KEYS_MAX) {
         const keys = due.slice(at, at + GRANT_KEYS_MAX);
-        const sealed = await this.#keys.sealGrant(member.entry.user, keys);
-        if (sealed === undefined || openPool.scope.isClosed) break;
-        await writeSealed(openPool, 'grant', sealed);
+        const encrypted = await this.#keys.encryptGrant(member.entry.user, keys);
+        if (encrypted === undefined || openPool.scope.isClosed) break;
+        await writeEncrypted(openPool, 'grant', encrypted);
         this.#delayMs = Math.min(2 * this.#delayMs, GRANT_DELAY_MAX_MS);
       }
     }
@@ -76,26 +76,28 @@ export class GrantWriter {
     }
     return all.filter(({ position, isOwn }) => {
       // A grant beyond the end of its log is passed on to nobody.
-      const [whisper, ...grants] = this.#keys.readers.sealsOf(position);
+      const [whisper, ...grants] = this.#keys.readers.keyRecordsOf(position);
       const passedOn = grants.filter((it) => !authors.isUnconfirmed(it.position));
-      const seals = whisper === undefined ? [] : [whisper, ...passedOn];
+      const keyRecords = whisper === undefined ? [] : [whisper, ...passedOn];
       // A device stores the key when it opens a whisper, so later renewals do not matter then.
       const isOpened = !isOwn || peers.isDelivered(other, position);
       const hasKey = (device: string) =>
-        seals.some((it) => opens(chain, device, it) || (isOpened && wasThere(chain, device, it)));
+        keyRecords.some(
+          (it) => opens(chain, device, it) || (isOpened && wasThere(chain, device, it)),
+        );
       return !devices.every(hasKey);
     });
   }
 }
 
 /** Resolves with the id of the record's entry, once this device has opened it like those of others. */
-export async function writeSealed(
+export async function writeEncrypted(
   openPool: OpenPool,
   kind: 'whisper' | 'grant',
-  sealed: SecondBodies['whisper'],
+  encrypted: SecondBodies['whisper'],
   rowsOf?: RecordBatch['rowsOf'],
 ): Promise<Id> {
-  const entryId = await openPool.writeSecond(kind, sealed, 0, rowsOf);
+  const entryId = await openPool.writeSecond(kind, encrypted, 0, rowsOf);
   await (await openPool.current()).privateMessages?.opened;
   return entryId;
 }

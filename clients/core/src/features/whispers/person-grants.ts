@@ -54,7 +54,7 @@ export class PersonGrants {
     // A grant for somebody without such a key looks the same, so that it does not give away the recipient.
     const point = found[0]?.point ?? (await crypto.createInviteKey()).pub;
     for (const { tag, key } of whispers) {
-      const slot = await crypto.seal(
+      const slot = await crypto.encrypt(
         point,
         found[0] ? key : random.bytes(key.length),
         this.#infoOf(tag),

@@ -34,14 +34,14 @@ import type { OpenPool } from '../../pool/open-pool.ts';
 import { SHORT_ID_DIGITS } from '../../pool/pool-values.ts';
 import { type Position, positionOf, type StoredRecord } from '../../records/logs/device-log.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
+import { encryptWhisper, openGrant, openWhisper, slotOf } from './encrypt-whisper.ts';
 import { UNHEARD_DEVICE_MS } from './limits.ts';
-import { openGrant, openWhisper, sealWhisper, slotOf } from './seal-whisper.ts';
-import { type OpenedWhisper, type Seal, WhisperReaders } from './whisper-readers.ts';
+import { type KeyRecord, type OpenedWhisper, WhisperReaders } from './whisper-readers.ts';
 
-type Sealed = SecondBodies['whisper'];
+type WhisperBody = SecondBodies['whisper'];
 
 const keySchema = bytes(WHISPER_KEY_BYTES);
-const sealedForSchema = map({ v: oneOf(1), seq: uint() });
+const encryptedForSchema = map({ v: oneOf(1), seq: uint() });
 const ROW_BYTES_MAX = 64;
 
 export class WhisperKeys {
@@ -73,19 +73,22 @@ export class WhisperKeys {
   }
 
   /** Undefined if no device of the recipient is known. */
-  async seal(to: Ref, content: Omit<WhisperContent, 'v' | 'to'>): Promise<Sealed | undefined> {
+  async keyRecord(
+    to: Ref,
+    content: Omit<WhisperContent, 'v' | 'to'>,
+  ): Promise<WhisperBody | undefined> {
     const seq = this.#newestSeqOf(to);
-    const sealed = await this.#seal(to, { v: 1, to: to[1], ...content });
-    if (sealed === undefined) return undefined;
+    const encrypted = await this.#keyRecord(to, { v: 1, to: to[1], ...content });
+    if (encrypted === undefined) return undefined;
     const row = encodeCbor({ v: 1, seq });
-    await this.#openPool.deps.writer.put(rowKeys.sealedFor(whisperTag(sealed.slots)), row);
-    return sealed;
+    await this.#openPool.deps.writer.put(rowKeys.encryptedFor(whisperTag(encrypted.slots)), row);
+    return encrypted;
   }
 
   /** Seals the keys of these whispers to the devices that both people have now. */
-  sealGrant(to: Ref, whispers: readonly OpenedWhisper[]): Promise<Sealed | undefined> {
+  encryptGrant(to: Ref, whispers: readonly OpenedWhisper[]): Promise<WhisperBody | undefined> {
     const keys = whispers.map(({ tag, key }) => [tag, key] as const);
-    return this.#seal(to, { v: 1, to: to[1], seq: this.#newestSeqOf(to), keys });
+    return this.#keyRecord(to, { v: 1, to: to[1], seq: this.#newestSeqOf(to), keys });
   }
 
   #newestSeqOf(user: Ref): number {
@@ -93,7 +96,10 @@ export class WhisperKeys {
     return chain === undefined ? 0 : newestState(chain).seq;
   }
 
-  async #seal(to: Ref, content: WhisperContent | GrantContent): Promise<Sealed | undefined> {
+  async #keyRecord(
+    to: Ref,
+    content: WhisperContent | GrantContent,
+  ): Promise<WhisperBody | undefined> {
     const {
       deps: { platform },
       ref: pool,
@@ -103,8 +109,8 @@ export class WhisperKeys {
     const own = await platform.keys.load(self.keys);
     if (theirs.length === 0 || own === undefined) return undefined;
     const readers = new Map([...this.#slotsOf(self.user, 'author'), ...theirs]);
-    const sealing = { context: whisperContext(pool[1], self.device), readers, filler: own.ecdh };
-    return sealWhisper(platform, content, sealing);
+    const encryption = { context: whisperContext(pool[1], self.device), readers, filler: own.ecdh };
+    return encryptWhisper(platform, content, encryption);
   }
 
   /** If two devices share a slot, the later one in this list gets it: a full device wins over a borrowed one, else the one that lasts longer. */
@@ -155,12 +161,12 @@ export class WhisperKeys {
     if (!found.isStored && !found.isInSlot) this.#openedLate.add(toHex(record.id));
     if (content === 'newer') return content;
     const other = isOwn ? toHex(content.to) : author;
-    const sealedFor = await this.#sealedFor(record, tag, other);
-    const isEstimated = isOwn && found.isStored && sealedFor.sureSeq !== undefined;
+    const encryptedFor = await this.#encryptedFor(record, tag, other);
+    const isEstimated = isOwn && found.isStored && encryptedFor.sureSeq !== undefined;
     const isOf030 = isEstimated && (await this.#isOf030(tag));
     this.readers.add({
       position: positionOf(record),
-      ...sealedFor,
+      ...encryptedFor,
       isOf030,
       tag,
       key,
@@ -198,7 +204,7 @@ export class WhisperKeys {
     return this.#takeUnopened((_, tag) => named.has(tag));
   }
 
-  async #findKey(record: StoredRecord, body: Sealed) {
+  async #findKey(record: StoredRecord, body: WhisperBody) {
     const [platform, { ref: pool, self }] = [this.#platform, this.#openPool];
     const author = this.#openPool.authors.authorOf(record) ?? '';
     const isOwn = author === toHex(self.user[1]);
@@ -238,14 +244,14 @@ export class WhisperKeys {
    * devices estimate it from the whisper's time. That is too much if the writer had no server, and for 0.2.0, which neither
    * reads the chain first nor notes its seq.
    */
-  async #sealedFor(
+  async #encryptedFor(
     { header }: StoredRecord,
     tag: Bytes,
     other: string,
-  ): Promise<Omit<Seal, 'position'>> {
+  ): Promise<Omit<KeyRecord, 'position'>> {
     const { authors, members, programs, deviceId, userId } = this.#openPool;
-    const row = await this.#platform.store.get(rowKeys.sealedFor(tag));
-    const decoded = row && decodeCbor(row, sealedForSchema, ROW_BYTES_MAX);
+    const row = await this.#platform.store.get(rowKeys.encryptedFor(tag));
+    const decoded = row && decodeCbor(row, encryptedForSchema, ROW_BYTES_MAX);
     if (decoded?.ok) return { seq: decoded.value.seq, timeMs: header.ms };
     const chainEntries = authors.chainOf(other)?.entries ?? [];
     const writer = members.newestId(toHex(header.device));
@@ -261,7 +267,7 @@ export class WhisperKeys {
   /** Whether 0.3.0 has opened this whisper here. Only the first start after the update can tell, so that notes it. */
   async #isOf030(tag: Bytes): Promise<boolean> {
     const { logs, deps } = this.#openPool;
-    const key = `${rowKeys.sealedFor(tag)}/0.3.0`;
+    const key = `${rowKeys.encryptedFor(tag)}/0.3.0`;
     if (logs.wasOf030) deps.writer.putUnawaited(key, encodeCbor({ v: 1 }));
     return logs.wasOf030 || (await this.#platform.store.get(key)) !== undefined;
   }
@@ -278,7 +284,7 @@ export class WhisperKeys {
     return (await this.#platform.store.get(rowKeys.whisperKey(id))) !== undefined;
   }
 
-  async #keyInSlot(body: Sealed, isOwn: boolean, contexts: readonly Bytes[]) {
+  async #keyInSlot(body: WhisperBody, isOwn: boolean, contexts: readonly Bytes[]) {
     const [platform, { self }] = [this.#platform, this.#openPool];
     const retired = await loadRetiredKeys(platform.store);
     for (const { device, keys } of retired === undefined ? [self] : [self, retired]) {

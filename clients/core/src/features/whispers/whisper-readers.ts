@@ -8,7 +8,7 @@ import { newestState, type UserChain } from '../../identity/chains/stored-chain.
 import type { Position } from '../../records/logs/device-log.ts';
 
 /** A record that has the key of a whisper for the devices in the other person's chain up to link `seq`. */
-export interface Seal {
+export interface KeyRecord {
   readonly position: Position;
   readonly seq: number;
   /** Set if `seq` is an estimate. The writer may not have known the devices that arrived after this link. */
@@ -20,7 +20,7 @@ export interface Seal {
 }
 
 /** A whisper that this device has opened. */
-export interface OpenedWhisper extends Seal {
+export interface OpenedWhisper extends KeyRecord {
   readonly tag: Bytes;
   readonly key: Bytes;
   /** Its recipient, or its author if it is for this person (hex). */
@@ -32,7 +32,7 @@ export class WhisperReaders {
   /** By position. */
   readonly #opened = new Map<string, OpenedWhisper>();
   /** The grants of this person's devices, by the tag (hex) of the whisper, then by their position. */
-  readonly #grants = new Map<string, Map<string, Seal>>();
+  readonly #grants = new Map<string, Map<string, KeyRecord>>();
 
   /** By the tag (hex) of a whisper: the newest seq of this person's own chain for which one of their devices has granted it. */
   readonly #ownSeqs = new Map<string, number>();
@@ -46,10 +46,10 @@ export class WhisperReaders {
     this.#opened.delete(position.join());
   }
 
-  addGrant(tags: readonly Bytes[], seal: Seal): void {
+  addGrant(tags: readonly Bytes[], keyRecord: KeyRecord): void {
     for (const tag of tags.map(toHex)) {
-      const seals = this.#grants.get(tag) ?? new Map<string, Seal>();
-      this.#grants.set(tag, seals.set(seal.position.join(), seal));
+      const keyRecords = this.#grants.get(tag) ?? new Map<string, KeyRecord>();
+      this.#grants.set(tag, keyRecords.set(keyRecord.position.join(), keyRecord));
     }
   }
 
@@ -74,27 +74,33 @@ export class WhisperReaders {
   }
 
   /** The whisper at this position itself, and the grants of its key. */
-  sealsOf(position: Position): readonly Seal[] {
+  keyRecordsOf(position: Position): readonly KeyRecord[] {
     const whisper = this.#opened.get(position.join());
     return whisper ? [whisper, ...(this.#grants.get(toHex(whisper.tag))?.values() ?? [])] : [];
   }
 }
 
 /** Whether the device (hex) has a slot in the seal. After a renewal it still has the keys that it had before. */
-export function opens(chain: UserChain, device: string, seal: Seal): boolean {
+export function opens(chain: UserChain, device: string, keyRecord: KeyRecord): boolean {
   const former = deviceEndings(chain).formerOf.get(device) ?? device;
   const entry = newestState(chain).devices.find(({ id }) => toHex(id) === former);
-  return entry !== undefined && entry.addedSeq <= seal.seq && wasThere(chain, device, seal);
+  return (
+    entry !== undefined && entry.addedSeq <= keyRecord.seq && wasThere(chain, device, keyRecord)
+  );
 }
 
 /** Whether the writer of the seal knew the device (hex) as part of the account, whatever keys it had. */
-export function wasThere(chain: UserChain, device: string, seal: Omit<Seal, 'position'>): boolean {
+export function wasThere(
+  chain: UserChain,
+  device: string,
+  keyRecord: Omit<KeyRecord, 'position'>,
+): boolean {
   const arrivedSeq = accountHistory(chain).arrivedSeq.get(device) ?? Number.POSITIVE_INFINITY;
-  const knownSeq = seal.sureSeq ?? seal.seq;
-  if (arrivedSeq > knownSeq || seal.timeMs === undefined) return arrivedSeq <= knownSeq;
+  const knownSeq = keyRecord.sureSeq ?? keyRecord.seq;
+  if (arrivedSeq > knownSeq || keyRecord.timeMs === undefined) return arrivedSeq <= knownSeq;
   const ids = withFormerIds(deviceEndings(chain), device);
   // The writer gave no slot to keys whose extension it had not seen.
   const { devices } = chain.states[knownSeq] ?? newestState(chain);
   const known = devices.findLast(({ id }) => ids.includes(toHex(id)));
-  return known !== undefined && known.expiry > seal.timeMs;
+  return known !== undefined && known.expiry > keyRecord.timeMs;
 }

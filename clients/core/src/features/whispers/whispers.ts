@@ -16,7 +16,7 @@ import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
 import type { RecordReader } from '../../records/readers.ts';
 import type { Id } from '../../view/entries.ts';
 import type { whispers } from './api.ts';
-import { GrantWriter, writeSealed } from './grant-writer.ts';
+import { GrantWriter, writeEncrypted } from './grant-writer.ts';
 import { PersonGrants } from './person-grants.ts';
 import { WhisperKeys } from './whisper-keys.ts';
 import { opens, wasThere } from './whisper-readers.ts';
@@ -86,9 +86,9 @@ class Whispers implements PoolPlugin, PrivateMessages, RecordReader {
     const { chains, session } = this.#openPool.deps;
     // Nodes report a member's new and removed devices only to devices that are online at that moment.
     if (session.online) await chains.refreshUser(to);
-    const sealed = await this.#keys.seal(to, content);
-    if (sealed === undefined) return undefined;
-    const id = await writeSealed(this.#openPool, 'whisper', sealed, rowsOf);
+    const encrypted = await this.#keys.keyRecord(to, content);
+    if (encrypted === undefined) return undefined;
+    const id = await writeEncrypted(this.#openPool, 'whisper', encrypted, rowsOf);
     this.onCaughtUp();
     return id;
   }
@@ -174,8 +174,8 @@ class Whispers implements PoolPlugin, PrivateMessages, RecordReader {
     const { deps, authors, members, peers, entries } = this.#openPool;
     const { holders } = entries;
     const deviceInUse = (device: string) => members.deviceInUse(device, deps.session.nowMs());
-    const seals = this.#keys.readers
-      .sealsOf(position)
+    const keyRecords = this.#keys.readers
+      .keyRecordsOf(position)
       .map((it) => (it.isOf030 ? { ...it, sureSeq: it.seq } : it));
     const holding = holders.devicesWith(...position).filter((it) => authors.userOf(it) === to);
     // Somebody who has left is known only by their devices.
@@ -183,14 +183,18 @@ class Whispers implements PoolPlugin, PrivateMessages, RecordReader {
     const chain = authors.chainOf(to) ?? (former && deps.chains.user(former));
     if (chain === undefined) return 0;
     const readers = holding.filter((device) =>
-      seals.some((seal) => opens(chain, device, seal) && holders.has(device, ...seal.position)),
+      keyRecords.some(
+        (keyRecord) =>
+          opens(chain, device, keyRecord) && holders.has(device, ...keyRecord.position),
+      ),
     );
     // A third device does not say which of the recipient's devices has it, so all of them must have a key.
     const devices = newestState(chain).devices.map(({ id }) => toHex(id));
     const inUse = devices.filter((device) => deviceInUse(device) === device);
-    const isOnAny = seals.some(
-      (seal) =>
-        peers.isDelivered(to, seal.position) && inUse.every((it) => wasThere(chain, it, seal)),
+    const isOnAny = keyRecords.some(
+      (keyRecord) =>
+        peers.isDelivered(to, keyRecord.position) &&
+        inUse.every((it) => wasThere(chain, it, keyRecord)),
     );
     const count = new Set(readers.flatMap((device) => holders.counted(device) ?? [])).size;
     return Math.max(

@@ -122,7 +122,7 @@ export class BackupSync implements BackupRoute {
     return !setting.isOn || isAbsent;
   }
 
-  get maySeal(): boolean {
+  get mayEncrypt(): boolean {
     return this.isUsable && this.stage !== 'unread' && this.#components.service.hasReadChains;
   }
 
@@ -133,7 +133,7 @@ export class BackupSync implements BackupRoute {
 
   get #mayUpload(): boolean {
     return (
-      this.maySeal &&
+      this.mayEncrypt &&
       this.#components.setting.isOn &&
       this.#components.namespace.switch?.on !== 0 &&
       !this.#isPaused &&
@@ -187,7 +187,7 @@ export class BackupSync implements BackupRoute {
     )
       return 'absent';
     if (covers(files.blocksOf(offer), [0, offer.file.blocks])) return 'stored';
-    if (!files.knows(offer) || !this.maySeal) return 'unknown';
+    if (!files.knows(offer) || !this.mayEncrypt) return 'unknown';
     const mayUpload = this.#mayUpload && (!this.#isPatient || files.isOwn(offer));
     const isWorking =
       this.trouble === undefined && !this.#failures.has('upload') && !files.isStalled;
@@ -215,7 +215,7 @@ export class BackupSync implements BackupRoute {
   }
 
   uploadSoon(): void {
-    if (!this.maySeal) return;
+    if (!this.mayEncrypt) return;
     const { look, upload } = this.tasks;
     if (!upload.isPending) void upload.run();
     if (!this.files.isListed && this.stage === 'fetched' && !look.isPending) void look.run();
@@ -374,7 +374,7 @@ export class BackupSync implements BackupRoute {
 
   async #keepUp(): Promise<void> {
     const { openPool, namespace, keys, setting } = this.#components;
-    if (!this.maySeal || this.stage !== 'fetched') return;
+    if (!this.mayEncrypt || this.stage !== 'fetched') return;
     const wasOff = namespace.switch?.on === 0;
     await setting.write();
     if (namespace.switch?.on === 0) return;

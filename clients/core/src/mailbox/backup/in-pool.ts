@@ -51,7 +51,7 @@ export class BackupInPool implements PoolPlugin, ScheduledPool {
     mail: MailRoute,
   ) {
     this.components = createComponents(service, openPool, {
-      maySeal: () => this.#backupSync.maySeal,
+      mayEncrypt: () => this.#backupSync.mayEncrypt,
       onSwitched: () => this.#onSwitched(),
     });
     this.#backupSync = new BackupSync(this.components, mail, () => {
@@ -226,21 +226,21 @@ export class BackupInPool implements PoolPlugin, ScheduledPool {
   }
 
   hasUnsent(): boolean | undefined {
-    const { tasks, trouble, maySeal, files } = this.#backupSync;
+    const { tasks, trouble, mayEncrypt, files } = this.#backupSync;
     if (!this.components.setting.isOn || !this.#mayExist || trouble !== undefined) return false;
     const next = tasks.upload.isPending ? files.due()[0] : undefined;
     const isDue =
-      !maySeal || tasks.own.isPending || tasks.upkeep.isPending || (next && files.isOwn(next));
+      !mayEncrypt || tasks.own.isPending || tasks.upkeep.isPending || (next && files.isOwn(next));
     return isDue ? this.#hasSent || undefined : false;
   }
 
   hasWork(): boolean {
-    const { tasks, trouble, maySeal } = this.#backupSync;
+    const { tasks, trouble, mayEncrypt } = this.#backupSync;
     if (this.components.openPool.isPassive || !this.#mayExist) return false;
     if (!this.#isInUse) return tasks.read.isPending && trouble === undefined;
     // It may be down for days. Only what the person has done here keeps a room open for that.
     if (trouble === 'down') return this.#hasSent || this.components.drops.due.length > 0;
-    return !maySeal || Object.values(tasks).some((task) => task.isPending);
+    return !mayEncrypt || Object.values(tasks).some((task) => task.isPending);
   }
 
   summary(): PluginSummary {

@@ -136,7 +136,7 @@ export class Rewriter {
     );
     const from = records[0]?.header.seq ?? 0;
     const place = { kind, name, from, to: from + records.length };
-    const data = await key.cipher.seal(place, [encodeCbor(records.map(({ wire }) => wire))]);
+    const data = await key.cipher.encrypt(place, [encodeCbor(records.map(({ wire }) => wire))]);
     await namespace.put([{ ...place, data, writtenMs: await writtenMsOf(openPool, records) }]);
     await index.update();
   }

@@ -53,7 +53,7 @@ export class MailboxInPool implements PoolPlugin, ScheduledPool, Watched, MailRo
       service,
       openPool,
       {
-        maySeal: () => this.#writer.isReady,
+        mayEncrypt: () => this.#writer.isReady,
         onLooked: () => {
           this.#reader.isStale = false;
           void this.#reader.tasks.records.run();

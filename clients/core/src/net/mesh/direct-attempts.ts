@@ -29,7 +29,7 @@ import type { MinuteLimit } from './minute-limit.ts';
 import type { PeerHandlers } from './peer.ts';
 import type { RecentIds } from './recent-ids.ts';
 import { relayTo, type Score } from './scores.ts';
-import { decodeSignal, sealSignal, signalInfo, verifyDescription } from './signal-proof.ts';
+import { decodeSignal, encryptSignal, signalInfo, verifyDescription } from './signal-proof.ts';
 import type { Route, SignalRoutes } from './signal-routes.ts';
 import { Suspects } from './suspects.ts';
 
@@ -276,7 +276,7 @@ export class DirectAttempts {
     const step = async () => {
       if (this.#isClosed) return;
       const info = signalInfo(pool[1], self.device, remote.device);
-      const body = await sealSignal(mesh.platform.crypto, signal, remote.ecdh, info);
+      const body = await encryptSignal(mesh.platform.crypto, signal, remote.ecdh, info);
       const current = this.#route;
       const isCurrent = current && this.#nowMs() - current.sinceMs < CONNECT_TIMEOUT_MS;
       const way = isCurrent ? current.way : this.#take(routes.choose(remote.device, 0));

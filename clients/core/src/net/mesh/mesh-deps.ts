@@ -17,7 +17,7 @@ export interface MeshDevice {
 export interface MeshSelf {
   readonly device: Bytes;
   sign(message: Bytes): Promise<Bytes>;
-  open(sealed: Bytes, info: Bytes): Promise<Bytes | undefined>;
+  open(encrypted: Bytes, info: Bytes): Promise<Bytes | undefined>;
 }
 
 /** Why a connection is needed. `inUse`: the pool is in use. `due`: one of the two devices may have something for the other. */

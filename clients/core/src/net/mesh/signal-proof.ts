@@ -23,13 +23,13 @@ export function signalInfo(pool: Bytes, from: Bytes, to: Bytes): Bytes {
   return concatBytes(utf8('rockpool/signal/v1'), new Uint8Array(1), pool, from, to);
 }
 
-export function sealSignal(
+export function encryptSignal(
   crypto: CryptoPort,
   signal: PeerSignal,
   ecdhPoint: Bytes,
   info: Bytes,
 ): Promise<Bytes> {
-  return crypto.seal(ecdhPoint, encodeCbor(signal), info);
+  return crypto.encrypt(ecdhPoint, encodeCbor(signal), info);
 }
 
 export async function signDescription(

@@ -51,7 +51,7 @@ t.test('[LINK-1] a signal opens only with its key, and only for the other side',
   const platform = new TestWorld().device().platform();
   const key = new LinkKey(platform, randomBytes(32));
   const signal = { type: 'refusal', connection: new Uint8Array(16), reason: 'gone' } as const;
-  const body = await key.seal('device', signal);
+  const body = await key.encrypt('device', signal);
   t.same(await key.open('device', body), signal);
   t.equal(await key.open('visitor', body), undefined);
   t.equal(await new LinkKey(platform, randomBytes(32)).open('device', body), undefined);

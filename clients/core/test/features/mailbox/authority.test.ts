@@ -67,10 +67,12 @@ async function putStatus(namespace: LocalNamespace, author: TestClient, forgery:
   const status = encodeCbor({ v: 1, pool: ref[1], ms: 5, logs: [], ...news, ...more });
   const place = { kind: 'status', name: self.device, from: 0, to: 1 } as const;
   await read();
-  const key = await done(keys.forSealing(FOR_ALL));
+  const key = await done(keys.forEncryption(FOR_ALL));
   const sig = await done(signer.engine.sign(signInput('mailboxstatus', status)));
-  const sealed = [key.id, await done(key.cipher.seal(place, [encodeCbor([status, sig])]))];
-  await done(own.put([{ ...place, lifeMs: 1, data: encodeCbor({ v: 1, lacks: [], sealed }) }]));
+  const encrypted = [key.id, await done(key.cipher.encrypt(place, [encodeCbor([status, sig])]))];
+  await done(
+    own.put([{ ...place, lifeMs: 1, data: encodeCbor({ v: 1, lacks: [], sealed: encrypted }) }]),
+  );
 }
 
 async function readStatuses({ read, done, statuses }: Parts) {
@@ -136,9 +138,9 @@ t.test('[BOX-7] nothing is sent if the device has paused since it chose the key'
   for (const [kind, step] of Object.entries(steps)) {
     const namespace = new LocalNamespace();
     const parts = namespace.partsOf(a);
-    const key = await parts.done(parts.keys.forSealing(FOR_ALL));
+    const key = await parts.done(parts.keys.forEncryption(FOR_ALL));
     pretend(parts.keys, 'forSealing', async () => key);
-    parts.state.maySeal = false;
+    parts.state.mayEncrypt = false;
     await t.rejects(parts.done<unknown>(step(parts)), LATER, kind);
     t.same(namespace.items, namespace.ofKind('key'), kind);
   }
@@ -261,7 +263,7 @@ t.test('[BOX-9] somebody who has joined again seals nothing of their first time'
   pretend(rules, 'hasLateMembers', true);
   pretend(rules, 'beforeFor', () => 1);
   pretend(rules, 'admits', (user: string, before: number) => user !== userOf(b) || before > 1);
-  const chosen = t.capture(parts.keys, 'forSealing', parts.keys.forSealing);
+  const chosen = t.capture(parts.keys, 'forSealing', parts.keys.forEncryption);
   await upload(parts);
   t.same(new Set(chosen().map(({ args }) => args[0])), new Set([FOR_ALL]));
   t.same(namespace.ofKind('file'), []);

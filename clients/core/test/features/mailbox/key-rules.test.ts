@@ -41,21 +41,21 @@ t.test('[BOX-7] no key covers a removal that the chains here may lack', async (t
 
 t.test('[BOX-7] a key seals only if no membership has ended since its head', async (t) => {
   const { a, b, c } = await threeInAPool();
-  const seals = (key: KeyStatement) => rulesOf(a).excludesAllEnded(key);
+  const encrypts = (key: KeyStatement) => rulesOf(a).excludesAllEnded(key);
   const [earlier, former] = [statementOf(b.openPool), c.openPool.self];
-  t.ok(seals(earlier));
-  t.notOk(seals({ ...earlier, device: OTHER_HASH }), 'an unknown maker');
+  t.ok(encrypts(earlier));
+  t.notOk(encrypts({ ...earlier, device: OTHER_HASH }), 'an unknown maker');
   const forked = { ...earlier, head: [earlier.head[0], OTHER_HASH] } as const;
-  t.same([seals(forked), recipients(a, forked)], [false, []], '[BOX-8] another history');
+  t.same([encrypts(forked), recipients(a, forked)], [false, []], '[BOX-8] another history');
   await act(a, (it, pool) => it.endMembership(pool, userOf(c)));
-  t.same([seals(earlier), seals(statementOf(b.openPool))], [false, true]);
-  t.notOk(seals(statementOf(b.openPool, { user: former.user, device: former.device })));
+  t.same([encrypts(earlier), encrypts(statementOf(b.openPool))], [false, true]);
+  t.notOk(encrypts(statementOf(b.openPool, { user: former.user, device: former.device })));
   await stopAll(a, b, c);
 });
 
 t.test('[BOX-7] a key seals only if it names the newest ending of each member', async (t) => {
   const { world, a, b, placeB } = await twoInAPool();
-  const seals = (key: KeyStatement) => rulesOf(a).excludesAllEnded(key);
+  const encrypts = (key: KeyStatement) => rulesOf(a).excludesAllEnded(key);
   for (const round of ['first', 'second']) {
     const { client: lost } = await furtherDevice(placeB);
     await world.time.pass(5_000);
@@ -63,8 +63,12 @@ t.test('[BOX-7] a key seals only if it names the newest ending of each member', 
     await lost.stop();
     await act(b, (it) => it.shutOutDevice(deviceId));
     const key = statementOf(b.openPool);
-    t.same([seals(earlier), seals(key), rulesOf(a).mayMissRemoval], [false, true, false], round);
-    t.notOk(seals({ ...key, device: self.device }), 'the lost device claims its own ending');
+    t.same(
+      [encrypts(earlier), encrypts(key), rulesOf(a).mayMissRemoval],
+      [false, true, false],
+      round,
+    );
+    t.notOk(encrypts({ ...key, device: self.device }), 'the lost device claims its own ending');
     t.same(recipients(a, key), idsOf(a, b), '[BOX-8]');
     const endings = key.endings.map(([user, seq]) => [user, seq, OTHER_HASH.slice(16)] as const);
     t.same(recipients(a, { ...key, endings }), idsOf(a), '[BOX-8] an ending that is not here');

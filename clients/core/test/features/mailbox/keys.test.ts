@@ -50,13 +50,18 @@ async function putKey(
   const id = taggedHash('mailboxkey', statement).slice(0, 16);
   const { self, members, deviceId, deps } = reader.openPool;
   const info = concatBytes(utf8('rockpool/mailbox-grant/v1\0'), id, self.device);
-  const [sig, sealed] = await maker.world.time.settled(
+  const [sig, encrypted] = await maker.world.time.settled(
     Promise.all([
       signer.engine.sign(signInput('mailboxkey', statement)),
-      deps.platform.crypto.seal(members.device(deviceId)?.ecdh ?? id, granted, info),
+      deps.platform.crypto.encrypt(members.device(deviceId)?.ecdh ?? id, granted, info),
     ]),
   );
-  const data = encodeCbor({ v: 1, statement, sig, grants: [[self.device.slice(0, 16), sealed]] });
+  const data = encodeCbor({
+    v: 1,
+    statement,
+    sig,
+    grants: [[self.device.slice(0, 16), encrypted]],
+  });
   const [name, account] = [concatBytes(listedAs ?? id, self.device), maker.openPool.self.user[1]];
   namespace.items.push({ account, kind: 'key', name, from: 0, to: 1, lifeMs: 1, data });
   return { id };
@@ -110,7 +115,7 @@ t.test("[BOX-8] the grants of one key do not count as another's", async (t) => {
   await putKey(namespace, b, b, { listedAs: key.id });
   const parts = namespace.partsOf(a);
   await parts.read();
-  t.same((await parts.done(parts.keys.forSealing(FOR_ALL))).id, key.id);
+  t.same((await parts.done(parts.keys.forEncryption(FOR_ALL))).id, key.id);
   const other = namespace.partsOf(b);
   await other.read();
   t.ok(other.keys.of(key.id));
@@ -134,18 +139,18 @@ t.test('[BOX-6] only the newest keys of an account count', async (t) => {
 t.test('[BOX-7] a device seals nothing while it may lack a removal', async (t) => {
   const { world, a, b, c } = await threeInAPool();
   const { keys, state, done } = new LocalNamespace().partsOf(b);
-  const key = await done(keys.forSealing(FOR_ALL));
+  const key = await done(keys.forEncryption(FOR_ALL));
   const refuses = async (why: string) => {
-    await t.rejects(done(keys.forSealing(FOR_ALL)), LATER, why);
-    t.throws(() => keys.checkSealing([key]), LATER, why);
+    await t.rejects(done(keys.forEncryption(FOR_ALL)), LATER, why);
+    t.throws(() => keys.checkEncryption([key]), LATER, why);
   };
-  state.maySeal = false;
+  state.mayEncrypt = false;
   await refuses('it has not read the chains');
-  state.maySeal = true;
+  state.mayEncrypt = true;
   const undo = pretend(b.openPool, 'isSendingPaused', true);
   await refuses('a chain has forked');
   undo();
-  keys.checkSealing([key]);
+  keys.checkEncryption([key]);
   world.cluster.keepOut(b.tab);
   await act(a, (it, pool) => it.endMembership(pool, userOf(c)));
   await refuses('only a device has shown the removal');
@@ -158,12 +163,12 @@ t.test('[BOX-7] a key is replaced after 30 days, and after an ending', async (t)
   const old = await putKey(namespace, a, b, { ms: Math.floor(world.time.nowMs()) - 31 * DAY_MS });
   const { keys, done, read } = namespace.partsOf(b);
   await read();
-  const key = await done(keys.forSealing(FOR_ALL));
+  const key = await done(keys.forEncryption(FOR_ALL));
   t.notSame(key.id, old.id);
-  t.equal(await done(keys.forSealing(FOR_ALL)), key);
+  t.equal(await done(keys.forEncryption(FOR_ALL)), key);
   await act(a, (it, pool) => it.endMembership(pool, userOf(c)));
-  t.throws(() => keys.checkSealing([key]), LATER);
-  t.not(await done(keys.forSealing(FOR_ALL)), key);
+  t.throws(() => keys.checkEncryption([key]), LATER);
+  t.not(await done(keys.forEncryption(FOR_ALL)), key);
   await stopAll(a, b, c);
 });
 
@@ -172,12 +177,12 @@ t.test('[BOX-9] a key reaches no late member who must not read what it seals', a
   await act(a, (it, pool) => it.setRules(pool, { history: 'sinceJoining' }));
   const namespace = new LocalNamespace();
   const { keys, done } = namespace.partsOf(a);
-  const earlier = await done(keys.forSealing(FOR_ALL));
+  const earlier = await done(keys.forEncryption(FOR_ALL));
   const c = await join(a, world.device());
   await world.time.pass(5_000);
-  const wide = await done(keys.forSealing(FOR_ALL));
+  const wide = await done(keys.forEncryption(FOR_ALL));
   const anew = namespace.partsOf(b);
-  const narrow = await anew.done(anew.keys.forSealing(a.openPool.head[0]));
+  const narrow = await anew.done(anew.keys.forEncryption(a.openPool.head[0]));
   t.same(
     [earlier, narrow, wide].map((key) => namespace.hasGrant(key, c.openPool.deviceId)),
     [false, false, true],
@@ -190,7 +195,7 @@ t.test('[BOX-6] a device reads all chains anew before it makes a key', async (t)
   await act(a, (it) => it.shutOutDevice(lost));
   await act(a, (it, pool) => it.endMembership(pool, userC));
   t.ok(b.openPool.device(lost) && b.openPool.device(deviceC), 'it has not heard');
-  const key = await parts.done(parts.keys.forSealing(FOR_ALL));
+  const key = await parts.done(parts.keys.forEncryption(FOR_ALL));
   t.same([namespace.hasGrant(key, lost), namespace.hasGrant(key, deviceC)], [false, false]);
   t.same(
     [key.statement.head, key.statement.endings],
@@ -205,7 +210,7 @@ t.test("[BOX-6] also for an ending that the pool's chain does not mention", asyn
   await world.time.pass(5_000);
   await phone.succeeds(phone.rockpool.signOut());
   t.ok(b.openPool.device(lost), 'it has not heard');
-  const { statement } = await parts.done(parts.keys.forSealing(FOR_ALL));
+  const { statement } = await parts.done(parts.keys.forEncryption(FOR_ALL));
   t.equal(statement.endings.length, 2, 'the entry of PER-8, and the ending');
   await stopAll(a, b, phone);
 });
@@ -215,7 +220,7 @@ t.test('[BOX-6] it makes none while it cannot read them', async (t) => {
   for (const result of ['offline', refuse('CLUSTER_UNAVAILABLE', 'no leader')]) {
     const { keys, done } = new LocalNamespace().partsOf(b);
     const undo = pretend(b.engine.chains, 'refreshUser', async () => result);
-    await t.rejects(done(keys.forSealing(FOR_ALL)), LATER);
+    await t.rejects(done(keys.forEncryption(FOR_ALL)), LATER);
     undo();
   }
   await stopAll(a, b);
@@ -223,23 +228,23 @@ t.test('[BOX-6] it makes none while it cannot read them', async (t) => {
 
 t.test('[BOX-7] a device that is not online in the pool reads its chain each time', async (t) => {
   const { world, a, b, parts, userC } = await withDeafDevice();
-  const key = await parts.done(parts.keys.forSealing(FOR_ALL));
+  const key = await parts.done(parts.keys.forEncryption(FOR_ALL));
   await act(a, (it, pool) => it.endMembership(pool, userC));
   await world.time.pass(11_000);
   pretend(b.engine, 'connectedPool', () => undefined);
-  t.not(await parts.done(parts.keys.forSealing(FOR_ALL)), key);
+  t.not(await parts.done(parts.keys.forEncryption(FOR_ALL)), key);
   await stopAll(a, b);
 });
 
 t.test("[BOX-7] another's key makes a device read the chain whose ending it names", async (t) => {
   const { world, a, b, namespace, parts, lost } = await withDeafDevice();
-  await parts.done(parts.keys.forSealing(FOR_ALL));
+  await parts.done(parts.keys.forEncryption(FOR_ALL));
   await act(a, (it) => it.shutOutDevice(lost));
   await world.time.pass(11_000);
   const newer = await putKey(namespace, a, b);
   await parts.read();
   t.ok(b.openPool.device(lost), 'it has not heard');
-  t.same((await parts.done(parts.keys.forSealing(FOR_ALL))).id, newer.id);
+  t.same((await parts.done(parts.keys.forEncryption(FOR_ALL))).id, newer.id);
   await stopAll(a, b);
 });
 
@@ -248,7 +253,7 @@ t.test("[BOX-8] a device reads the recipients' chains before it grants", async (
   const key = await putKey(namespace, b, b);
   await act(a, (it) => it.shutOutDevice(lost));
   await parts.read();
-  await parts.done(parts.keys.forSealing(FOR_ALL));
+  await parts.done(parts.keys.forEncryption(FOR_ALL));
   t.same([namespace.hasGrant(key, lost), namespace.hasGrant(key, deviceC)], [false, true]);
   await stopAll(a, b);
 });
@@ -256,16 +261,16 @@ t.test("[BOX-8] a device reads the recipients' chains before it grants", async (
 t.test('[BOX-8] a grant is not sent if something has changed while it was sealed', async (t) => {
   const { a, b } = await twoInAPool();
   const { crypto } = b.engine.platform;
-  const { seal } = crypto;
+  const { encrypt } = crypto;
   for (const change of ['a pause', 'an ending']) {
     const namespace = new LocalNamespace();
     const { keys, state, done } = namespace.partsOf(b);
-    t.capture(crypto, 'seal', (...args: Parameters<typeof seal>) => {
-      if (change === 'a pause') state.maySeal = false;
+    t.capture(crypto, 'seal', (...args: Parameters<typeof encrypt>) => {
+      if (change === 'a pause') state.mayEncrypt = false;
       else pretend(b.openPool, 'device', () => undefined);
-      return seal(...args);
+      return encrypt(...args);
     });
-    await t.rejects(done(keys.forSealing(FOR_ALL)), LATER, change);
+    await t.rejects(done(keys.forEncryption(FOR_ALL)), LATER, change);
     t.same(namespace.items, []);
   }
   await stopAll(a, b);
@@ -275,8 +280,10 @@ t.test('[BOX-10] an item opens only in its stream and its range', async (t) => {
   const world = new TestWorld();
   const cipher = new Cipher(world.device().platform(), bytes(16), bytes(32));
   const place = { kind: 'records', name: bytes(20), from: 1, to: 2 } as const;
-  const sealed = await world.time.settled(cipher.seal(place, [utf8('text')]));
+  const encrypted = await world.time.settled(cipher.encrypt(place, [utf8('text')]));
   const places = [place, { ...place, name: bytes(20) }, { ...place, from: 0 }];
-  const opened = await world.time.settled(Promise.all(places.map((it) => cipher.open(it, sealed))));
+  const opened = await world.time.settled(
+    Promise.all(places.map((it) => cipher.open(it, encrypted))),
+  );
   t.same(opened, [utf8('text'), undefined, undefined]);
 });

@@ -28,8 +28,8 @@ export class LocalNamespace {
     const account = openPool.self.user[1];
     const ask = async (_pool: unknown, name: string, request: object) =>
       this.#answer(name, request, account);
-    const state = { maySeal: true };
-    const events = { maySeal: () => state.maySeal, onLooked() {}, onSwitched() {} };
+    const state = { mayEncrypt: true };
+    const events = { mayEncrypt: () => state.mayEncrypt, onLooked() {}, onSwitched() {} };
     const { clock } = engine.platform;
     const counts = { records: new UploadCounts(clock), files: new UploadCounts(clock) };
     const service = {

@@ -45,10 +45,10 @@ async function thiefWith(
   return async (items) => {
     const ciphers: Cipher[] = [];
     for (const { keyId, grants } of grantsIn(items)) {
-      for (const [, sealed] of grants) {
+      for (const [, encrypted] of grants) {
         const secret = await platform.keys.open(
           account.keys,
-          sealed,
+          encrypted,
           grantInfo(keyId, account.device),
         );
         if (secret !== undefined) ciphers.push(new Cipher(platform, keyId, secret));
@@ -155,8 +155,8 @@ t.test('[BOX-6] a key that the mailbox puts into a grant is not used', async (t)
   if (account === undefined || ecdh === undefined) throw new Error('this device has no keys');
   const secret = new Uint8Array(32).fill(7);
   const forged = grantsIn(mailbox.disk.items).map(async ({ item, keyId, grants: _, ...signed }) => {
-    const sealed = await platform.crypto.seal(ecdh, secret, grantInfo(keyId, account.device));
-    const data = encodeCbor({ ...signed, grants: [[account.device.slice(0, 16), sealed]] });
+    const encrypted = await platform.crypto.encrypt(ecdh, secret, grantInfo(keyId, account.device));
+    const data = encodeCbor({ ...signed, grants: [[account.device.slice(0, 16), encrypted]] });
     return { item: { ...item, data }, cipher: new Cipher(platform, keyId, secret) };
   });
   const keys = await Promise.all(forged);

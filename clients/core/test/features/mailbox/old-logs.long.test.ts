@@ -38,8 +38,8 @@ async function entriesOfStatus({ openPool, world }: TestClient): Promise<number 
     for await (const [, [item]] of namespace.readAll([
       namespace.own('status', openPool.self.device)!,
     ])) {
-      const [key, sealed] = decoded(item?.data, statusItemSchema)!.sealed!;
-      const signed = decoded(await keys.of(key)?.cipher.open(item!, sealed), signedStatusSchema);
+      const [key, encrypted] = decoded(item?.data, statusItemSchema)!.sealed!;
+      const signed = decoded(await keys.of(key)?.cipher.open(item!, encrypted), signedStatusSchema);
       return decoded(signed?.[0], statusSchema)?.logs.length;
     }
     return undefined;

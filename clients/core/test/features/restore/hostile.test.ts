@@ -52,7 +52,7 @@ t.test("[PER-2] a server that shows a person's former key gets nothing sealed to
   club.mailbox.backup.restore(before);
   await writeLater();
   await club.visit(ben, draft('after-removal'));
-  t.same(found(club.sealed.openedWith(club.sealed.lootOf(stolen))), ['before-removal']);
+  t.same(found(club.encrypted.openedWith(club.encrypted.lootOf(stolen))), ['before-removal']);
 });
 
 t.test('[PER-1] a removed passkey opens nothing that is written afterwards', async (t) => {
@@ -60,7 +60,7 @@ t.test('[PER-1] a removed passkey opens nothing that is written afterwards', asy
   const passkeySecrets = await club.visit(ben, (it) => replacePasskey(it, ben.authenticator));
   await writeLater();
   await club.visit(ben, draft('after-removal'));
-  t.same(found(club.sealed.openedWith({ passkeySecrets })), ['before-removal']);
+  t.same(found(club.encrypted.openedWith({ passkeySecrets })), ['before-removal']);
   t.equal((await club.visit(club.device(ben.authenticator), ({ texts }) => texts)).length, 3);
 });
 
@@ -90,7 +90,7 @@ t.test('[PER-6] an opener that a stolen device has planted does not outlast it',
   await remove();
   await writeLater();
   await club.visit(ben, draft('after-removal'));
-  t.same(found(club.sealed.openedWith({ points: [point] })), ['before-removal']);
+  t.same(found(club.encrypted.openedWith({ points: [point] })), ['before-removal']);
 });
 
 t.test('[PER-10] values of a removed device, and changed ones, do not count', async (t) => {
@@ -132,11 +132,11 @@ async function plantKeyring(
   const { crypto, keys } = thief.platform();
   const [pair, user] = [await crypto.createInviteKey(), signer.user[1]];
   const info = concatBytes(utf8('rockpool/person-ring/v1\0'), user);
-  const slots = [[pointId(holder.point), await crypto.seal(holder.point, pair.priv, info)]];
+  const slots = [[pointId(holder.point), await crypto.encrypt(holder.point, pair.priv, info)]];
   const keyring = encodeCbor({
     v: 1,
     slots,
-    older: await crypto.seal(pair.pub, encodeCbor(older), info),
+    older: await crypto.encrypt(pair.pub, encodeCbor(older), info),
     openers: 'wrapped' in holder ? [holder] : [],
   });
   const statement = encodeCbor({
@@ -190,8 +190,8 @@ t.test(
     const [opener] =
       decoded(stolen.store.rows.get(`personKeys/${benId}`), rowSchema)?.openers ?? [];
     await plantKeyring(club, stolen, expired, head, [{ pub, priv }], opener as Opener);
-    const loot = club.sealed.lootOf(stolen);
-    const opened = club.sealed.openedWith({
+    const loot = club.encrypted.lootOf(stolen);
+    const opened = club.encrypted.openedWith({
       ...loot,
       bytes: [...(loot.bytes ?? []), priv, planted.priv],
     });

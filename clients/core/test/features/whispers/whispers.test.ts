@@ -92,10 +92,10 @@ t.test('[CON-6] nothing is written that would name the recipient', async (t) => 
 t.test('[CON-6] a copy of a whisper under another name is no whisper', async (t) => {
   const { world, a, b, c } = await threeInAPool();
   await say(a, 'a secret', { whisperTo: userOf(b) });
-  const sealed = await world.time.settled(
-    new WhisperKeys(a.openPool).seal(b.openPool.self.user, { text: 'repeated' }),
+  const encrypted = await world.time.settled(
+    new WhisperKeys(a.openPool).keyRecord(b.openPool.self.user, { text: 'repeated' }),
   );
-  await world.time.settled(c.openPool.writeSecond('whisper', sealed!));
+  await world.time.settled(c.openPool.writeSecond('whisper', encrypted!));
   await world.time.pass(5_000);
   t.same(b.texts, ['a secret']);
   await stopAll(a, b, c);

@@ -23,7 +23,7 @@ const USAGES = {
 } as const;
 
 /** put() needs pairs with exportable private keys; get() returns pairs without. */
-export function sealedKeyStore(rows: StorePort, masterKey: Uint8Array): KeyStore {
+export function encryptedKeyStore(rows: StorePort, masterKey: Uint8Array): KeyStore {
   const loaded = new Map<string, CryptoKeyPair>();
   return {
     async get(name) {
@@ -37,7 +37,7 @@ export function sealedKeyStore(rows: StorePort, masterKey: Uint8Array): KeyStore
     },
     async put(name, pair) {
       loaded.delete(name);
-      await rows.write([[name, sealRow(await exportPair(pair), name, masterKey)]]);
+      await rows.write([[name, encryptRow(await exportPair(pair), name, masterKey)]]);
     },
     async delete(name) {
       loaded.delete(name);
@@ -66,12 +66,12 @@ async function importPair(plain: Uint8Array, name: keyof typeof USAGES): Promise
   return { publicKey, privateKey } as unknown as CryptoKeyPair;
 }
 
-function sealRow(plain: Uint8Array, name: string, masterKey: Uint8Array): Uint8Array {
+function encryptRow(plain: Uint8Array, name: string, masterKey: Uint8Array): Uint8Array {
   const nonce = randomBytes(NONCE_BYTES);
   const cipher = createCipheriv('aes-256-gcm', masterKey, nonce);
   cipher.setAAD(Buffer.from(`${PURPOSE}\n${name}`));
-  const sealed = [cipher.update(plain), cipher.final(), cipher.getAuthTag()];
-  return new Uint8Array(Buffer.concat([Uint8Array.of(VERSION), nonce, ...sealed]));
+  const encrypted = [cipher.update(plain), cipher.final(), cipher.getAuthTag()];
+  return new Uint8Array(Buffer.concat([Uint8Array.of(VERSION), nonce, ...encrypted]));
 }
 
 function openRow(row: Uint8Array, name: string, masterKey: Uint8Array): Uint8Array {

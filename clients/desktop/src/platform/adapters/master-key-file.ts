@@ -6,11 +6,11 @@ import { createHash } from 'node:crypto';
 import { open } from 'node:fs/promises';
 import { writeWholeFile } from '@rockpool/storage';
 import { AgentError } from '../agent-errors.ts';
-import { isWithinLimits, type SealedSecret } from './passphrase-seal.ts';
+import { type EncryptedSecret, isWithinLimits } from './passphrase-encryption.ts';
 
 export type MasterKeyLocation =
   | { readonly kind: 'keyring'; readonly entry: string }
-  | { readonly kind: 'passphrase'; readonly secret: SealedSecret };
+  | { readonly kind: 'passphrase'; readonly secret: EncryptedSecret };
 
 const VERSION = 1;
 const FILE_BYTES_MAX = 4096;
@@ -47,8 +47,8 @@ type Fields = Readonly<Record<string, unknown>>;
 
 function fieldsOf(location: MasterKeyLocation): Fields {
   if (location.kind === 'keyring') return { ...location };
-  const { salt, nonce, sealed, ...cost } = location.secret;
-  const hex = { salt: toHex(salt), nonce: toHex(nonce), sealed: toHex(sealed) };
+  const { salt, nonce, sealed: encrypted, ...cost } = location.secret;
+  const hex = { salt: toHex(salt), nonce: toHex(nonce), sealed: toHex(encrypted) };
   return { kind: location.kind, ...cost, ...hex };
 }
 
@@ -58,7 +58,7 @@ function locationFrom(fields: Fields): MasterKeyLocation | undefined {
     return typeof entry === 'string' && ENTRY.test(entry) ? { kind, entry } : undefined;
   }
   if (kind !== 'passphrase') return undefined;
-  const secret: SealedSecret = {
+  const secret: EncryptedSecret = {
     costLog2: Number(fields['costLog2']),
     blockSize: Number(fields['blockSize']),
     parallelization: Number(fields['parallelization']),

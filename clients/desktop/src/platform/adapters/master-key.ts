@@ -5,7 +5,12 @@ import { randomBytes } from 'node:crypto';
 import { AgentError } from '../agent-errors.ts';
 import { type Keyring, KeyringError } from './keyring.ts';
 import { readMasterKeyFile, writeMasterKeyFile } from './master-key-file.ts';
-import { decryptSecret, encryptSecret, hasValidLength, type SealCost } from './passphrase-seal.ts';
+import {
+  decryptSecret,
+  encryptSecret,
+  hasValidLength,
+  type ScryptCost,
+} from './passphrase-encryption.ts';
 
 const KEY_BYTES = 32;
 const ENTRY_BYTES = 16;
@@ -32,7 +37,7 @@ export interface MasterKeySources {
   readonly keyring: Keyring | undefined;
   readonly passphrases: PassphrasePort;
   /** The cost of each guess at a new passphrase. Only tests lower it. */
-  readonly sealCost?: SealCost;
+  readonly scryptCost?: ScryptCost;
 }
 
 /** Reads the master key, 32 bytes, or creates it at the first start. Rejects with AgentError. */
@@ -83,7 +88,7 @@ async function createMasterKey(path: string, sources: MasterKeySources): Promise
   const passphrase = typeof given === 'string' ? given : given.text;
   if (passphrase === undefined) throw undecodable();
   if (!hasValidLength(passphrase)) throw new AgentError('AGENT_PASSPHRASE_UNFIT');
-  const secret = await encryptSecret(passphrase, key, sources.sealCost);
+  const secret = await encryptSecret(passphrase, key, sources.scryptCost);
   await writeMasterKeyFile(path, { kind: 'passphrase', secret });
   return key;
 }

@@ -13,7 +13,7 @@ const KEY_BYTES = 32;
  * An encrypted value has another name, which tells it from the plain ones that releases up to 0.4.0 stored. The number is the
  * version of its form.
  */
-const SEALED = 'sealed-1:';
+const ENCRYPTED_PREFIX = 'sealed-1:';
 
 let key: Uint8Array | undefined;
 
@@ -36,22 +36,24 @@ export async function loadDraftKey(): Promise<void> {
 /** Values whose name has a slash belong to a person or a pool, and are encrypted. The others are small settings. */
 export const erasableStorage = {
   keys(): readonly string[] {
-    const names = new Set(Object.keys(localStorage).map((name) => name.replace(SEALED, '')));
+    const names = new Set(
+      Object.keys(localStorage).map((name) => name.replace(ENCRYPTED_PREFIX, '')),
+    );
     return [...names].filter((name) => this.getItem(name) !== null);
   },
   // Releases up to 0.4.0 stored plain values. Such a one is the newer, because `setItem` removes it.
   getItem: (name: string) =>
-    localStorage.getItem(name) ?? unseal(localStorage.getItem(SEALED + name)),
+    localStorage.getItem(name) ?? decrypt(localStorage.getItem(ENCRYPTED_PREFIX + name)),
   setItem(name: string, value: string): void {
     if (name.includes('/')) {
       // JSON keeps half of a surrogate pair, which UTF-8 would replace.
-      const sealed = cipher().encrypt(utf8(JSON.stringify(value)));
-      localStorage.setItem(SEALED + name, toBase64url(sealed));
+      const encrypted = cipher().encrypt(utf8(JSON.stringify(value)));
+      localStorage.setItem(ENCRYPTED_PREFIX + name, toBase64url(encrypted));
       localStorage.removeItem(name);
     } else localStorage.setItem(name, value);
   },
   removeItem(name: string): void {
-    for (const stored of [name, SEALED + name]) localStorage.removeItem(stored);
+    for (const stored of [name, ENCRYPTED_PREFIX + name]) localStorage.removeItem(stored);
   },
 };
 
@@ -61,10 +63,10 @@ function cipher() {
   return managedNonce(xchacha20poly1305)(key);
 }
 
-function unseal(stored: string | null): string | null {
-  const sealed = stored ? fromBase64url(stored) : undefined;
+function decrypt(stored: string | null): string | null {
+  const encrypted = stored ? fromBase64url(stored) : undefined;
   try {
-    return sealed ? JSON.parse(new TextDecoder().decode(cipher().decrypt(sealed))) : null;
+    return encrypted ? JSON.parse(new TextDecoder().decode(cipher().decrypt(encrypted))) : null;
   } catch {
     // Its key was deleted, and so is the value.
     return null;

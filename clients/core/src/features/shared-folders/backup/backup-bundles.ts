@@ -15,14 +15,14 @@ import type { packBundle } from '../bundle-file.ts';
 import { bytesOf } from '../file-chunks.ts';
 import type { FolderRecords } from '../folder-records.ts';
 import { IN_BACKUP, MANIFEST_BYTES_MAX } from '../limits.ts';
-import { type SealedBundle, SealedBundles, streamOf } from './sealed-bundles.ts';
+import { type EncryptedBundle, EncryptedBundles, streamOf } from './encrypted-bundles.ts';
 
 /** A stream's name begins with this much of its device's id, by which that device finds the uploads that it has not finished. */
 const DEVICE_BYTES = 16;
 const RANDOM_BYTES = 16;
 const SECRET_BYTES = 32;
 
-export interface BackupBundle extends SealedBundle {
+export interface BackupBundle extends EncryptedBundle {
   /** The id that its record would have as an entry. */
   readonly id: string;
   /** The id of its stream. A record that was moved (REC-11) names the same one as its copy. */
@@ -35,10 +35,10 @@ export interface BackupBundle extends SealedBundle {
 }
 
 /** An upload that has begun. Given to `send` again, it goes on where it has failed. */
-export type Upload = Pick<SealedBundle, 'name' | 'secret'>;
+export type Upload = Pick<EncryptedBundle, 'name' | 'secret'>;
 
 export class BackupBundles implements RecordReader {
-  readonly streams: SealedBundles;
+  readonly streams: EncryptedBundles;
   readonly #openPool: OpenPool;
   readonly #records: FolderRecords;
   readonly #backup: BackupInPool;
@@ -57,7 +57,7 @@ export class BackupBundles implements RecordReader {
     this.#records = records;
     this.#changed = changed;
     this.#backup = namespacesOf(openPool).backup;
-    this.streams = new SealedBundles(openPool, this.#backup.backupSync.files.namespace);
+    this.streams = new EncryptedBundles(openPool, this.#backup.backupSync.files.namespace);
     this.#ending = new Task(openPool.scope, () => this.#dropEnded());
   }
 
@@ -206,9 +206,9 @@ export class BackupBundles implements RecordReader {
     const { name, secret, hash, head, size } = body;
     const id = entryId(record.logKey, record.header.seq);
     if (this.#known.has(id) || head === 0 || head > Math.min(size, MANIFEST_BYTES_MAX)) return;
-    const sealed = { account: bytesOf(user), name, secret, head, size };
+    const encrypted = { account: bytesOf(user), name, secret, head, size };
     this.#known.set(id, {
-      ...{ ...sealed, id, hash, key: streamOf(sealed).id, timeMs: record.header.ms },
+      ...{ ...encrypted, id, hash, key: streamOf(encrypted).id, timeMs: record.header.ms },
       ...{ folder: toHex(body.folder), device: deviceOf(record.logKey) },
     });
     this.#changed();

@@ -72,7 +72,7 @@ export class LaneCipher {
     this.#nextSecret = secret;
   }
 
-  async seal(flags: number, plain: Bytes): Promise<Bytes> {
+  async encrypt(flags: number, plain: Bytes): Promise<Bytes> {
     return concatBytes(Uint8Array.of(flags), await this.#run('encrypt', flags, plain));
   }
 

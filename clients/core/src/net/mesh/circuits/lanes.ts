@@ -30,8 +30,8 @@ export class LaneSender {
   frames = 0;
   readonly #cipher: LaneCipher;
   readonly #deps: LaneSenderDeps;
-  readonly #sealed: Bytes[] = [];
-  #sealing: Promise<void> = Promise.resolve();
+  readonly #encrypted: Bytes[] = [];
+  #encryption: Promise<void> = Promise.resolve();
   #credit: number;
   #key: { sinceMs: number; bytes: number };
 
@@ -47,11 +47,11 @@ export class LaneSender {
     for (let at = 0; at < frame.length; at += CIRCUIT_PIECE_BYTES_MAX) {
       const plain = frame.subarray(at, at + CIRCUIT_PIECE_BYTES_MAX);
       const more = at + plain.length < frame.length ? PIECE_FLAGS.more : 0;
-      const sealed = this.#cipher.seal(more | this.#keyFlag(plain.length), plain);
+      const encrypted = this.#cipher.encrypt(more | this.#keyFlag(plain.length), plain);
       this.bufferedBytes += plain.length + PIECE_OVERHEAD_BYTES;
-      this.#sealing = Promise.all([sealed, this.#sealing]).then(
+      this.#encryption = Promise.all([encrypted, this.#encryption]).then(
         ([piece]) => {
-          this.#sealed.push(piece);
+          this.#encrypted.push(piece);
           this.#flush();
         },
         () => this.#deps.onFailed(),
@@ -76,11 +76,11 @@ export class LaneSender {
   #flush(): void {
     const before = this.bufferedBytes;
     for (
-      let [piece] = this.#sealed;
+      let [piece] = this.#encrypted;
       piece && piece.length <= this.#credit;
-      [piece] = this.#sealed
+      [piece] = this.#encrypted
     ) {
-      this.#sealed.shift();
+      this.#encrypted.shift();
       this.#credit -= piece.length;
       this.bufferedBytes -= piece.length;
       this.#deps.sendPiece(piece);

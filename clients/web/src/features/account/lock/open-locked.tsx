@@ -7,15 +7,15 @@ import { setPageStorage } from '../../../platform/adapters/borrowed-computer.ts'
 import type { BrowserStorage, OpenedLock } from '../../../platform/adapters/browser-storage.ts';
 import { browserPlaces } from '../../../platform/adapters/lock/browser-places.ts';
 import { finishLocking, type Lock, turnLockOff } from '../../../platform/adapters/lock/convert.ts';
-import { decodeLock } from '../../../platform/adapters/lock/lock-record.ts';
-import { sealedPageStorage } from '../../../platform/adapters/lock/page-values.ts';
 import {
   fileFrom,
-  partlySealedBlobs,
+  partlyEncryptedBlobs,
   storedNames,
-} from '../../../platform/adapters/lock/sealed-blobs.ts';
-import { type KeyHandles, sealedKeys } from '../../../platform/adapters/lock/sealed-keys.ts';
-import { sealedStore } from '../../../platform/adapters/lock/sealed-store.ts';
+} from '../../../platform/adapters/lock/encrypted-blobs.ts';
+import { encryptedKeys, type KeyHandles } from '../../../platform/adapters/lock/encrypted-keys.ts';
+import { encryptedStore } from '../../../platform/adapters/lock/encrypted-store.ts';
+import { decodeLock } from '../../../platform/adapters/lock/lock-record.ts';
+import { encryptedPageStorage } from '../../../platform/adapters/lock/page-values.ts';
 import { Unlock } from './unlock.tsx';
 
 interface LockedPage {
@@ -43,20 +43,20 @@ export async function openLocked(
   const places = await browserPlaces(storage);
   const record = decodeLock(lockRow);
   const lock = await new Promise<Lock>((resolve) => {
-    const convert = async (seal: Lock['seal'], report: (share: number) => void) => {
-      if (!record.isEnding) return finishLocking(places, seal, report);
+    const convert = async (cipher: Lock['cipher'], report: (share: number) => void) => {
+      if (!record.isEnding) return finishLocking(places, cipher, report);
       // The tab was closed while the lock was being turned off.
-      await turnLockOff(places, { record, seal }, report);
+      await turnLockOff(places, { record, cipher }, report);
       location.reload();
       await new Promise<never>(() => {});
     };
     show(<Unlock record={record} convert={convert} onOpen={resolve} deleteAll={deleteAll} />);
   });
-  const { seal } = lock;
+  const { cipher } = lock;
   const { plain } = await storedNames(places.blobs);
-  const blobs = partlySealedBlobs(places.blobs, seal, new Set(plain));
-  const store = sealedStore(places.locked.rows, seal);
-  setPageStorage(await sealedPageStorage(store));
+  const blobs = partlyEncryptedBlobs(places.blobs, cipher, new Set(plain));
+  const store = encryptedStore(places.locked.rows, cipher);
+  setPageStorage(await encryptedPageStorage(store));
   return {
     store,
     blobs: {
@@ -64,7 +64,7 @@ export async function openLocked(
       asFile: (name) => fileFrom(blobs, name),
       close: () => storage.blobs.close(),
     },
-    keys: sealedKeys(store, places.locked.keys),
+    keys: encryptedKeys(store, places.locked.keys),
     lock: {
       ...lock,
       openFiles: plain.length,

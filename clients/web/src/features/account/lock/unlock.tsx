@@ -26,7 +26,7 @@ type State = 'locked' | 'asking' | 'converting' | 'deleting';
 export function Unlock(props: {
   readonly record: LockRecord;
   /** Completes a conversion of the stored data that an earlier page left unfinished. */
-  readonly convert: (seal: Lock['seal'], report: OnProgress) => Promise<void>;
+  readonly convert: (cipher: Lock['cipher'], report: OnProgress) => Promise<void>;
   readonly onOpen: (lock: Lock) => void;
   readonly deleteAll: () => Promise<'reloading' | 'offline'>;
 }) {
@@ -37,7 +37,7 @@ export function Unlock(props: {
   const [isDeleting, setIsDeleting] = useState(false);
   const [isEmpty, setIsEmpty] = useState(false);
   useEffect(() => {
-    void openEmptyLock(record).then((seal) => setIsEmpty(seal !== undefined));
+    void openEmptyLock(record).then((cipher) => setIsEmpty(cipher !== undefined));
   }, [record]);
 
   const fail = (failure: typeof error) => {
@@ -53,11 +53,11 @@ export function Unlock(props: {
       answer === 'unsupported'
         ? undefined
         : await openLock(record, answer.secret).catch(logged('The passkey did not open the lock.'));
-    const seal = opened ?? (await openEmptyLock(record));
-    if (seal === undefined) return fail(PASSKEY_FAILURES.other);
+    const cipher = opened ?? (await openEmptyLock(record));
+    if (cipher === undefined) return fail(PASSKEY_FAILURES.other);
     setState('converting');
-    await props.convert(seal, setShare);
-    props.onOpen({ record, seal });
+    await props.convert(cipher, setShare);
+    props.onOpen({ record, cipher });
   };
   const deleteAll = async () => {
     setState('deleting');

@@ -8,7 +8,7 @@ import { erasableStorage } from '../erasable-storage.ts';
 import { browserKeyStore } from '../key-store.ts';
 import { openStoreAsOwner } from '../store.ts';
 import type { LockPlaces, RowsAndKeys } from './convert.ts';
-import type { Blobs } from './sealed-blobs.ts';
+import type { Blobs } from './encrypted-blobs.ts';
 
 const OWNER_BYTES = 16;
 

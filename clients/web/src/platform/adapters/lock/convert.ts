@@ -5,12 +5,12 @@
 
 import type { StorePort } from '@rockpool/client-core';
 import { LOCK_ROW } from '../database.ts';
+import type { Cipher } from './cipher.ts';
+import { type Blobs, encryptedBlobs, storedNames } from './encrypted-blobs.ts';
+import { encryptedKeyNames, encryptedKeys, type KeyHandles } from './encrypted-keys.ts';
+import { encryptedStore } from './encrypted-store.ts';
 import { encodeLock, type LockRecord } from './lock-record.ts';
 import { type PageValues, readPageValues, storePageValues } from './page-values.ts';
-import type { Seal } from './seal.ts';
-import { type Blobs, sealedBlobs, storedNames } from './sealed-blobs.ts';
-import { type KeyHandles, sealedKeyNames, sealedKeys } from './sealed-keys.ts';
-import { sealedStore } from './sealed-store.ts';
 
 /** Rows that say who writes and whether the lock is on. */
 const FIXED_ROWS = ['OWNER', LOCK_ROW];
@@ -34,7 +34,7 @@ export interface LockPlaces {
 
 export interface Lock {
   readonly record: LockRecord;
-  readonly seal: Seal;
+  readonly cipher: Cipher;
 }
 
 /** Reports progress as a share from 0 to 1. */
@@ -47,7 +47,7 @@ export async function turnLockOn(
 ): Promise<void> {
   const { open, locked, page } = places;
   await clear(locked);
-  const store = sealedStore(locked.rows, lock.seal);
+  const store = encryptedStore(locked.rows, lock.cipher);
   try {
     await copyRows(await engineRows(open.rows), store);
     for (const name of await open.keys.names()) {
@@ -60,13 +60,13 @@ export async function turnLockOn(
     throw cause;
   }
   await open.rows.write([[LOCK_ROW, encodeLock(lock.record)]]);
-  await finishLocking(places, lock.seal, report);
+  await finishLocking(places, lock.cipher, report);
 }
 
 /** Deletes or encrypts the data that is still unencrypted. Call this at every start of a locked browser. */
 export async function finishLocking(
   places: LockPlaces,
-  seal: Seal,
+  cipher: Cipher,
   report: OnProgress,
 ): Promise<void> {
   const { open, blobs, page } = places;
@@ -76,7 +76,7 @@ export async function finishLocking(
   }
   const { plain } = await storedNames(blobs);
   // Without space for a copy, the file stays as it is and is tried again at the next start.
-  await copyFiles(plain, blobs, sealedBlobs(blobs, seal), report).catch(ignoreFullDisk);
+  await copyFiles(plain, blobs, encryptedBlobs(blobs, cipher), report).catch(ignoreFullDisk);
 }
 
 export async function turnLockOff(
@@ -85,25 +85,25 @@ export async function turnLockOff(
   report: OnProgress,
 ): Promise<void> {
   const { open, locked, blobs, page } = places;
-  const { record, seal } = lock;
+  const { record, cipher } = lock;
   await open.rows.write([[LOCK_ROW, encodeLock({ ...record, isEnding: true })]]);
-  const { sealed } = await storedNames(blobs);
+  const { sealed: encrypted } = await storedNames(blobs);
   try {
-    await copyFiles(sealed, sealedBlobs(blobs, seal, 'zeros'), blobs, report);
+    await copyFiles(encrypted, encryptedBlobs(blobs, cipher, 'zeros'), blobs, report);
     await clear(open);
     const rows = await engineRows(locked.rows);
     for (let at = 0; at < rows.length; at += BATCH_ROWS) {
       const batch = rows.slice(at, at + BATCH_ROWS);
-      const plain = batch.map(async ([key, row]) => [key, await seal.open(key, row)] as const);
+      const plain = batch.map(async ([key, row]) => [key, await cipher.open(key, row)] as const);
       await open.rows.write(await Promise.all(plain));
     }
   } catch (cause) {
     await stayLocked(places, record);
     throw cause;
   }
-  const store = sealedStore(locked.rows, seal);
-  const keys = sealedKeys(store, locked.keys);
-  for (const name of [...(await sealedKeyNames(store)), ...(await locked.keys.names())]) {
+  const store = encryptedStore(locked.rows, cipher);
+  const keys = encryptedKeys(store, locked.keys);
+  for (const name of [...(await encryptedKeyNames(store)), ...(await locked.keys.names())]) {
     const pair = await keys.get(name);
     if (pair !== undefined) await open.keys.put(name, pair);
   }
@@ -114,9 +114,9 @@ export async function turnLockOff(
 
 /** Undoes an attempt to turn the lock off that has failed, for example on a full disk. */
 async function stayLocked({ open, blobs }: LockPlaces, record: LockRecord): Promise<void> {
-  const { sealed, plain } = await storedNames(blobs);
+  const { sealed: encrypted, plain } = await storedNames(blobs);
   // Remove the incomplete decrypted copies. With the lock on, they would replace the encrypted files.
-  for (const name of plain) if (sealed.includes(name)) await blobs.remove(name);
+  for (const name of plain) if (encrypted.includes(name)) await blobs.remove(name);
   await clear(open);
   await open.rows.write([[LOCK_ROW, encodeLock({ ...record, isEnding: false })]]);
 }

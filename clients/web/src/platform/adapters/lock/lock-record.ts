@@ -2,12 +2,18 @@
 // encrypted key (61) | length u8 | relying party id | id of the passkey.
 
 import { type Bytes, concatBytes, utf8 } from '@rockpool/protocol';
-import { KEY_BYTES, SEAL_BYTES, type Seal, sealWithKey, sealWithSecret } from './seal.ts';
+import {
+  CIPHER_OVERHEAD_BYTES,
+  type Cipher,
+  cipherWithKey,
+  cipherWithSecret,
+  KEY_BYTES,
+} from './cipher.ts';
 
 const VERSION = 2;
 export const SALT_BYTES = 32;
 const KEY_AT = 2 + SALT_BYTES;
-const RP_ID_AT = KEY_AT + KEY_BYTES + SEAL_BYTES;
+const RP_ID_AT = KEY_AT + KEY_BYTES + CIPHER_OVERHEAD_BYTES;
 /** The label for deriving a key from the passkey's secret. Nothing else uses this label. */
 const PURPOSE = 'rockpool/web/lock/v1';
 const KEY_NAME = 'lock';
@@ -73,28 +79,28 @@ export async function createLock(passkey: {
   readonly rpId: string;
   readonly salt: Bytes;
   readonly secret: Bytes;
-}): Promise<{ readonly record: LockRecord; readonly seal: Seal }> {
+}): Promise<{ readonly record: LockRecord; readonly cipher: Cipher }> {
   const { credential, rpId, salt, secret } = passkey;
   const dataKey = crypto.getRandomValues(new Uint8Array(KEY_BYTES));
-  const key = await (await sealWithSecret(secret, PURPOSE)).seal(KEY_NAME, dataKey);
-  const seal = await sealWithKey(dataKey);
+  const key = await (await cipherWithSecret(secret, PURPOSE)).encrypt(KEY_NAME, dataKey);
+  const cipher = await cipherWithKey(dataKey);
   dataKey.fill(0);
-  return { record: { credential, rpId, salt, key, isEnding: false }, seal };
+  return { record: { credential, rpId, salt, key, isEnding: false }, cipher };
 }
 
 /** Rejects if the secret is not that of the lock's passkey. */
-export async function openLock({ key }: LockRecord, secret: Bytes): Promise<Seal> {
-  const dataKey = await (await sealWithSecret(secret, PURPOSE)).open(KEY_NAME, key);
-  const seal = await sealWithKey(dataKey);
+export async function openLock({ key }: LockRecord, secret: Bytes): Promise<Cipher> {
+  const dataKey = await (await cipherWithSecret(secret, PURPOSE)).open(KEY_NAME, key);
+  const cipher = await cipherWithKey(dataKey);
   dataKey.fill(0);
-  return seal;
+  return cipher;
 }
 
 /**
  * 0.2.0 read a secret in base64url as an empty one, and anybody can open such a lock. Undefined for all others. Encrypting
  * its key anew would not help, because the browser's files keep the former row.
  */
-export function openEmptyLock(record: LockRecord): Promise<Seal | undefined> {
+export function openEmptyLock(record: LockRecord): Promise<Cipher | undefined> {
   // A lock that has a real secret does not open with the empty one.
   return openLock(record, new Uint8Array(0)).catch(() => undefined);
 }

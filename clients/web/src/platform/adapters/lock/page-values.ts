@@ -17,7 +17,7 @@ export async function storePageValues(store: StorePort, values: PageValues): Pro
   await store.write([[KEY, new TextEncoder().encode(JSON.stringify(values))]]);
 }
 
-export async function sealedPageStorage(store: StorePort): Promise<PageStorage> {
+export async function encryptedPageStorage(store: StorePort): Promise<PageStorage> {
   const values = new Map(Object.entries(await readPageValues(store)));
   const save = () => {
     // If this fails, a draft is lost at the next reload, as with a full localStorage.

@@ -3,7 +3,7 @@
 
 import { type Bytes, fromBase64url } from '@rockpool/protocol';
 import { readSecret } from '../passkey-answers.ts';
-import { own } from './seal.ts';
+import { own } from './cipher.ts';
 
 const TIMEOUT_MS = 120_000;
 const CHALLENGE_BYTES = 32;

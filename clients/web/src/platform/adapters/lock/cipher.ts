@@ -8,23 +8,23 @@ const NONCE_BYTES = 12;
 const TAG_BYTES = 16;
 const HEAD_BYTES = 1 + NONCE_BYTES;
 /** By how much a sealed piece is longer. */
-export const SEAL_BYTES = HEAD_BYTES + TAG_BYTES;
+export const CIPHER_OVERHEAD_BYTES = HEAD_BYTES + TAG_BYTES;
 export const KEY_BYTES = 32;
 
-export interface Seal {
+export interface Cipher {
   /** The caller may reuse `plain` after the call. */
-  seal(name: string, plain: Bytes): Promise<Bytes>;
+  encrypt(name: string, plain: Bytes): Promise<Bytes>;
   /** Rejects if the key or the name is another one, or if the data was changed. */
-  open(name: string, sealed: Bytes): Promise<Bytes>;
+  open(name: string, encrypted: Bytes): Promise<Bytes>;
 }
 
 /** Encrypts with a random key. With random nonces, one key may encrypt up to 2^32 pieces (NIST SP 800-38D, section 8.3). */
-export async function sealWithKey(key: Bytes): Promise<Seal> {
-  return sealWith(await crypto.subtle.importKey('raw', own(key), 'AES-GCM', false, USAGES));
+export async function cipherWithKey(key: Bytes): Promise<Cipher> {
+  return cipherWith(await crypto.subtle.importKey('raw', own(key), 'AES-GCM', false, USAGES));
 }
 
 /** Encrypts with a key that is derived from the secret for this purpose only (HKDF, RFC 5869). */
-export async function sealWithSecret(secret: Bytes, purpose: string): Promise<Seal> {
+export async function cipherWithSecret(secret: Bytes, purpose: string): Promise<Cipher> {
   const derived = {
     name: 'HKDF',
     hash: 'SHA-256',
@@ -33,28 +33,28 @@ export async function sealWithSecret(secret: Bytes, purpose: string): Promise<Se
   };
   const source = await crypto.subtle.importKey('raw', own(secret), 'HKDF', false, ['deriveKey']);
   const kind = { name: 'AES-GCM', length: 8 * KEY_BYTES };
-  return sealWith(await crypto.subtle.deriveKey(derived, source, kind, false, USAGES));
+  return cipherWith(await crypto.subtle.deriveKey(derived, source, kind, false, USAGES));
 }
 
 const USAGES: readonly KeyUsage[] & KeyUsage[] = ['encrypt', 'decrypt'];
 
-function sealWith(key: CryptoKey): Seal {
+function cipherWith(key: CryptoKey): Cipher {
   const options = (name: string, nonce: Bytes) => ({
     name: 'AES-GCM',
     iv: own(nonce),
     additionalData: own(utf8(name)),
   });
   return {
-    async seal(name, plain) {
+    async encrypt(name, plain) {
       const nonce = crypto.getRandomValues(new Uint8Array(NONCE_BYTES));
-      const sealed = await crypto.subtle.encrypt(options(name, nonce), key, own(plain));
-      return concatBytes(Uint8Array.of(VERSION), nonce, new Uint8Array(sealed));
+      const encrypted = await crypto.subtle.encrypt(options(name, nonce), key, own(plain));
+      return concatBytes(Uint8Array.of(VERSION), nonce, new Uint8Array(encrypted));
     },
-    async open(name, sealed) {
-      if (sealed[0] !== VERSION || sealed.length < SEAL_BYTES)
+    async open(name, encrypted) {
+      if (encrypted[0] !== VERSION || encrypted.length < CIPHER_OVERHEAD_BYTES)
         throw new Error('a value is not in the form in which a locked browser stores data');
-      const nonce = sealed.subarray(1, HEAD_BYTES);
-      const data = own(sealed.subarray(HEAD_BYTES));
+      const nonce = encrypted.subarray(1, HEAD_BYTES);
+      const data = own(encrypted.subarray(HEAD_BYTES));
       return new Uint8Array(await crypto.subtle.decrypt(options(name, nonce), key, data));
     },
   };

@@ -21,7 +21,7 @@ export interface KeyHandles {
 }
 
 /** put() needs pairs with exportable private keys; get() returns pairs without. */
-export function sealedKeys(
+export function encryptedKeys(
   store: StorePort,
   exposed: KeyHandles,
 ): KeyHandles & { isExposed(name: string): Promise<boolean> } {
@@ -44,7 +44,7 @@ export function sealedKeys(
 }
 
 /** Names of the encrypted keys. */
-export async function sealedKeyNames(store: StorePort): Promise<readonly string[]> {
+export async function encryptedKeyNames(store: StorePort): Promise<readonly string[]> {
   return (await store.list(PREFIX)).map(([key]) => key.slice(PREFIX.length));
 }
 

@@ -31,7 +31,7 @@ type Whisper = SecondBodies['whisper'];
 /** A fixed nonce is safe, because each key encrypts only one message. */
 const NONCE = new Uint8Array(12);
 
-export interface Sealing {
+export interface Encryption {
   readonly context: Bytes;
   /** The ECDH keys of the devices that can read it, by slot. */
   readonly readers: ReadonlyMap<number, Bytes>;
@@ -40,20 +40,25 @@ export interface Sealing {
 }
 
 /** [CON-6] An empty slot holds random bytes that are sealed in the same way, because a slot begins with a curve point. */
-export async function sealWhisper(
+export async function encryptWhisper(
   { crypto, random }: Pick<Platform, 'crypto' | 'random'>,
   content: WhisperContent | GrantContent,
-  { context, readers, filler }: Sealing,
+  { context, readers, filler }: Encryption,
 ): Promise<Whisper> {
   const key = random.bytes(WHISPER_KEY_BYTES);
   const slots = Array.from({ length: WHISPER_SLOTS }, (_, slot) => {
-    const fill = () => crypto.seal(filler, random.bytes(WHISPER_KEY_BYTES), context);
+    const fill = () => crypto.encrypt(filler, random.bytes(WHISPER_KEY_BYTES), context);
     const reader = readers.get(slot);
     // A member may have published an invalid key.
-    return reader === undefined ? fill() : crypto.seal(reader, key, context).catch(fill);
+    return reader === undefined ? fill() : crypto.encrypt(reader, key, context).catch(fill);
   });
-  const sealed = await aesGcm(crypto, 'encrypt', { key, context }, encodeWhisperContent(content));
-  return { v: 1, slots: concatBytes(...(await Promise.all(slots))), sealed };
+  const encrypted = await aesGcm(
+    crypto,
+    'encrypt',
+    { key, context },
+    encodeWhisperContent(content),
+  );
+  return { v: 1, slots: concatBytes(...(await Promise.all(slots))), sealed: encrypted };
 }
 
 export function slotOf({ slots }: Whisper, slot: number): Bytes {
@@ -63,11 +68,11 @@ export function slotOf({ slots }: Whisper, slot: number): Bytes {
 /** Undefined if the key does not fit, or the content is malformed. 'newer' if a newer version wrote it. */
 export async function openWhisper(
   crypto: CryptoPort,
-  { sealed }: Whisper,
+  { sealed: encrypted }: Whisper,
   secret: { readonly key: Bytes; readonly context: Bytes },
 ): Promise<WhisperContent | 'newer' | undefined> {
   // Decrypting fails with any key but the right one.
-  const padded = await aesGcm(crypto, 'decrypt', secret, sealed).catch(() => undefined);
+  const padded = await aesGcm(crypto, 'decrypt', secret, encrypted).catch(() => undefined);
   const content = padded && decodeWhisperContent(padded);
   return content?.ok ? content.value : content?.isNewer && 'newer';
 }
@@ -75,11 +80,11 @@ export async function openWhisper(
 /** Undefined if the key does not fit, or this version cannot read the content. */
 export async function openGrant(
   crypto: CryptoPort,
-  { sealed }: Whisper,
+  { sealed: encrypted }: Whisper,
   secret: { readonly key: Bytes; readonly context: Bytes },
 ): Promise<GrantContent | undefined> {
   // Decrypting fails with any key but the right one.
-  const padded = await aesGcm(crypto, 'decrypt', secret, sealed).catch(() => undefined);
+  const padded = await aesGcm(crypto, 'decrypt', secret, encrypted).catch(() => undefined);
   const content = padded && decodeGrantContent(padded);
   return content?.ok ? content.value : undefined;
 }

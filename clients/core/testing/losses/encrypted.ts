@@ -17,7 +17,7 @@ export interface Loot {
 
 const latin = (bytes: Bytes) => Buffer.from(bytes).toString('latin1');
 
-export class Sealed {
+export class Encrypted {
   readonly #world: TestWorld;
   readonly #pairs: KeyPair[] = [];
   readonly #byPoint: { point: string; plain: Bytes }[] = [];
@@ -47,9 +47,9 @@ export class Sealed {
   #watched(crypto: Platform['crypto']): Platform['crypto'] {
     return {
       ...crypto,
-      seal: (point, plain, info) => {
+      encrypt: (point, plain, info) => {
         this.#byPoint.push({ point: toHex(point), plain });
-        return crypto.seal(point, plain, info);
+        return crypto.encrypt(point, plain, info);
       },
       createInviteKey: async () => {
         const pair = await crypto.createInviteKey();

@@ -12,7 +12,7 @@ import { Pace } from '../../../mailbox/offers.ts';
 import { NotNow } from '../../../mailbox/task.ts';
 import type { OpenPool } from '../../../pool/open-pool.ts';
 
-export interface SealedBundle {
+export interface EncryptedBundle {
   readonly account: Bytes;
   readonly name: Bytes;
   readonly secret: Bytes;
@@ -22,7 +22,7 @@ export interface SealedBundle {
 }
 
 interface Wanted extends Slice {
-  readonly bundle: SealedBundle;
+  readonly bundle: EncryptedBundle;
   readonly bytes: number;
   readonly key: string;
   readonly done: PromiseWithResolvers<Bytes | undefined>;
@@ -34,7 +34,7 @@ const CACHED_ITEMS = 32;
 /** A read that meets the limit on requests waits this long before each further attempt. */
 const READ_PAUSES_MS = [500, 2_000];
 
-export class SealedBundles {
+export class EncryptedBundles {
   readonly #openPool: OpenPool;
   readonly #namespace: Namespace;
   readonly #pace: Pace;
@@ -52,13 +52,13 @@ export class SealedBundles {
   }
 
   /** Whether the last listing has all its items. */
-  isListed(bundle: SealedBundle): boolean {
+  isListed(bundle: EncryptedBundle): boolean {
     const { ranges = [] } = this.#namespace.streams.get(streamOf(bundle).id) ?? {};
     return rangesWithout([0, itemCountOf(bundle)], ranges).length === 0;
   }
 
   /** Reads `source` once, in order, and leaves out the items that are listed. */
-  async put(bundle: SealedBundle, source: Pick<FileSource, 'read'>): Promise<void> {
+  async put(bundle: EncryptedBundle, source: Pick<FileSource, 'read'>): Promise<void> {
     const { name, id } = streamOf(bundle);
     const [[first, count] = [0, 0]] = rangesWithout(
       [0, itemCountOf(bundle)],
@@ -70,7 +70,10 @@ export class SealedBundles {
       if (from < first) continue;
       const place = { kind: 'file', name, from, to: from + 1 } as const;
       const isPadded = content.length < BLOCK_BYTES;
-      items.push({ ...place, data: await this.#cipher(bundle).seal(place, [content], isPadded) });
+      items.push({
+        ...place,
+        data: await this.#cipher(bundle).encrypt(place, [content], isPadded),
+      });
       // A small parcel takes one request, although it has two items.
       if (items.length < Math.max(2, this.#pace.blocks) && from + 1 < count) continue;
       const some = items;
@@ -81,7 +84,7 @@ export class SealedBundles {
   }
 
   /** Undefined if the backup lacks some of it. Rejects with NotNow if the backup does not answer. */
-  async read(bundle: SealedBundle, offset: number, length: number): Promise<Bytes | undefined> {
+  async read(bundle: EncryptedBundle, offset: number, length: number): Promise<Bytes | undefined> {
     const [first, last] = [itemAt(bundle, offset), itemAt(bundle, offset + length - 1)];
     const numbers = Array.from({ length: last - first + 1 }, (_, at) => first + at);
     const items = await Promise.all(numbers.map((it) => this.#item(bundle, it)));
@@ -91,11 +94,11 @@ export class SealedBundles {
     return (only && items.length === 1 ? only : concatBytes(...items)).slice(start, start + length);
   }
 
-  drop(bundles: readonly SealedBundle[]): Promise<void> {
+  drop(bundles: readonly EncryptedBundle[]): Promise<void> {
     return this.#namespace.dropStreams(bundles.map(streamOf));
   }
 
-  #item(bundle: SealedBundle, number: number): Promise<Bytes | undefined> {
+  #item(bundle: EncryptedBundle, number: number): Promise<Bytes | undefined> {
     const stream = streamOf(bundle);
     const key = `${stream.id}/${number}`;
     const known = this.#items.get(key);
@@ -162,7 +165,7 @@ export class SealedBundles {
     return this.#namespace.read(wanted);
   }
 
-  #cipher({ name, secret }: SealedBundle): Cipher {
+  #cipher({ name, secret }: EncryptedBundle): Cipher {
     const cipher =
       this.#ciphers.get(secret) ?? new Cipher(this.#openPool.deps.platform, name, secret);
     this.#ciphers.set(secret, cipher);
@@ -170,22 +173,22 @@ export class SealedBundles {
   }
 }
 
-export function streamOf(bundle: SealedBundle): Stream {
+export function streamOf(bundle: EncryptedBundle): Stream {
   const named = { account: bundle.account, kind: 'file', name: bundle.name } as const;
   return { ...named, id: idOf(named), ranges: [[0, itemCountOf(bundle)]], version: 0 };
 }
 
-function itemCountOf(bundle: SealedBundle): number {
+function itemCountOf(bundle: EncryptedBundle): number {
   return itemAt(bundle, bundle.size - 1) + 1;
 }
 
-function itemAt({ head }: SealedBundle, offset: number): number {
+function itemAt({ head }: EncryptedBundle, offset: number): number {
   if (offset < head) return Math.floor(offset / BLOCK_BYTES);
   return Math.ceil(head / BLOCK_BYTES) + Math.floor((offset - head) / BLOCK_BYTES);
 }
 
 function placeOf(
-  { head, size }: SealedBundle,
+  { head, size }: EncryptedBundle,
   item: number,
 ): readonly [offset: number, length: number] {
   const after = item - Math.ceil(head / BLOCK_BYTES);

@@ -4,7 +4,7 @@
 
 import { createCipheriv, createDecipheriv, randomBytes, scrypt } from 'node:crypto';
 
-export interface SealedSecret {
+export interface EncryptedSecret {
   readonly costLog2: number;
   readonly blockSize: number;
   readonly parallelization: number;
@@ -30,7 +30,7 @@ const KEY_BYTES = 32;
 const TAG_BYTES = 16;
 const PURPOSE = 'rockpool/desktop/master-key/v1';
 
-export interface SealCost {
+export interface ScryptCost {
   readonly costLog2: number;
 }
 
@@ -42,21 +42,21 @@ export function hasValidLength(passphrase: string): boolean {
 export async function encryptSecret(
   passphrase: string,
   secret: Uint8Array,
-  { costLog2 }: SealCost = { costLog2: COST_LOG2 },
-): Promise<SealedSecret> {
+  { costLog2 }: ScryptCost = { costLog2: COST_LOG2 },
+): Promise<EncryptedSecret> {
   const salt = new Uint8Array(randomBytes(SALT_BYTES));
   const nonce = new Uint8Array(randomBytes(NONCE_BYTES));
   const cost = { costLog2, blockSize: BLOCK_SIZE, parallelization: PARALLELIZATION };
   const cipher = createCipheriv('aes-256-gcm', await deriveKey(passphrase, salt, cost), nonce);
   cipher.setAAD(Buffer.from(PURPOSE));
-  const sealed = Buffer.concat([cipher.update(secret), cipher.final(), cipher.getAuthTag()]);
-  return { ...cost, salt, nonce, sealed: new Uint8Array(sealed) };
+  const encrypted = Buffer.concat([cipher.update(secret), cipher.final(), cipher.getAuthTag()]);
+  return { ...cost, salt, nonce, sealed: new Uint8Array(encrypted) };
 }
 
 /** Resolves to undefined if the passphrase is wrong. */
 export async function decryptSecret(
   passphrase: string,
-  secret: SealedSecret,
+  secret: EncryptedSecret,
 ): Promise<Uint8Array | undefined> {
   const key = await deriveKey(passphrase, secret.salt, secret);
   const decipher = createDecipheriv('aes-256-gcm', key, secret.nonce);
@@ -71,7 +71,7 @@ export async function decryptSecret(
 }
 
 /** Whether this program accepts the cost and the lengths. */
-export function isWithinLimits(secret: SealedSecret): boolean {
+export function isWithinLimits(secret: EncryptedSecret): boolean {
   return (
     isBetween(secret.costLog2, 1, COST_LOG2_MAX) &&
     isBetween(secret.blockSize, 1, BLOCK_SIZE_MAX) &&
@@ -86,7 +86,7 @@ function isBetween(value: number, min: number, max: number): boolean {
   return Number.isInteger(value) && value >= min && value <= max;
 }
 
-type Cost = Pick<SealedSecret, 'costLog2' | 'blockSize' | 'parallelization'>;
+type Cost = Pick<EncryptedSecret, 'costLog2' | 'blockSize' | 'parallelization'>;
 
 function deriveKey(passphrase: string, salt: Uint8Array, cost: Cost): Promise<Buffer> {
   const { costLog2, blockSize: r, parallelization: p } = cost;

@@ -4,10 +4,10 @@
 
 import type { BlobPort } from '@rockpool/client-core';
 import { BLOCK_BYTES, type Bytes } from '@rockpool/protocol';
-import { SEAL_BYTES, type Seal } from './seal.ts';
+import { CIPHER_OVERHEAD_BYTES, type Cipher } from './cipher.ts';
 
 const SUFFIX = '.locked';
-const SLOT_BYTES = BLOCK_BYTES + SEAL_BYTES;
+const SLOT_BYTES = BLOCK_BYTES + CIPHER_OVERHEAD_BYTES;
 const FILE_PIECE_BYTES = 16 * BLOCK_BYTES;
 
 export type Blobs = Omit<BlobPort, 'names'> & Required<Pick<BlobPort, 'names'>>;
@@ -27,12 +27,12 @@ export async function storedNames(blobs: Blobs) {
  * Reading a block that was never written fails here, while other stores return zeros: otherwise an erased block would go
  * unnoticed. `gaps` allows such reads, to copy a file that is still being downloaded.
  */
-export function sealedBlobs(
+export function encryptedBlobs(
   blobs: Blobs,
-  seal: Seal,
+  cipher: Cipher,
   gaps: 'refused' | 'zeros' = 'refused',
 ): Blobs {
-  const blocks = new SealedBlocks(blobs, seal, gaps);
+  const blocks = new EncryptedBlocks(blobs, cipher, gaps);
   const writing = new Map<string, Promise<void>>();
   return {
     size: (name) => blocks.size(name),
@@ -76,14 +76,14 @@ function piecesOf(offset: number, end: number) {
   return pieces;
 }
 
-class SealedBlocks {
+class EncryptedBlocks {
   readonly #blobs: Blobs;
-  readonly #seal: Seal;
+  readonly #cipher: Cipher;
   readonly #gaps: 'refused' | 'zeros';
 
-  constructor(blobs: Blobs, seal: Seal, gaps: 'refused' | 'zeros') {
+  constructor(blobs: Blobs, cipher: Cipher, gaps: 'refused' | 'zeros') {
     this.#blobs = blobs;
-    this.#seal = seal;
+    this.#cipher = cipher;
     this.#gaps = gaps;
   }
 
@@ -92,13 +92,15 @@ class SealedBlocks {
     const stored = await this.#blobs.size(name + SUFFIX);
     if (stored === undefined) return undefined;
     const rest = stored % SLOT_BYTES;
-    return Math.floor(stored / SLOT_BYTES) * BLOCK_BYTES + Math.max(0, rest - SEAL_BYTES);
+    return (
+      Math.floor(stored / SLOT_BYTES) * BLOCK_BYTES + Math.max(0, rest - CIPHER_OVERHEAD_BYTES)
+    );
   }
 
   async read(name: string, block: number): Promise<Bytes> {
-    const sealed = await this.#blobs.read(name + SUFFIX, block * SLOT_BYTES, SLOT_BYTES);
-    const isGap = this.#gaps === 'zeros' && sealed.every((byte) => byte === 0);
-    return isGap ? new Uint8Array(BLOCK_BYTES) : this.#seal.open(`${name}/${block}`, sealed);
+    const encrypted = await this.#blobs.read(name + SUFFIX, block * SLOT_BYTES, SLOT_BYTES);
+    const isGap = this.#gaps === 'zeros' && encrypted.every((byte) => byte === 0);
+    return isGap ? new Uint8Array(BLOCK_BYTES) : this.#cipher.open(`${name}/${block}`, encrypted);
   }
 
   async write(name: string, offset: number, data: Bytes): Promise<void> {
@@ -122,8 +124,8 @@ class SealedBlocks {
   }
 
   async #put(name: string, block: number, plain: Bytes): Promise<void> {
-    const sealed = await this.#seal.seal(`${name}/${block}`, plain);
-    await this.#blobs.write(name + SUFFIX, block * SLOT_BYTES, sealed);
+    const encrypted = await this.#cipher.encrypt(`${name}/${block}`, plain);
+    await this.#blobs.write(name + SUFFIX, block * SLOT_BYTES, encrypted);
   }
 
   /** What the block holds now, followed by zeros. */
@@ -138,9 +140,13 @@ class SealedBlocks {
 }
 
 /** For a locked browser in which the files `open` could not be encrypted yet, because the disk is full. */
-export function partlySealedBlobs(blobs: Blobs, seal: Seal, open: ReadonlySet<string>): Blobs {
-  const sealed = sealedBlobs(blobs, seal);
-  const placeOf = (name: string) => (open.has(name) ? blobs : sealed);
+export function partlyEncryptedBlobs(
+  blobs: Blobs,
+  cipher: Cipher,
+  open: ReadonlySet<string>,
+): Blobs {
+  const encrypted = encryptedBlobs(blobs, cipher);
+  const placeOf = (name: string) => (open.has(name) ? blobs : encrypted);
   return {
     write: (name, offset, data) => placeOf(name).write(name, offset, data),
     read: (name, offset, length) => placeOf(name).read(name, offset, length),

@@ -28,7 +28,7 @@ const PADDED_BYTES = { address: 1152, rules: 640 } as const;
 type Part = keyof typeof PADDED_BYTES;
 
 /** The HPKE info. `owner` is the device of an address, or the user of rules: a copy opens nowhere else. */
-export function pushSealInfo(part: Part, pool: Bytes, owner: Bytes): Bytes {
+export function pushEncryptionInfo(part: Part, pool: Bytes, owner: Bytes): Bytes {
   return concatBytes(utf8(`rockpool/push-${part}/v1\0`), pool, owner);
 }
 
