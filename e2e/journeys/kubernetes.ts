@@ -18,7 +18,7 @@ const COMMAND = join(ROOT, 'bin', 'rockpool.cjs');
 const VISITOR = join(ROOT, 'e2e', 'kit', 'deployment', 'kubernetes-visitor-main.ts');
 const [VALUES, UPGRADE, GROW] = ['**Save your values**', '**To apply**', '**To grow,**'];
 const [COPY_POOLS, RESTORE_POOLS] = ['**Add the pool backups**', '**If the mailboxes have lost'];
-const LOOK_EVERY_MS = 1_000;
+const POLL_EVERY_MS = 1_000;
 
 type Test = ClusterTest<Kubernetes>;
 type People = readonly [Person, Person];
@@ -215,7 +215,7 @@ async function upgrade(test: Test, people: People): Promise<void> {
       }
     };
     const watchMailboxes = async () => {
-      for (; isRolling; await setTimeout(LOOK_EVERY_MS)) {
+      for (; isRolling; await setTimeout(POLL_EVERY_MS)) {
         const ready = (await cluster.pods(MAILBOXES)).filter(isServing);
         assert.ok(ready.length >= 2, 'two mailboxes were away at once');
       }

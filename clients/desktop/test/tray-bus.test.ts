@@ -13,7 +13,7 @@ const WATCHER = 'org.kde.StatusNotifierWatcher';
 const NOTIFICATIONS = 'org.freedesktop.Notifications';
 const NOTIFICATIONS_PATH = '/org/freedesktop/Notifications';
 const MENU: Menu = {
-  look: { isOnline: true, isPaused: false, hasNews: false, sync: undefined },
+  appearance: { isOnline: true, isPaused: false, hasNews: false, sync: undefined },
   count: '',
   lines: ['Connected'],
   actions: [{ id: 'pause', label: 'Pause' }],
@@ -84,9 +84,9 @@ t.test('a panel that starts late, or again, gets the icon and its menu', async (
   const signals: unknown[] = [];
   bus.connection.on('message', ({ member }) => signals.push(member));
   await bus.addMatch("type='signal'");
-  const look = { ...MENU.look, sync: 'syncing' } as const;
+  const look = { ...MENU.appearance, sync: 'syncing' } as const;
   const actions = [{ id: 'quit', label: 'Quit' }] as const;
-  icon.showMenu({ ...MENU, look, lines: ['Connected', 'Syncing'], actions });
+  icon.showMenu({ ...MENU, appearance: look, lines: ['Connected', 'Syncing'], actions });
   await until(() => ['NewIcon', 'NewToolTip', 'LayoutUpdated'].every((it) => signals.includes(it)));
   const { ToolTip, IconPixmap } = await item();
   t.equal(ToolTip.at(-1), 'Connected\nSyncing');

@@ -117,7 +117,12 @@ t.test('the menu says the state and the number of unread messages', async (t) =>
     menu.actions.map(({ id }) => id),
     ['attention', 'open', 'resume', 'quit'],
   );
-  t.strictSame(menu.look, { isOnline: false, isPaused: true, hasNews: true, sync: undefined });
+  t.strictSame(menu.appearance, {
+    isOnline: false,
+    isPaused: true,
+    hasNews: true,
+    sync: undefined,
+  });
   t.hasStrict(menuOf({ ...facts, view: b.view, sync: 'syncing' }, ENGLISH), {
     lines: ['Connected', 'Folders are syncing …'],
     look: { sync: 'syncing' },

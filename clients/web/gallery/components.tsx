@@ -90,15 +90,15 @@ function Controls() {
   return (
     <>
       <Group name="Buttons">
-        {(['primary', 'plain', 'quiet'] as const).map((look) => (
-          <p key={look} className="components-row">
-            <Button look={look} icon={<Plus aria-hidden="true" />}>
-              {look}
+        {(['primary', 'plain', 'quiet'] as const).map((variant) => (
+          <p key={variant} className="components-row">
+            <Button variant={variant} icon={<Plus aria-hidden="true" />}>
+              {variant}
             </Button>
-            <Button look={look} busy>
+            <Button variant={variant} busy>
               busy
             </Button>
-            <Button look={look} disabled>
+            <Button variant={variant} disabled>
               disabled
             </Button>
           </p>

@@ -123,7 +123,7 @@ function backupRoutes(app: FastifyInstance, deps: RouteDeps, backups: Backups): 
     );
   };
   route('look', (body, admitted) => {
-    const answer = backups.look(admitted.ticket, body);
+    const answer = backups.list(admitted.ticket, body);
     return paidList(deps, admitted, answer, answer.streams.length);
   });
   route('people', async (body, admitted) => {
@@ -189,7 +189,7 @@ export async function mailboxRoutes(app: FastifyInstance, deps: RouteDeps): Prom
   });
   if (backups) backupRoutes(app, deps, backups);
   route('look', async ({ cursor }, { ticket, hold }) => {
-    const answer = await keeper.use(false, (store) => store.look(ticket, cursor));
+    const answer = await keeper.use(false, (store) => store.list(ticket, cursor));
     return paidList(deps, { ticket, hold }, answer, answer.streams.length);
   });
   route('read', (body, { ticket, hold }) =>

@@ -140,9 +140,9 @@ export class Store {
     this.#drops = new Drops();
   }
 
-  async look(asker: Asker, cursor?: Uint8Array): Promise<MailboxAnswer<'look'>> {
+  async list(asker: Asker, cursor?: Uint8Array): Promise<MailboxAnswer<'look'>> {
     const pool = this.#current(asker);
-    const answer = answerOf(this.catalog.look(pool, hex(asker.user), decodeCursor(cursor)));
+    const answer = answerOf(this.catalog.list(pool, hex(asker.user), decodeCursor(cursor)));
     await this.#writes.get(pool);
     return answer;
   }

@@ -50,7 +50,7 @@ async function mailbox(t: Test, { hasCopy = true, hasStandbys = false } = {}) {
       await it.backups.put(asker, { v: 1, items }, 0);
       await it.mirror?.update();
     },
-    look: () => it.backups.look(asker, { v: 1, kinds: ['records'] }),
+    look: () => it.backups.list(asker, { v: 1, kinds: ['records'] }),
     ranges: () => it.look().streams.flatMap(({ ranges }) => ranges),
     async scrub() {
       await it.backups.scrub.tick();

@@ -43,7 +43,7 @@ async function testStore(t: Test, quotas: Partial<Quotas> = {}) {
     },
     /** Each stream as "user kind name: ranges". */
     async listed(pool = 100) {
-      return (await made.store.look(as(1, pool))).streams.map(textOf).sort();
+      return (await made.store.list(as(1, pool))).streams.map(textOf).sort();
     },
   };
   made.store = await openStore(options);
@@ -149,7 +149,7 @@ for (const seed of [1, 2, 3]) {
 
       const hasChanged = before !== JSON.stringify(held.filter((it) => it.pool === 100));
       if (hasChanged) expect('the cursor', namespace.store.hasChanged(as(2), known.cursor), true);
-      const look = await namespace.store.look(as(2), known.cursor);
+      const look = await namespace.store.list(as(2), known.cursor);
       if (hasChanged) expect('woken', namespace.woken.has(100), true);
       known.cursor = look.cursor;
       if (look.whole) known.streams.clear();
@@ -254,7 +254,7 @@ t.test('[BOX-3] streams are shared out too, and the largest look fits', async (t
   const gaps = (start: number) =>
     Array.from({ length: 200 }, (_, n) => item(start + 2 * n, start + 2 * n + 1));
   for (const start of [0, 400]) await namespace.store.put(as(1, 101), gaps(start));
-  const [{ ranges } = { ranges: [] }] = (await namespace.store.look(as(1, 101))).streams;
+  const [{ ranges } = { ranges: [] }] = (await namespace.store.list(as(1, 101))).streams;
   t.same([ranges.length, ranges.at(-1)], [256, [798, 799]]);
 
   const large = Number.MAX_SAFE_INTEGER;

@@ -91,10 +91,10 @@ export class Namespace {
   readonly #kinds: BackupRequest<'look'>['kinds'] | undefined;
   readonly #pool: Ref;
   readonly #account: Bytes;
-  readonly #onLooked: () => void;
+  readonly #onListed: () => void;
   /** Once it is closed, all work fails at its next request or answer. */
   readonly #scope: Scope;
-  readonly #looks = new SerialQueue();
+  readonly #listings = new SerialQueue();
   /** What was put while a look was under way, whose answer may not list it. */
   #putMeanwhile: NewItem[] | undefined;
   /** They outlast a failed request, so that a long listing ends also on a bad line, or under the limit on requests. */
@@ -107,7 +107,7 @@ export class Namespace {
   constructor(
     service: MailboxService,
     openPool: Pick<OpenPool, 'ref' | 'scope' | 'self'>,
-    onLooked: () => void,
+    onListed: () => void,
     backupKinds?: BackupRequest<'look'>['kinds'],
   ) {
     this.#kinds = backupKinds;
@@ -115,7 +115,7 @@ export class Namespace {
     this.#pool = openPool.ref;
     this.#scope = openPool.scope;
     this.#account = openPool.self.user[1];
-    this.#onLooked = onLooked;
+    this.#onListed = onListed;
   }
 
   get isBackup(): boolean {
@@ -143,12 +143,12 @@ export class Namespace {
     return [...this.streams.values()].filter((stream) => stream.kind === kind);
   }
 
-  look(): Promise<void> {
-    return this.#looks.run(() => this.#look());
+  list(): Promise<void> {
+    return this.#listings.run(() => this.#listAll());
   }
 
   /** [BKP-13] Nothing changes before the last page, because whoever saw a part of the listing would upload the rest again. */
-  async #look(): Promise<void> {
+  async #listAll(): Promise<void> {
     const stored = !(this.cursor || this.#pages) && this.loadStored && (await this.loadStored());
     const pages = this.#pages ?? {
       cursor: stored ? stored.cursor : this.cursor,
@@ -207,7 +207,7 @@ export class Namespace {
     this.switch = last.switch;
     this.limit = 'limit' in last ? last.limit : undefined;
     this.freeBytes = 'room' in last ? last.room : undefined;
-    this.#onLooked();
+    this.#onListed();
   }
 
   /** Adds a stream from a part of the stored listing that the first look did not get. What has been listed since is newer. */
@@ -336,7 +336,7 @@ export class Namespace {
   async drop(slices: readonly Slice[]): Promise<void> {
     await this.#drop(slices);
     // Only the mailbox knows how far the dropped items reached.
-    await this.look();
+    await this.list();
   }
 
   /** Needs no look, which would list the whole box. */
@@ -354,7 +354,7 @@ export class Namespace {
 
   async setSwitch(request: MailboxRequest<'switch'>): Promise<void> {
     await this.#ask('switch', request);
-    await this.look();
+    await this.list();
   }
 
   /** Lists what this device has put, so that the view can say so without another request. */

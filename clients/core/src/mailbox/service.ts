@@ -65,11 +65,11 @@ export interface Watched {
   readonly ref: Ref;
   readonly isMember: boolean;
   /** The pool needs a look, whatever `wait` would say. */
-  readonly needsLook: boolean;
+  readonly needsListing: boolean;
   /** It will need a look in its turn, so its ticket comes with those of other pools. */
   readonly isUnopened?: boolean;
   readonly cursor: Bytes | undefined;
-  look(): Promise<void>;
+  list(): Promise<void>;
 }
 
 interface Ticketed {
@@ -83,7 +83,7 @@ const FEW_POOLS_MAX = 16;
 /** A new device gets its pools one after another, and must not ask for a list each time. */
 const LIST_PAUSE_MS = 2_000;
 /** A look may open its pool. */
-const LOOKS_AT_ONCE = 16;
+const LISTINGS_AT_ONCE = 16;
 
 const TIMEOUTS_MS: Partial<Record<MailboxRequestName | BackupRequestName, number>> = {
   read: TRANSFER_TIMEOUT_MS,
@@ -160,7 +160,7 @@ export class MailboxService {
   add(pool: Watched): void {
     this.#pools.add(pool);
     const waited = this.#waitedFor?.get(toHex(pool.ref[1]));
-    const isCovered = waited && !pool.needsLook && equalBytes(waited, pool.cursor ?? NO_CURSOR);
+    const isCovered = waited && !pool.needsListing && equalBytes(waited, pool.cursor ?? NO_CURSOR);
     if (!isCovered) this.watchAgain();
   }
 
@@ -287,12 +287,14 @@ export class MailboxService {
     const isOwn = ({ ref }: Watched) =>
       this.hasBackup && this.engine.openPools.get(toHex(ref[1]))?.isOwn;
     const namespaces = await this.#withTickets(
-      [...all.values()].filter((it) => !hasList || it.needsLook || isOwn(it)),
+      [...all.values()].filter((it) => !hasList || it.needsListing || isOwn(it)),
     );
-    const due = namespaces.filter(({ pool }) => pool.needsLook).map(({ id }) => id);
-    if (due.length > 0) await this.#lookAt(due);
+    const due = namespaces.filter(({ pool }) => pool.needsListing).map(({ id }) => id);
+    if (due.length > 0) await this.#listPools(due);
     else
-      await this.#lookAt(await (hasList ? this.#waitForList(all) : this.#waitForEach(namespaces)));
+      await this.#listPools(
+        await (hasList ? this.#waitForList(all) : this.#waitForEach(namespaces)),
+      );
     const pauseMs = hasList || namespaces.length > 0 ? WAIT_PAUSE_MS : TICKET_RENEWAL_MS;
     this.#watching.runAfter(Math.max(0, startMs + pauseMs - platform.clock.nowMs()));
   }
@@ -315,17 +317,17 @@ export class MailboxService {
   }
 
   /** A pool whose look fails does not hold up the others. */
-  async #lookAt(ids: readonly string[]): Promise<void> {
-    const looks: Promise<void>[] = [];
-    for (const group of groupsOf(ids, LOOKS_AT_ONCE)) {
+  async #listPools(ids: readonly string[]): Promise<void> {
+    const listings: Promise<void>[] = [];
+    for (const group of groupsOf(ids, LISTINGS_AT_ONCE)) {
       const poolsIn = (all: Map<string, Watched>) => group.flatMap((id) => all.get(id) ?? []);
       // One request gets the tickets for all. A pool may be opened or closed meanwhile.
       await this.#withTickets(poolsIn(this.#members()));
       if (this.#scope.isClosed) break;
-      looks.push(...poolsIn(this.#members()).map((pool) => pool.look()));
-      await Promise.allSettled(looks);
+      listings.push(...poolsIn(this.#members()).map((pool) => pool.list()));
+      await Promise.allSettled(listings);
     }
-    await Promise.all(looks);
+    await Promise.all(listings);
   }
 
   /** Resolves to the pools (hex) with news. */

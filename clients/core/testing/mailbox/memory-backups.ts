@@ -102,7 +102,7 @@ export class MemoryBackups {
     const stored = (of: string, item: Item) =>
       this.#objects.get(`${ROOT}${of}/${itemName(item.stream, item)}`)?.item;
     return {
-      look: (asked: BackupRequest<'look'>) => backup.look(user, asked),
+      look: (asked: BackupRequest<'look'>) => backup.list(user, asked),
       read: ({ parts }: BackupRequest<'read'>) => {
         const { chosen, more } = chooseToRead(parts, BACKUP_READ_ITEMS_MAX, (part) =>
           backup.find(user, part),

@@ -65,7 +65,7 @@ export class MemoryMail {
     const [catalog, pool, user] = [this.#catalog, this.#expire(hex(asker.pool)), hex(asker.user)];
     const answers = {
       look: ({ cursor }: MailboxRequest<'look'>) =>
-        answerOf(catalog.look(pool, user, decodeCursor(cursor))),
+        answerOf(catalog.list(pool, user, decodeCursor(cursor))),
       read: ({ parts }: MailboxRequest<'read'>) => {
         const { chosen, more } = chooseToRead(parts, MAILBOX_STREAMS_MAX, (part) =>
           catalog.find(pool, user, sliceOf(part)),

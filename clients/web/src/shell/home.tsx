@@ -184,7 +184,7 @@ function MissingPool() {
       <p className="soft">
         {removal ? t('removed', { name: removal.by }) : !isAwaited && t('missing')}
       </p>
-      <Button look="primary" onClick={() => places.replace({ pane: 'pools' })}>
+      <Button variant="primary" onClick={() => places.replace({ pane: 'pools' })}>
         {t('toYourPools')}
       </Button>
     </section>
@@ -217,7 +217,7 @@ function Details(props: {
         <>
           {drawAll(detailControls, { pool })}
           <div className="details-actions">
-            <Button look="quiet" onClick={() => openDialog('settings')}>
+            <Button variant="quiet" onClick={() => openDialog('settings')}>
               {t(poolTraits(pool).pair ? 'settings.chat' : 'settings')}
             </Button>
             {drawAll(detailButtons, { pool })}

@@ -20,15 +20,15 @@ export function useSelfUpdate(): boolean {
   const [hasOtherBuild, setHasOtherBuild] = useState(false);
   useEffect(() => {
     if (!isUpdating) return;
-    const look = () =>
+    const check = () =>
       isCachedPage()
         ? installWorker()
         : isOtherBuildServed().then(
             setHasOtherBuild,
             logged('The servers did not send their page.'),
           );
-    void look();
-    const timer = setInterval(look, UPDATE_RETRY_MS);
+    void check();
+    const timer = setInterval(check, UPDATE_RETRY_MS);
     const stopWatching = watchBuild(() => setHasOtherBuild(true));
     return () => {
       clearInterval(timer);

@@ -43,7 +43,7 @@ export function Page({ state }: { readonly state: PageState }) {
       return (
         <WelcomeFrame title={t('elsewhereTitle')}>
           <p>{t('elsewhere')}</p>
-          <Button look="primary" onClick={state.takeOver}>
+          <Button variant="primary" onClick={state.takeOver}>
             {t('useHere')}
           </Button>
         </WelcomeFrame>
@@ -52,7 +52,7 @@ export function Page({ state }: { readonly state: PageState }) {
       return (
         <WelcomeFrame title={t('outdatedTitle')}>
           <p>{t('outdated')}</p>
-          <Button look="primary" onClick={() => location.reload()}>
+          <Button variant="primary" onClick={() => location.reload()}>
             {t('reload')}
           </Button>
         </WelcomeFrame>
@@ -150,11 +150,11 @@ function Incomplete({ retry }: { readonly retry?: () => void }) {
     <WelcomeFrame title={t('incomplete.title')}>
       <p>{t('incomplete.text')}</p>
       {retry && (
-        <Button look="primary" onClick={retry}>
+        <Button variant="primary" onClick={retry}>
           {t('tryAgain')}
         </Button>
       )}
-      <Button look={retry ? 'plain' : 'primary'} onClick={() => location.reload()}>
+      <Button variant={retry ? 'plain' : 'primary'} onClick={() => location.reload()}>
         {t('reload')}
       </Button>
       <CopyReport />

@@ -24,7 +24,7 @@ import type { SenderResult, SenderScope } from '../platform/service-worker/build
 import { changeState } from '../platform/service-worker/notifications.ts';
 import { ENGINE_LOCK } from '../platform/tabs/messages.ts';
 
-const LOOK_MS = 100;
+const POLL_MS = 100;
 
 (globalThis as SenderScope).sendUnsent = async (signal) => {
   const database = await openDatabase();
@@ -53,7 +53,7 @@ async function untilSent(rockpool: Rockpool, signal: AbortSignal): Promise<Sende
     const calledIn = (await changeState((state) => state))?.answered?.poolId;
     if (calledIn !== undefined) rockpool.keepAwake(calledIn);
     const isSent = stage === 'signedIn' && rockpool.hasUnsent() === false;
-    await new Promise((resolve) => setTimeout(resolve, LOOK_MS));
+    await new Promise((resolve) => setTimeout(resolve, POLL_MS));
     if (isSent && !(await decline(rockpool))) return 'sent';
   }
   return 'interrupted';

@@ -2,18 +2,25 @@ import type { ButtonHTMLAttributes, ReactNode } from 'react';
 import './button.css';
 
 interface ButtonProps extends ButtonHTMLAttributes<HTMLButtonElement> {
-  readonly look?: 'primary' | 'plain' | 'quiet' | 'danger' | undefined;
+  readonly variant?: 'primary' | 'plain' | 'quiet' | 'danger' | undefined;
   readonly icon?: ReactNode;
   /** The action is running. The button does nothing, but unlike a disabled one it keeps the focus. */
   readonly busy?: boolean | undefined;
 }
 
-export function Button({ look = 'plain', icon, busy, children, className, ...rest }: ButtonProps) {
+export function Button({
+  variant = 'plain',
+  icon,
+  busy,
+  children,
+  className,
+  ...rest
+}: ButtonProps) {
   return (
     <button
       type="button"
       {...rest}
-      className={`button button-${look} ${className ?? ''}`}
+      className={`button button-${variant} ${className ?? ''}`}
       aria-disabled={busy ?? rest['aria-disabled']}
       aria-busy={busy}
       onClick={busy ? (event) => event.preventDefault() : rest.onClick}

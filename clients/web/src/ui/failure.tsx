@@ -45,7 +45,7 @@ export function CopyReport() {
   };
   return (
     <div className="copy-report small">
-      <Button look="quiet" icon={<ClipboardCopy aria-hidden="true" />} onClick={copy}>
+      <Button variant="quiet" icon={<ClipboardCopy aria-hidden="true" />} onClick={copy}>
         {t('report.copy')}
       </Button>
       <span className="soft" aria-live="polite">

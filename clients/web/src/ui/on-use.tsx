@@ -74,7 +74,7 @@ function NotLoaded({ hasFailed, retry }: Loading) {
     <>
       {hasFailed && <Failure error={NOT_LOADED} />}
       <div className="dialog-actions">
-        <Button look="primary" busy={!hasFailed} onClick={retry}>
+        <Button variant="primary" busy={!hasFailed} onClick={retry}>
           {t('tryAgain')}
         </Button>
       </div>

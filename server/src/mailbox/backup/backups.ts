@@ -135,8 +135,8 @@ export class Backups {
     return [...this.#pools].flatMap(([pool, backup]) => (backup.ending === ending ? pool : []));
   }
 
-  look({ pool, user }: Asker, request: BackupRequest<'look'>): BackupAnswer<'look'> {
-    const answer = this.#of(hex(pool)).look(hex(user), request);
+  list({ pool, user }: Asker, request: BackupRequest<'look'>): BackupAnswer<'look'> {
+    const answer = this.#of(hex(pool)).list(hex(user), request);
     if (answer.room === undefined) return answer;
     const onDisk = this.#freeBytes - this.#options.freeMin.files;
     return { ...answer, room: Math.max(0, Math.floor(Math.min(answer.room, onDisk))) };

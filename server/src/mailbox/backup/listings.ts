@@ -84,7 +84,7 @@ export class Listings {
     this.#forgottenAt = Math.max(this.#forgottenAt, lastAt);
   }
 
-  look(viewer: string, request: BackupRequest<'look'>): Listing {
+  list(viewer: string, request: BackupRequest<'look'>): Listing {
     const isAsked = (stream: Stream) =>
       request.kinds.includes(stream.kind) && isFor(viewer, stream);
     const cursor = decode(request.cursor);

@@ -147,13 +147,13 @@ export class PoolBackup {
     return isNew;
   }
 
-  look(viewer: string, request: BackupRequest<'look'>): BackupAnswer<'look'> {
+  list(viewer: string, request: BackupRequest<'look'>): BackupAnswer<'look'> {
     this.#applyLimit();
     const [switched, { limit }] = [this.#switch, this.#state];
     const tellsSpace = request.kinds.includes('file');
     return {
       v: 1,
-      ...this.#listings.look(viewer, request),
+      ...this.#listings.list(viewer, request),
       ...(tellsSpace && { room: this.#deps.usage.freeBytesForFolders(this.#pool, viewer) }),
       ...(switched && { switch: { on: switched.on, setting: switched.setting } }),
       ...(limit && { limit: { keptMs: limit.keptMs, beforeMs: limit.beforeMs } }),

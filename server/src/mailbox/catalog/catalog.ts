@@ -59,7 +59,7 @@ export class Catalog {
       : [namespace.incarnation, namespace.changes];
   }
 
-  look(pool: string, viewer: string, [incarnation, changes]: Cursor = [-1, 0]): Listing {
+  list(pool: string, viewer: string, [incarnation, changes]: Cursor = [-1, 0]): Listing {
     const namespace = this.namespaces.get(pool);
     const isWhole =
       namespace?.incarnation !== incarnation ||

@@ -77,7 +77,7 @@ async function readEnds(
   openPool: PoolForKeys,
   namespace: Namespace,
 ): Promise<readonly WireRecord[]> {
-  await namespace.look();
+  await namespace.list();
   const ends = namespace
     .ofKind('records')
     .toSorted((a, b) => (b.writtenMs ?? 0) - (a.writtenMs ?? 0))

@@ -60,11 +60,11 @@ export function start(engine: FeatureContext, signIn: SignIn): DevicePluginOf<ty
         'Saving for a new device was not turned on.',
       );
     },
-    onOnline: () => syncRuns.lookAgain(),
+    onOnline: () => syncRuns.lookUpAgain(),
     // A phone may be gone again before it has connected to this device.
     onServerFrame: (frame) => {
       if (frame.type === 'onlineChanged' && frame.down.length > 0 && equalRefs(frame.pool, user))
-        syncRuns.lookAgain();
+        syncRuns.lookUpAgain();
     },
     onValuesChanged: (section, _, from) => {
       syncRuns.list.onValuesChanged();
@@ -95,7 +95,7 @@ function inPool(syncRuns: SyncRuns, openPool: OpenPool): PoolPlugin {
 
 function inOwnPool(syncRuns: SyncRuns): PoolPlugin {
   return {
-    onAwayChanged: () => syncRuns.lookAgain(),
+    onAwayChanged: () => syncRuns.lookUpAgain(),
     onPublished: ({ backup }) => syncRuns.onSwitch(backup?.isOn),
   };
 }

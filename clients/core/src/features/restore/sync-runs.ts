@@ -65,7 +65,7 @@ export class SyncRuns {
     this.#values = new SavedValues(engine, signIn);
     this.#pushes = new SavedPushes(engine, this.#namespace);
     this.task = new Task(scope, () => this.#run());
-    this.#recheck = new Task(scope, async () => this.lookAgain());
+    this.#recheck = new Task(scope, async () => this.lookUpAgain());
     const onServiceChanged = () => void this.task.run();
     this.service.scheduler.join(scope, { urgent: [this.task], onServiceChanged });
   }
@@ -110,7 +110,7 @@ export class SyncRuns {
   }
 
   /** Another device may have written. */
-  lookAgain(): void {
+  lookUpAgain(): void {
     this.#isStale = true;
     if (this.isWorking) this.task.runAfter(0);
   }
@@ -151,7 +151,7 @@ export class SyncRuns {
     const chain = this.#engine.chains.user(this.#signIn.account.user);
     if (chain === undefined || !this.isWorking) return [];
     try {
-      if (this.#namespace.cursor === undefined) await this.#namespace.look();
+      if (this.#namespace.cursor === undefined) await this.#namespace.list();
       return await this.#pushes.read(chain, 'written', pool);
     } catch (cause) {
       if (cause instanceof NotNow && cause.reason !== 'later') return [];
@@ -245,7 +245,7 @@ export class SyncRuns {
     ];
     if (this.#isStale) {
       this.#isStale = false;
-      await namespace.look();
+      await namespace.list();
     }
     await keyrings.read(syncRun);
     this.#onKeyringsRead();
@@ -255,7 +255,7 @@ export class SyncRuns {
     this.isRestored = keyrings.hasOpened && !keyrings.isLocked;
     this.#isNew &&= !areAllPoolsOpen;
     const pauseMs = keyrings.isLocked ? this.#lockedPauses.shift() : undefined;
-    if (pauseMs !== undefined) this.#signIn.scope.after(pauseMs, () => this.lookAgain());
+    if (pauseMs !== undefined) this.#signIn.scope.after(pauseMs, () => this.lookUpAgain());
     if (keyrings.isLocked) await this.#pushes.wakeMembers(syncRun, openPools);
     if (!this.#mayWrite) return false;
     syncRun.checkEncryption();

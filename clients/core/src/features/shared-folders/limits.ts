@@ -60,7 +60,7 @@ export const IN_BACKUP = {
   /** Changes are left to the device whose turn it is, until the backup has got nothing for this long. */
   othersTurnMs: 600_000,
   /** How often an open folder lists the backup, and looks for what can go. */
-  lookMs: 1_800_000,
+  listingMs: 1_800_000,
   tidyMs: DAY_MS,
   /** The pause between looks while there is no room, or a parcel cannot be read. */
   pauseMs: 60_000,

@@ -35,7 +35,7 @@ interface Opened {
 export async function fetchWelcome(components: Components, link: KeptLink): Promise<boolean> {
   const { openPool, namespace } = components;
   // The room of somebody who has joined again may have a listing from their earlier membership.
-  if (findFormerMember(openPool.members.state, openPool.self.user)) await namespace.look();
+  if (findFormerMember(openPool.members.state, openPool.self.user)) await namespace.list();
   const invite = inviteWithKey(openPool, link.pub);
   if (invite === undefined) return true;
   const { platform } = openPool.deps;
@@ -62,7 +62,7 @@ export async function fetchSharedWelcome(
   if (invite === undefined) return false;
   const isListed = () => welcomesIn(namespace).has(invite.seq);
   // The listing may be older than the join.
-  if (!isListed()) await namespace.look();
+  if (!isListed()) await namespace.list();
   if (!isListed()) await forgetSecrets(openPool);
   if (!isListed() || shared.isRead) return true;
   const find = async (encrypted: Bytes) =>

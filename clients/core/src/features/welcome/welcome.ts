@@ -75,7 +75,7 @@ class WelcomeInPool implements PoolPlugin, NamespaceUser, ScheduledPool {
     if (this.#staleIds !== before) this.#openPool.changed();
   }
 
-  get needsLook(): boolean {
+  get needsListing(): boolean {
     return this.#openPool.isMember && this.#links.of(this.#openPool.id) !== undefined;
   }
 
@@ -104,7 +104,7 @@ class WelcomeInPool implements PoolPlugin, NamespaceUser, ScheduledPool {
 
   get isAwaiting(): boolean {
     const { service } = this.#namespace.components;
-    return this.needsLook && this.#partialFetches === 0 && service.mayExist && !service.isDown;
+    return this.needsListing && this.#partialFetches === 0 && service.mayExist && !service.isDown;
   }
 
   hasWork(): boolean {

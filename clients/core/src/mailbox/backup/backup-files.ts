@@ -30,7 +30,7 @@ export class BackupFiles {
   readonly #offers: Offers;
   readonly #pace: Pace;
   readonly #stored: StoredListing;
-  readonly #looks = new SerialQueue();
+  readonly #listings = new SerialQueue();
   /** Comparing the list with the stored one takes a pass over all files, so it is done once while the room is open. */
   #settledBy: 'backup' | 'device' | undefined;
   /** By entry: the streams that did not give the whole file when it was read back, with their versions. */
@@ -80,14 +80,14 @@ export class BackupFiles {
   }
 
   /** `deleted`: entries whose streams must be listed afterwards, although they have no offer any more. */
-  look(deleted: readonly Id[] = []): Promise<void> {
-    return this.#looks.run(async () => {
+  list(deleted: readonly Id[] = []): Promise<void> {
+    return this.#listings.run(async () => {
       const { openPool, namespace, index, keys, setting } = this.#deps;
       const isInFirstLog = (id: Id) => {
         const [logKey] = recordPlace(id);
         return openPool.logs.log(logKey) !== undefined && !openPool.logs.isSecond(logKey);
       };
-      await namespace.look();
+      await namespace.list();
       this.#wasOvertaken = !this.isListed;
       await index.update();
       if (keys.hasOpenKey) await this.#stored.showLosses();
@@ -120,7 +120,7 @@ export class BackupFiles {
   /** [FILE-26] For a pool whose backup is off or absent. The offers that were settled by the backup are judged again. */
   settleWithoutBackup(): Promise<void> {
     const { openPool } = this.#deps;
-    return this.#looks.run(async () => {
+    return this.#listings.run(async () => {
       if (this.#settledBy === 'device') return;
       this.#settledBy = 'device';
       if (openPool.history.hasUnreadFiles && (await this.#stored.hasCursor()))
@@ -286,7 +286,7 @@ export class BackupFiles {
     this.#uploadingSinceMs = this.#deps.openPool.scope.nowMs();
     try {
       const isOnlyUploader = this.isOwn(offer) && this.#isNew(offer);
-      if (!isOnlyUploader || !this.knows(offer) || this.#wasOvertaken) await this.look();
+      if (!isOnlyUploader || !this.knows(offer) || this.#wasOvertaken) await this.list();
       const missing = this.#missing(offer);
       if (missing.length > 0) await uploadBlocks(this.#deps, [{ offer, missing }], this.#pace);
       return missing.length > 0;

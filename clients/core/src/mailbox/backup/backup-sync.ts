@@ -28,11 +28,11 @@ import { fetchNewest } from './fetch-newest.ts';
 import {
   AUTHORS_TURN_MS,
   CHECK_PAUSES,
-  FILE_LOOK_PAUSES,
+  FILE_LISTING_PAUSES,
   FOUND_EMPTY_MS,
   FULL_PAUSE_MS,
   KEY_WAIT_MS,
-  LOOK_PAUSES,
+  LISTING_PAUSES,
 } from './limits.ts';
 import { msSince, trackMoment } from './moments.ts';
 import { Rewriter } from './rewriter.ts';
@@ -105,7 +105,7 @@ export class BackupSync implements BackupRoute {
       others: this.#task('others', () => this.#uploadOthers()),
       upload: this.#task('upload', () => this.#uploadFiles()),
       duplicates: this.#task('duplicates', () => dropDuplicates(components, this.#writes)),
-      look: this.#task('look', () => this.#lookAtFiles()),
+      list: this.#task('look', () => this.#listFiles()),
       download: this.#task('download', () => this.#download()),
     };
   }
@@ -216,9 +216,9 @@ export class BackupSync implements BackupRoute {
 
   uploadSoon(): void {
     if (!this.mayEncrypt) return;
-    const { look, upload } = this.tasks;
+    const { look: list, upload } = this.tasks;
     if (!upload.isPending) void upload.run();
-    if (!this.files.isListed && this.stage === 'fetched' && !look.isPending) void look.run();
+    if (!this.files.isListed && this.stage === 'fetched' && !list.isPending) void list.run();
   }
 
   onPointer(): void {
@@ -229,16 +229,16 @@ export class BackupSync implements BackupRoute {
   /** A file has been offered, or blocks have come, so more are likely to follow. */
   expectFiles(): void {
     this.#fileWaits = 0;
-    this.#lookAtFilesLater();
+    this.#listFilesLater();
   }
 
-  #lookAtFilesLater(): void {
+  #listFilesLater(): void {
     const { random } = this.#components.openPool.deps.platform;
-    this.#laterFiles.runAfter(backoffMs(FILE_LOOK_PAUSES, this.#fileWaits, random));
+    this.#laterFiles.runAfter(backoffMs(FILE_LISTING_PAUSES, this.#fileWaits, random));
   }
 
-  async #lookAtFiles(): Promise<void> {
-    await this.files.look();
+  async #listFiles(): Promise<void> {
+    await this.files.list();
     await this.files.unlock(() => this.#list());
     void this.tasks.download.run();
   }
@@ -266,7 +266,7 @@ export class BackupSync implements BackupRoute {
         this.#refusals.set(name, { reason: cause.reason, ms: openPool.scope.nowMs() });
         if (cause.reason === 'down') throw cause;
         // It may stay full for months, so that is no reason to keep the room open.
-        this.#lookLater();
+        this.#listLater();
       } finally {
         const hasSavedFiles = this.saving.delete(name) && name === 'upload';
         const isNews =
@@ -277,15 +277,15 @@ export class BackupSync implements BackupRoute {
     });
   }
 
-  #lookLater(): void {
+  #listLater(): void {
     const { namespace, setting } = this.#components;
     const isWaiting =
       this.waitsForKey || (setting.isOn && (this.trouble || namespace.switch?.on === 0));
     if (!isWaiting) this.#waits = 0;
     this.#later.runAfter(
       isWaiting
-        ? backoffMs(LOOK_PAUSES, this.#waits, this.#components.openPool.deps.platform.random)
-        : LOOK_PAUSES.maxMs,
+        ? backoffMs(LISTING_PAUSES, this.#waits, this.#components.openPool.deps.platform.random)
+        : LISTING_PAUSES.maxMs,
     );
   }
 
@@ -294,7 +294,7 @@ export class BackupSync implements BackupRoute {
     const { openPool, namespace, keys, index, setting } = this.#components;
     return this.#listings.run(async () => {
       this.#listedMs = openPool.deps.session.nowMs();
-      await namespace.look();
+      await namespace.list();
       await keys.restore(this.#stored.takeKeys());
       const isSwitchRead = await setting.read();
       await keys.read();
@@ -344,11 +344,11 @@ export class BackupSync implements BackupRoute {
     void this.tasks.upkeep.run();
     this.#faults = fetcher.failedLogs().length > 0 ? this.#faults + 1 : 0;
     if (this.#faults === 1) this.tasks.read.runAfter(CONFIRMATION_WAIT_MS);
-    this.#lookLater();
+    this.#listLater();
     this.#waits += 1;
     await openPool.allEntries();
     const hasFiles = openPool.history.hasSettled || openPool.entries.fileEntries().length > 0;
-    if (hasFiles && (setting.isOn || namespace.switch?.on !== 0)) await this.files.look();
+    if (hasFiles && (setting.isOn || namespace.switch?.on !== 0)) await this.files.list();
     for (const task of [this.tasks.download, this.tasks.upload]) void task.run();
     await removals.review();
     if (!isSwitchRead || !isFetched) throw new NotNow('later');
@@ -398,7 +398,7 @@ export class BackupSync implements BackupRoute {
       if (record?.header.kind === 'file') deleted.push(entryId(record.logKey, record.header.seq));
       if (what !== 'retracted') await openPool.allFiles();
     }
-    await Promise.all([this.#list(), this.files.look(deleted)]);
+    await Promise.all([this.#list(), this.files.list(deleted)]);
     await this.files.dropRetracted();
     // That may have made room.
     this.#refusals.delete('upload');
@@ -477,7 +477,7 @@ export class BackupSync implements BackupRoute {
   async #uploadFiles(): Promise<void> {
     const { openPool } = this.#components;
     await openPool.allEntries();
-    if (this.files.lacksRows || this.files.turns.isWaiting) await this.files.look();
+    if (this.files.lacksRows || this.files.turns.isWaiting) await this.files.list();
     try {
       const count = openPool.entries.fileEntries().length;
       const due = this.files.dueHere();
@@ -506,12 +506,12 @@ export class BackupSync implements BackupRoute {
     const { fetcher } = this.files;
     if (this.#components.openPool.deps.platform.onlySends) return;
     if (this.files.isPartial) await this.#components.openPool.deps.swarm.offersProcessed();
-    if (this.files.lacksRows) await this.files.look();
+    if (this.files.lacksRows) await this.files.list();
     this.completeFiles = reuseIfEqual(this.completeFiles, this.files.complete());
     if (await fetcher.fetch()) this.#fileWaits = 0;
     this.#hasFaultyFiles = fetcher.failedTags().length > 0;
     if (this.#hasFaultyFiles) this.#mail.onBackupChanged(false);
-    if (this.files.awaitsUpload) this.#lookAtFilesLater();
+    if (this.files.awaitsUpload) this.#listFilesLater();
   }
 
   #onSaving(name: Work): void {

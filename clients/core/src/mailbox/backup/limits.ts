@@ -7,9 +7,9 @@ export const AUTHORS_FILE_TURN_MS = 10 * 60_000;
 /** After a new record, a device looks within this time whether the backup has it. The times differ, so that few upload it. */
 export const CHECK_PAUSES = { firstMs: 10_000, maxMs: 10_000 };
 /** An open pool looks this often while it waits for a key or for room, and at the longest pause otherwise. */
-export const LOOK_PAUSES = { firstMs: 4_000, maxMs: 30 * 60_000 };
+export const LISTING_PAUSES = { firstMs: 4_000, maxMs: 30 * 60_000 };
 /** A device that awaits a file lists the backup's files this often. The pauses begin anew whenever blocks have come. */
-export const FILE_LOOK_PAUSES = { firstMs: 1_000, maxMs: LOOK_PAUSES.maxMs };
+export const FILE_LISTING_PAUSES = { firstMs: 1_000, maxMs: LISTING_PAUSES.maxMs };
 /** The mailbox takes over while a request with blocks has had no answer for this long. Such a request normally takes 2 seconds. */
 export const UPLOAD_STALL_MS = 15_000;
 /** After a refusal for lack of room, nothing of that kind is uploaded for this long. */

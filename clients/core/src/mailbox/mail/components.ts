@@ -19,7 +19,7 @@ export type Components = ReturnType<typeof createComponents>;
 /** A feature that has streams of its own in the box. */
 export interface NamespaceUser {
   /** It expects something in the box, even if this device knows no setting of the mailbox. */
-  readonly needsLook: boolean;
+  readonly needsListing: boolean;
   /** It has not fetched that yet. */
   readonly isAwaiting: boolean;
   /** Runs after each look, before the mail is read. */
@@ -29,13 +29,13 @@ export interface NamespaceUser {
 export function createComponents(
   service: MailboxService,
   openPool: OpenPool,
-  events: ComponentEvents & { onLooked(): void },
+  events: ComponentEvents & { onListed(): void },
   backup: () => BackupRoute,
 ) {
   const shared = componentsOfNamespace(
     service,
     openPool,
-    new Namespace(service, openPool, events.onLooked),
+    new Namespace(service, openPool, events.onListed),
     events,
   );
   const { namespace, keys, index } = shared;

@@ -54,7 +54,7 @@ export class MailboxInPool implements PoolPlugin, ScheduledPool, Watched, MailRo
       openPool,
       {
         mayEncrypt: () => this.#writer.isReady,
-        onLooked: () => {
+        onListed: () => {
           this.#reader.isStale = false;
           void this.#reader.tasks.records.run();
         },
@@ -97,9 +97,9 @@ export class MailboxInPool implements PoolPlugin, ScheduledPool, Watched, MailRo
     return this.components.namespace.cursor;
   }
 
-  get needsLook(): boolean {
+  get needsListing(): boolean {
     const isExpected =
-      this.components.switch.wasChosen || [...this.components.users].some((it) => it.needsLook);
+      this.components.switch.wasChosen || [...this.components.users].some((it) => it.needsListing);
     return this.#reader.isStale || (isExpected && this.cursor === undefined);
   }
 
@@ -123,7 +123,7 @@ export class MailboxInPool implements PoolPlugin, ScheduledPool, Watched, MailRo
     const { openPool, service } = this.components;
     if (openPool.isPassive || !openPool.isMember || !service.mayExist) return false;
     const isUnread = this.cursor !== undefined && this.#reader.stage !== 'fetched';
-    return this.needsLook || isUnread || this.#tasks.some((task) => task.isPending);
+    return this.needsListing || isUnread || this.#tasks.some((task) => task.isPending);
   }
 
   summary(): PluginSummary {
@@ -141,8 +141,8 @@ export class MailboxInPool implements PoolPlugin, ScheduledPool, Watched, MailRo
     this.components.service.remove(this);
   }
 
-  look(): Promise<void> {
-    return this.components.namespace.look();
+  list(): Promise<void> {
+    return this.components.namespace.list();
   }
 
   /** [BOX-18] */
@@ -152,7 +152,7 @@ export class MailboxInPool implements PoolPlugin, ScheduledPool, Watched, MailRo
     if (!this.#reader.isUsable) return;
     this.#isCatchingUp = true;
     try {
-      await this.look();
+      await this.list();
       await this.#reader.tasks.records.run();
     } finally {
       this.#isCatchingUp = false;
@@ -287,7 +287,7 @@ export class MailboxInPool implements PoolPlugin, ScheduledPool, Watched, MailRo
       recordUploader.forgetUploads();
     }
     openPool.changed();
-    if (this.needsLook && !openPool.isPassive) service.watchAgain();
+    if (this.needsListing && !openPool.isPassive) service.watchAgain();
     this.#writer.runAllAfter(0);
   }
 

@@ -47,7 +47,7 @@ export class Reader {
       wanted: new Task(scope, () => this.#readWanted()),
       records: new Task(scope, () => this.#read()),
       files: new Task(scope, () => this.#download()),
-      look: new Task(scope, () => components.namespace.look()),
+      list: new Task(scope, () => components.namespace.list()),
     };
   }
 

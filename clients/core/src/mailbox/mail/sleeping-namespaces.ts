@@ -30,9 +30,9 @@ export class SleepingNamespaces {
     if (this.#watched.has(id) || this.#service.engine.platform.onlySends) return;
     const hex = summary?.memos.mailbox?.cursor;
     const watched: Watched = {
-      ...{ ref, isMember, needsLook: false, cursor: hex ? fromHex(hex) : undefined },
+      ...{ ref, isMember, needsListing: false, cursor: hex ? fromHex(hex) : undefined },
       isUnopened: summary?.isUnopened === true,
-      look: async () => {
+      list: async () => {
         this.remove(id);
         this.#service.engine.sleep.outdate(id);
       },

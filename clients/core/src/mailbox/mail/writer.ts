@@ -97,7 +97,7 @@ export class Writer {
 
   /** Another look should bring the setting of the owner who has turned it off. Otherwise the mailbox refuses wrongly. */
   async #onRefusedAsOff(): Promise<void> {
-    await this.#components.namespace.look();
+    await this.#components.namespace.list();
     await this.#reader.tasks.records.run();
     if (this.#components.switch.isOn) this.#show('faulty');
   }

@@ -87,7 +87,7 @@ class Server {
   /** The number of streams that a look of this box is sent. */
   async costOf(namespace: Namespace): Promise<number> {
     this.looks.length = 0;
-    await namespace.look();
+    await namespace.list();
     return this.looks.reduce((sum, { streams }) => sum + streams.length, 0);
   }
 }
@@ -104,7 +104,7 @@ t.test('[BKP-13] a backup that is larger than one answer', async (t) => {
       if (sizes.push(namespace.streams.size) === 3) throw new Error('lost');
       return server.ask(name, request);
     });
-    await t.rejects(namespace.look());
+    await t.rejects(namespace.list());
     await server.drop('records', 10_000);
     t.equal(await server.costOf(namespace), 17_053 - 2 * BACKUP_PAGE_RANGES + 1);
     t.same([namespace.streams.size, new Set(sizes)], [17_052, new Set([0])]);
@@ -131,7 +131,7 @@ t.test('[BKP-13] [BKP-14] a look costs what has changed', async (t) => {
   for (const number of [101, 102]) {
     if (number === 102) await namespace.put([item('file', number)]);
     server.store.restart((name) => name.includes(`/${toHex(nameOf(number))}/`));
-    await namespace.look();
+    await namespace.list();
     t.equal(namespace.own('file', nameOf(number)), undefined, 'a loss is noticed');
   }
 });
@@ -140,7 +140,7 @@ t.test('[BKP-13] a cursor that is older than the remembered erasures begins anew
   const server = new Server();
   const namespace = namespaceOver(server.ask);
   await server.fill('file', 300);
-  await namespace.look();
+  await namespace.list();
   for (const number of numbers(299)) await server.drop('file', number);
   server.nowMs += 8 * DAY_MS;
   t.same([await server.costOf(namespace), namespace.streams.size], [1, 1]);
@@ -158,7 +158,7 @@ t.test('[BKP-13] [BKP-14] whatever happens, a cursor leads to the whole listing'
   const setSwitch = (on: number) => server.ask('switch', { v: 1, on, setting: Uint8Array.of(1) });
   const compare = async (namespace = anyNamespace()) => {
     const fresh = namespaceOver(server.ask);
-    await Promise.all([namespace.look(), fresh.look()]);
+    await Promise.all([namespace.list(), fresh.list()]);
     if (`${contentOf(namespace)}` !== `${contentOf(fresh)}`)
       t.same(contentOf(namespace), contentOf(fresh));
   };
@@ -188,7 +188,7 @@ t.test('[BKP-13] a server that always has more pages is not asked for ever', asy
       if (++count > 2_000) throw new Error('it goes on');
       return { cursor: randomBytes(4), whole, streams: [], more: 1 };
     });
-    await t.rejects(namespace.look(), new NotNow('down'));
+    await t.rejects(namespace.list(), new NotNow('down'));
   }
 });
 
@@ -206,7 +206,7 @@ t.test('the index of labels looks only at the streams that have changed', async 
   let key: object | undefined;
   const index = new StreamIndex(namespace, { of: () => key } as unknown as Keys);
   const count = async () => {
-    await namespace.look();
+    await namespace.list();
     await index.update();
     return index.fileEntries().length;
   };
@@ -230,7 +230,7 @@ t.test('[BOX-23] all grants are read ahead, so that all can be stored', async (t
   await server.fill('key', count);
   const readAhead = async () => {
     const namespace = namespaceOver(server.ask);
-    await namespace.look();
+    await namespace.list();
     return namespace.readAhead({ has: () => false, itemsOf: () => undefined });
   };
   t.equal((await readAhead()).size, count);

@@ -29,7 +29,7 @@ export class LocalNamespace {
     const ask = async (_pool: unknown, name: string, request: object) =>
       this.#answer(name, request, account);
     const state = { mayEncrypt: true };
-    const events = { mayEncrypt: () => state.mayEncrypt, onLooked() {}, onSwitched() {} };
+    const events = { mayEncrypt: () => state.mayEncrypt, onListed() {}, onSwitched() {} };
     const { clock } = engine.platform;
     const counts = { records: new UploadCounts(clock), files: new UploadCounts(clock) };
     const service = {
@@ -47,7 +47,7 @@ export class LocalNamespace {
     });
     const done = <T>(work: Promise<T>) => world.time.settled(work);
     const read = async () => {
-      await components.namespace.look();
+      await components.namespace.list();
       await components.keys.read();
       await components.index.update();
     };

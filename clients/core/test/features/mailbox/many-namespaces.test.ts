@@ -28,7 +28,7 @@ async function withNamespaces(t: Test) {
   const pools = Array.from({ length: 500 }, (_, at) => ({
     ref: [at, cluster.crypto.bytes(32)] as Ref,
     isMember: true,
-    needsLook: false,
+    needsListing: false,
     cursor: undefined as Bytes | undefined,
     async look() {
       looked.push(at);

@@ -34,7 +34,7 @@ async function renew(times: number, places: readonly TestDevice[]): Promise<void
 async function entriesOfStatus({ openPool, world }: TestClient): Promise<number | undefined> {
   const { namespace, keys } = namespacesOf(openPool).mail.components;
   const read = async () => {
-    await namespace.look();
+    await namespace.list();
     for await (const [, [item]] of namespace.readAll([
       namespace.own('status', openPool.self.device)!,
     ])) {

@@ -19,8 +19,8 @@ t.test('a lost connection leaves no unhandled failure for a pool that waits', as
   const deps = { platform, openPools: new Map(), session: { online: false, request } };
   const scope = new OwnScope(platform);
   const service = new MailboxService(deps as unknown as MailboxService['engine'], scope);
-  const unopened = { isMember: true, isUnopened: true, needsLook: false, cursor: undefined };
-  service.add({ ...unopened, ref: refOf(2), look: async () => {} });
+  const unopened = { isMember: true, isUnopened: true, needsListing: false, cursor: undefined };
+  service.add({ ...unopened, ref: refOf(2), list: async () => {} });
   await t.rejects(service.ask(refOf(1), 'look', { v: 1 }), { message: /later/ });
   t.same(asked, [{ type: 'tickets', pools: [refOf(1), refOf(2)] }]);
   // An unhandled rejection would fail this test meanwhile.

@@ -38,7 +38,7 @@ export class Upkeep {
     const problems = this.#scanner.problems.size + this.#puller.problems.size;
     if (problems + this.#problems.size > 0) {
       const isDue = this.#isDue('problems', timing.markerMs);
-      if (!isDue || (await this.#lookAtProblems())) wake(timing.markerMs);
+      if (!isDue || (await this.#checkProblems())) wake(timing.markerMs);
     }
     if (!this.#isDue('bin', timing.retryMs)) return;
     const isWhole = this.#isDue('whole', RESCAN_MS);
@@ -61,7 +61,7 @@ export class Upkeep {
   }
 
   /** Returns true if some problem must be checked again soon: a file is in use, or the problem is still new. */
-  async #lookAtProblems(): Promise<boolean> {
+  async #checkProblems(): Promise<boolean> {
     const [before, nowMs] = [this.#problems, performance.now()];
     this.#problems = new Map([...before].filter(([path]) => this.#puller.isTrying(path)));
     for (const [path, reason] of [...this.#puller.problems, ...this.#scanner.problems]) {

@@ -37,7 +37,7 @@ export function offerMenu(bus: MessageBus, menu: () => Menu, onChosen: (action: 
 function iconInterface(menu: () => Menu, open: () => void) {
   const image = () => {
     // The protocol has the opacity of a pixel first.
-    const pixels = drawIcon(menu().look);
+    const pixels = drawIcon(menu().appearance);
     for (let at = 0; at < pixels.length; at += 4) {
       const rgba = pixels.readUInt32BE(at);
       pixels.writeInt32BE((rgba >>> 8) | (rgba << 24), at);

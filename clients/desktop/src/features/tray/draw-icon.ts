@@ -1,7 +1,7 @@
 // Draws the tray's icon: the logo with fewer details, grey while offline, with two bars while paused, with a dot for news,
 // and with a badge for the state of shared folders.
 
-import type { Look } from './icon-messages.ts';
+import type { Appearance } from './icon-messages.ts';
 import type { SyncState } from './sync-state.ts';
 
 export const ICON_PIXELS = 64;
@@ -56,7 +56,7 @@ const BADGES: Readonly<Record<SyncState, Badge>> = {
 };
 
 /** Four bytes a pixel: red, green, blue and opacity. */
-export function drawIcon({ isOnline, isPaused, hasNews, sync }: Look): Buffer {
+export function drawIcon({ isOnline, isPaused, hasNews, sync }: Appearance): Buffer {
   const marks = isPaused
     ? [box(20, 12, 22, 31, 3), box(33, 12, 35, 31, 3)]
     : [circle(23, 23, 8), circle(42, 27, 5)];

@@ -6,7 +6,7 @@ import type { SyncState } from './sync-state.ts';
 export const ACTIONS = ['open', 'attention', 'call', 'decline', 'pause', 'resume', 'quit'] as const;
 export type Action = (typeof ACTIONS)[number];
 
-export interface Look {
+export interface Appearance {
   readonly isOnline: boolean;
   readonly isPaused: boolean;
   readonly hasNews: boolean;
@@ -14,7 +14,7 @@ export interface Look {
 }
 
 export interface Menu {
-  readonly look: Look;
+  readonly appearance: Appearance;
   /** Stands beside the icon, where the system can show that. */
   readonly count: string;
   /** They say how things are, above the actions and as the tooltip. */

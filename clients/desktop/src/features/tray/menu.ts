@@ -32,7 +32,12 @@ export function menuOf(facts: TrayFacts, texts: Texts): Menu {
     ...(unread > 0 ? [texts.unread(unread)] : []),
   ];
   return {
-    look: { isOnline: status === 'online', isPaused, hasNews: unread > 0 || needsAttention, sync },
+    appearance: {
+      isOnline: status === 'online',
+      isPaused,
+      hasNews: unread > 0 || needsAttention,
+      sync,
+    },
     count: unread > 0 ? `${unread}` : '',
     lines,
     actions: [

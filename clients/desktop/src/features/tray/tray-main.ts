@@ -39,10 +39,10 @@ function poll(): void {
   setTimeout(poll, performance.now() < busyUntilMs ? BUSY_POLL_MS : RESTING_POLL_MS);
 }
 
-function showMenu({ look, count, lines, actions }: Menu): void {
+function showMenu({ appearance, count, lines, actions }: Menu): void {
   const states = lines.map((label) => ({ label, enabled: false }));
   const menu = { items: [...states, { role: 'separator' }, ...actions] };
-  const image = { data: drawIcon(look), width: ICON_PIXELS, height: ICON_PIXELS };
+  const image = { data: drawIcon(appearance), width: ICON_PIXELS, height: ICON_PIXELS };
   if (icon === undefined) {
     icon = app.createTrayIcon({ id: `rockpool-${process.pid}`, icon: image, menu });
   } else {

@@ -114,11 +114,15 @@ function Added({ onEnd, onCreatePaperKey }: Props) {
         {offersPaper && <Caution>{t('add.secondWay')}</Caution>}
       </div>
       <div className="dialog-actions">
-        <Button look={offersPaper ? 'plain' : 'primary'} onClick={onEnd} aria-describedby={wordsId}>
+        <Button
+          variant={offersPaper ? 'plain' : 'primary'}
+          onClick={onEnd}
+          aria-describedby={wordsId}
+        >
           {t('add.showAll')}
         </Button>
         {offersPaper && (
-          <Button look="primary" onClick={onCreatePaperKey} aria-describedby={wordsId}>
+          <Button variant="primary" onClick={onCreatePaperKey} aria-describedby={wordsId}>
             {t('paper.create')}
           </Button>
         )}
@@ -178,7 +182,7 @@ function CodeForm(props: {
         <Caution>{t('code.caution')}</Caution>
         <div className="dialog-actions">
           <Button onClick={props.onCancel}>{t('cancel')}</Button>
-          <Button look="primary" type="submit">
+          <Button variant="primary" type="submit">
             {t('code.find')}
           </Button>
         </div>

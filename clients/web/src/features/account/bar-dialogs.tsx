@@ -43,7 +43,7 @@ export function StartAnewDialog(props: {
       {state === 'failed' && <Failure error={DEVICE_FAILURE} />}
       <div className="dialog-actions">
         <Button onClick={onClose}>{t('keep')}</Button>
-        <Button look="primary" busy={state === 'deleting'} onClick={start}>
+        <Button variant="primary" busy={state === 'deleting'} onClick={start}>
           {t('deleteAndStartAnew')}
         </Button>
       </div>
@@ -94,7 +94,7 @@ export function FinishRemovalDialog({
       {added.length > 0 && <p>{t('leftOpen.added', { names })}</p>}
       {outcome}
       <div className="dialog-actions">
-        <Button look="primary" busy={busy} onClick={() => change(rockpool.completeRemovals)}>
+        <Button variant="primary" busy={busy} onClick={() => change(rockpool.completeRemovals)}>
           {t('leftOpen.action')}
         </Button>
       </div>

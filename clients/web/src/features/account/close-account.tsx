@@ -41,7 +41,7 @@ export function CloseAccount({ onCancel }: { readonly onCancel: () => void }) {
       <div className="dialog-actions">
         <Button onClick={onCancel}>{t('cancel')}</Button>
         <Button
-          look="danger"
+          variant="danger"
           busy={busy || !isCounted}
           disabled={orphaned.length > 0}
           onClick={() => change(rockpool.closeAccount, onClosed)}

@@ -101,7 +101,7 @@ export function PairingFooter(props: { readonly expiryMs: number; readonly onCan
   return (
     <div className="link-foot">
       <RemainingTime expiryMs={props.expiryMs} />
-      <Button look="quiet" onClick={props.onCancel}>
+      <Button variant="quiet" onClick={props.onCancel}>
         {t('cancel')}
       </Button>
     </div>

@@ -50,7 +50,7 @@ export function CreatePaperKey(props: Props) {
       {error !== undefined && <Failure error={error} />}
       <div className="dialog-actions">
         {props.onCancel && <Button onClick={props.onCancel}>{t('cancel')}</Button>}
-        <Button look="primary" busy={busy} onClick={create}>
+        <Button variant="primary" busy={busy} onClick={create}>
           {t('paper.show')}
         </Button>
       </div>
@@ -87,7 +87,7 @@ function ShownPaperKey(props: Props & { readonly code: string }) {
         <Button icon={<Printer aria-hidden="true" />} onClick={() => print()}>
           {t('paper.print')}
         </Button>
-        <Button look="primary" busy={busy} onClick={confirm}>
+        <Button variant="primary" busy={busy} onClick={confirm}>
           {t('paper.confirm')}
         </Button>
       </div>

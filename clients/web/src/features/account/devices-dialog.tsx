@@ -121,7 +121,7 @@ function DeviceList({ onStep }: { readonly onStep: (step: DevicesStep) => void }
         <p className="soft small">{t('list.lead')}</p>
         {!isTemporary && (
           <Button
-            look="primary"
+            variant="primary"
             icon={<Plus aria-hidden="true" />}
             onClick={() => onStep('adding')}
           >
@@ -155,7 +155,7 @@ function DeviceList({ onStep }: { readonly onStep: (step: DevicesStep) => void }
         <div className="dialog-actions account-actions">
           <Button onClick={() => onStep('archive')}>{t('exportOrImport')}</Button>
           {hasPasskeys && (
-            <Button look="danger" onClick={() => onStep('closing')}>
+            <Button variant="danger" onClick={() => onStep('closing')}>
               {t('close.action')}
             </Button>
           )}
@@ -184,7 +184,7 @@ export function AccountId({ id }: { readonly id: string }) {
     <div className="account-id">
       <p className="soft small">{rich(t, 'accountId', { id })}</p>
       <Button
-        look="quiet"
+        variant="quiet"
         icon={copied ? <Check aria-hidden="true" /> : <Copy aria-hidden="true" />}
         onClick={async () => setCopied(await copyText(id))}
       >
@@ -230,7 +230,7 @@ export function OwnDevice(props: {
       {device.isThis && <IconButton label={t('rename')} icon={<Pencil />} onClick={onRename} />}
       {props.canRemove && (
         <Button
-          look="quiet"
+          variant="quiet"
           aria-label={device.isThis ? undefined : t('removeNamed', { name: full })}
           onClick={onRemove}
         >
@@ -273,7 +273,7 @@ export function RenameDevice(props: { readonly name: string; readonly onEnd: () 
         {error !== undefined && <Failure error={error} />}
         <div className="dialog-actions">
           <Button onClick={props.onEnd}>{t('cancel')}</Button>
-          <Button look="primary" type="submit" busy={busy} disabled={!isGood}>
+          <Button variant="primary" type="submit" busy={busy} disabled={!isGood}>
             {t('save')}
           </Button>
         </div>

@@ -165,7 +165,7 @@ function Bar(props: {
             {props.hasContact && <OperatorContact />}
           </p>
           {props.button !== undefined && (
-            <Button look="quiet" onClick={() => setOpen(true)}>
+            <Button variant="quiet" onClick={() => setOpen(true)}>
               {props.button}
             </Button>
           )}
@@ -197,10 +197,10 @@ function PaperKeyUsedBar({ usedMs }: { readonly usedMs: number }) {
               time: timeInWords(usedMs),
             })}
           </p>
-          <Button look="quiet" onClick={() => setDialog('undo')}>
+          <Button variant="quiet" onClick={() => setDialog('undo')}>
             {t('notMe')}
           </Button>
-          <Button look="quiet" onClick={() => dismiss()}>
+          <Button variant="quiet" onClick={() => dismiss()}>
             {t('me')}
           </Button>
         </div>

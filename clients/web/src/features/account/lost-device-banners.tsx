@@ -73,12 +73,12 @@ function LostQuestion({ me }: { readonly me: Me }) {
         </p>
         <div>
           <Button
-            look="quiet"
+            variant="quiet"
             onClick={() => openDialog(count === 1 ? `devices/${device.deviceId}` : 'devices')}
           >
             {t('lost.remove', { count })}
           </Button>
-          <Button look="quiet" onClick={() => answers.give(kept)}>
+          <Button variant="quiet" onClick={() => answers.give(kept)}>
             {t('lost.keep', { count })}
           </Button>
         </div>
@@ -105,10 +105,10 @@ function SecondWayOffer({ me }: { readonly me: Me }) {
           onClick={() => answers.give([[key, String(Math.max(newestMs, Date.now()))]])}
         />
         <div>
-          <Button look="quiet" onClick={() => openDialog('paper-key')}>
+          <Button variant="quiet" onClick={() => openDialog('paper-key')}>
             {t('secondWay.paperKey')}
           </Button>
-          <Button look="quiet" onClick={() => openDialog('devices')}>
+          <Button variant="quiet" onClick={() => openDialog('devices')}>
             {t('secondWay.passkey')}
           </Button>
         </div>

@@ -58,7 +58,7 @@ function Passkeys(props: Pick<AccountChanges, 'busy' | 'run' | 'change'> & { rea
             </div>
             {mayRemove && passkey.passkeyId !== locking && (
               <Button
-                look="quiet"
+                variant="quiet"
                 busy={busy}
                 aria-label={t('passkeys.remove', { number: at + 1 })}
                 onClick={() => remove(passkey)}
@@ -76,7 +76,7 @@ function Passkeys(props: Pick<AccountChanges, 'busy' | 'run' | 'change'> & { rea
       ) : (
         <>
           <p role="status">{t(length === 0 ? 'passkeys.readyForPaper' : 'passkeys.ready')}</p>
-          <Button look="primary" busy={busy} onClick={() => add(created)}>
+          <Button variant="primary" busy={busy} onClick={() => add(created)}>
             {t('passkeys.confirm')}
           </Button>
         </>
@@ -151,7 +151,7 @@ function PaperKey(
           <p>{t('paper.made', { date: dateInWords(madeMs, 'dayAndYear') })}</p>
           {props.mayRemove && (
             <Button
-              look="quiet"
+              variant="quiet"
               busy={busy}
               aria-label={t('paper.remove')}
               onClick={() => run(() => rockpool.removePaperKey())}

@@ -95,7 +95,7 @@ export function RemoveDevice(props: {
       <div className="dialog-actions">
         <Button onClick={onEnd}>{t('cancel')}</Button>
         <Button
-          look="danger"
+          variant="danger"
           busy={busy}
           onClick={lost && isOnlyPasskey ? replaceAndRemove : remove}
         >

@@ -51,7 +51,7 @@ export function SignOut({ onCancel }: { readonly onCancel: () => void }) {
       {state === 'failed' && <Failure error={DEVICE_FAILURE} />}
       <div className="dialog-actions">
         <Button onClick={onCancel}>{t('cancel')}</Button>
-        <Button look="danger" busy={!isCounted || state === 'deleting'} onClick={signOut}>
+        <Button variant="danger" busy={!isCounted || state === 'deleting'} onClick={signOut}>
           {t('leave.action')}
         </Button>
       </div>

@@ -66,7 +66,7 @@ export function UndoPaperKeyUse(props: {
       {error !== undefined && <Failure error={error} />}
       <div className="dialog-actions">
         <Button onClick={props.onCancel}>{t('cancel')}</Button>
-        <Button look="primary" busy={busy} disabled={use === undefined} onClick={undo}>
+        <Button variant="primary" busy={busy} disabled={use === undefined} onClick={undo}>
           {isGone || use?.needsNewKey ? t('undo.goOn') : t('undo.action')}
         </Button>
       </div>

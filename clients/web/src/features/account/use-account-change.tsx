@@ -51,7 +51,7 @@ export function useAccountChange() {
     <>
       {error !== undefined && <Failure error={error} />}
       {offersPaper && (
-        <Button look="quiet" onClick={ask}>
+        <Button variant="quiet" onClick={ask}>
           {t('byPaper.instead')}
         </Button>
       )}
@@ -89,7 +89,7 @@ function ConfirmWithPaperKey({ call, onDone, onClose }: Change & { readonly onCl
         <PaperKeyField typed={typed} onChange={setTyped} />
         <div className="dialog-actions">
           <Button onClick={onClose}>{t('cancel')}</Button>
-          <Button look="primary" type="submit" busy={busy}>
+          <Button variant="primary" type="submit" busy={busy}>
             {t('byPaper.confirm')}
           </Button>
         </div>

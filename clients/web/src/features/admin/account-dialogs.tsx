@@ -39,7 +39,7 @@ export function LabelDialog({ id, label = '', onClose }: AccountProps) {
           onChange={({ target }) => setTyped(target.value)}
         />
         {error && <Failure error={error} />}
-        <Button look="primary" type="submit" busy={busy} disabled={isTooLong}>
+        <Button variant="primary" type="submit" busy={busy} disabled={isTooLong}>
           {t('label.save')}
         </Button>
       </form>
@@ -65,7 +65,7 @@ export function DeleteDialog(props: AccountProps & { readonly onDeleted: () => P
       {error && <Failure error={error} />}
       <div className="dialog-actions">
         <Button onClick={onClose}>{t('delete.cancel')}</Button>
-        <Button look="danger" busy={busy} onClick={remove}>
+        <Button variant="danger" busy={busy} onClick={remove}>
           {t('delete.confirm')}
         </Button>
       </div>
@@ -99,7 +99,7 @@ export function PromoteDialog(props: AccountProps & { readonly onPromoted: () =>
       {error && <Failure error={error} />}
       <div className="dialog-actions">
         <Button onClick={props.onClose}>{t('delete.cancel')}</Button>
-        <Button look="danger" busy={busy} onClick={promote}>
+        <Button variant="danger" busy={busy} onClick={promote}>
           {t('promote.confirm')}
         </Button>
       </div>
@@ -132,7 +132,7 @@ export function InviteButton() {
             value={invite.link}
             readOnly
           />
-          <Button look="primary" onClick={async () => setCopied(await copyText(invite.link))}>
+          <Button variant="primary" onClick={async () => setCopied(await copyText(invite.link))}>
             <span aria-live="polite">{t(isCopied ? 'invite.copied' : 'invite.copy')}</span>
           </Button>
         </Dialog>

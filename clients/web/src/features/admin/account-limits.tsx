@@ -67,7 +67,7 @@ export function AccountLimits({
       </div>
       {error && <Failure error={error} />}
       <div className="admin-actions">
-        <Button type="submit" look={edits && 'primary'}>
+        <Button type="submit" variant={edits && 'primary'}>
           {busy ? t('saving') : t('saveLimits')}
         </Button>
         <p role="status" className="soft small">

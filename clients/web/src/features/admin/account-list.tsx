@@ -162,7 +162,7 @@ function AccountRow(props: {
       </div>
       <div className="admin-actions">
         <Button
-          look="quiet"
+          variant="quiet"
           aria-label={t('label.account', { id })}
           onClick={() => setDialog('label')}
         >
@@ -170,7 +170,7 @@ function AccountRow(props: {
         </Button>
         {admin === 0 && state === 'active' && (
           <Button
-            look="quiet"
+            variant="quiet"
             aria-label={t('promote.account', { id })}
             onClick={() => setDialog('promote')}
           >
@@ -179,7 +179,7 @@ function AccountRow(props: {
         )}
         {admin === 0 && (
           <Button
-            look="quiet"
+            variant="quiet"
             aria-label={t('delete.account', { id })}
             onClick={() => setDialog('delete')}
           >

@@ -55,7 +55,7 @@ export function OperatorForm(props: {
       </div>
       {error && <Failure error={error} />}
       <div className="admin-actions">
-        <Button type="submit" look={edits && 'primary'} disabled={tooLong !== undefined}>
+        <Button type="submit" variant={edits && 'primary'} disabled={tooLong !== undefined}>
           {busy ? t('saving') : t('operator.publish')}
         </Button>
         <p role="status" className="soft small">

@@ -42,7 +42,7 @@ export function Approval({ signIn }: { readonly signIn: ReactNode }) {
       ) : (
         <>
           <p>{t('signInFirst')}</p>
-          <Button look="primary" onClick={() => setSignsIn(true)}>
+          <Button variant="primary" onClick={() => setSignsIn(true)}>
             {t('signIn')}
           </Button>
           <Refuse request={request.value} />
@@ -100,7 +100,7 @@ function Choice(props: { readonly fragment: string; readonly request: AppRequest
       <p className="soft small">{t('lasts')}</p>
       {error !== undefined && <Failure error={error} />}
       <Button
-        look="primary"
+        variant="primary"
         busy={busy || isLeaving || undefined}
         aria-disabled={!isArmed || pool === undefined}
         onClick={() => isArmed && pool && approve(pool)}

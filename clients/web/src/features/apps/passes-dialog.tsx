@@ -58,7 +58,7 @@ function Pass({ pass, onEnded }: { readonly pass: AppPassView; readonly onEnded:
         {pass.isEnding && error === undefined && <p className="small">{t('ending')}</p>}
         {error !== undefined && <Failure error={error} />}
       </div>
-      <Button look="danger" busy={busy} aria-describedby={id} onClick={end}>
+      <Button variant="danger" busy={busy} aria-describedby={id} onClick={end}>
         {t('end')}
       </Button>
     </li>

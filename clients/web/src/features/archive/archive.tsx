@@ -75,7 +75,7 @@ function ExportPart() {
         <Button onClick={() => cancel.current.abort()}>{t('cancel')}</Button>
       ) : (
         <Button
-          look="primary"
+          variant="primary"
           disabled={exported === undefined}
           onClick={() => exported && save(exported)}
         >

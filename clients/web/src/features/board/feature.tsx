@@ -33,7 +33,7 @@ function BoardBar({ pool }: { readonly pool: PoolView }) {
   });
   return (
     <LiveBar icon={<PenLine />} text={text}>
-      <Button look="quiet" onClick={() => openDialog('board')}>
+      <Button variant="quiet" onClick={() => openDialog('board')}>
         {t('open')}
       </Button>
     </LiveBar>

@@ -10,7 +10,7 @@ import { idOf, isPieceKey, isSameShape, type Patch, type Shape, shapeOf } from '
 import { decodePatch } from './model/updates.ts';
 import { Images } from './paint/images.ts';
 import { PALETTES } from './paint/outline.ts';
-import { clear, costOf, type Look, paint } from './paint/painter.ts';
+import { type Appearance, clear, costOf, paint } from './paint/painter.ts';
 import { FRAME_COST_MAX, StillLayer } from './paint/still-layer.ts';
 
 /** If more shapes than this are dragged at once, only their frame is shown moving. */
@@ -87,7 +87,7 @@ export class Stage {
   #render(): void {
     const { model, state } = this.#editor;
     const { camera } = state;
-    const look: Look = {
+    const appearance: Appearance = {
       palette: PALETTES[this.#dark.matches ? 'dark' : 'light'],
       images: this.images,
     };
@@ -99,7 +99,7 @@ export class Stage {
       if (shape) this.#still.invalidate(hidden.has(id) ? { before: shape } : { after: shape });
     }
     this.#hidden = hidden;
-    const isBusy = this.#still.render({ camera, shapes: model.sorted, hidden, look });
+    const isBusy = this.#still.render({ camera, shapes: model.sorted, hidden, appearance });
     if (isBusy) this.#request();
     this.#surface.toggleAttribute('data-painting', isBusy);
 
@@ -108,7 +108,7 @@ export class Stage {
     for (const shape of changing.values()) {
       if (shape === undefined || shape.id === state.typing?.id || cost > FRAME_COST_MAX) continue;
       cost += costOf(shape, camera.zoom);
-      paint(this.#overlay, shape, camera.zoom, look);
+      paint(this.#overlay, shape, camera.zoom, appearance);
     }
     this.#paintMarks();
   }

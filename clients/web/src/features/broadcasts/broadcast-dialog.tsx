@@ -75,7 +75,7 @@ export function BroadcastDialog(props: {
         <Fields form={form} change={(part) => setForm({ ...form, ...part })} />
         <div className="dialog-form broadcast-go">
           {error !== undefined && <Failure error={error} />}
-          <Button look="primary" type="submit" busy={busy} disabled={!isGood}>
+          <Button variant="primary" type="submit" busy={busy} disabled={!isGood}>
             {t('goLive')}
           </Button>
         </div>

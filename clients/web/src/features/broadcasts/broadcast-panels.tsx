@@ -101,7 +101,7 @@ function SendingPanel({ sent }: { readonly sent: Sending }) {
           {kind !== 'file' && !isBroken && (
             <DevicesButton capture={capture} kinds={sensorsOf(kind)} />
           )}
-          <Button look={isBroken ? 'plain' : 'danger'} onClick={() => sent.end()}>
+          <Button variant={isBroken ? 'plain' : 'danger'} onClick={() => sent.end()}>
             {t(isBroken ? 'close' : 'end')}
           </Button>
         </>

@@ -69,7 +69,7 @@ function BroadcastBars({ pool }: { readonly pool: PoolView }) {
           </>
         }
       >
-        <Button look="primary" onClick={() => startListening(rockpool, pool.id, broadcast)}>
+        <Button variant="primary" onClick={() => startListening(rockpool, pool.id, broadcast)}>
           {t(broadcast.video ? 'watch' : 'listen')}
         </Button>
       </LiveBar>

@@ -76,7 +76,7 @@ export function CallNotices({ call, pool }: CallProps) {
       {unplayed.length > 0 && (
         <LiveNotice text={t('unplayed')}>
           {/* Any click starts the sound, so this button needs no handler. */}
-          <Button look="primary">{t('play')}</Button>
+          <Button variant="primary">{t('play')}</Button>
         </LiveNotice>
       )}
       {isSpeakerRefused && <LiveNotice text={t('speakerRefused')} />}
@@ -96,7 +96,7 @@ function Invitation({ pool }: { readonly pool: PoolView }) {
   const send = () => sendText({ text: t('come') }, () => setIsSent(true));
   return (
     <div className="call-invitation">
-      <Button look="quiet" busy={isSent} onClick={send}>
+      <Button variant="quiet" busy={isSent} onClick={send}>
         {t(isSent ? 'told' : 'tell')}
       </Button>
     </div>

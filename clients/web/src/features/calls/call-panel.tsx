@@ -137,7 +137,7 @@ function LargeCall({ call, pool, title, floatButton }: ViewProps) {
         <MediaControls media={call.media} />
         {isPreview ? (
           <Button
-            look="primary"
+            variant="primary"
             onClick={() => {
               dialog.current?.querySelector('h2')?.focus();
               call.begin();

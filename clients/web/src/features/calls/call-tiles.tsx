@@ -94,7 +94,7 @@ interface TileProps extends CallProps {
 }
 
 function Tile({ call, pool, tile, box, isLarge, canPin, onShape }: TileProps) {
-  const { key, look, track, partner } = tile;
+  const { key, variant, track, partner } = tile;
   const { me } = useView();
   const { sent } = useObservable(call.media.state);
   const hasScreenSound = useObservable(call.media.capture.state).tracks.screenSound !== undefined;
@@ -102,24 +102,24 @@ function Tile({ call, pool, tile, box, isLarge, canPin, onShape }: TileProps) {
   const video = useRef<HTMLVideoElement>(null);
   const member = pool?.members.find(({ userId }) => userId === (partner ?? me)?.userId);
   const sharing = hasScreenSound ? 'youSharingSound' : 'youSharing';
-  const name = partner ? labelOf(partner, look, pool) : t(sent.hasScreen ? sharing : 'you');
+  const name = partner ? labelOf(partner, variant, pool) : t(sent.hasScreen ? sharing : 'you');
   const fillScreen = () =>
     video.current?.requestFullscreen().catch(logged('The full screen was refused.'));
   return (
     <li
       className="call-tile"
-      data-look={look}
+      data-look={variant}
       data-large={isLarge}
-      data-speaking={!look && partner && speaks(partner)}
+      data-speaking={!variant && partner && speaks(partner)}
       style={placeOf(box)}
     >
       {track ? (
-        <TrackVideo ref={video} isOwnCamera={look === 'own'} {...{ track, onShape }} />
+        <TrackVideo ref={video} isOwnCamera={variant === 'own'} {...{ track, onShape }} />
       ) : (
         member && <Avatar name={member.name} hue={member.hue} picture={member.picture} />
       )}
       <p className="small">
-        {look !== 'screen' && !(partner ?? sent).hasMicrophone && (
+        {variant !== 'screen' && !(partner ?? sent).hasMicrophone && (
           <MicOff role="img" aria-label={t('isMuted')} />
         )}
         {canPin && isPinned && <Pin aria-hidden="true" />}
@@ -134,7 +134,7 @@ function Tile({ call, pool, tile, box, isLarge, canPin, onShape }: TileProps) {
           onClick={() => call.state.change({ pinned: isPinned ? undefined : key })}
         />
       )}
-      {look === 'screen' && document.fullscreenEnabled && (
+      {variant === 'screen' && document.fullscreenEnabled && (
         <IconButton label={t('fullScreen')} icon={<Maximize />} onClick={fillScreen} />
       )}
     </li>
@@ -143,10 +143,10 @@ function Tile({ call, pool, tile, box, isLarge, canPin, onShape }: TileProps) {
 
 function labelOf(
   { userId, phase }: NonNullable<Shown['partner']>,
-  look: Shown['look'],
+  variant: Shown['variant'],
   pool: PoolView | undefined,
 ): string {
   const name = nameOf(pool, userId);
-  if (look === 'screen') return t('screenOf', { name });
+  if (variant === 'screen') return t('screenOf', { name });
   return phase === 'connected' ? name : t(`phase.${phase}`, { name });
 }

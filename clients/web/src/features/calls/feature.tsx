@@ -67,7 +67,7 @@ function CallBar({ pool }: PoolProps) {
             icon={<MicOff />}
             onClick={() => joinCall(rockpool, pool.id, { isMuted: true })}
           />
-          <Button look="primary" onClick={() => joinCall(rockpool, pool.id)}>
+          <Button variant="primary" onClick={() => joinCall(rockpool, pool.id)}>
             {t('join')}
           </Button>
         </>

@@ -36,7 +36,7 @@ export function nextSpeaker(
 
 export interface Shown {
   readonly key: string;
-  readonly look?: 'own' | 'screen';
+  readonly variant?: 'own' | 'screen';
   readonly track: MediaStreamTrack | undefined;
   /** It is missing on the person's own tile. */
   readonly partner?: Partner;
@@ -57,9 +57,9 @@ export function tilesOf(
     .filter(({ hasScreen, phase }) => hasScreen && phase === 'connected')
     .map((partner): Shown => {
       const track = partner.tracks.screen;
-      return { key: `${partner.link}/screen`, look: 'screen', partner, track };
+      return { key: `${partner.link}/screen`, variant: 'screen', partner, track };
     });
-  return [...faces, ...screens, { key: 'own', look: 'own', track: ownCamera }];
+  return [...faces, ...screens, { key: 'own', variant: 'own', track: ownCamera }];
 }
 
 /** The person's own choice comes first, then a screen, then the speaker. A group without pictures has no large tile. */
@@ -70,6 +70,6 @@ export function largeOf(
   const pinned = tiles.find(({ key }) => key === keys.pinned);
   const pictured = tiles.find(({ partner, track }) => partner && track);
   if (pinned !== undefined || tiles.length <= 2) return pinned ?? tiles[0];
-  const screen = tiles.find(({ look }) => look === 'screen');
+  const screen = tiles.find(({ variant }) => variant === 'screen');
   return pictured && (screen ?? tiles.find(({ key }) => key === keys.speaker) ?? pictured);
 }

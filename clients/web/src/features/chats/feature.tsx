@@ -256,7 +256,7 @@ function AddPeopleButton({ pool }: PoolProps) {
     hasOthers &&
     mayAdd(pool) && (
       <Button
-        look="quiet"
+        variant="quiet"
         icon={<UserPlus aria-hidden="true" />}
         onClick={() => openDialog('add-people')}
       >
@@ -287,7 +287,11 @@ function Invite({ entry: { author }, tabIndex }: MessageBodyProps) {
   return (
     <div className="chat-invite">
       <p>{t('invites', { name: shownName(author) })}</p>
-      <Button look="primary" tabIndex={tabIndex} onClick={() => openChat(rockpool, poolId, author)}>
+      <Button
+        variant="primary"
+        tabIndex={tabIndex}
+        onClick={() => openChat(rockpool, poolId, author)}
+      >
         {t('accept')}
       </Button>
     </div>

@@ -84,7 +84,7 @@ function Adding(props: PoolProps & { readonly person: Known; readonly label: Rea
           {props.label}
         </div>
         <Button
-          look={isInvited ? 'quiet' : 'plain'}
+          variant={isInvited ? 'quiet' : 'plain'}
           busy={busy}
           aria-live="polite"
           aria-describedby={`known-${person.userId}`}

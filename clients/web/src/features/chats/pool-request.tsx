@@ -29,7 +29,7 @@ export function PoolRequest({ entry, tabIndex }: MessageBodyProps) {
   return (
     <div className="chat-invite">
       <p>{t('anew', { name, pool: entry.addsTo?.name || t('anew.unnamed') })}</p>
-      <Button look="primary" tabIndex={tabIndex} busy={busy} onClick={accept}>
+      <Button variant="primary" tabIndex={tabIndex} busy={busy} onClick={accept}>
         {t('anew.join')}
       </Button>
       {error !== undefined && <Failure error={error} />}

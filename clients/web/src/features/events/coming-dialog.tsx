@@ -118,7 +118,7 @@ function DateRow(
             return (
               <Button
                 key={it}
-                look={isChosen ? 'primary' : 'plain'}
+                variant={isChosen ? 'primary' : 'plain'}
                 aria-pressed={isChosen}
                 onClick={() => answer(it)}
               >
@@ -170,14 +170,14 @@ function DateDialog(
         <div className="dialog-actions">
           {!date.isCancelled && (
             <Button
-              look="danger"
+              variant="danger"
               busy={busy}
               onClick={() => send({ ...timesIn(typedTimes(date)), isCancelled: true })}
             >
               {t('date.cancel')}
             </Button>
           )}
-          <Button look="primary" type="submit" busy={busy} disabled={!areTimes(times) || isPast}>
+          <Button variant="primary" type="submit" busy={busy} disabled={!areTimes(times) || isPast}>
             {t(date.isCancelled ? 'date.restore' : 'date.move')}
           </Button>
         </div>

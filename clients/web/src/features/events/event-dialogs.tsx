@@ -101,7 +101,7 @@ function PlanForm(
       <TextField label={t('place')} dir="auto" bytesMax={PLACE_BYTES_MAX} {...field('place')} />
       <NotesField notes={form.notes} change={change} />
       {expires && <Caution>{t('expires')}</Caution>}
-      <Button look="primary" type="submit" busy={props.busy === true} disabled={!isReady}>
+      <Button variant="primary" type="submit" busy={props.busy === true} disabled={!isReady}>
         {props.button}
       </Button>
     </form>
@@ -280,7 +280,7 @@ export function CancelDialog({ entry, onClose }: PopupProps) {
         <Button data-first onClick={onClose}>
           {t('cancel.keep')}
         </Button>
-        <Button look="danger" busy={busy} onClick={cancel}>
+        <Button variant="danger" busy={busy} onClick={cancel}>
           {inMenu('cancel')}
         </Button>
       </div>

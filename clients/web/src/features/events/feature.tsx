@@ -65,7 +65,7 @@ export const events: Feature = {
   poolBars: [NextDate],
   detailButtons: [
     () => (
-      <Button look="quiet" onClick={() => openDialog('events')}>
+      <Button variant="quiet" onClick={() => openDialog('events')}>
         {inMenu('coming')}
       </Button>
     ),

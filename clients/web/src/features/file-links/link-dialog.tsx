@@ -71,7 +71,7 @@ export function LinkDialog(props: {
             onChoose={setTerms}
           />
           {error !== undefined && <Failure error={error} />}
-          <Button look="primary" data-first busy={busy} onClick={create}>
+          <Button variant="primary" data-first busy={busy} onClick={create}>
             {t('create')}
           </Button>
         </Step>
@@ -106,7 +106,7 @@ function Shown(props: { readonly link: FileLinkView; readonly onAnother: () => v
       <div className="dialog-actions">
         <Button onClick={props.onAnother}>{t('another')}</Button>
         <Button
-          look="primary"
+          variant="primary"
           data-first
           icon={copied ? <Check aria-hidden="true" /> : <Copy aria-hidden="true" />}
           onClick={() => void copyText(link).then(setCopied)}

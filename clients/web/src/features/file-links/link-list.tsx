@@ -48,13 +48,13 @@ export function LinkList(props: {
               <Source link={link} />
             </div>
             {onShow && !link.isRevoked && (
-              <Button look="quiet" onClick={() => onShow(link.id)}>
+              <Button variant="quiet" onClick={() => onShow(link.id)}>
                 {t('show')}
               </Button>
             )}
             {!link.isRevoked && (
               <Button
-                look="quiet"
+                variant="quiet"
                 className="button-danger-text"
                 busy={busy}
                 onClick={(event) => revoke(link.id, event.currentTarget)}

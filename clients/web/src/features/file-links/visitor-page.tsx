@@ -102,7 +102,7 @@ function Offer({ file }: { readonly file: LinkedFile }) {
       {saved?.ok === false && <Failure error={saved.error} />}
       {savedAs === undefined && (
         <Button
-          look={running ? 'plain' : 'primary'}
+          variant={running ? 'plain' : 'primary'}
           icon={!running && <Download aria-hidden="true" />}
           onClick={() => (running ? running.abort() : download())}
         >

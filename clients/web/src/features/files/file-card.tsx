@@ -101,12 +101,12 @@ export function FileCard({ entry, poolId }: { readonly entry: FileEntry; readonl
         <ViewButton entry={entry} />
         {transfer.isOriginalLost && <AllowOriginal entry={entry} poolId={poolId} action={action} />}
         {entry.folder && transfer.state !== 'complete' && !transfer.isOriginalLost && (
-          <Button look="quiet" onClick={() => showFolder(entry)}>
+          <Button variant="quiet" onClick={() => showFolder(entry)}>
             {t('showFiles')}
           </Button>
         )}
         {(transfer.failure === 'STORE_FULL' || action.error?.code === 'STORE_FULL') && (
-          <Button look="quiet" onClick={() => openDialog('storage')}>
+          <Button variant="quiet" onClick={() => openDialog('storage')}>
             {t('freeSpace')}
           </Button>
         )}
@@ -133,7 +133,7 @@ function AllowOriginal(props: {
   // Opening the file makes the engine look for the original.
   const allow = () => ask().then(() => rockpool.openFile(poolId, entry.id));
   return (
-    <Button look="quiet" busy={action.busy} onClick={() => action.run(allow)}>
+    <Button variant="quiet" busy={action.busy} onClick={() => action.run(allow)}>
       {t('allowOriginal')}
     </Button>
   );

@@ -78,7 +78,7 @@ export function ShareFiles(props: {
     <Dialog title={t('action.share')} onClose={onClose}>
       <p>{t('share.inParts', { rest: files.length - done, all: files.length })}</p>
       <div className="dialog-actions">
-        <Button look="primary" onClick={() => setStep({ done, isAsking: false })}>
+        <Button variant="primary" onClick={() => setStep({ done, isAsking: false })}>
           {t('share.next')}
         </Button>
       </div>

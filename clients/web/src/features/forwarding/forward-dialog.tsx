@@ -81,7 +81,7 @@ export function ForwardDialog(props: {
         {isNoneChosen && to.length === 0 && <p role="alert">{t('chooseOne')}</p>}
         {error !== undefined && <Failure error={error} />}
         <div className="dialog-actions">
-          <Button type="submit" look="primary" busy={busy}>
+          <Button type="submit" variant="primary" busy={busy}>
             {t('forward')}
           </Button>
         </div>

@@ -30,7 +30,7 @@ export const getApp: Feature = {
 function RefusedBar() {
   return (
     <VersionBanner>
-      <Button look="quiet" onClick={() => openDialog('get-app')}>
+      <Button variant="quiet" onClick={() => openDialog('get-app')}>
         {t('howToUpdate')}
       </Button>
     </VersionBanner>
@@ -45,10 +45,10 @@ function NewerBar() {
     <Banner topic="update">
       <div className="device-note device-note-long update-bar" role="status">
         <p>{t('newer', { version })}</p>
-        <Button look="quiet" onClick={() => setDismissed(version)}>
+        <Button variant="quiet" onClick={() => setDismissed(version)}>
           {t('later')}
         </Button>
-        <Button look="quiet" onClick={() => openDialog('get-app')}>
+        <Button variant="quiet" onClick={() => openDialog('get-app')}>
           {t('howToUpdate')}
         </Button>
       </div>

@@ -23,7 +23,7 @@ export function CheckNumber({ question }: { readonly question: Question }) {
         <Button busy={isAnswered} onClick={() => answer(false)}>
           {t('differs')}
         </Button>
-        <Button look="primary" busy={isAnswered} onClick={() => answer(true)}>
+        <Button variant="primary" busy={isAnswered} onClick={() => answer(true)}>
           {t('same')}
         </Button>
       </div>

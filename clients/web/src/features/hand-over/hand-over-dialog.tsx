@@ -68,7 +68,7 @@ export function HandOverDialog(props: { readonly ownPoolId: Id; readonly onClose
       ) : (
         <Step>
           <p role="status">{t(`sent.${stage.sent}`)}</p>
-          <Button look="primary" data-first onClick={props.onClose}>
+          <Button variant="primary" data-first onClick={props.onClose}>
             {t('close')}
           </Button>
         </Step>
@@ -139,7 +139,7 @@ function Choice(props: {
           {t('handFile')}
         </Button>
         <Button
-          look="primary"
+          variant="primary"
           busy={busy}
           disabled={text === '' || !!tooLong}
           onClick={props.sendText}

@@ -62,7 +62,7 @@ export function TakeOverPage(props: {
             value={typed}
             onChange={({ target }) => setTyped(target.value)}
           />
-          <Button look="primary" type="submit" busy={busy} disabled={code.length !== 6}>
+          <Button variant="primary" type="submit" busy={busy} disabled={code.length !== 6}>
             {t('connect')}
           </Button>
         </form>
@@ -83,7 +83,7 @@ function Text({ text }: { readonly text: string }) {
         readOnly
         value={text}
       />
-      <Button look="primary" data-first onClick={() => copyText(text).then(setIsCopied)}>
+      <Button variant="primary" data-first onClick={() => copyText(text).then(setIsCopied)}>
         {t(isCopied ? 'copied' : 'copy')}
       </Button>
       <p className="soft small">{t('notKept')}</p>

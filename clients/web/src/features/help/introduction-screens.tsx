@@ -17,8 +17,11 @@ const SCREENS = [
   { name: 'phone', Icon: Smartphone },
 ] as const;
 
-export function Screens(props: { readonly onEnd: () => void; readonly look: 'primary' | 'plain' }) {
-  const { onEnd, look } = props;
+export function Screens(props: {
+  readonly onEnd: () => void;
+  readonly variant: 'primary' | 'plain';
+}) {
+  const { onEnd, variant } = props;
   const { me, server } = useView();
   const isOnPhone =
     isAtPhoneAddress() || me?.devices.some((it) => it.isThis && it.kind === 'phone');
@@ -61,27 +64,27 @@ export function Screens(props: { readonly onEnd: () => void; readonly look: 'pri
       )}
       <div className="dialog-actions">
         {!endsHere && (
-          <Button look="quiet" onClick={onEnd}>
+          <Button variant="quiet" onClick={onEnd}>
             {t(isLast ? 'done' : 'skip')}
           </Button>
         )}
         {at > 0 && (
-          <Button look="quiet" onClick={() => show(at - 1)}>
+          <Button variant="quiet" onClick={() => show(at - 1)}>
             {t('back')}
           </Button>
         )}
         {!isLast && (
-          <Button look={look} onClick={() => show(at + 1)}>
+          <Button variant={variant} onClick={() => show(at + 1)}>
             {t('next')}
           </Button>
         )}
         {addsPhone && (
-          <Button look={look} onClick={() => openDialog('add-device')}>
+          <Button variant={variant} onClick={() => openDialog('add-device')}>
             {t('addPhone')}
           </Button>
         )}
         {endsHere && (
-          <Button look={look} onClick={onEnd}>
+          <Button variant={variant} onClick={onEnd}>
             {t('done')}
           </Button>
         )}

@@ -28,7 +28,7 @@ export function FirstIntroduction() {
   };
   return (
     <section className="introduction-card" aria-label={t('title')}>
-      <Screens look="plain" onEnd={end} />
+      <Screens variant="plain" onEnd={end} />
     </section>
   );
 }
@@ -45,7 +45,7 @@ export function IntroductionOffer() {
     <Banner topic="introduction" onShown={() => seen.set(true)}>
       <div className="introduction-offer">
         <Button
-          look="quiet"
+          variant="quiet"
           icon={<Compass aria-hidden="true" />}
           onClick={() => end(() => openDialog('introduction'))}
         >
@@ -64,7 +64,7 @@ export function IntroductionOffer() {
 export function IntroductionDialog({ onClose }: { readonly onClose: () => void }) {
   return (
     <Dialog title={t('title')} onClose={onClose}>
-      <Screens look="primary" onEnd={onClose} />
+      <Screens variant="primary" onEnd={onClose} />
     </Dialog>
   );
 }

@@ -47,7 +47,7 @@ function RefusedBar() {
   return (
     <VersionBanner>
       {canReload ? (
-        <Button look="quiet" onClick={() => location.reload()}>
+        <Button variant="quiet" onClick={() => location.reload()}>
           {t('reload')}
         </Button>
       ) : (
@@ -71,10 +71,10 @@ function UpdateBar() {
     <Banner topic="update">
       <div className="device-note device-note-long update-bar" role="status">
         <p>{t('updateReady')}</p>
-        <Button look="quiet" onClick={() => setState('dismissed')}>
+        <Button variant="quiet" onClick={() => setState('dismissed')}>
           {t('later')}
         </Button>
-        <Button look="quiet" onClick={() => location.reload()}>
+        <Button variant="quiet" onClick={() => location.reload()}>
           {t('reload')}
         </Button>
       </div>

@@ -31,7 +31,7 @@ export function InstallDialog({ onClose }: { readonly onClose: () => void }) {
         <p>{rich(t, 'certificateFirst', { link: (text) => <a href="/rockpool.crt">{text}</a> })}</p>
       ) : isOffered ? (
         <div className="dialog-actions">
-          <Button look="primary" icon={<Download aria-hidden="true" />} onClick={ask}>
+          <Button variant="primary" icon={<Download aria-hidden="true" />} onClick={ask}>
             {t('install')}
           </Button>
         </div>

@@ -36,13 +36,13 @@ function useOtherTab(isWanted: boolean): boolean {
   const [hasOther, setHasOther] = useState(false);
   useEffect(() => {
     if (!isWanted) return;
-    const look = () =>
+    const check = () =>
       navigator.locks
         .query()
         .then(({ pending = [] }) => setHasOther(pending.some(({ name }) => name === ENGINE_LOCK)))
         .catch(logged('The other tabs could not be counted.'));
-    void look();
-    const timer = setInterval(look, TABS_POLL_MS);
+    void check();
+    const timer = setInterval(check, TABS_POLL_MS);
     return () => clearInterval(timer);
   }, [isWanted]);
   return isWanted && hasOther;

@@ -90,7 +90,7 @@ function Choosing({ pool, choices }: PoolProps & { readonly choices: readonly Ke
           <Caution>{emptied.map((box) => t(`deletes.${box}`)).join(' ')}</Caution>
           <div className="dialog-actions">
             <Button onClick={endQuestion}>{t('cancel')}</Button>
-            <Button look="danger" busy={busy} onClick={() => confirm(less)}>
+            <Button variant="danger" busy={busy} onClick={() => confirm(less)}>
               {t('turnOff')}
             </Button>
           </div>

@@ -36,7 +36,7 @@ function ReportsBar({ pool }: { readonly pool: PoolView }) {
       <div className="reports-bar">
         <ShieldAlert aria-hidden="true" />
         <p role="status">{t('bar', { count })}</p>
-        <Button look="quiet" onClick={() => openDialog('reports')}>
+        <Button variant="quiet" onClick={() => openDialog('reports')}>
           {t('show')}
         </Button>
       </div>

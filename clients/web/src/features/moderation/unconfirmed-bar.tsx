@@ -26,7 +26,7 @@ export function UnconfirmedBar({ pool }: { readonly pool: PoolView }) {
           {isOwn ? t('bar.device') : t('bar.member', { name: shownName(person) })}
           {hasMailbox && ` ${t('bar.mailbox')}`}
         </p>
-        <Button look="quiet" onClick={() => openDialog('unconfirmed')}>
+        <Button variant="quiet" onClick={() => openDialog('unconfirmed')}>
           {t('review')}
         </Button>
       </div>

@@ -41,11 +41,11 @@ export function UnconfirmedDialog(props: {
           <p className="soft small">{t('effect')}</p>
           {error !== undefined && <Failure error={error} />}
           <div className="dialog-actions">
-            <Button look="danger" busy={busy} onClick={() => decide(false)}>
+            <Button variant="danger" busy={busy} onClick={() => decide(false)}>
               {t('discard')}
             </Button>
             <Button
-              look={question.isOfLostDevice ? undefined : 'primary'}
+              variant={question.isOfLostDevice ? undefined : 'primary'}
               busy={busy}
               onClick={() => decide(true)}
             >

@@ -40,7 +40,7 @@ export const movingIn: Feature = {
   detailButtons: [
     ({ pool }) =>
       mayImport(pool) && (
-        <Button look="quiet" onClick={() => openDialog('import-chat')}>
+        <Button variant="quiet" onClick={() => openDialog('import-chat')}>
           {t('import')}
         </Button>
       ),

@@ -235,7 +235,7 @@ function Row(props: {
         </time>
       )}
       {props.onShow && (
-        <Button look="quiet" onClick={props.onShow}>
+        <Button variant="quiet" onClick={props.onShow}>
           {t('show')}
         </Button>
       )}

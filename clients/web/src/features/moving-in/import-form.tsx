@@ -92,7 +92,7 @@ export function ImportForm(props: Props) {
         }}
       />
       <div className="dialog-actions">
-        <Button look="primary" busy={busy} onClick={() => input.current?.click()}>
+        <Button variant="primary" busy={busy} onClick={() => input.current?.click()}>
           {t('choose')}
         </Button>
       </div>
@@ -156,7 +156,7 @@ function Preview({ chat, ...props }: Props & { readonly chat: ChatExport }) {
           {t('cancel')}
         </Button>
         <Button
-          look="primary"
+          variant="primary"
           busy={busy}
           disabled={order === ''}
           onClick={() => start(chat, { messages, names, title })}

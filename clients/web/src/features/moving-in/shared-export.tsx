@@ -34,7 +34,7 @@ export function ImportOffer({ files }: { readonly files: readonly File[] }) {
       {pools
         .filter((pool) => mayImport(pool) && pool.chat === undefined)
         .map((pool) => (
-          <Button key={pool.id} look="primary" onClick={() => start(pool.id)}>
+          <Button key={pool.id} variant="primary" onClick={() => start(pool.id)}>
             {t('shared.importInto', { pool: poolName(pool) })}
           </Button>
         ))}

@@ -62,7 +62,7 @@ function PoolLevel({ pool }: { readonly pool: PoolView }) {
           onChoose={(level) => run(() => rockpool.setNotifyLevel(pool.id, level))}
         />
         {!isOn && levelOf(pool) !== 'none' && (
-          <Button look="quiet" onClick={() => openDialog('notifications')}>
+          <Button variant="quiet" onClick={() => openDialog('notifications')}>
             {t('offInBrowser')}
           </Button>
         )}

@@ -43,7 +43,7 @@ function ThisBrowser() {
       <div className="dialog-choice notifications-unavailable" role="status">
         <p>{t(permission)}</p>
         {permission === 'uninstalled' && (
-          <Button look="primary" onClick={() => openDialog('install')}>
+          <Button variant="primary" onClick={() => openDialog('install')}>
             {t('showInstall')}
           </Button>
         )}

@@ -118,7 +118,7 @@ function Offer(props: {
         onClick={() => answer(false)}
       />
       <div>
-        <Button look="quiet" onClick={() => answer(true)}>
+        <Button variant="quiet" onClick={() => answer(true)}>
           {t(isOfApp ? 'install' : 'turnOn')}
         </Button>
       </div>

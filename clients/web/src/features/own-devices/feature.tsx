@@ -54,7 +54,7 @@ function FirstSyncBanner() {
             </p>
             {isAgentWindow && me.firstSync.deviceIds.length > 0 && <InWebClient what="firstSync" />}
             {mayUnlock(me) && (
-              <Button look="primary" onClick={() => openDialog('restore')}>
+              <Button variant="primary" onClick={() => openDialog('restore')}>
                 {t('unlock')}
               </Button>
             )}

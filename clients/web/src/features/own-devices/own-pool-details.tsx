@@ -29,10 +29,10 @@ export function OwnPoolDetails(props: {
   return (
     <>
       <div className="details-actions">
-        <Button look="quiet" onClick={() => openDialog('add-device')}>
+        <Button variant="quiet" onClick={() => openDialog('add-device')}>
           {t('addDevice')}
         </Button>
-        <Button look="quiet" onClick={() => openDialog('devices')}>
+        <Button variant="quiet" onClick={() => openDialog('devices')}>
           {t('manage')}
         </Button>
       </div>
@@ -147,7 +147,7 @@ function TransferHistory() {
         })}
       </ul>
       {shown < transfers.length && (
-        <Button look="quiet" onClick={() => setShown(shown + TRANSFERS_SHOWN)}>
+        <Button variant="quiet" onClick={() => setShown(shown + TRANSFERS_SHOWN)}>
           {t('olderTransfers')}
         </Button>
       )}

@@ -100,7 +100,7 @@ function marking(
 function MarkedButton({ pool }: PoolProps) {
   return (
     pool.marked !== undefined && (
-      <Button look="quiet" onClick={() => openDialog('marked')}>
+      <Button variant="quiet" onClick={() => openDialog('marked')}>
         {t('open')}
       </Button>
     )
@@ -174,7 +174,7 @@ function MarkedBar({ pool }: { readonly pool: PoolView }) {
         <bdi>{text.slice(0, CHARACTERS_MAX).toWellFormed()}</bdi>
       </button>
       {waitingForMe.length > 0 ? (
-        <Button look="quiet" onClick={openList}>
+        <Button variant="quiet" onClick={openList}>
           {t('toConfirm', { count: waitingForMe.length })}
         </Button>
       ) : (

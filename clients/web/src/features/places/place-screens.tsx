@@ -73,7 +73,7 @@ export function PlaceDialog({ pool, onClose }: PoolProps & { readonly onClose: (
       {!isSearching && (isRough || spot === undefined) && (
         <Button onClick={() => setLocated({ state: 'searching' })}>{t('again')}</Button>
       )}
-      <Button look="primary" disabled={spot === undefined} onClick={send}>
+      <Button variant="primary" disabled={spot === undefined} onClick={send}>
         {t('send')}
       </Button>
     </Dialog>

@@ -90,7 +90,7 @@ export function AskDialog({ pool, onClose }: PoolProps & { readonly onClose: () 
             {t('isOpenVote')}
           </Switch>
         </div>
-        <Button look="primary" type="submit" disabled={!isComplete}>
+        <Button variant="primary" type="submit" disabled={!isComplete}>
           {t('ask')}
         </Button>
       </form>

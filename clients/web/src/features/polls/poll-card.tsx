@@ -113,7 +113,7 @@ export function Voting(props: {
       )}
       {hasButton && (
         <Button
-          look="quiet"
+          variant="quiet"
           tabIndex={tabIndex}
           aria-expanded={showsAll}
           onClick={() => setShowsAll(!showsAll)}

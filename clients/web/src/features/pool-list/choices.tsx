@@ -43,7 +43,7 @@ export function PlaceButtons({ pool }: PoolProps) {
   return (
     <>
       {places.map(({ key, label, choose }) => (
-        <Button key={key} look="quiet" onClick={choose}>
+        <Button key={key} variant="quiet" onClick={choose}>
           {label}
         </Button>
       ))}

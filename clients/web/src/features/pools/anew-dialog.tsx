@@ -71,7 +71,7 @@ export function AnewDialog({ pool, onClose }: DialogProps & PoolProps) {
       {names.length > 0 && <Caution>{t('anew.unreached', { names: listInWords(names) })}</Caution>}
       {error !== undefined && <Failure error={error} />}
       {madeId !== undefined && (
-        <Button look="primary" busy={busy} onClick={() => (error ? ask(madeId) : show(madeId))}>
+        <Button variant="primary" busy={busy} onClick={() => (error ? ask(madeId) : show(madeId))}>
           {t(error ? 'anew.again' : 'anew.open')}
         </Button>
       )}

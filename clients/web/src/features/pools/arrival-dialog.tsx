@@ -54,7 +54,7 @@ export function ArrivalDialog({ onClose }: { readonly onClose: () => void }) {
       {error !== undefined && <Failure error={error} />}
       <div className="dialog-actions">
         <Button onClick={onClose}>{t('notNow')}</Button>
-        <Button look="primary" busy={busy} onClick={join}>
+        <Button variant="primary" busy={busy} onClick={join}>
           {t('join')}
         </Button>
       </div>

@@ -94,7 +94,7 @@ export function CreatePoolForm(props: {
         </Choice>
       )}
       {error !== undefined && <Failure error={error} />}
-      <Button look="primary" type="submit" busy={busy} disabled={isTooLong}>
+      <Button variant="primary" type="submit" busy={busy} disabled={isTooLong}>
         {t('create')}
       </Button>
     </form>
@@ -130,7 +130,11 @@ export function CreatePoolDialog(props: { readonly onClose: () => void }) {
         }}
       />
       <JoinButton />
-      <Button look="quiet" icon={<QrCode aria-hidden="true" />} onClick={() => openDialog('here')}>
+      <Button
+        variant="quiet"
+        icon={<QrCode aria-hidden="true" />}
+        onClick={() => openDialog('here')}
+      >
         {peopleHereInWords()}
       </Button>
     </Dialog>
@@ -143,7 +147,7 @@ export const peopleHereInWords = () => t('peopleHere');
 function JoinButton() {
   return (
     !isAgentWindow && (
-      <Button look="quiet" icon={<Link aria-hidden="true" />} onClick={() => openDialog('join')}>
+      <Button variant="quiet" icon={<Link aria-hidden="true" />} onClick={() => openDialog('join')}>
         {t('withLink')}
       </Button>
     )
@@ -199,7 +203,7 @@ export function NoPools() {
       <JoinButton />
       {ownPool !== undefined && (
         <Button
-          look="quiet"
+          variant="quiet"
           icon={<MonitorSmartphone aria-hidden="true" />}
           onClick={() => openPool(ownPool.id)}
         >
@@ -208,7 +212,7 @@ export function NoPools() {
       )}
       {isListHidden && (
         <Button
-          look="quiet"
+          variant="quiet"
           icon={<Settings aria-hidden="true" />}
           onClick={() => openDialog(SETTINGS_DIALOG)}
         >

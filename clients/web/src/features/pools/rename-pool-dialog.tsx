@@ -36,7 +36,7 @@ export function RenamePoolDialog(props: { readonly pool: PoolView; readonly onCl
           onChange={(event) => setName(event.target.value)}
         />
         {error !== undefined && <Failure error={error} />}
-        <Button look="primary" type="submit" busy={busy} disabled={!isGood}>
+        <Button variant="primary" type="submit" busy={busy} disabled={!isGood}>
           {t('save')}
         </Button>
       </form>

@@ -61,7 +61,7 @@ export function AliasDialog(props: {
         <p className="soft small">{t('alias.notSecret')}</p>
         {error !== undefined && <Failure error={error} />}
         <Button
-          look="primary"
+          variant="primary"
           type="submit"
           busy={busy}
           disabled={tooLongInWords(name, DISPLAY_NAME_BYTES_MAX) !== undefined}

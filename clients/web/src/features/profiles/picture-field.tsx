@@ -35,7 +35,7 @@ export function PictureField(props: {
         <div className="profile-picture-actions">
           <Button onClick={() => picker.current?.click()}>{t('choosePicture')}</Button>
           <Button
-            look="quiet"
+            variant="quiet"
             aria-label={t('removePicture')}
             disabled={props.picture === undefined}
             onClick={() => props.onChange('removed')}

@@ -64,7 +64,7 @@ export function ProfileDialog({ onClose }: { readonly onClose: () => void }) {
         <p className="soft small">{t('whoSees')}</p>
         {error !== undefined && <Failure error={error} />}
         <div className="dialog-actions">
-          <Button look="primary" type="submit" busy={busy} disabled={!isGood}>
+          <Button variant="primary" type="submit" busy={busy} disabled={!isGood}>
             {t('save')}
           </Button>
         </div>

@@ -45,7 +45,7 @@ export function QuitDialog({ onClose }: { readonly onClose: () => void }) {
       <div className="dialog-actions">
         <Button onClick={onClose}>{t('quit.cancel')}</Button>
         <Button
-          look={unsent.length > 0 ? 'danger' : 'primary'}
+          variant={unsent.length > 0 ? 'danger' : 'primary'}
           busy={busy || isStopping}
           onClick={quit}
         >

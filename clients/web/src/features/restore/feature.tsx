@@ -65,11 +65,11 @@ function Offer() {
         <div>
           {error !== undefined && error.code !== 'RESTORE_NO_SECRET' && <Failure error={error} />}
           {offer.text === 'outlook.noSecret' ? (
-            <Button look="quiet" onClick={() => openDialog('paper-key')}>
+            <Button variant="quiet" onClick={() => openDialog('paper-key')}>
               {t('makePaperKey')}
             </Button>
           ) : (
-            <Button look="quiet" busy={busy} onClick={accept}>
+            <Button variant="quiet" busy={busy} onClick={accept}>
               {t('usePasskey')}
             </Button>
           )}

@@ -49,7 +49,7 @@ export function RestoreDialog({ onClose }: DialogProps) {
             )}
             {needsPasskey && (
               <Button
-                look="primary"
+                variant="primary"
                 busy={action.busy}
                 onClick={() => action.run(() => rockpool.setRestorable(true))}
               >
@@ -89,7 +89,7 @@ function OnOrOff({ isOn, action }: { readonly isOn: boolean; readonly action: Ac
           <Caution>{t('deletes')}</Caution>
           <div className="dialog-actions">
             <Button onClick={endQuestion}>{t('cancel')}</Button>
-            <Button look="danger" busy={action.busy} onClick={() => set(false)}>
+            <Button variant="danger" busy={action.busy} onClick={() => set(false)}>
               {t('turnOff')}
             </Button>
           </div>

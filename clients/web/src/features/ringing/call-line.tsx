@@ -36,7 +36,7 @@ function CallBack({ isMine, tabIndex }: { readonly isMine: boolean; readonly tab
   const { pool } = usePool(useMessageContext().poolId);
   if (pool === undefined || pool.callers || !mayWrite(pool) || !maySend(pool)) return null;
   return (
-    <Button look="quiet" tabIndex={tabIndex} onClick={() => joinCall(rockpool, pool.id)}>
+    <Button variant="quiet" tabIndex={tabIndex} onClick={() => joinCall(rockpool, pool.id)}>
       {t(isMine ? 'callAgain' : 'callBack')}
     </Button>
   );

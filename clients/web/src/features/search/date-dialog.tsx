@@ -46,7 +46,7 @@ export function DateDialog(props: { readonly pool: PoolView; readonly onClose: (
           {busy ? t('reading') : t(emptyDay === day ? 'date.nothing' : 'date.hint')}
         </p>
         {error !== undefined && <Failure error={error} />}
-        <Button look="primary" type="submit" busy={busy} disabled={timeMs === undefined}>
+        <Button variant="primary" type="submit" busy={busy} disabled={timeMs === undefined}>
           {t('date.jump')}
         </Button>
       </form>

@@ -144,7 +144,7 @@ function RetractDialog(props: Parameters<typeof ForwardDialog>[0]) {
         <Button data-first onClick={props.onClose}>
           {t('cancel')}
         </Button>
-        <Button look="danger" busy={busy} onClick={() => run(retractAll)}>
+        <Button variant="danger" busy={busy} onClick={() => run(retractAll)}>
           {t('retract.confirm')}
         </Button>
       </div>

@@ -103,7 +103,7 @@ export function BackupQuestion({ folder: { id, poolId } }: Pick<ScreenProps, 'fo
       <Note
         text={[t('question'), t('switch.on'), fit && fitInWords(fit)].filter(Boolean).join(' ')}
       >
-        <Button look="primary" busy={busy} onClick={() => answer(true)}>
+        <Button variant="primary" busy={busy} onClick={() => answer(true)}>
           {t('switch')}
         </Button>
         <Button busy={busy} onClick={() => answer(false)}>

@@ -79,7 +79,7 @@ export function Conflicts({ folder }: ScreenProps) {
               </ul>
               {mayWrite && (
                 <Button
-                  look="quiet"
+                  variant="quiet"
                   busy={busy}
                   onClick={() => settle(original ? 'both' : 'original')}
                 >

@@ -65,7 +65,7 @@ export function FileList<Item extends FileRow>(props: {
       <div className="synced-directory">
         {directory !== '' && (
           <Button
-            look="quiet"
+            variant="quiet"
             icon={<ArrowLeft aria-hidden="true" />}
             onClick={() => enter(parentOf(directory))}
           >

@@ -70,7 +70,7 @@ function FolderRow({ folder, namesPools, onOpen }: ListProps & { readonly folder
       onOpen={here && open}
     >
       {here === undefined && (
-        <Button look="primary" aria-label={t('joinNamed', { name })} onClick={open}>
+        <Button variant="primary" aria-label={t('joinNamed', { name })} onClick={open}>
           {t('join')}
         </Button>
       )}

@@ -99,7 +99,7 @@ export function Versions({ folder, path }: ScreenProps & { readonly path: string
           <bdi>{path}</bdi>
         </h3>
         <Button
-          look="quiet"
+          variant="quiet"
           icon={<FolderOpen aria-hidden="true" />}
           onClick={() => request('showFolder', { folder: folder.id, path })}
         >
@@ -228,7 +228,7 @@ function Plan({ folder, show, timeMs }: ScreenProps & { readonly timeMs: number 
       {failure}
       <div className="synced-actions">
         {restored + removed > 0 && (
-          <Button look="primary" busy={busy} onClick={() => run(false)}>
+          <Button variant="primary" busy={busy} onClick={() => run(false)}>
             {t('goBack', { count: restored + removed })}
           </Button>
         )}

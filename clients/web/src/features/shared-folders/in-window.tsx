@@ -38,7 +38,7 @@ export function QuestionBars() {
 export function RailButton() {
   return (
     <Button
-      look="quiet"
+      variant="quiet"
       className="synced-rail-button"
       icon={<FolderSync aria-hidden="true" />}
       onClick={() => openDialog('shared-folders')}
@@ -72,15 +72,15 @@ export function FoldersDialog({ id, pool, pools, onClose }: DialogProps) {
       {folders.length === 0 && <p>{t('what')}</p>}
       {folders.length > 0 && <FolderList folders={folders} onOpen={open} namesPools />}
       <div className="dialog-actions">
-        <ShareButton look="primary" />
+        <ShareButton variant="primary" />
       </div>
     </Dialog>
   );
 }
 
-function ShareButton({ look }: { readonly look?: 'primary' }) {
+function ShareButton({ variant }: { readonly variant?: 'primary' }) {
   return (
-    <Button look={look} icon={<Plus aria-hidden="true" />} onClick={() => open('new')}>
+    <Button variant={variant} icon={<Plus aria-hidden="true" />} onClick={() => open('new')}>
       {t('shareFolder')}
     </Button>
   );

@@ -82,7 +82,7 @@ export function List<Item>(props: {
         <div className="synced-more">
           <span className="soft small">{t('more', { count: rest })}</span>
           {showMore && (
-            <Button look="quiet" onClick={showMore}>
+            <Button variant="quiet" onClick={showMore}>
               {t('showMore')}
             </Button>
           )}

@@ -41,7 +41,7 @@ export function Question(props: ScreenProps & { readonly details: FolderDetails 
       <Note text={[t(`question.${question}`, { directory }), lost].filter(Boolean).join(' ')}>
         {question === 'binFull' ? (
           <Button
-            look="primary"
+            variant="primary"
             busy={busy || props.details === undefined}
             onClick={() => request('setFolderBin', { folder: id, bytes: moreSpace })}
           >
@@ -49,7 +49,7 @@ export function Question(props: ScreenProps & { readonly details: FolderDetails 
           </Button>
         ) : (
           <Button
-            look={question === 'missing' ? 'plain' : 'primary'}
+            variant={question === 'missing' ? 'plain' : 'primary'}
             busy={busy}
             onClick={() => request('answerFolder', { folder: id, question, how: 'fetch' })}
           >
@@ -95,7 +95,7 @@ export function Confirm(props: ScreenProps & { readonly what: 'send' | 'giveUp' 
       {failure}
       <div className="dialog-actions">
         <Button onClick={() => show(OVERVIEW)}>{t('cancel')}</Button>
-        <Button look="danger" busy={busy} onClick={confirm}>
+        <Button variant="danger" busy={busy} onClick={confirm}>
           {t(`confirm.${subject}`)}
         </Button>
       </div>

@@ -195,7 +195,7 @@ export function ShareDialog(
           </Note>
         )}
         {failure}
-        <Button look="primary" type="submit" busy={busy}>
+        <Button variant="primary" type="submit" busy={busy}>
           {t('share')}
         </Button>
       </form>
@@ -238,12 +238,12 @@ export function Join({ folder }: { readonly folder: FolderSummary }) {
       {failure}
       <div className="dialog-actions">
         {sharesExisting && place.choice !== undefined && !place.isInside && (
-          <Button look="primary" onClick={() => setPlace({ ...place, isInside: true })}>
+          <Button variant="primary" onClick={() => setPlace({ ...place, isInside: true })}>
             {t('useInside')}
           </Button>
         )}
         <Button
-          {...(!sharesExisting && { look: 'primary' })}
+          {...(!sharesExisting && { variant: 'primary' })}
           busy={busy || isJoined}
           onClick={join}
         >

@@ -91,7 +91,7 @@ export function Ignoring({ folder, show }: ScreenProps) {
       </div>
       {failure}
       <div className="dialog-actions">
-        <Button look="primary" type="submit" busy={busy || text === undefined || isTooLong}>
+        <Button variant="primary" type="submit" busy={busy || text === undefined || isTooLong}>
           {t('save')}
         </Button>
       </div>

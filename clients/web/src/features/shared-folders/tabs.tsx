@@ -193,7 +193,7 @@ function Settings({ folder, show, details, refreshDetails }: TabProps) {
       {failure}
       <div className="synced-actions">
         <Button onClick={() => show({ name: 'ignoring' })}>{t('screen.ignoring')}</Button>
-        <Button look="danger" onClick={() => show({ name: 'leave' })}>
+        <Button variant="danger" onClick={() => show({ name: 'leave' })}>
           {t('confirm.leave')}
         </Button>
       </div>

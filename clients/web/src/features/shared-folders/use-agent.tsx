@@ -17,7 +17,7 @@ import { errorInWords } from './words.ts';
 
 const RETRY_MS = 1_000;
 /** How often an open list looks whether its folder has changed. */
-const LOOK_MS = 250;
+const POLL_MS = 250;
 /** A list that follows a changing folder rests this many times as long as the agent took for it. */
 const REST_FACTOR = 4;
 
@@ -85,7 +85,7 @@ export function useList<Op extends keyof FolderLists>(
             : { error: errorInWords(answer.error) },
         );
       }
-      setTimeout(follow, Math.max(LOOK_MS, REST_FACTOR * (performance.now() - startMs)));
+      setTimeout(follow, Math.max(POLL_MS, REST_FACTOR * (performance.now() - startMs)));
     };
     void follow();
     return () => {

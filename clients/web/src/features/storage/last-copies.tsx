@@ -31,7 +31,7 @@ export function StorageFullBanner() {
     <Banner topic="storageFull">
       <section className="storage-full" aria-label={t('title')}>
         <p className="small">{t(isStorageFull ? 'note.stopped' : 'note.over')}</p>
-        <Button look="quiet" onClick={() => openDialog('storage')}>
+        <Button variant="quiet" onClick={() => openDialog('storage')}>
           {t('note.action')}
         </Button>
       </section>
@@ -108,7 +108,7 @@ function Choice({ copies, storage, onFreed }: Props & { readonly copies: readonl
   return (
     <>
       <Button
-        look="quiet"
+        variant="quiet"
         autoFocus
         onClick={() => choose(isAll ? [] : copies.map((it) => it.entryId))}
       >
@@ -129,11 +129,11 @@ function Choice({ copies, storage, onFreed }: Props & { readonly copies: readonl
         </div>
       )}
       <div className="dialog-actions">
-        <Button look="primary" disabled={chosen.length === 0} onClick={() => setStep('saving')}>
+        <Button variant="primary" disabled={chosen.length === 0} onClick={() => setStep('saving')}>
           {t('last.save', { count: chosen.length })}
         </Button>
         {step === 'asking' ? (
-          <Button key="confirm" look="danger" busy={busy} onClick={() => run(remove)}>
+          <Button key="confirm" variant="danger" busy={busy} onClick={() => run(remove)}>
             {t('last.confirm', { count: unneeded.length })}
           </Button>
         ) : (

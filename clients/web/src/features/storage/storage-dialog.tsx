@@ -80,7 +80,7 @@ function Use(props: UseProps & { readonly freed: number | undefined; readonly bu
       <strong>{t('used', { size: bytesInWords(bytes), limit, count: files })}</strong>
       <ProgressBar label={t('use')} value={bytes} max={Math.max(1, settings.cacheBytes)} />
       {offered > 0 && (
-        <Button look="primary" busy={props.busy} onClick={() => props.onFree(offered)}>
+        <Button variant="primary" busy={props.busy} onClick={() => props.onFree(offered)}>
           {t('freeUp', { size: bytesInWords(offered) })}
         </Button>
       )}
@@ -115,7 +115,7 @@ function PoolUses({ storage, pools, onFree }: UseProps & { readonly pools: reado
               </div>
               {freeableBytes > 0 && (
                 <Button
-                  look="quiet"
+                  variant="quiet"
                   aria-label={t('freeUpIn', { size, pool })}
                   onClick={() => onFree(freeableBytes, poolId)}
                 >
@@ -173,7 +173,7 @@ function Limits(props: {
             <Caution>{t('cacheDeletes', { size: bytesInWords(lower) })}</Caution>
             <div className="dialog-actions">
               <Button onClick={() => answer(cacheBytes)}>{t('cancel')}</Button>
-              <Button look="danger" onClick={() => answer(lower)}>
+              <Button variant="danger" onClick={() => answer(lower)}>
                 {t('cacheConfirm')}
               </Button>
             </div>

@@ -19,7 +19,7 @@ export function IntoApp() {
     <ol className="carry-steps">
       <li>
         <p>{t('app.copy')}</p>
-        <CopyLink look="primary" />
+        <CopyLink variant="primary" />
       </li>
       <li>{rich(t, 'app.add')}</li>
       <li>{rich(t, 'app.paste')}</li>
@@ -37,7 +37,7 @@ export function OutOfWebView() {
           {t('out.open')}
         </a>
       )}
-      <CopyLink look="plain" />
+      <CopyLink variant="plain" />
     </div>
   );
 }
@@ -52,12 +52,12 @@ function addressInBrowser(): string | undefined {
   return isWebKit() && navigator.maxTouchPoints > 0 ? `x-safari-${href}` : undefined;
 }
 
-function CopyLink({ look }: { readonly look: 'primary' | 'plain' }) {
+function CopyLink({ variant }: { readonly variant: 'primary' | 'plain' }) {
   const [isCopied, setIsCopied] = useState<boolean>();
   const copy = async () => setIsCopied(await copyText(location.href));
   return (
     <div className="carry-link">
-      <Button look={look} icon={<Copy aria-hidden="true" />} onClick={copy}>
+      <Button variant={variant} icon={<Copy aria-hidden="true" />} onClick={copy}>
         {t('copy')}
       </Button>
       {isCopied && <p role="status">{t('copied')}</p>}

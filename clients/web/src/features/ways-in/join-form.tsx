@@ -47,11 +47,11 @@ export function JoinForm() {
       />
       {refusal && <Failure error={inWords(refusal)} />}
       {text === '' ? (
-        <Button look="primary" icon={<ClipboardPaste aria-hidden="true" />} onClick={paste}>
+        <Button variant="primary" icon={<ClipboardPaste aria-hidden="true" />} onClick={paste}>
           {t('paste')}
         </Button>
       ) : (
-        <Button look="primary" type="submit">
+        <Button variant="primary" type="submit">
           {t('open')}
         </Button>
       )}

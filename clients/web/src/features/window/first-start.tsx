@@ -54,7 +54,7 @@ function Question({ step, answer, pairing }: Parameters<typeof FirstStart>[0]) {
       return (
         <>
           <p>{t('pairing.lead', { host: step.host })}</p>
-          <Button look="primary" data-first onClick={() => answer('browser')}>
+          <Button variant="primary" data-first onClick={() => answer('browser')}>
             {t('pairing.browser')}
           </Button>
           <details>
@@ -68,14 +68,14 @@ function Question({ step, answer, pairing }: Parameters<typeof FirstStart>[0]) {
       return (
         <>
           <Caution>{t('startAnew.caution')}</Caution>
-          <Button look="danger" onClick={() => answer('')}>
+          <Button variant="danger" onClick={() => answer('')}>
             {t('startAnew.action')}
           </Button>
         </>
       );
     case 'failed':
       return (
-        <Button look="primary" onClick={() => answer('')}>
+        <Button variant="primary" onClick={() => answer('')}>
           {t('failed.action')}
         </Button>
       );
@@ -94,7 +94,7 @@ function Form(props: { readonly onSubmit: () => void; readonly children: ReactNo
       }}
     >
       {props.children}
-      <Button type="submit" look="primary">
+      <Button type="submit" variant="primary">
         {t('continue')}
       </Button>
     </form>
@@ -153,11 +153,11 @@ function Invite({ step, answer }: { readonly step: StepOf<'invite'>; readonly an
     <>
       <p>{t(isOpened ? 'invite.opened' : 'invite.lead', { host })}</p>
       {isOpened && (
-        <Button look="primary" data-first onClick={() => answer('next')}>
+        <Button variant="primary" data-first onClick={() => answer('next')}>
           {t('invite.next')}
         </Button>
       )}
-      <Button look={isOpened ? 'quiet' : 'primary'} onClick={() => answer('browser')}>
+      <Button variant={isOpened ? 'quiet' : 'primary'} onClick={() => answer('browser')}>
         {t('invite.browser')}
       </Button>
       <GoBack answer={answer} />
@@ -167,7 +167,7 @@ function Invite({ step, answer }: { readonly step: StepOf<'invite'>; readonly an
 
 function GoBack({ answer }: { readonly answer: Answer }) {
   return (
-    <Button look="quiet" onClick={() => answer('cancel')}>
+    <Button variant="quiet" onClick={() => answer('cancel')}>
       {t('another')}
     </Button>
   );

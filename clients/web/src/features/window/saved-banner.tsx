@@ -35,7 +35,7 @@ export function Saved({ saved }: { readonly saved: Chosen }) {
   return (
     <>
       <p className="window-path">{t('saved', { path: saved.path })}</p>
-      <Button look="quiet" icon={<FolderOpen aria-hidden="true" />} onClick={() => run(show)}>
+      <Button variant="quiet" icon={<FolderOpen aria-hidden="true" />} onClick={() => run(show)}>
         {t('showInFolder')}
       </Button>
       {error && <Failure error={error} />}

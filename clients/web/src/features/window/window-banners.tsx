@@ -17,7 +17,7 @@ export const t = texts('window', english);
 export function WindowBanner() {
   return (
     <Button
-      look="quiet"
+      variant="quiet"
       className="window-note"
       icon={<ShieldCheck aria-hidden="true" />}
       onClick={() => openDialog('install')}

@@ -44,7 +44,7 @@ function StorageWarning({ warnings }: { readonly warnings: StorageWarnings }) {
     <Banner topic={warning === 'full' ? 'deviceFull' : 'forgetful'}>
       <div className="device-note" role="status">
         <p>{t(`storage.${warning}`)}</p>
-        <Button look="quiet" onClick={warnings.dismiss}>
+        <Button variant="quiet" onClick={warnings.dismiss}>
           {t('ok')}
         </Button>
       </div>

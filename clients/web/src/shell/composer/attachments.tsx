@@ -55,7 +55,7 @@ export function Attachments({
           (file) => (isPhoto(file) && !keepsSize.has(file)) || isShrinkableVideo(file),
         ) && <PhotoSize />}
         {loose && (
-          <Button look="quiet" onClick={() => draft.ungroup(loose)}>
+          <Button variant="quiet" onClick={() => draft.ungroup(loose)}>
             {t('oneByOne')}
           </Button>
         )}

@@ -90,7 +90,7 @@ export function WhisperNotice({ pool, draft }: NoteProps) {
           ? t('whisper.gone')
           : rich(t, 'whisper.to', { name: <PersonName person={member} /> })}
       </p>
-      <Button look="quiet" onClick={() => thenWrite(draft.to(undefined).open)}>
+      <Button variant="quiet" onClick={() => thenWrite(draft.to(undefined).open)}>
         {t('whisper.stop')}
       </Button>
     </div>

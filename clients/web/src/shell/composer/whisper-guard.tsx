@@ -33,7 +33,7 @@ export function WhisperGuardNotice({
     <div className="composer-note small">
       <Users aria-hidden="true" />
       <p>{t('guard.note')}</p>
-      <Button look="quiet" onClick={() => thenWrite(() => draft.whisper(whisper.author.userId))}>
+      <Button variant="quiet" onClick={() => thenWrite(() => draft.whisper(whisper.author.userId))}>
         {t('guard.back')}
       </Button>
       <IconButton
@@ -67,7 +67,7 @@ export function AudienceDialog() {
       <p>{t('guard.question', { name: shownName(author), pool: poolName(pool) })}</p>
       <div className="dialog-actions audience-actions">
         <Button onClick={answer(sendToAll)}>{t('guard.toAll')}</Button>
-        <Button look="primary" onClick={whisperBack ? answer(whisperBack) : cancel}>
+        <Button variant="primary" onClick={whisperBack ? answer(whisperBack) : cancel}>
           {t(whisperBack ? 'guard.instead' : 'guard.keep')}
         </Button>
       </div>

@@ -53,7 +53,7 @@ export function EmptyConversation(props: {
       <h2>{t('nobodyYet')}</h2>
       {!usesMailbox(props.pool) && <p className="soft">{t('inviteHint')}</p>}
       {props.pool.role === 'owner' && (
-        <Button look="primary" icon={<UserPlus aria-hidden="true" />} onClick={props.onInvite}>
+        <Button variant="primary" icon={<UserPlus aria-hidden="true" />} onClick={props.onInvite}>
           {t('inviteSomebody')}
         </Button>
       )}
@@ -74,7 +74,7 @@ export function EmptyOwnPool({ pool }: { readonly pool: PoolView }) {
       {awaitsOwnDevice(me) && <p className="soft">{t('awaitsDevice')}</p>}
       {me?.devices.length === 1 && (
         <Button
-          look="primary"
+          variant="primary"
           icon={<Plus aria-hidden="true" />}
           onClick={() => openDialog('add-device')}
         >

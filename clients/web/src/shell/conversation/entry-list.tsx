@@ -216,7 +216,7 @@ function DownButton(props: {
   return (
     <span className="entry-list-new">
       <Button
-        look={below > 0 ? 'primary' : 'plain'}
+        variant={below > 0 ? 'primary' : 'plain'}
         icon={<ArrowDown aria-hidden="true" />}
         onClick={goDown}
       >

@@ -106,7 +106,7 @@ function Hidden(props: {
   return (
     <p className="entry-joined soft small">
       {t(isBlocked ? 'blockedMessages' : 'unpermittedMessages', values)}{' '}
-      <Button look="quiet" onClick={() => props.onOpen(id)}>
+      <Button variant="quiet" onClick={() => props.onOpen(id)}>
         {t('show')}
       </Button>
     </p>

@@ -48,7 +48,7 @@ export function useReading(pool: PoolView, scroll: EntryScroll, isSeen: boolean)
   const takeArrival = useArrival(pool, scroll);
 
   /** Returns whether to look again, because a message has not been on the screen long enough. */
-  const look = useEffectEvent((): boolean => {
+  const check = useEffectEvent((): boolean => {
     const list = scroll.scroller.current;
     if (scroll.isSeeking()) hadUnseen.current = true;
     const hasArrived = takeArrival(isSeen && !!list?.clientHeight);
@@ -82,7 +82,7 @@ export function useReading(pool: PoolView, scroll: EntryScroll, isSeen: boolean)
   useEffect(() => {
     let timer: ReturnType<typeof setTimeout> | undefined;
     const frame = requestAnimationFrame(function lookOn() {
-      if (look()) timer = setTimeout(lookOn, SHOWN_MS_MIN / 2);
+      if (check()) timer = setTimeout(lookOn, SHOWN_MS_MIN / 2);
     });
     return () => {
       cancelAnimationFrame(frame);

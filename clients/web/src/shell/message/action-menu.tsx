@@ -97,7 +97,11 @@ export function ConfirmAtMessage(
         <Button data-first onClick={props.onClose}>
           {t('cancel')}
         </Button>
-        <Button look="danger" busy={busy} onClick={() => run(() => props.action(rockpool, poolId))}>
+        <Button
+          variant="danger"
+          busy={busy}
+          onClick={() => run(() => props.action(rockpool, poolId))}
+        >
           {props.confirm}
         </Button>
       </div>

@@ -51,7 +51,7 @@ export function MessageRow(props: MessageRowProps) {
   const { isImportant } = messageTraits(entry);
   const tabIndex = isTabStop ? 0 : -1;
   const tagsMe = !entry.whisperTo && isMentioned(entry, me);
-  const look = whisperedTo(entry) ? 'whisper' : isImportant ? 'important' : undefined;
+  const variant = whisperedTo(entry) ? 'whisper' : isImportant ? 'important' : undefined;
   // Otherwise the side of the bubble says who has written it.
   const namesAuthor = !entry.mine && !props.isInPair;
   return (
@@ -60,7 +60,7 @@ export function MessageRow(props: MessageRowProps) {
       data-mine={entry.mine}
       data-group={startsGroup}
       data-pointed={isPointed}
-      data-look={look ?? (tagsMe ? 'tagged' : undefined)}
+      data-look={variant ?? (tagsMe ? 'tagged' : undefined)}
     >
       {namesAuthor && (
         <span className="entry-margin">

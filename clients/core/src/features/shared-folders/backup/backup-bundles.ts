@@ -106,7 +106,7 @@ export class BackupBundles implements RecordReader {
   async freeBytes(): Promise<number | undefined> {
     if (!this.isOn || !this.isReachable) return undefined;
     try {
-      await this.look();
+      await this.list();
     } catch (cause) {
       if (cause instanceof NotNow) return undefined;
       throw cause;
@@ -114,9 +114,9 @@ export class BackupBundles implements RecordReader {
     return this.lastFreeBytes;
   }
 
-  async look(): Promise<void> {
+  async list(): Promise<void> {
     const known = new WeakSet(this.#known.values());
-    await this.#backup.backupSync.files.look();
+    await this.#backup.backupSync.files.list();
     this.#looked = known;
   }
 
@@ -193,7 +193,7 @@ export class BackupBundles implements RecordReader {
   }
 
   /** The records are listed only now and then, and so one that came from its author would seem to be lacking for some seconds. */
-  lookForRecords(bundles: readonly BackupBundle[]): void {
+  listRecords(bundles: readonly BackupBundle[]): void {
     const fresh = bundles.filter((it) => !this.isOwn(it) && !this.#sought.has(it));
     for (const bundle of fresh) this.#sought.add(bundle);
     if (fresh.length > 0) this.#backup.backupSync.tasks.read.runAfter(IN_BACKUP.soonMs);

@@ -60,13 +60,13 @@ export class BackupSender {
   }
 
   /** Sends one parcel. False if none is due. Other devices may have filled the backup, and so it looks first. */
-  async sendDue(look: () => Promise<void>): Promise<boolean> {
+  async sendDue(list: () => Promise<void>): Promise<boolean> {
     const { debts } = this;
     const due = () => this.#copy.due(debts.sendable());
     if (!this.#hasResumed) await this.#resume();
     if (this.#begun === undefined) {
       if (this.isRefused || due().length === 0) return false;
-      await look();
+      await list();
       const { batches, files, isFull } = debts.pack(due(), this.#usualBytes);
       if (batches.length + files.size === 0) return false;
       const nowMs = Math.floor(this.#deps.openPool.deps.session.nowMs());
@@ -78,17 +78,18 @@ export class BackupSender {
   }
 
   /** Resolves with whether it has changed anything. `isShort`: something has no room. */
-  async tidy(isShort: boolean, look: () => Promise<void>): Promise<boolean> {
+  async tidy(isShort: boolean, list: () => Promise<void>): Promise<boolean> {
     const [{ backup, openPool }, stored] = [this.#deps, this.#stored];
     const small = () => stored.listed().filter((it) => it.size < IN_BACKUP.smallBytes).length;
     const isDue =
-      openPool.scope.nowMs() >= this.#tidiedMs + (isShort ? IN_BACKUP.lookMs : IN_BACKUP.tidyMs) ||
+      openPool.scope.nowMs() >=
+        this.#tidiedMs + (isShort ? IN_BACKUP.listingMs : IN_BACKUP.tidyMs) ||
       small() > Math.max(IN_BACKUP.smallCountMax, this.#smallCount + IN_BACKUP.smallCountMax / 2) ||
       this.#replacedLost().length > 0;
     const isSettled = () =>
       this.debts.unnamed().length === 0 && stored.unread().every((it) => stored.isLost(it));
     if (!isDue || this.#begun || !this.#hasResumed || !isSettled()) return false;
-    await look();
+    await list();
     const heads = new Map(await this.#copy.heads.list());
     const listed = stored.listed().filter((it) => backup.isNamed(it));
     const bundles = listed.flatMap((it) => {
@@ -110,7 +111,7 @@ export class BackupSender {
     const gone = [...needless, ...this.#replacedLost()];
     if (gone.length > 0) await backup.drop(gone);
     await backup.dropUnfinished();
-    if (gone.length > 0) await look();
+    if (gone.length > 0) await list();
     [this.#tidiedMs, this.#smallCount] = [openPool.scope.nowMs(), small()];
     if (successor) this.#begin(successor);
     if (successor && (await this.#send())) this.#tidiedMs = -Infinity;
@@ -189,7 +190,7 @@ export class BackupSender {
       // Most often a file has changed while it was packed. One that keeps changing must not hold back the others.
       this.#usualBytes = Math.min(this.#usualBytes, file.size) / 2;
       // Each further attempt is an upload for nothing, unless the servers say how much room there is.
-      const pauseMs = backup.lastFreeBytes === undefined ? IN_BACKUP.lookMs : IN_BACKUP.pauseMs;
+      const pauseMs = backup.lastFreeBytes === undefined ? IN_BACKUP.listingMs : IN_BACKUP.pauseMs;
       if (cause instanceof NotNow) this.#fullUntilMs = openPool.scope.nowMs() + pauseMs;
       await backup.dropUnfinished();
       if (cause instanceof NotNow) return false;

@@ -31,7 +31,7 @@ export class FolderBackup {
   /** Why the work has failed the last time. Its task tries again by itself. */
   readonly #failing = new Map<Work, unknown>();
   /** Undefined until the first look since the backup could be reached. */
-  #nextLookMs: number | undefined;
+  #nextListingMs: number | undefined;
   #isClosed = false;
   #unnamedSinceMs: number | undefined;
   /** The parts of the state that change without an upload or a look, as the copy has last heard of them. */
@@ -121,12 +121,12 @@ export class FolderBackup {
       const content = await this.stored.get(hash, part);
       // The listing tells a computer what to upload again.
       if (content === undefined && this.stored.items().has(hash))
-        this.#lookWithin(IN_BACKUP.soonMs);
+        this.#listWithin(IN_BACKUP.soonMs);
       return content;
     } catch (cause) {
       if (!(cause instanceof NotNow)) throw cause;
       this.#failing.set('read', cause);
-      this.#lookWithin(IN_BACKUP.soonMs);
+      this.#listWithin(IN_BACKUP.soonMs);
       return undefined;
     }
   }
@@ -148,7 +148,7 @@ export class FolderBackup {
 
   /** Whether it has a listing, and has tried each parcel that the pool's records name. */
   get #knowsAll(): boolean {
-    const isListed = this.#nextLookMs !== undefined && this.#deps.backup.isRead;
+    const isListed = this.#nextListingMs !== undefined && this.#deps.backup.isRead;
     return isListed && this.stored.unread().every((it) => this.stored.hasFailed(it));
   }
 
@@ -175,31 +175,32 @@ export class FolderBackup {
     });
   }
 
-  #lookWithin(delayMs: number): void {
+  #listWithin(delayMs: number): void {
     const atMs = this.#deps.openPool.scope.nowMs() + delayMs;
-    if (this.#nextLookMs !== undefined) this.#nextLookMs = Math.min(this.#nextLookMs, atMs);
+    if (this.#nextListingMs !== undefined)
+      this.#nextListingMs = Math.min(this.#nextListingMs, atMs);
     this.#tasks.read.runAfter(delayMs);
   }
 
-  readonly #look = async (): Promise<void> => {
-    await this.#deps.backup.look();
-    this.#nextLookMs = this.#deps.openPool.scope.nowMs() + IN_BACKUP.lookMs;
+  readonly #list = async (): Promise<void> => {
+    await this.#deps.backup.list();
+    this.#nextListingMs = this.#deps.openPool.scope.nowMs() + IN_BACKUP.listingMs;
   };
 
   async #read(): Promise<void> {
     const [{ backup, openPool }, { stored }] = [this.#deps, this];
     await stored.load();
-    if (!backup.isReachable) this.#nextLookMs = undefined;
+    if (!backup.isReachable) this.#nextListingMs = undefined;
     if (!backup.isReachable || !this.#copy.mayWork('read')) return;
     const hasNew = stored.unread().some((it) => !stored.hasFailed(it));
-    if (hasNew || openPool.scope.nowMs() >= (this.#nextLookMs ?? 0)) {
-      await Promise.all([stored.read(), this.#look()]);
+    if (hasNew || openPool.scope.nowMs() >= (this.#nextListingMs ?? 0)) {
+      await Promise.all([stored.read(), this.#list()]);
       // A batch may wait for the chain of its author.
-      if (stored.unread().some((it) => !stored.isLost(it))) this.#lookWithin(IN_BACKUP.pauseMs);
+      if (stored.unread().some((it) => !stored.isLost(it))) this.#listWithin(IN_BACKUP.pauseMs);
       this.#copy.onChanged(true);
       void this.#tasks.write.run();
     }
-    this.#tasks.read.runAfter((this.#nextLookMs ?? 0) - openPool.scope.nowMs());
+    this.#tasks.read.runAfter((this.#nextListingMs ?? 0) - openPool.scope.nowMs());
   }
 
   async #write(): Promise<void> {
@@ -211,14 +212,14 @@ export class FolderBackup {
       this.#deps.backup.isReachable &&
       this.#knowsAll &&
       this.#copy.mayWork(work);
-    while (may('send') && (await sender.sendDue(this.#look))) this.#copy.onChanged(false);
+    while (may('send') && (await sender.sendDue(this.#list))) this.#copy.onChanged(false);
     const isShort = may('send') && this.state()?.trouble === 'noRoom';
-    if (may('tidy') && (await sender.tidy(isShort, this.#look))) void write.run();
+    if (may('tidy') && (await sender.tidy(isShort, this.#list))) void write.run();
     // Nothing else tells that there is room again, or that the records have arrived.
-    if (isShort) this.#lookWithin(IN_BACKUP.pauseMs);
+    if (isShort) this.#listWithin(IN_BACKUP.pauseMs);
     const unnamed = sender.debts.unnamed();
     const isUnnamed = unnamed.length > 0;
-    this.#deps.backup.lookForRecords(unnamed);
+    this.#deps.backup.listRecords(unnamed);
     // A member from whom the history is hidden may not see the records of others for a day.
     this.#unnamedSinceMs = isUnnamed ? (this.#unnamedSinceMs ?? scope.nowMs()) : undefined;
     const pauseMs = (scope.nowMs() - (this.#unnamedSinceMs ?? 0)) / 4;

@@ -89,7 +89,7 @@ export function ChangeLock(props: {
       <div className="dialog-actions">
         <Button onClick={props.onCancel}>{t('cancel')}</Button>
         <Button
-          look="primary"
+          variant="primary"
           busy={state === 'asking'}
           onClick={() =>
             void change().catch((cause) => {
@@ -144,7 +144,7 @@ function Failed() {
       <Failure error={ownError(t, 'notChanged')} />
       <div className="dialog-actions">
         <Button
-          look="primary"
+          variant="primary"
           onClick={() => {
             releaseLeaveGuards();
             location.reload();

@@ -75,7 +75,7 @@ export function Unlock(props: {
         <p>{t('deleteEffect')}</p>
         {error !== undefined && <Failure error={error} />}
         <div className="welcome-actions">
-          <Button look="danger" busy={state === 'deleting'} onClick={run(deleteAll)}>
+          <Button variant="danger" busy={state === 'deleting'} onClick={run(deleteAll)}>
             {t('deleteAll')}
           </Button>
           <Button onClick={() => setIsDeleting(false)}>{t('back')}</Button>
@@ -97,14 +97,14 @@ export function Unlock(props: {
       {error !== undefined && <Failure error={error} />}
       <div className="welcome-actions">
         <Button
-          look="primary"
+          variant="primary"
           icon={<KeyRound aria-hidden="true" />}
           busy={state !== 'locked'}
           onClick={run(unlock)}
         >
           {t('unlock')}
         </Button>
-        <Button look="quiet" className="button-danger-text" onClick={() => setIsDeleting(true)}>
+        <Button variant="quiet" className="button-danger-text" onClick={() => setIsDeleting(true)}>
           {t('delete')}
         </Button>
       </div>

@@ -17,7 +17,7 @@ export function AccountClosed() {
         {way === 'admin' && <OperatorContact />}
       </p>
       <div className="welcome-actions">
-        <Button look="primary" onClick={() => location.reload()}>
+        <Button variant="primary" onClick={() => location.reload()}>
           {t('closed.goOn')}
         </Button>
       </div>

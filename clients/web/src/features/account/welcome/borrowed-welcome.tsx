@@ -35,7 +35,7 @@ export function BorrowedWelcome() {
       />
       <div className="welcome-actions">
         <Button
-          look="primary"
+          variant="primary"
           icon={<KeyRound aria-hidden="true" />}
           busy={busy || server.status !== 'online'}
           onClick={() => run(() => rockpool.signIn(hours * HOUR_MS))}

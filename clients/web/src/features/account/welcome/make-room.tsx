@@ -62,7 +62,7 @@ export function RemoveDevices({ error: first, signIn, onClose }: Props) {
         </fieldset>
         <p className="small">{t('effect')}</p>
         {error !== undefined && <Failure error={error} />}
-        <Button look="primary" busy={busy} onClick={remove}>
+        <Button variant="primary" busy={busy} onClick={remove}>
           {t('remove', { count: chosenIds.length })}
         </Button>
       </div>

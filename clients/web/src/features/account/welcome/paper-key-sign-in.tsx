@@ -38,7 +38,12 @@ export function PaperKeySignIn() {
         )}
         <PaperKeyField typed={typed} onChange={setTyped} />
         <div className="welcome-actions">
-          <Button look="primary" type="submit" icon={<KeyRound aria-hidden="true" />} busy={isBusy}>
+          <Button
+            variant="primary"
+            type="submit"
+            icon={<KeyRound aria-hidden="true" />}
+            busy={isBusy}
+          >
             {t('paper.withPasskey')}
           </Button>
           {/* No browser says whether the person has anywhere to store a passkey. */}

@@ -28,7 +28,7 @@ export function PhoneWelcome() {
       {error !== undefined && error.code !== 'LINK_CANCELLED' && <Failure error={error} />}
       {/* Also while there is no account: this page is not told when the first one is made. */}
       <Button
-        look="primary"
+        variant="primary"
         busy={busy || server.status !== 'online'}
         onClick={() => run(() => rockpool.linkThisDevice())}
       >

@@ -66,15 +66,15 @@ export function Welcome(props: {
     return (
       <WelcomeFrame title={t(way.name)}>
         {screens[way.name]}
-        <Button look="quiet" onClick={() => setWay({ ...way, isOpen: false })}>
+        <Button variant="quiet" onClick={() => setWay({ ...way, isOpen: false })}>
           {t('back')}
         </Button>
       </WelcomeFrame>
     );
   }
-  const wayButton = (to: Way, look: 'primary' | 'plain' | 'quiet') => (
+  const wayButton = (to: Way, variant: 'primary' | 'plain' | 'quiet') => (
     <Button
-      look={look}
+      variant={variant}
       autoFocus={way?.name === to}
       onClick={() => {
         if (to === 'withPaperKey' && !acceptsName(nameForm.current, name)) return;
@@ -151,7 +151,7 @@ function OtherWays(props: {
   readonly signsIn: boolean;
   readonly isBusy: boolean;
   readonly run: ReturnType<typeof useAction>['run'];
-  readonly wayButton: (to: Way, look: 'plain' | 'quiet') => ReactNode;
+  readonly wayButton: (to: Way, variant: 'plain' | 'quiet') => ReactNode;
 }) {
   const { signsIn, isBusy, run, wayButton } = props;
   const { arrival, server, capabilities } = useView();
@@ -162,7 +162,7 @@ function OtherWays(props: {
       <div className="welcome-actions">
         {!server.unclaimed && (
           <Button
-            look={signsIn ? 'primary' : 'quiet'}
+            variant={signsIn ? 'primary' : 'quiet'}
             icon={signsIn && <KeyRound aria-hidden="true" />}
             busy={isBusy}
             onClick={() => run(() => rockpool.signIn())}
@@ -172,7 +172,11 @@ function OtherWays(props: {
         )}
         {lacksLink && wayButton('withLink', isInstalled() ? 'plain' : 'quiet')}
         {canPair(arrival, server.unclaimed) && (
-          <Button look="quiet" busy={isBusy} onClick={() => run(() => rockpool.linkThisDevice())}>
+          <Button
+            variant="quiet"
+            busy={isBusy}
+            onClick={() => run(() => rockpool.linkThisDevice())}
+          >
             {t('pair')}
           </Button>
         )}
@@ -219,7 +223,7 @@ function AccountForm(props: {
       <NameField name={props.name} onChange={props.onName} />
       <Button
         type="submit"
-        look={props.isPrimary ? 'primary' : 'plain'}
+        variant={props.isPrimary ? 'primary' : 'plain'}
         icon={<KeyRound aria-hidden="true" />}
         busy={props.isBusy}
       >

@@ -24,7 +24,7 @@ const HAIRLINE_PIXELS = 0.75;
 /** Caches the paths of pen strokes. The key is the body, which stays the same object while a shape is moved. */
 const penPaths = new WeakMap<Body, { readonly size: string; readonly path: Path2D }>();
 
-export interface Look {
+export interface Appearance {
   readonly palette: readonly string[];
   readonly images: Pick<Images, 'get'>;
 }
@@ -61,9 +61,14 @@ export function costOf(shape: Shape, zoom: number): number {
   return body.kind === 'text' ? 1 + body.text.length / 20 : body.kind === 'image' ? 20 : 1;
 }
 
-export function paint(context: CanvasRenderingContext2D, shape: Shape, zoom: number, look: Look) {
+export function paint(
+  context: CanvasRenderingContext2D,
+  shape: Shape,
+  zoom: number,
+  appearance: Appearance,
+) {
   const { body, box } = shape;
-  const color = look.palette[shape.style[0]] ?? '';
+  const color = appearance.palette[shape.style[0]] ?? '';
   context.fillStyle = color;
   if (isDot(shape, zoom)) {
     const [x, y, width, height] = upright(box);
@@ -73,7 +78,7 @@ export function paint(context: CanvasRenderingContext2D, shape: Shape, zoom: num
   context.save();
   if (body.kind === 'text') paintText(context, shape, body.text);
   else if (body.kind === 'image') {
-    const image = look.images.get(body);
+    const image = appearance.images.get(body);
     if (image === undefined) context.globalAlpha = FILL_OPACITY;
     if (image === undefined) context.fillRect(...upright(box));
     else context.drawImage(image, ...upright(box));

@@ -6,7 +6,7 @@ import type { ShapeChange } from '../model/board-model.ts';
 import { areaOf, type Camera, toBoard, toScreen } from '../model/camera.ts';
 import { boundsOf, grown, reaches, unionOf } from '../model/geometry.ts';
 import type { Box, Shape } from '../model/shape.ts';
-import { clear, costOf, type Look, paint } from './painter.ts';
+import { type Appearance, clear, costOf, paint } from './painter.ts';
 
 /** The limits on the work in one frame: in units of `costOf`, and in milliseconds. */
 export const FRAME_COST_MAX = 1_000;
@@ -17,7 +17,7 @@ export interface Scene {
   readonly shapes: readonly Shape[];
   /** The ids of shapes that this layer leaves out, because they are painted elsewhere. */
   readonly hidden: ReadonlySet<string>;
-  readonly look: Look;
+  readonly appearance: Appearance;
 }
 
 interface Job {
@@ -76,7 +76,7 @@ export class StillLayer {
       if (shape === undefined || !reaches(shape, area) || scene.hidden.has(shape.id)) continue;
       if (cost > FRAME_COST_MAX || (cost > 0 && performance.now() > untilMs)) return;
       cost += costOf(shape, zoom);
-      paint(this.#back, shape, zoom, scene.look);
+      paint(this.#back, shape, zoom, scene.appearance);
     }
     [this.#front, this.#back] = [this.#back, this.#front];
     this.#front.canvas.style.opacity = '1';
@@ -87,13 +87,13 @@ export class StillLayer {
   }
 
   /** Paints only the area that has changed, unless too much is in it. */
-  #mend({ shapes, hidden, look }: Scene, changes: readonly ShapeChange[]): void {
+  #mend({ shapes, hidden, appearance }: Scene, changes: readonly ShapeChange[]): void {
     const camera = this.#camera;
     if (camera === undefined || changes.length === 0) return;
     const isLight = (some: readonly Shape[]) =>
       some.reduce((sum, shape) => sum + costOf(shape, camera.zoom), 0) <= FRAME_COST_MAX;
     const paintAll = (some: readonly Shape[]) => {
-      for (const shape of some) paint(this.#front, shape, camera.zoom, look);
+      for (const shape of some) paint(this.#front, shape, camera.zoom, appearance);
     };
     const added = changes.flatMap(({ after }) => (after && !hidden.has(after.id) ? after : []));
     if (changes.every(({ isOnTop }) => isOnTop) && isLight(added)) {

@@ -85,7 +85,7 @@ function Content(received: Received) {
       <div className="dialog-actions">
         {progress !== undefined && <Button onClick={cancel}>{t('cancel')}</Button>}
         <Button
-          look={canPickFolders() ? 'plain' : 'primary'}
+          variant={canPickFolders() ? 'plain' : 'primary'}
           icon={<FileArchive aria-hidden="true" />}
           busy={busy}
           onClick={() => save('zip')}
@@ -94,7 +94,7 @@ function Content(received: Received) {
         </Button>
         {canPickFolders() && (
           <Button
-            look="primary"
+            variant="primary"
             icon={<FolderDown aria-hidden="true" />}
             busy={busy}
             onClick={() => save('folder')}

@@ -23,7 +23,7 @@ export function ViewButton({ entry }: { readonly entry: FileEntry }) {
   if (!kind || playsInCard(entry) || !(transfer.state === 'complete' || plays)) return null;
   return (
     <Button
-      look="quiet"
+      variant="quiet"
       icon={isMedia ? <Play aria-hidden="true" /> : <Eye aria-hidden="true" />}
       aria-label={t(isMedia ? 'playNamed' : 'viewNamed', { name })}
       onClick={() => openDialog(`view/${id}`)}

@@ -29,7 +29,7 @@ export function FileList(props: { readonly pool: PoolView; readonly files: reado
         ))}
       </ul>
       {shown < files.length && (
-        <Button look="quiet" onClick={() => setShown(shown + FILES_SHOWN)}>
+        <Button variant="quiet" onClick={() => setShown(shown + FILES_SHOWN)}>
           {t('files.older')}
         </Button>
       )}

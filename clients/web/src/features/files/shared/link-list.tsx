@@ -72,7 +72,7 @@ export function LinkList({ pool }: { readonly pool: PoolView }) {
         {!found.isDone ? t('seekingLinks') : links.length === 0 && !found.error && t('noLinks')}
       </p>
       {found.hasMore && (
-        <Button look="quiet" onClick={() => setLimit(limit + MESSAGES_SHOWN)}>
+        <Button variant="quiet" onClick={() => setLimit(limit + MESSAGES_SHOWN)}>
           {t('olderLinks')}
         </Button>
       )}

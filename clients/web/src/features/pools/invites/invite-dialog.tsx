@@ -82,7 +82,7 @@ export function InviteDialog(props: {
       )}
       {(isSpent || error !== undefined) && (
         <div className="dialog-actions">
-          <Button look="primary" onClick={ask}>
+          <Button variant="primary" onClick={ask}>
             {isSpent ? t('another') : t('tryAgain')}
           </Button>
         </div>
@@ -112,7 +112,7 @@ export function InviteDialog(props: {
             options={DAYS.map((count) => ({ value: count, text: t('days', { count }) }))}
             onChoose={setDays}
           />
-          <Button look={isChosen ? 'plain' : 'primary'} busy={busy} onClick={ask}>
+          <Button variant={isChosen ? 'plain' : 'primary'} busy={busy} onClick={ask}>
             {uses === invite.uses ? t('another') : t('makeFor', { count: uses })}
           </Button>
         </>
@@ -159,7 +159,7 @@ export function ShownLink(props: {
       {copied === false && <p role="alert">{t('copyRefused')}</p>}
       {hasSheet && (
         <Button
-          look="primary"
+          variant="primary"
           disabled={!props.isChosen}
           icon={<Share2 aria-hidden="true" />}
           onClick={async () => (await share({ url: link })) === 'failed' && copy()}
@@ -168,7 +168,7 @@ export function ShownLink(props: {
         </Button>
       )}
       <Button
-        look={hasSheet ? 'plain' : 'primary'}
+        variant={hasSheet ? 'plain' : 'primary'}
         disabled={!props.isChosen}
         icon={copied ? <Check aria-hidden="true" /> : <Copy aria-hidden="true" />}
         onClick={copy}
@@ -224,7 +224,7 @@ function OpenInvites({ pool }: { readonly pool: PoolView }) {
               {pool.staleInviteIds?.includes(id) && ` · ${t('stale')}`}
             </span>
             <Button
-              look="quiet"
+              variant="quiet"
               busy={busy}
               onClick={() => run(() => rockpool.withdrawInvite(pool.id, id))}
             >

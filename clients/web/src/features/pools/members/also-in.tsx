@@ -79,7 +79,7 @@ export function OutcomesDialog({
           </p>
         ))}
       </div>
-      <Button look="primary" data-first onClick={onClose}>
+      <Button variant="primary" data-first onClick={onClose}>
         {t('alsoIn.close')}
       </Button>
     </Dialog>

@@ -33,7 +33,7 @@ export function IgnoredPeople({ pool }: { readonly pool: PoolView }) {
               </span>
             </p>
             <Button
-              look="quiet"
+              variant="quiet"
               busy={busy}
               aria-label={t(person.how === 'muted' ? 'unmuteNamed' : 'unblockNamed', {
                 name: person.name,

@@ -72,7 +72,7 @@ export function LeaveDialog(props: { readonly pool: PoolView; readonly onClose: 
           {t('cancel')}
         </Button>
         <Button
-          look="danger"
+          variant="danger"
           disabled={lacksHeir}
           busy={busy || (mayLoseFiles && !isCounted)}
           onClick={leave}
@@ -102,7 +102,7 @@ export function StepDownDialog(props: { readonly pool: PoolView; readonly onClos
         <Button data-first onClick={onClose}>
           {t('cancel')}
         </Button>
-        <Button look="danger" busy={busy} onClick={stepDown}>
+        <Button variant="danger" busy={busy} onClick={stepDown}>
           {t('stepDown.confirm')}
         </Button>
       </div>

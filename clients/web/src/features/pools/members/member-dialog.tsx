@@ -142,7 +142,7 @@ function OwnerChoices(
       {(isMember || (role === 'owner' && isRemovable)) && <Role {...props} />}
       {isRemovable ? (
         <Choice title={t('removal.title')} text={t('removal.effect', { name })}>
-          <Button look="danger" autoFocus={props.wasAsked} onClick={props.onAsk}>
+          <Button variant="danger" autoFocus={props.wasAsked} onClick={props.onAsk}>
             {t('removal.action')}
           </Button>
         </Choice>
@@ -201,7 +201,7 @@ function Removal(props: MemberProps & { readonly onCancel: () => void }) {
       {error !== undefined && <Failure error={error} />}
       <div className="dialog-actions">
         <Button onClick={props.onCancel}>{t('cancel')}</Button>
-        <Button look="danger" busy={busy} onClick={remove}>
+        <Button variant="danger" busy={busy} onClick={remove}>
           {t('removal.confirm')}
         </Button>
       </div>

@@ -47,12 +47,16 @@ export function MemberList({ pool }: PoolProps) {
           ))}
       </ul>
       {count > UNFOLDED_MAX && (
-        <Button look="quiet" className="details-connections" onClick={() => setShowsAll(!showsAll)}>
+        <Button
+          variant="quiet"
+          className="details-connections"
+          onClick={() => setShowsAll(!showsAll)}
+        >
           {showsAll ? t('showFewer') : t('showAll', { count })}
         </Button>
       )}
       <Button
-        look="quiet"
+        variant="quiet"
         className="details-connections"
         aria-expanded={hasDevices}
         onClick={() => setHasDevices(!hasDevices)}
@@ -68,22 +72,22 @@ export function MembershipButtons({ pool: { chat, members, role } }: PoolProps) 
   return (
     <>
       {(chat || role === 'owner') && (
-        <Button look="quiet" onClick={() => openDialog(chat ? 'invite' : 'rename')}>
+        <Button variant="quiet" onClick={() => openDialog(chat ? 'invite' : 'rename')}>
           {t(chat ? 'chat.addPeople' : 'rename')}
         </Button>
       )}
       {mayLeave && members.length > 2 && (
-        <Button look="quiet" onClick={() => openDialog('anew')}>
+        <Button variant="quiet" onClick={() => openDialog('anew')}>
           {t('fromPool')}
         </Button>
       )}
       {role === 'owner' && !chat && members.some((it) => it.role === 'owner' && !it.isMe) && (
-        <Button look="quiet" onClick={() => openDialog('step-down')}>
+        <Button variant="quiet" onClick={() => openDialog('step-down')}>
           {t('stepDown')}
         </Button>
       )}
       {mayLeave && (
-        <Button look="quiet" onClick={() => openDialog('leave')}>
+        <Button variant="quiet" onClick={() => openDialog('leave')}>
           {t(chat ? 'chat.leave' : 'leave')}
         </Button>
       )}
@@ -193,7 +197,7 @@ function Trouble({ trouble }: { readonly trouble: NonNullable<DeviceView['troubl
         {fromEngine(trouble, 'reason')} {fromEngine(trouble, 'help')}
         <OperatorContact after={trouble.help} />
       </p>
-      <Button look="quiet" onClick={() => openDialog('connection')}>
+      <Button variant="quiet" onClick={() => openDialog('connection')}>
         {t('checkConnection')}
       </Button>
     </div>

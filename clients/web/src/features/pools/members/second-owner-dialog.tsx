@@ -32,7 +32,7 @@ export function SecondOwnerDialog({ pool, onClose }: DialogProps & PoolProps) {
         onChoose={setUserId}
       />
       {error !== undefined && <Failure error={error} />}
-      <Button look="primary" busy={busy} disabled={userId === ''} onClick={choose}>
+      <Button variant="primary" busy={busy} disabled={userId === ''} onClick={choose}>
         {t('role.makeOwner')}
       </Button>
     </Dialog>

@@ -64,7 +64,7 @@ export function KeptField(props: {
           <div className="dialog-actions">
             <Button onClick={endQuestion}>{t('cancel')}</Button>
             <Button
-              look="danger"
+              variant="danger"
               busy={busy}
               onClick={() => run(() => props.onChange(shorter)).then(endQuestion)}
             >

@@ -171,7 +171,7 @@ export function AddFiles(props: {
       />
       <div className="synced-actions">
         <Button
-          look="primary"
+          variant="primary"
           icon={<Plus aria-hidden="true" />}
           busy={busy}
           onClick={() => input.current?.click()}

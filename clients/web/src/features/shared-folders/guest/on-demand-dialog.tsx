@@ -264,7 +264,7 @@ function More({ folder, show }: Pick<OpenFolder, 'folder'> & { show(screen: Scre
     <div className="synced-more">
       {folder.mayWrite && (
         <Button
-          look="quiet"
+          variant="quiet"
           icon={<History aria-hidden="true" />}
           onClick={() => show({ name: 'deleted' })}
         >
@@ -272,7 +272,7 @@ function More({ folder, show }: Pick<OpenFolder, 'folder'> & { show(screen: Scre
         </Button>
       )}
       <Button
-        look="quiet"
+        variant="quiet"
         icon={<FolderSync aria-hidden="true" />}
         onClick={() => openDialog('get-app')}
       >
@@ -280,7 +280,7 @@ function More({ folder, show }: Pick<OpenFolder, 'folder'> & { show(screen: Scre
       </Button>
       {folder.mayEnd && (
         <Button
-          look="quiet"
+          variant="quiet"
           icon={<FolderX aria-hidden="true" />}
           onClick={() => show({ name: ending })}
         >

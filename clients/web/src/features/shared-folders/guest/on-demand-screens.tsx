@@ -80,7 +80,12 @@ export function OpenedFile(
       {failure}
       <div className="synced-actions">
         {file && (
-          <Button look="primary" icon={<Download aria-hidden="true" />} busy={busy} onClick={save}>
+          <Button
+            variant="primary"
+            icon={<Download aria-hidden="true" />}
+            busy={busy}
+            onClick={save}
+          >
             {common('save')}
           </Button>
         )}
@@ -184,7 +189,7 @@ export function NameForm(props: {
       />
       {props.children}
       {error && <Failure error={error} />}
-      <Button look="primary" type="submit" busy={busy}>
+      <Button variant="primary" type="submit" busy={busy}>
         {props.button}
       </Button>
     </form>
@@ -225,7 +230,7 @@ export function Delete(props: Changing & { readonly onCancel: () => void }) {
       {error && <Failure error={error} />}
       <div className="dialog-actions">
         <Button onClick={props.onCancel}>{common('cancel')}</Button>
-        <Button look="danger" busy={busy} onClick={remove}>
+        <Button variant="danger" busy={busy} onClick={remove}>
           {t('delete')}
         </Button>
       </div>

@@ -91,7 +91,7 @@ export function End(
       {error && <Failure error={error} />}
       <div className="dialog-actions">
         <Button onClick={props.onCancel}>{common('cancel')}</Button>
-        <Button look="danger" busy={busy} onClick={end}>
+        <Button variant="danger" busy={busy} onClick={end}>
           {t(what === 'end' ? 'end.forAll' : 'takeOut.confirm')}
         </Button>
       </div>
