@@ -7,7 +7,7 @@ import type { Address } from './format/address.ts';
 import type { FrameKind } from './format/peer-frame.ts';
 import type { PeerPorts } from './peer/peer-ports.ts';
 import { PeerTransport } from './peer/peer-transport.ts';
-import type { PeerTrouble } from './ports.ts';
+import type { PeerError } from './ports.ts';
 
 export interface Transport {
   /** Resolves with the listening port. */
@@ -16,7 +16,7 @@ export interface Transport {
   /** Number of refusals by the peer port since the start, by code. */
   readonly refusals: Readonly<Record<string, number>>;
   /** Why the peer is not connected; undefined if it is. */
-  troubleWith(nodeId: string): PeerTrouble | undefined;
+  errorWith(nodeId: string): PeerError | undefined;
   /** False when the peer is not connected or its queue is full. */
   send(nodeId: string, kind: FrameKind, payload: Uint8Array): boolean;
   /** Nodes were added or removed, or changed their address. */

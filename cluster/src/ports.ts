@@ -167,7 +167,7 @@ export interface ClusterMembers {
 }
 
 /** Why this node cannot exchange frames with a peer. */
-export type PeerTrouble =
+export type PeerError =
   | 'noAddress'
   | 'unknownName'
   | 'unreachable'
@@ -185,7 +185,7 @@ export interface PeerState {
   readonly node: NodeInfo & Place;
   readonly connected: boolean;
   /** Why the peer is not connected; missing until a connection was tried. */
-  readonly trouble?: PeerTrouble;
+  readonly trouble?: PeerError;
   /** The peer lost data that it had acknowledged; its messages are ignored. */
   readonly isBehind: boolean;
   /** The newest level that the peer knows; missing until it was connected. */

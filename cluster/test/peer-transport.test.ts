@@ -230,7 +230,7 @@ const refusing = (from: string, to: string) => (socket: TLSSocket) => {
   socket.end(encodePeerFrame({ ...headerFrom(from, to), kind: FRAME_KIND.refusal, payload }));
 };
 const loopback = async () => [{ address: '127.0.0.1', family: 4 }];
-const TROUBLES = [
+const ERRORS = [
   ['unknownName', fails('ENOTFOUND'), () => {}],
   ['unreachable', fails('ENETUNREACH'), () => {}],
   ['nobodyListens', async () => [{ address: '127.0.0.2', family: 4 }], () => {}],
@@ -239,14 +239,14 @@ const TROUBLES = [
   ['MEMBER_HAS_LEFT', loopback, refusing('bb'.repeat(16), 'aa'.repeat(16))],
 ] as const;
 
-for (const [trouble, find, onConnection] of TROUBLES) {
-  t.test(`the reason for a missing connection is reported: ${trouble}`, async (t) => {
+for (const [error, find, onConnection] of ERRORS) {
+  t.test(`the reason for a missing connection is reported: ${error}`, async (t) => {
     const { again, ...named } = namedPeer(find);
     const { transport, peer } = await facing(t, onConnection, named);
-    t.equal(transport.troubleWith(peer.id), undefined, 'before it was tried');
+    t.equal(transport.errorWith(peer.id), undefined, 'before it was tried');
     await again;
     t.equal(transport.isConnected(peer.id), false);
-    t.equal(transport.troubleWith(peer.id), trouble);
+    t.equal(transport.errorWith(peer.id), error);
   });
 }
 
@@ -257,7 +257,7 @@ t.test(
     const nowhere = transportOf(memberOf('aa', key), memberOf('cc', other), key, () => 'nowhere');
     t.teardown(() => nowhere.transport.stop());
     await nowhere.transport.start({ host: '127.0.0.1', port: 0 });
-    t.equal(nowhere.transport.troubleWith('cc'), 'noAddress');
+    t.equal(nowhere.transport.errorWith('cc'), 'noAddress');
 
     const { again, ...named } = namedPeer(loopback);
     const foreign = await facing(t, (socket) => socket.resume(), {
@@ -265,7 +265,7 @@ t.test(
       peerOf: () => memberOf('cc', other),
     });
     await again;
-    t.equal(foreign.transport.troubleWith('cc'), 'otherKey');
+    t.equal(foreign.transport.errorWith('cc'), 'otherKey');
 
     const arrived = Promise.withResolvers<void>();
     const answering = await facing(t, (socket) => {
@@ -279,7 +279,7 @@ t.test(
       socket.once('data', () => arrived.resolve());
     });
     await arrived.promise;
-    t.equal(answering.transport.troubleWith(answering.peer.id), 'oneWay');
+    t.equal(answering.transport.errorWith(answering.peer.id), 'oneWay');
   },
 );
 
@@ -345,6 +345,6 @@ t.test('[PEER-1] both connections with a key end when the list names another', a
   for (const each of [one, other]) ports.push(await each.start({ host: '127.0.0.1', port: 0 }));
   await until(() => one.isConnected(peer.id));
   listed.fingerprint = certificateFingerprint(await makeNodeKey('b', peerKey));
-  await until(() => one.troubleWith(peer.id) === 'otherKey' && one.refusals['PEER_UNKNOWN_KEY']);
+  await until(() => one.errorWith(peer.id) === 'otherKey' && one.refusals['PEER_UNKNOWN_KEY']);
   t.notOk(one.isConnected(peer.id));
 });

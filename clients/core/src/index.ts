@@ -256,7 +256,7 @@ export type {
   MemberView,
   OpenInviteView,
   Path,
-  PathTrouble,
+  PathError,
   PoolRules,
   PoolView,
   Relaying,

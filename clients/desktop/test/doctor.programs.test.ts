@@ -3,7 +3,7 @@
 import type { ClientView } from '@rockpool/client-core';
 import { startStunServer } from '@rockpool/stun';
 import t from 'tap';
-import { TroubleReport } from '../src/features/doctor/service.ts';
+import { ErrorReport } from '../src/features/doctor/service.ts';
 import { runCommand } from '../testing/index.ts';
 import { shortDirectory } from './kit/short-directory.ts';
 
@@ -46,22 +46,22 @@ t.test('wrong options and a missing agent have their own exit codes', async (t) 
 });
 
 t.test('an unreachable device is reported once, and again when it can be reached', async (t) => {
-  const trouble = { code: 'noPath', reason: 'No way.', help: 'Move.' } as const;
-  const strict = { ...trouble, code: 'strictRouters' } as const;
-  const report = new TroubleReport();
+  const error = { code: 'noPath', reason: 'No way.', help: 'Move.' } as const;
+  const strict = { ...error, code: 'strictRouters' } as const;
+  const report = new ErrorReport();
   const update = (path: string, reason?: object) => {
     const devices = [{ deviceId: 'd2', kind: 'browser', isThis: false, path, trouble: reason }];
     const members = [{ userId: 'b2', name: 'Ben', devices }];
     const view = { pools: [{ id: 'p1', members }] } as unknown as ClientView;
-    return report.update(view).map((news) => news.trouble?.code ?? 'reached');
+    return report.update(view).map((news) => news.error?.code ?? 'reached');
   };
   t.same(update('connecting'), []);
-  t.same(update('unreachable', trouble), ['noPath']);
-  t.same(update('unreachable', trouble), []);
+  t.same(update('unreachable', error), ['noPath']);
+  t.same(update('unreachable', error), []);
   t.same(update('unreachable', strict), ['strictRouters'], 'another reason is reported');
   t.same(update('direct'), ['reached']);
   t.same(update('direct'), []);
-  t.same(update('unreachable', trouble), ['noPath']);
+  t.same(update('unreachable', error), ['noPath']);
   t.same(update('offline'), []);
   t.same(update('direct'), [], 'not reported after the device was offline');
 });

@@ -70,10 +70,10 @@ t.test('a path through a member is named wherever paths are shown', async (t) =>
   const { printed, both } = screens();
   const notices: Notice[] = [];
   const doctor = startDoctor({ tell: (notice) => notices.push(notice) });
-  const trouble = { code: 'ownBlocked', reason: '', help: '' } as const;
+  const error = { code: 'ownBlocked', reason: '', help: '' } as const;
   const members = a.pool.members.map((it, at) => ({
     ...it,
-    devices: it.devices.map((device) => (at === 2 ? { ...device, trouble } : device)),
+    devices: it.devices.map((device) => (at === 2 ? { ...device, error } : device)),
   }));
   doctor.onView?.({ ...a.view, pools: [{ ...a.pool, members }] });
   doctor.onView?.(a.view);

@@ -4,7 +4,7 @@ import { existsSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { useRealCryptography } from '@rockpool/client-core/testing';
 import t from 'tap';
-import { troublesOf } from '../src/features/shared-folders/folder-troubles.ts';
+import { errorsOf } from '../src/features/shared-folders/folder-errors.ts';
 import { FolderPool } from './kit/folder-pool.ts';
 
 const text = (bytes: Buffer) => bytes.toString('latin1');
@@ -164,12 +164,12 @@ t.test('two computers that agree are not up to date while a parcel is missing', 
 
 t.test('changes are a trouble only while neither mailbox nor computer has them', async (t) => {
   const { pool, a, b } = await met(t, { one: '1' });
-  const troublesAfterDays = async () => {
+  const errorsAfterDays = async () => {
     await pool.only();
     pool.world.time.jump(4 * 86_400_000);
     await pool.only(a);
     await pool.until('a rests', () => a.state === 'alone');
-    return troublesOf(a.folders).map(({ kind }) => kind);
+    return errorsOf(a.folders).map(({ kind }) => kind);
   };
   pool.mailbox.state = 'down';
   a.write('two', '2');
@@ -177,16 +177,16 @@ t.test('changes are a trouble only while neither mailbox nor computer has them',
     'it is read',
     () => a.folder.context.ledger.counts.files === 2 && !a.folder.isBusy,
   );
-  t.strictSame(await troublesAfterDays(), ['noSecondCopy']);
+  t.strictSame(await errorsAfterDays(), ['noSecondCopy']);
   pool.mailbox.state = 'up';
   await a.leavesChanges();
-  t.strictSame(await troublesAfterDays(), []);
+  t.strictSame(await errorsAfterDays(), []);
   await pool.only(b);
   await b.holds({ one: '1', two: '2' });
   await pool.pass(5_000);
   await pool.only(a);
   await pool.until('the mailbox is empty', () => pool.fileBytes === 0);
-  t.strictSame(await troublesAfterDays(), []);
+  t.strictSame(await errorsAfterDays(), []);
 });
 
 t.test('[FOLD-17] an always-on device keeps a folder only while a writer allows it', async (t) => {

@@ -28,7 +28,7 @@ async function withBackup<Name extends string>(
       () => {
         const state = stateOf(it);
         it.folders.bundlesOf(it.folder)?.backup.hurry();
-        return !it.folder.isBusy && state?.reading === 'done' && (!state.files || !!state.trouble);
+        return !it.folder.isBusy && state?.reading === 'done' && (!state.files || !!state.error);
       },
     );
     await pool.pass(1_000);
@@ -148,7 +148,7 @@ t.test(
     a.write('notes', randomBytes(1_700_000));
     a.write('small', 'words');
     await saves(a);
-    t.strictSame(stateOf(a), { reading: 'done', files: 1, bytes: 1_700_000, trouble: 'noRoom' });
+    t.strictSame(stateOf(a), { reading: 'done', files: 1, bytes: 1_700_000, error: 'noRoom' });
     const { rockpool, pool: view } = a.client;
     await a.client.succeeds(rockpool.offerFile(view.id, fileOf('photo', randomBytes(900_000))));
     await pool.until('the photo is backed up', () => a.client.pool.backup?.files?.length === 1);
@@ -171,7 +171,7 @@ t.test(
 
     a.write('film', randomBytes(3_000_000));
     await saves(a);
-    t.equal(stateOf(a)?.trouble, 'tooLarge');
+    t.equal(stateOf(a)?.error, 'tooLarge');
   },
 );
 
@@ -235,7 +235,7 @@ t.test('[FOLD-25] phones keep a folder without any computer, and lose no version
   pool.mailbox.backup.state = 'down';
   await phone.add('list.txt', 'one');
   await phone2.add('list.txt', 'two');
-  await pool.until('it says why', () => phone.shown?.backupTrouble === 'unreachable');
+  await pool.until('it says why', () => phone.shown?.backupError === 'unreachable');
   t.match(phone.shown, { waiting: 1, waitsIn: 'here' });
   await pool.only();
   pool.mailbox.backup.state = 'up';
@@ -262,7 +262,7 @@ t.test('[FOLD-24] an interrupted upload goes on, or leaves nothing behind', asyn
     a.write(name, randomBytes(6_000_000));
     await pool.until('it has begun', () => bytes() > before + 1_000_000);
     backup.state = 'down';
-    await pool.until('it says so', () => stateOf(a)?.trouble === 'unreachable');
+    await pool.until('it says so', () => stateOf(a)?.error === 'unreachable');
   };
   backup.roundTripMs = pool.mailbox.roundTripMs = 200;
   await a.share();

@@ -20,11 +20,11 @@ async function backedUp<Name extends string>(test: Test, names: readonly Name[])
   return all;
 }
 
-async function isSaved(pool: FolderPool, { folders, folder }: Member, trouble?: string) {
+async function isSaved(pool: FolderPool, { folders, folder }: Member, error?: string) {
   await pool.during(folder.scanNow());
   await pool.until('it has sent all that can go', () => {
     const state = folders.bundlesOf(folder)?.backup.state();
-    const isSent = trouble ? state?.trouble === trouble : state?.files === 0;
+    const isSent = error ? state?.error === error : state?.files === 0;
     return !folder.isBusy && state?.reading === 'done' && isSent;
   });
   await pool.pass(3_000);

@@ -1,9 +1,9 @@
 // What a computer says about a folder is true, and it sends before it stops.
 import { randomBytes } from 'node:crypto';
 import t from 'tap';
+import { errorsOf } from '../src/features/shared-folders/folder-errors.ts';
 import { standingOf } from '../src/features/shared-folders/folder-facts.ts';
 import { rowsOf } from '../src/features/shared-folders/folder-rows.ts';
-import { troublesOf } from '../src/features/shared-folders/folder-troubles.ts';
 import { folderWarnings, stayingWarning } from '../src/features/shared-folders/folder-warnings.ts';
 import { folderLines } from '../src/features/shared-folders/folder-words.ts';
 import { sendLastChanges } from '../src/features/shared-folders/last-changes.ts';
@@ -154,7 +154,7 @@ t.test('a computer that only receives raises no alarm, and blames nobody', async
   pool.world.time.jump(4 * DAY_MS);
   await pool.only(b);
   await pool.until('b rests', () => b.state === 'alone');
-  t.strictSame(troublesOf(b.folders), []);
+  t.strictSame(errorsOf(b.folders), []);
 });
 
 async function turnOnBackup(pool: FolderPool, { client }: Member) {
@@ -186,7 +186,7 @@ t.test('a computer alone is up to date with the backup, and its folder outlives 
   pool.world.time.jump(4 * DAY_MS);
   await pool.only(a);
   await shows(pool, a, 'upToDate');
-  t.strictSame(troublesOf(a.folders), []);
+  t.strictSame(errorsOf(a.folders), []);
   a.write('minutes', 'the last save');
   t.strictSame(await sendLast(pool, a), []);
 

@@ -25,7 +25,7 @@ const well: Overview = {
   ],
 };
 
-const trouble: Overview = {
+const error: Overview = {
   ...well,
   nodes: [
     ...well.nodes.slice(0, 1),
@@ -61,7 +61,7 @@ const accounts: AccountPage['accounts'] = (
 
 /** Undefined for a change. */
 export function adminAnswer(request: AdminRequest, isWell: boolean): AdminAnswer | undefined {
-  if (request.op === 'overview') return { overview: isWell ? well : trouble };
+  if (request.op === 'overview') return { overview: isWell ? well : error };
   if (request.op !== 'accounts') return undefined;
   const { prefix, from = '' } = request;
   const found = accounts.filter(({ id }) => id.startsWith(prefix) && id >= from);

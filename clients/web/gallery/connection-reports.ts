@@ -55,7 +55,7 @@ const unreachable: MeasuredPeer = {
   ...leo,
   pools,
   path: 'unreachable',
-  trouble: {
+  error: {
     code: 'ownBlocked',
     reason:
       'Your device reaches no address server. Its network or the server may block direct connections.',

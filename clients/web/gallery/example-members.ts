@@ -53,7 +53,7 @@ export const unreachable: MemberView = {
       kind: 'browser',
       isThis: false,
       path: 'unreachable',
-      trouble: {
+      error: {
         code: 'strictRouters',
         reason: 'The routers of your two networks do not let the devices find each other.',
         help: 'A third device of the pool that reaches both and relays for others can connect you, such as an always-on device. Or connect one of the two devices to another network, such as a phone’s hotspot, or both to the same one.',
@@ -75,7 +75,7 @@ export const withoutRelay: MemberView = {
       kind: 'browser',
       isThis: false,
       path: 'unreachable',
-      trouble: {
+      error: {
         code: 'noRelay',
         reason: 'Your own device hides its address, and your server has no relay for it.',
         help: 'Ask whoever runs the server for a relay (TURN), or stop hiding the address.',

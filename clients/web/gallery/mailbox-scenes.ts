@@ -48,7 +48,7 @@ export function mailboxScenes(home: ClientView, base: PoolView): Record<string, 
   };
   const scene = (pool: Partial<PoolView>, entries: readonly Entry[] = texts): ClientView => ({
     ...home,
-    me: { ...me, mailbox: { ...OFFER, ...(pool.mailbox?.trouble === 'down' && { isDown: true }) } },
+    me: { ...me, mailbox: { ...OFFER, ...(pool.mailbox?.error === 'down' && { isDown: true }) } },
     server: { ...home.server, isAdmin: true },
     pools: [{ ...base, members, delivery, entries, files: [], ...pool }],
   });
@@ -58,15 +58,15 @@ export function mailboxScenes(home: ClientView, base: PoolView): Record<string, 
       (it) => ({ ...it, role: it.userId === ada.userId ? 'owner' : 'member' }) as const,
     ),
   } as const;
-  const troubles = (['down', 'full', 'emptied', 'faulty'] as const).map((trouble) => [
-    `mailbox-${trouble}`,
-    scene({ mailbox: { ...on, uploaded: {}, trouble } }),
+  const errors = (['down', 'full', 'emptied', 'faulty'] as const).map((error) => [
+    `mailbox-${error}`,
+    scene({ mailbox: { ...on, uploaded: {}, error } }),
   ]);
   return {
     mailbox: scene({ mailbox: on }),
     'mailbox-files': scene({ mailbox: on, files }, [...texts, ...files]),
-    'backup-full': scene({ mailbox: on, backup: { isOn: true, trouble: 'full' } }),
-    'backup-at-limit': scene({ mailbox: on, backup: { isOn: true, trouble: 'atLimit' } }),
+    'backup-full': scene({ mailbox: on, backup: { isOn: true, error: 'full' } }),
+    'backup-at-limit': scene({ mailbox: on, backup: { isOn: true, error: 'atLimit' } }),
     'mailbox-offer': scene({}),
     'mailbox-offer-member': scene(asMember),
     'mailbox-key': scene(
@@ -74,6 +74,6 @@ export function mailboxScenes(home: ClientView, base: PoolView): Record<string, 
       [],
     ),
     'mailbox-new-phone': scene({ createdMs: 0, mailbox: { ...on, mayLackOwn: true } }, []),
-    ...Object.fromEntries(troubles),
+    ...Object.fromEntries(errors),
   };
 }

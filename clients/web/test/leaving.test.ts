@@ -17,7 +17,7 @@ t.test('somebody who leaves is told if this device may be behind', async (t) => 
   t.ok(isTold(['laptop'], {}), 'it has heard nobody');
   t.ok(isTold([], { mailbox: { isOn: true, waitsForKey: true } }));
   t.ok(isTold([], { unheard: [], missing: 3 }));
-  t.ok(isTold(['laptop'], { mailbox: { isOn: true, trouble: 'down' } }));
+  t.ok(isTold(['laptop'], { mailbox: { isOn: true, error: 'down' } }));
   const waiting = { mine: true, transfer: { state: 'waiting' } };
   t.ok(isTold(['laptop'], { unheard: [], files: [waiting] }), 'the laptop may have the only copy');
   t.ok(isTold([], {}), 'the only device may be new, or a restored backup');

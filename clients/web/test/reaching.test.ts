@@ -3,7 +3,7 @@ import t from 'tap';
 import { reportInWords } from '../src/features/moderation/report-words.ts';
 import { quotaOptions, stateInWords } from '../src/features/relaying/relaying-words.ts';
 import { watchBattery } from '../src/platform/adapters/battery.ts';
-import { troubleToExplain } from '../src/ui/device-words.ts';
+import { errorToExplain } from '../src/ui/device-words.ts';
 import { onlineFirst } from '../src/ui/presence.ts';
 import { timeInWords } from '../src/ui/words.ts';
 
@@ -47,10 +47,10 @@ t.test('a report offers only the step that this person may take', async (t) => {
 
 t.test('a trouble that devices of one person share is explained once', async (t) => {
   const devices = (['noPath', 'noAnswer', 'noPath', undefined] as const).map(
-    (code) => ({ trouble: code && { code } }) as DeviceView,
+    (code) => ({ error: code && { code } }) as DeviceView,
   );
   t.same(
-    devices.map((device) => troubleToExplain(device, devices)?.code),
+    devices.map((device) => errorToExplain(device, devices)?.code),
     [undefined, 'noAnswer', 'noPath', undefined],
   );
 });

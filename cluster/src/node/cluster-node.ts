@@ -55,7 +55,7 @@ export interface ClusterNodeDeps {
   readonly meta: MetaState;
   readonly store: LogStore;
   readonly driver: Driver;
-  readonly transport: Pick<Transport, 'isConnected' | 'refusals' | 'troubleWith' | 'send'>;
+  readonly transport: Pick<Transport, 'isConnected' | 'refusals' | 'errorWith' | 'send'>;
   readonly groups: readonly number[];
   /** Commit index of each group in the store when the node started. */
   readonly commitAtStart: ReadonlyMap<number, number>;
@@ -292,12 +292,12 @@ export class ClusterNode implements Cluster {
     const member = meta.node(nodeId);
     if (node === undefined || member === undefined) return undefined;
     const bootNumber = bootOf(nodeId);
-    const trouble = transport.troubleWith(nodeId);
+    const error = transport.errorWith(nodeId);
     const clusterVersion = versionRise.clusterVersionOf(nodeId);
     return {
       node,
       connected: transport.isConnected(nodeId),
-      ...(trouble && { trouble }),
+      ...(error && { trouble: error }),
       isBehind: isBehind(nodeId),
       ...(clusterVersion === undefined ? {} : { level: clusterVersion }),
       ...(bootNumber > 0 && { incarnation: member.incarnation, bootNumber }),

@@ -14,7 +14,7 @@ import {
 import { decodeHello, decodeRefusal, encodeHello } from '../format/peer-payload.ts';
 import type { MemberNode } from '../meta/meta-records.ts';
 import { NodeError } from '../node-error.ts';
-import type { PeerTrouble } from '../ports.ts';
+import type { PeerError } from '../ports.ts';
 import { FrameSocket } from './frame-socket.ts';
 import type { HostFinder } from './host-finder.ts';
 import { provenFingerprints } from './node-key.ts';
@@ -45,9 +45,9 @@ export class PeerDialer {
   #failures = 0;
   /** Where the peer was reached last. */
   #lastAddress: string | undefined;
-  #trouble: PeerTrouble | undefined;
+  #error: PeerError | undefined;
   /** Why the current connection is failing. */
-  #currentTrouble: PeerTrouble | undefined;
+  #currentError: PeerError | undefined;
   /** The fingerprints that the peer proved on the current connection. */
   #keys: readonly string[] = [];
   #securedMs = 0;
@@ -72,8 +72,8 @@ export class PeerDialer {
   }
 
   /** Why the last connection failed; cleared when a connection works. */
-  get trouble(): PeerTrouble | undefined {
-    return this.#trouble;
+  get error(): PeerError | undefined {
+    return this.#error;
   }
 
   /** Connects, unless a connection exists or is being made. */
@@ -84,7 +84,7 @@ export class PeerDialer {
     const address = member && this.#nextAddress(member);
     const target = address === undefined ? undefined : parseAddress(address);
     if (member === undefined || target === undefined) {
-      this.#trouble = 'noAddress';
+      this.#error = 'noAddress';
       this.#retry();
       return;
     }
@@ -99,9 +99,9 @@ export class PeerDialer {
       checkServerIdentity: () => undefined,
     });
     this.#socket = socket;
-    this.#currentTrouble = undefined;
+    this.#currentError = undefined;
     socket.once('error', (error) => {
-      this.#currentTrouble ??= troubleOf(error);
+      this.#currentError ??= errorOf(error);
     });
     socket.setTimeout(CONNECT_MS_MAX, () => this.#giveUp('silent'));
     const frames = new FrameSocket(
@@ -189,7 +189,7 @@ export class PeerDialer {
   #answered(decoded: DecodedFrame): void {
     if (decoded.ok && isHello(decoded.frame)) {
       this.#silence.reset();
-      this.#trouble = undefined;
+      this.#error = undefined;
       return;
     }
     const isRefusal = decoded.ok && decoded.frame.kind === FRAME_KIND.refusal;
@@ -204,14 +204,14 @@ export class PeerDialer {
     }
   }
 
-  #giveUp(trouble: PeerTrouble): void {
-    this.#currentTrouble = trouble;
+  #giveUp(error: PeerError): void {
+    this.#currentError = error;
     this.#socket?.destroy();
   }
 
   #closed(): void {
     const wasUp = this.#frames !== undefined;
-    this.#trouble = this.#currentTrouble ?? 'cut';
+    this.#error = this.#currentError ?? 'cut';
     this.#socket = undefined;
     this.#frames = undefined;
     if (wasUp && performance.now() - this.#securedMs >= STABLE_MS) this.#failures = 0;
@@ -242,7 +242,7 @@ function isHello({ kind, payload }: PeerFrame): boolean {
 }
 
 /** Codes of getaddrinfo(3), connect(2) and the DNS resolver. */
-const BY_CODE: Readonly<Record<string, PeerTrouble>> = {
+const BY_CODE: Readonly<Record<string, PeerError>> = {
   ENOTFOUND: 'unknownName',
   EAI_AGAIN: 'unknownName',
   ENODATA: 'unknownName',
@@ -254,6 +254,6 @@ const BY_CODE: Readonly<Record<string, PeerTrouble>> = {
   ETIMEOUT: 'silent',
 };
 
-function troubleOf({ code = '' }: NodeJS.ErrnoException): PeerTrouble {
+function errorOf({ code = '' }: NodeJS.ErrnoException): PeerError {
   return BY_CODE[code] ?? 'cut';
 }

@@ -7,7 +7,7 @@ import { SYSTEM_CLOCK } from '../driver/clock.ts';
 import type { Address } from '../format/address.ts';
 import { FRAME_KIND, type FrameKind, type PeerFrame } from '../format/peer-frame.ts';
 import { decodeHello } from '../format/peer-payload.ts';
-import type { PeerTrouble } from '../ports.ts';
+import type { PeerError } from '../ports.ts';
 import { HostFinder } from './host-finder.ts';
 import { PeerDialer } from './peer-dialer.ts';
 import { PeerListener, type PeerListenerEvents } from './peer-listener.ts';
@@ -25,7 +25,7 @@ export type Listener = Pick<
 >;
 export type Dialer = Pick<
   PeerDialer,
-  'up' | 'trouble' | 'dial' | 'dialNow' | 'send' | 'keepAlive' | 'stop'
+  'up' | 'error' | 'dial' | 'dialNow' | 'send' | 'keepAlive' | 'stop'
 >;
 
 /** Creates connections and timers; replaced in simulations. */
@@ -111,10 +111,10 @@ export class PeerTransport {
   }
 
   /** Why the peer is not connected; undefined if it is. */
-  troubleWith(nodeId: string): PeerTrouble | undefined {
+  errorWith(nodeId: string): PeerError | undefined {
     if (this.isConnected(nodeId)) return undefined;
     const dialer = this.#dialers.get(nodeId);
-    return dialer?.trouble ?? (dialer?.up ? 'oneWay' : undefined);
+    return dialer?.error ?? (dialer?.up ? 'oneWay' : undefined);
   }
 
   /** False when the peer is not connected or its queue is full. */

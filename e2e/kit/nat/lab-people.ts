@@ -107,11 +107,11 @@ export class LabPeople {
           () => true,
           () => false,
         );
-      const { path, trouble } = await stateOf(row);
+      const { path, trouble: error } = await stateOf(row);
       // The state may have changed since, because connections are retried.
       if (came && path !== wanted) continue;
       const seconds = (performance.now() - startedMs) / 1000;
-      return { outcome: trouble ?? (path === 'relayed' ? 'member' : path), seconds };
+      return { outcome: error ?? (path === 'relayed' ? 'member' : path), seconds };
     }
   }
 

@@ -2,7 +2,7 @@
 import type { Home } from './nat-lab.ts';
 import { NAT_KINDS, type NatKind } from './router-rules.ts';
 
-/** The path, where `member` is a circuit, or the reason that the first device reports (clients/core/src/net/paths/path-trouble.ts). */
+/** The path, where `member` is a circuit, or the reason that the first device reports (clients/core/src/net/paths/path-error.ts). */
 export type Outcome =
   | 'direct'
   | 'member'

@@ -8,10 +8,10 @@ import type { Finding } from '../findings/finding.ts';
 import { healthFindings } from '../findings/service-findings.ts';
 import type { Place } from '../health/ask-front-door.ts';
 import {
+  ERROR_HEADER,
   INSTANCE_HEADER,
   type MailboxHealth,
   readHealthHeader,
-  TROUBLE_HEADER,
   VERSIONS_HEADER,
 } from '../observability/service-health.ts';
 import { joinWithAnd } from '../phrases.ts';
@@ -64,8 +64,8 @@ export async function mailboxFindings(
   const { state: _, ...said } = worst;
   const versions = answers.some((it) => it.keepsVersions) ? [KEPT_VERSIONS] : [];
   const url = `https://${places[0]?.hostname}${MAILBOX_PATH}`;
-  const troubles = healthFindings({ kind: 'mailbox', url, state: 'up', ...living[0]?.health });
-  if (troubles.length > 0) return [...troubles, ...versions];
+  const errors = healthFindings({ kind: 'mailbox', url, state: 'up', ...living[0]?.health });
+  if (errors.length > 0) return [...errors, ...versions];
   return [{ check, tone: said.remedy === undefined ? 'good' : 'bad', ...said }, ...versions];
 }
 
@@ -81,7 +81,7 @@ function ask({ address, port, hostname }: Place, ca: string | undefined): Promis
         if (body.length > ANSWER_BYTES_MAX) response.destroy();
       });
       const [instance, keepsVersions] = [headers[INSTANCE_HEADER], VERSIONS_HEADER in headers];
-      const health = readHealthHeader(headers[TROUBLE_HEADER]);
+      const health = readHealthHeader(headers[ERROR_HEADER]);
       response.on('close', () => resolve({ status, instance, keepsVersions, health, body }));
     }).on('error', () => resolve({ body: Buffer.of() }));
   });

@@ -37,7 +37,7 @@ const ELECTION_REASONS: Readonly<Record<string, string>> = {
 };
 
 /** Why a peer is away. A reason that is not listed here is the error code with which the peer refused this node. */
-const PEER_TROUBLES: Readonly<Record<string, string>> = {
+const PEER_ERRORS: Readonly<Record<string, string>> = {
   noAddress: 'its address is not known',
   unknownName: 'its host name is not found',
   unreachable: 'there is no route to it',
@@ -106,7 +106,7 @@ function nextLine(status: NodeStatus): string {
   const steps = nextSteps(status);
   // Without a quorum, this node cannot know whether other machines have copies.
   const hasQuorum = status.cluster.groups.some(({ leader }) => leader !== undefined);
-  const ailing = (status.services ?? []).filter(({ trouble }) => trouble);
+  const ailing = (status.services ?? []).filter(({ trouble: error }) => error);
   const step =
     [
       // A full disk is often the reason for one copy, and has the better remedy.
@@ -285,14 +285,14 @@ function diskLine({ syncs: { batches, p99Ms, maxMs, waitingMs } }: ClusterStatus
 
 /** `newest`: the newest level that the asked node knows. */
 function peerText(peer: PeerState, newest: number): string {
-  const { connected, isBehind, trouble } = peer;
+  const { connected, isBehind, trouble: error } = peer;
   if (isBehind) return 'has no vote: its disk lost confirmed data (PEER_INCARNATION)';
   if (connected) {
     return `connected, ${peerClusterVersionText(peer, newest)}`;
   }
-  return trouble === undefined
+  return error === undefined
     ? 'away'
-    : `away: ${PEER_TROUBLES[trouble] ?? `it refuses this node (${trouble})`}`;
+    : `away: ${PEER_ERRORS[error] ?? `it refuses this node (${error})`}`;
 }
 
 function stunLine(stun: ProbedStun | undefined, urls: readonly string[] = []): string {

@@ -34,7 +34,7 @@ const STANDBY_FAULTS = {
 
 const FREE_SPACE =
   'Free space on its disk: it needs more than ROCKPOOL_MAILBOX_FREE_MIN, by default 1 GB.';
-const TROUBLES = {
+const ERRORS = {
   full: ['takes nothing, because its disk is full', FREE_SPACE],
   noFiles: ['takes no files, because its disk is nearly full', FREE_SPACE],
   cannotWrite: [
@@ -106,8 +106,13 @@ export function copyFindings(services: readonly ServiceHealth[]): readonly Findi
   });
 }
 
-export function healthFindings({ kind, url, trouble, damaged }: ServiceHealth): readonly Finding[] {
-  const said: (readonly [string, string])[] = trouble ? [TROUBLES[trouble]] : [];
+export function healthFindings({
+  kind,
+  url,
+  trouble: error,
+  damaged,
+}: ServiceHealth): readonly Finding[] {
+  const said: (readonly [string, string])[] = error ? [ERRORS[error]] : [];
   if (damaged)
     said.push([
       `has damaged items that no copy has replaced: ${damaged}`,

@@ -7,10 +7,10 @@ import { MAILBOX_PATH } from '@rockpool/protocol/mailbox';
 import { probeStun } from '@rockpool/stun';
 import type { Config } from '../config.ts';
 import {
+  ERROR_HEADER,
   INSTANCE_HEADER,
   readHealthHeader,
   type ServiceHealth,
-  TROUBLE_HEADER,
 } from '../observability/service-health.ts';
 import {
   askFrontDoor,
@@ -208,7 +208,7 @@ async function checkMailbox(origin: string, door: Door): Promise<readonly Servic
   answer?.destroy();
   const isUp = answer?.headers[INSTANCE_HEADER] !== undefined;
   if (!isUp && (answer?.statusCode ?? 502) < 500) return [];
-  const health = readHealthHeader(answer?.headers[TROUBLE_HEADER]);
+  const health = readHealthHeader(answer?.headers[ERROR_HEADER]);
   return [{ kind: 'mailbox', url: origin + MAILBOX_PATH, state: isUp ? 'up' : 'down', ...health }];
 }
 

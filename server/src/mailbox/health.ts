@@ -12,14 +12,14 @@ export function healthOf(
   backups: Backups | undefined,
   quotaBytes = Infinity,
 ): MailboxHealth {
-  const troubles = [
+  const errors = [
     ['full', keeper.lacksSpaceFor('all')],
     ['cannotWrite', keeper.cannotWrite || backups?.cannotWrite === true],
     ['noFiles', keeper.lacksSpaceFor('files') || backups?.lacksSpace === true],
     ['noStore', backups?.isUp === false],
     ['quota', (backups?.usage.of('bytes') ?? 0) >= QUOTA_SHARE_MAX * quotaBytes],
   ] as const;
-  const trouble = troubles.find(([, applies]) => applies)?.[0];
+  const error = errors.find(([, applies]) => applies)?.[0];
   const damaged = keeper.damaged + (backups?.damaged ?? 0);
-  return { ...(trouble && { trouble }), ...(damaged > 0 && { damaged }) };
+  return { ...(error && { trouble: error }), ...(damaged > 0 && { damaged }) };
 }

@@ -20,9 +20,9 @@ import {
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { RateLimitName, RateLimits } from '../limits/rate-limits.ts';
 import {
+  ERROR_HEADER,
   INSTANCE_HEADER,
   type MailboxHealth,
-  TROUBLE_HEADER,
   VERSIONS_HEADER,
 } from '../observability/service-health.ts';
 import { acceptOnlyCbor } from '../push/cbor-routes.ts';
@@ -184,7 +184,7 @@ export async function mailboxRoutes(app: FastifyInstance, deps: RouteDeps): Prom
     const backup = backups && { usedPercent: backups.usedPercent, up: Number(backups.isUp) };
     const info = { v: 1, fileBytesMax, usedPercent, ...(backup && { backup }) };
     if (backups?.keepsVersions) reply.header(VERSIONS_HEADER, 'kept');
-    reply.header(TROUBLE_HEADER, stringify({ ...deps.health() }));
+    reply.header(ERROR_HEADER, stringify({ ...deps.health() }));
     return send(reply.header(INSTANCE_HEADER, instance), info);
   });
   if (backups) backupRoutes(app, deps, backups);

@@ -8,7 +8,7 @@ export const INSTANCE_HEADER = 'rockpool-mailbox';
 export const VERSIONS_HEADER = 'rockpool-bucket-versions';
 
 /** A mailbox without standbys sends no heartbeats, so it tells its health in this header, written like a URL's query. */
-export const TROUBLE_HEADER = 'rockpool-mailbox-trouble';
+export const ERROR_HEADER = 'rockpool-mailbox-trouble';
 
 export const mailboxHealthFields = {
   /** Its disk takes nothing, fails, or takes no files; the store of backups fails; their quota is nearly used. */
@@ -26,9 +26,9 @@ export interface MailboxHealth {
 
 /** Undefined if the header is missing or cannot be read. */
 export function readHealthHeader(header: unknown): MailboxHealth | undefined {
-  const { trouble, damaged } = Object.fromEntries(new URLSearchParams(String(header ?? '')));
+  const { trouble: error, damaged } = Object.fromEntries(new URLSearchParams(String(header ?? '')));
   const given = {
-    ...(trouble && { trouble }),
+    ...(error && { trouble: error }),
     ...(Number(damaged) > 0 && { damaged: Number(damaged) }),
   };
   const read = decodeKnownFields(encodeCbor(given), map({}, mailboxHealthFields), Infinity);

@@ -8,7 +8,7 @@ import { requirePrograms, until } from '@rockpool/system/testing';
 import t, { type Test } from 'tap';
 import { serviceFindings } from '../../src/findings/service-findings.ts';
 import { freeTcpPort } from '../../src/index.ts';
-import { readHealthHeader, TROUBLE_HEADER } from '../../src/observability/service-health.ts';
+import { ERROR_HEADER, readHealthHeader } from '../../src/observability/service-health.ts';
 import { run } from '../kit/run-command.ts';
 import { Caller, item, KeyServer } from './kit.ts';
 
@@ -107,7 +107,7 @@ t.test('[STBY-7] a lone mailbox tells of a read-only disk, also without traffic'
       ...line,
     ]);
   const said = async () => {
-    const health = readHealthHeader((await fetch(`${origin}/mailbox`)).headers.get(TROUBLE_HEADER));
+    const health = readHealthHeader((await fetch(`${origin}/mailbox`)).headers.get(ERROR_HEADER));
     const findings = serviceFindings({
       services: [{ kind: 'mailbox', url: 'X', state: 'up', ...health }],
     });

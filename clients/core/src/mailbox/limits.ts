@@ -90,7 +90,7 @@ export const RETRY_PAUSES = { firstMs: 1_000, maxMs: 60_000 };
 /** Two owners who disagree about the newest setting send the switch at most this often. */
 export const SWITCH_PAUSE_MS = 10 * 60_000;
 /** How long the view tells that the mailbox has lost something, or had no room. */
-export const TROUBLE_SHOWN_MS = 60_000;
+export const ERROR_SHOWN_MS = 60_000;
 /** A message shares an item only with older ones that leave it this much of its time in the box. */
 export const ITEM_LIFE_SHARE_MIN = 0.95;
 /** For this long after a device has learned of a deletion or a new setting, items that vanish are not called lost. */

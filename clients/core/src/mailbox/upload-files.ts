@@ -8,10 +8,10 @@ import { type BackupRoute, blocksIn, covers, pointerOf } from './file-routes.ts'
 import { HelperTurns } from './helper-turns.ts';
 import {
   BACKUP_WAIT_MS,
+  ERROR_SHOWN_MS,
   MAIL_PASSES_MAX,
   POINTERS_AT_ONCE,
   PUT_BLOCKS_MAX,
-  TROUBLE_SHOWN_MS,
 } from './limits.ts';
 import { isRecent, type OfferedFile, type Offers, Pace } from './offers.ts';
 import type { OwnItems } from './own-items.ts';
@@ -224,7 +224,7 @@ export class FileUploader {
 
   #wasRefused({ entry }: OfferedFile): boolean {
     const nowMs = this.#deps.openPool.deps.platform.clock.nowMs();
-    return nowMs < (this.#refusedMs.get(entry.id) ?? -Infinity) + TROUBLE_SHOWN_MS;
+    return nowMs < (this.#refusedMs.get(entry.id) ?? -Infinity) + ERROR_SHOWN_MS;
   }
 
   /** The blocks that the box lists. For this person's files, only the streams of their own account count. */

@@ -8,7 +8,7 @@ import type { Id } from './entries.ts';
  * - `emptied`: it has lost what this device left there, which is being uploaded again.
  * - `faulty`: it has returned something that does not open, or has not returned what it lists.
  */
-export type MailboxTrouble = 'down' | 'full' | 'emptied' | 'faulty';
+export type MailboxError = 'down' | 'full' | 'emptied' | 'faulty';
 
 /** The servers' mailbox. */
 export interface MailboxOffer {
@@ -35,7 +35,7 @@ export interface PoolMailbox {
   readonly isFetching?: true;
   /** It does not show that this device has all that the person has written. */
   readonly mayLackOwn?: true;
-  readonly trouble?: MailboxTrouble;
+  readonly error?: MailboxError;
   /** For `isLeft`: by log of this person, the ranges of records that are there. */
   readonly uploaded: Readonly<Record<string, readonly (readonly [from: number, to: number])[]>>;
   /** This person's files by the id of their entry, as far as the mailbox has to do with them. */
@@ -56,7 +56,7 @@ export interface PoolBackup {
    * - `emptied`: it has lost what it had, which this device is uploading again.
    * - `faulty`: it has returned something that does not open, or has not returned what it lists.
    */
-  readonly trouble?:
+  readonly error?:
     | 'paused'
     | 'absent'
     | 'down'

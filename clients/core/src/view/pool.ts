@@ -11,7 +11,7 @@ import type { PoolBackup, PoolMailbox } from './mailbox.ts';
  */
 export type Path = 'direct' | 'relayed' | 'indirect' | 'connecting' | 'unreachable' | 'offline';
 
-export type PathTroubleCode =
+export type PathErrorCode =
   | 'ownBlocked'
   | 'otherBlocked'
   | 'noAnswer'
@@ -20,8 +20,8 @@ export type PathTroubleCode =
   | 'noRelay'
   | 'relaySilent';
 
-export interface PathTrouble extends Worded<'reason' | 'help'> {
-  readonly code: PathTroubleCode;
+export interface PathError extends Worded<'reason' | 'help'> {
+  readonly code: PathErrorCode;
   readonly reason: string;
   readonly help: string;
 }
@@ -43,7 +43,7 @@ export interface DeviceView {
   /** Present if the device is set to join no private chat by itself. */
   readonly lacks?: readonly 'chats'[];
   /** Why attempts to connect have failed so far, if `path` is `unreachable`. They continue. */
-  readonly trouble?: PathTrouble;
+  readonly error?: PathError;
 }
 
 /** What this device passes on, encrypted, between devices that have no direct path to each other. */

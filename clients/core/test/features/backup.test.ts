@@ -25,7 +25,7 @@ const say = (text: string) => async (it: TestClient) =>
   (await it.succeeds(it.rockpool.sendText(it.pool.id, text))).entryId ?? '';
 const retract = (id: string) => (it: TestClient) =>
   it.succeeds(it.rockpool.retract(it.pool.id, id));
-const troubleAt = (place: TestDevice) => visit(place, ({ pool }) => pool.backup?.trouble);
+const errorAt = (place: TestDevice) => visit(place, ({ pool }) => pool.backup?.error);
 /** Long enough to show in the size of an item. */
 const LONG = 'x'.repeat(20_000);
 const hasLong = (backup: FakeMailbox) =>
@@ -234,17 +234,17 @@ t.test(
       backup.state = state;
       await visit(a, say(state));
       await visit(b, ({ texts, pool }) =>
-        t.same([texts.at(-1), pool.mailbox?.trouble], [state, undefined]),
+        t.same([texts.at(-1), pool.mailbox?.error], [state, undefined]),
       );
-      t.equal(await troubleAt(a), state === 'none' ? 'absent' : state);
+      t.equal(await errorAt(a), state === 'none' ? 'absent' : state);
     }
     backup.state = 'up';
     await visit(b, async (it) => {
-      t.equal(it.pool.backup?.trouble, undefined);
+      t.equal(it.pool.backup?.error, undefined);
       backup.restore();
       await it.sendText('emptied');
       await world.time.pass(15_000);
-      t.equal(it.pool.backup?.trouble, 'emptied');
+      t.equal(it.pool.backup?.error, 'emptied');
     });
     mailbox.restore();
     t.same(await textsAt(c), ['full', 'down', 'none', 'emptied']);
@@ -257,10 +257,10 @@ t.test('[BKP-3] a limit that no operator can raise is told apart from a quota', 
   t.teardown(() => Object.assign(BACKUP_POOL_LIMITS, { files }));
   Object.assign(BACKUP_POOL_LIMITS, { files: 1 });
   await visit(a, (it) => offer(it, fileOf('a.txt', Uint8Array.of(1))));
-  t.equal(await troubleAt(a), 'atLimit');
+  t.equal(await errorAt(a), 'atLimit');
   Object.assign(BACKUP_POOL_LIMITS, { files });
   backup.quotas.poolBytes = 1;
-  t.equal(await troubleAt(a), 'filesFull');
+  t.equal(await errorAt(a), 'filesFull');
 });
 
 t.test('[BKP-10] a lying backup forges nothing, and is named', async (t) => {
@@ -273,10 +273,10 @@ t.test('[BKP-10] a lying backup forges nothing, and is named', async (t) => {
   ];
   for (const lie of lies) {
     backup.lie = (item) => (item.kind === 'records' ? lie(item) : [item]);
-    await visit(c, ({ texts, pool }) => t.same([texts, pool.backup?.trouble], [[], 'faulty']));
+    await visit(c, ({ texts, pool }) => t.same([texts, pool.backup?.error], [[], 'faulty']));
   }
   backup.lie = (item) => [item];
-  await visit(c, ({ texts, pool }) => t.same([texts, pool.backup?.trouble], [['true'], undefined]));
+  await visit(c, ({ texts, pool }) => t.same([texts, pool.backup?.error], [['true'], undefined]));
 });
 
 t.test('[BKP-5] an owner undoes what a thief has taken out', async (t) => {
@@ -381,10 +381,8 @@ t.test('[BKP-7] it gets nothing while the mailbox is off, and the rest afterward
     mailbox.backup.disk.items.some(({ data }) => Buffer.from(data).includes('meanwhile'));
   await visit(a, acquire(true));
   await setMailbox(false);
-  const trouble = await visit(b, (it) =>
-    it.sendText('meanwhile').then(() => it.pool.backup?.trouble),
-  );
-  t.same([trouble, isStored()], ['paused', false]);
+  const error = await visit(b, (it) => it.sendText('meanwhile').then(() => it.pool.backup?.error));
+  t.same([error, isStored()], ['paused', false]);
   await setMailbox(true);
   await visit(b);
   t.ok(isStored());

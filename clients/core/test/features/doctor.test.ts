@@ -109,8 +109,8 @@ t.test('loss is shown, with help if it is high', async (t) => {
 
 t.test('an unreachable device is shown with the reason and help', async (t) => {
   const { before: _, after: __, ...rest } = peer;
-  const trouble = { code: 'noPath', reason: 'No way.', help: 'Move.' } as const;
-  const found = peerFinding({ ...rest, path: 'unreachable', trouble });
+  const error = { code: 'noPath', reason: 'No way.', help: 'Move.' } as const;
+  const found = peerFinding({ ...rest, path: 'unreachable', error });
   t.match(found, { tone: 'bad', words: 'No way.', help: 'Move.' });
   t.match(peerFinding({ ...rest, path: 'connecting' }), { tone: 'unknown', words: 'Connecting' });
 });

@@ -388,8 +388,8 @@ t.test('[RING-6] a late answer that cannot connect says why, to both', async (t)
   t.same([rings(cy), chatOf(ben).awaitedInCall], [true, undefined]);
   await cy.succeeds(cy.rockpool.joinCall(id, VOICE, events));
   await world.time.pass(20_000);
-  t.match(chatOf(ben).awaitedInCall, [{ userId: userC, trouble: { reason: String } }]);
-  t.match(chatOf(cy).awaitedInCall, [{ userId: userB, trouble: { reason: String } }]);
+  t.match(chatOf(ben).awaitedInCall, [{ userId: userC, error: { reason: String } }]);
+  t.match(chatOf(cy).awaitedInCall, [{ userId: userB, error: { reason: String } }]);
   await world.time.pass(CALL_ALONE_IN_CHAT_MS);
   t.same([reasons, chatOf(ben).awaitedInCall], [['unconnected', 'unconnected'], undefined]);
   await stopAll(ben, cy);

@@ -91,7 +91,7 @@ t.test('[WEL-3] [WEL-4] newcomers find names, rules, messages, and each other', 
     await join(link, 'Eve', (eve) => {
       t.same(eve.texts, ['Earlier', 'I am new', 'Hello Dan']);
       t.ok(namesAt(eve).includes('Dan'));
-      t.equal(eve.pool.mailbox?.trouble, undefined);
+      t.equal(eve.pool.mailbox?.error, undefined);
     });
 });
 

@@ -72,7 +72,7 @@ t.test(
     t.match(a.view.me, { hidesAddress: true, cannotConnect: /does not pass its data on/ });
     t.match(b.view.me, { hidesAddress: false }, 'it is a matter of one device');
     await world.time.until('it says so of each device', () => pathsTo(a).includes('unreachable'));
-    t.equal(devicesOfOthers(a)[0]?.trouble?.code, 'noRelay');
+    t.equal(devicesOfOthers(a)[0]?.error?.code, 'noRelay');
     t.equal(world.peers.openCount, 0);
     await a.succeeds(a.rockpool.hideAddress(false));
     await world.time.until(

@@ -24,15 +24,15 @@ t.test('an online device that cannot be reached is shown with a reason, and retr
   world.peers.closeAll();
   for (const client of [a, b]) {
     await world.time.until('told', () => otherDevice(client)?.path === 'unreachable');
-    const { trouble } = otherDevice(client) ?? {};
-    t.ok(trouble?.reason && trouble.help, 'in words');
+    const { error } = otherDevice(client) ?? {};
+    t.ok(error?.reason && error.help, 'in words');
   }
   world.peers.isBlocked = false;
   await world.time.until(
     'connected again',
     () => a.connectedDevices === 1 && b.connectedDevices === 1,
   );
-  t.equal(otherDevice(a)?.trouble, undefined);
+  t.equal(otherDevice(a)?.error, undefined);
   for (const client of [a, b]) await client.stop();
 });
 
@@ -44,7 +44,7 @@ t.test('a device that goes offline is shown as offline, despite failed attempts'
   await world.time.until('told', () => otherDevice(a)?.path === 'unreachable');
   await b.stop();
   await world.time.until('offline', () => otherDevice(a)?.path === 'offline');
-  t.equal(otherDevice(a)?.trouble, undefined);
+  t.equal(otherDevice(a)?.error, undefined);
   await a.stop();
 });
 
@@ -148,7 +148,7 @@ t.test('[ADM-5] a phone that answers and is then locked is no failure', async (t
   const { world, a, b, reports } = await twoWithoutPath();
   await world.time.pass(2_000);
   world.cluster.tamper = (frame) => (frame.type === 'signal' ? undefined : frame);
-  await world.time.until('it has failed', () => /relay/.test(otherDevice(a)?.trouble?.help ?? ''));
+  await world.time.until('it has failed', () => /relay/.test(otherDevice(a)?.error?.help ?? ''));
   await world.time.pass(10 * 60_000);
   t.same(reports, []);
   for (const client of [a, b]) await client.stop();

@@ -121,13 +121,13 @@ export async function replacePasskey(client: TestClient, authenticator: FakeAuth
 export async function addSpare(
   client: TestClient,
   authenticator: FakeAuthenticator,
-  trouble?: 'cancelled' | 'noSecret',
+  error?: 'cancelled' | 'noSecret',
 ): Promise<string> {
   const { givesSecrets, confirm, prompts } = authenticator;
   authenticator.choosesAnotherPlace = true;
-  if (trouble === 'noSecret') authenticator.givesSecrets = 'never';
+  if (error === 'noSecret') authenticator.givesSecrets = 'never';
   authenticator.confirm = async () => {
-    if (trouble === 'cancelled' && authenticator.prompts > prompts + 1)
+    if (error === 'cancelled' && authenticator.prompts > prompts + 1)
       authenticator.failure = 'cancelled';
   };
   const spare = await client.succeeds(client.rockpool.createPasskey());

@@ -181,7 +181,7 @@ class Planner {
     if (roll <= 40) yield* this.#write(device, screen);
     else if (roll <= 64 || isThief) yield* this.#change(device, screen);
     else if (roll <= 76) yield this.#read(device, screen);
-    else if (roll <= 81) yield this.#trouble(device);
+    else if (roll <= 81) yield this.#error(device);
     else if (roll <= 89) yield* this.#manageDevices(device);
     else yield* this.#managePool(device, screen);
   }
@@ -251,7 +251,7 @@ class Planner {
     return `${device} read ${isAll ? 'all' : some.map(({ label }) => label)}`;
   }
 
-  #trouble(device: string): string {
+  #error(device: string): string {
     const node = this.#dice.pick(['1', '2']);
     const ofDevice = ['lose-server', 'crash', 'export'].map((verb) => `${device} ${verb}`);
     return this.#dice.pick([...ofDevice, `stop-node ${node}`, 'stop-servers', 'drop-connections']);

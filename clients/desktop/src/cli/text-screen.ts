@@ -35,7 +35,7 @@ export class TextScreen implements AgentScreen {
   #codes = 0;
   #countdown: NodeJS.Timeout | undefined;
   #connection = '';
-  #trouble: string | undefined;
+  #error: string | undefined;
   #warning: string | undefined;
   #copyWarning: string | undefined;
   /** While this device is being linked, the last line shows the countdown instead of the status. */
@@ -187,9 +187,9 @@ export class TextScreen implements AgentScreen {
   }
 
   status(view: ClientView): void {
-    const trouble = troubleOf(view, this.#origin);
-    if (trouble !== undefined && trouble !== this.#trouble) this.#line.printMessage(trouble);
-    this.#trouble = trouble;
+    const error = errorOf(view, this.#origin);
+    if (error !== undefined && error !== this.#error) this.#line.printMessage(error);
+    this.#error = error;
     const warning = view.me?.signInWarning;
     if (warning !== undefined && warning !== this.#warning) this.#line.printMessage(warning);
     this.#warning = warning;
@@ -214,7 +214,7 @@ export class TextScreen implements AgentScreen {
   }
 }
 
-function troubleOf({ server, me }: ClientView, origin: string): string | undefined {
+function errorOf({ server, me }: ClientView, origin: string): string | undefined {
   if (server.versionError) return versionText(server.versionError);
   return server.isOtherCluster ? otherRockpoolText(origin) : me?.cannotConnect;
 }

@@ -206,7 +206,7 @@ export function serversFail(step: Step): void {
   const quota = (share: number, spaceBytes = 0) => ({
     poolBytes: (usedBytes + spaceBytes) / share,
   });
-  const troubles = {
+  const errors = {
     'the backup has room for small files': () => Object.assign(backup.quotas, quota(0.7, 100_000)),
     'the backup has no room for folders': () => Object.assign(backup.quotas, quota(0.8)),
     'the backup has no room for records': () => Object.assign(backup.quotas, quota(1)),
@@ -216,7 +216,7 @@ export function serversFail(step: Step): void {
     'the mailbox is full': () => Object.assign(mailbox, { state: 'full' }),
     'mailbox and backup are down': () => Object.assign(mailbox, { state: 'down' }),
   };
-  const [text, begin] = step.dice.pick(Object.entries(troubles)) ?? [];
+  const [text, begin] = step.dice.pick(Object.entries(errors)) ?? [];
   begin?.();
   step.club.note(text ?? '');
 }

@@ -167,7 +167,7 @@ export class Club {
     const { rows, isCurrent, isPartial, notBackedUp } = await phone.list({ words: '.' });
     const sizes = new Map(rows.flatMap((it) => (it.kind === 'file' ? [[it.path, it.size]] : [])));
     // Otherwise the page says that the list may be out of date.
-    const isSaid = isCurrent && !isPartial && phone.shown?.backupTrouble !== 'unreachable';
+    const isSaid = isCurrent && !isPartial && phone.shown?.backupError !== 'unreachable';
     if (isSaid) {
       this.checked.listIsCurrent++;
       const reasons = this.promises.against(sizes, atMs, this.#startedMs.get(phone) ?? 0);

@@ -25,9 +25,9 @@ export function deviceInWords(
 }
 
 /** A person's devices are often in one network. A trouble that they share is explained once, below the last of them. */
-export function troubleToExplain(device: DeviceView, devices: readonly DeviceView[]) {
-  const last = devices.findLast(({ trouble }) => trouble?.code === device.trouble?.code);
-  return last === device ? device.trouble : undefined;
+export function errorToExplain(device: DeviceView, devices: readonly DeviceView[]) {
+  const last = devices.findLast(({ error }) => error?.code === device.error?.code);
+  return last === device ? device.error : undefined;
 }
 
 interface KindOfDevice {

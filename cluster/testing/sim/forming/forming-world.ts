@@ -42,7 +42,7 @@ export class FormingWorld {
   readonly queue = new EventQueue();
   readonly machines: readonly FormingMachine[];
   /** The share of messages and writes that take seconds. */
-  trouble = 0;
+  error = 0;
   /** Called when a member has added a node, or a node begins to write its data: faults do most harm at these moments. */
   onStep: (machine: FormingMachine) => void = () => {};
   /** What a process has thrown, such as a violation. */
@@ -211,7 +211,7 @@ export class FormingWorld {
   }
 
   #delayMs(): number {
-    return this.#random.rate(1, this.#random.chance(this.trouble) ? 2 * TIMEOUT_MS : 30);
+    return this.#random.rate(1, this.#random.chance(this.error) ? 2 * TIMEOUT_MS : 30);
   }
 
   #newNode(named: InitNode): NewNode {

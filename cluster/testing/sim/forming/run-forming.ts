@@ -58,7 +58,7 @@ function injectFaults(world: FormingWorld, random: Random): () => void {
       queue.after(random.exponential(random.pick([10, 3_000])), () => world.start(machine));
     }
   };
-  world.trouble = random.pick([0, 0.02, 0.1, 0.3]);
+  world.error = random.pick([0, 0.02, 0.1, 0.3]);
   for (const machine of machines) queue.after(random.rate(0, 10_000), () => world.start(machine));
   every(random.rate(3_000, 60_000), () => restart(false));
   every(random.rate(2_000, 90_000), () => restart(true));
@@ -75,7 +75,7 @@ function injectFaults(world: FormingWorld, random: Random): () => void {
     for (const machine of machines) machine.side = random.between(1, sides);
   });
   return () => {
-    world.trouble = 0;
+    world.error = 0;
     world.onStep = () => {};
     for (const command of commands) command.isOver = true;
     for (const machine of machines) {

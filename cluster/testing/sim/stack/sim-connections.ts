@@ -21,7 +21,7 @@ export class SimDialer implements Dialer, OutgoingEnd {
   readonly nodeId: string;
   readonly loop: ProcessLoop;
   /** Only shown to operators, so the simulation does not need it. */
-  readonly trouble = undefined;
+  readonly error = undefined;
   readonly #ports: PeerPorts;
   readonly #network: StackNetwork;
   readonly #onChange: (isUp: boolean) => void;

@@ -125,8 +125,8 @@ export class Roster {
   }
 }
 
-function hindranceOf({ trouble }: Heard): number {
-  return (trouble && HINDRANCE[trouble]) ?? 0;
+function hindranceOf({ trouble: error }: Heard): number {
+  return (error && HINDRANCE[error]) ?? 0;
 }
 
 function isNewer(one: Holders, other: Holders): boolean {

@@ -57,15 +57,15 @@ export function connectionReport(measured: ConnectionMeasurements): ConnectionRe
   const router = routerKind(consideredNetwork);
   const peerFindings = peers.map(peerFinding);
   const rest = { router, findings, servers: network.servers, peers: peerFindings };
-  const trouble = troubleBeforeAll(measured);
-  if (trouble !== undefined) return { tone: 'bad', ...worded({ summary: trouble }), ...rest };
+  const error = errorBeforeAll(measured);
+  if (error !== undefined) return { tone: 'bad', ...worded({ summary: error }), ...rest };
   const relayFails = relayFindings.some(({ tone }) => tone === 'bad');
   const { tone, summary } = conclusion(router, peerFindings, serverOnline, relayFails);
   return { tone, ...worded({ summary }), ...rest };
 }
 
 /** What keeps this device from connecting on any network. */
-function troubleBeforeAll(measured: ConnectionMeasurements): Text | undefined {
+function errorBeforeAll(measured: ConnectionMeasurements): Text | undefined {
   // Devices whose clocks differ refuse each other.
   if (measured.clockAheadMs !== undefined) return clockText(measured.clockAheadMs);
   if (measured.isOtherCluster) {

@@ -88,7 +88,7 @@ function onlinePeers(engine: FeatureContext): readonly OnlinePeer[] {
     const pool = openPool.view();
     for (const { name, hue, devices } of pool.members) {
       for (const device of devices) {
-        const { deviceId, kind, isThis, path, trouble, throughDeviceId } = device;
+        const { deviceId, kind, isThis, path, error, throughDeviceId } = device;
         if (isThis || path === 'offline') continue;
         const held = peers.get(deviceId);
         const pools = [...(held?.pools ?? []), pool.name];
@@ -97,7 +97,7 @@ function onlinePeers(engine: FeatureContext): readonly OnlinePeer[] {
           kind,
           person: { name, hue },
           path,
-          ...optional('trouble', trouble),
+          ...optional('trouble', error),
           ...optional('through', findMemberDevice(pool.members, throughDeviceId)),
           ...optional('roundTripMs', device.roundTripMs),
         };

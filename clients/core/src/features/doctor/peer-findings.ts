@@ -4,7 +4,7 @@ import type { PathMeasurement } from '../../base/network/measurement.ts';
 import { type Text, textIn, type Worded, worded } from '../../base/text/wording.ts';
 import { bytesInWords } from '../../base/text/words.ts';
 import { deviceInWords, type MemberDevice } from '../../view/device-in-words.ts';
-import type { PathTrouble } from '../../view/pool.ts';
+import type { PathError } from '../../view/pool.ts';
 import type { Tone } from './network-findings.ts';
 import { say } from './texts.ts';
 
@@ -15,7 +15,7 @@ export interface MeasuredPeer {
   readonly person: { readonly name: string; readonly hue: number };
   readonly pools: readonly string[];
   readonly path: 'direct' | 'relayed' | 'indirect' | 'connecting' | 'unreachable';
-  readonly trouble?: PathTrouble;
+  readonly error?: PathError;
   /** The member's device that relays. Such a path has no measurements but `roundTripMs`. */
   readonly through?: MemberDevice;
   readonly roundTripMs?: number;
@@ -51,11 +51,11 @@ export interface PeerFinding extends Worded<'words' | 'help'> {
 const LOSS_NOTICEABLE = 0.05;
 
 export function peerFinding(peer: MeasuredPeer): PeerFinding {
-  const { deviceId, kind, person, pools, path, trouble, after, lost, through, roundTripMs } = peer;
+  const { deviceId, kind, person, pools, path, error, after, lost, through, roundTripMs } = peer;
   const base = { deviceId, kind, person, pools };
   if (path === 'unreachable') {
-    const words = trouble ? textIn(trouble, 'reason') : say('peer.unreachable');
-    const help = trouble && textIn(trouble, 'help');
+    const words = error ? textIn(error, 'reason') : say('peer.unreachable');
+    const help = error && textIn(error, 'help');
     return { ...base, tone: 'bad', ...worded({ words, help }), relayed: false };
   }
   if (path === 'indirect') {

@@ -58,7 +58,7 @@ export function mayLackOwnMessages(pool: PoolView): boolean {
   if (members.every(({ isMe }) => isMe)) return false;
   if (missing !== undefined || mailbox?.waitsForKey || mailbox?.isFetching) return true;
   if (files.some(({ mine, transfer }) => mine && transfer.state === 'waiting')) return true;
-  if (mailbox?.isOn && mailbox.trouble === undefined && !mailbox.mayLackOwn) return false;
+  if (mailbox?.isOn && mailbox.error === undefined && !mailbox.mayLackOwn) return false;
   const others = members.flatMap(({ devices }) => devices).filter(({ isThis }) => !isThis);
   // Even a person's only device cannot tell by itself, because it may have been restored from a backup.
   return others.every(({ deviceId }) => unheard.includes(deviceId));

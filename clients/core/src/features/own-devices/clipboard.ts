@@ -133,7 +133,7 @@ export class SharedClipboard {
     const { members, mailbox, unheard } = openPool.view();
     const others = members.flatMap(({ devices }) => devices).filter(({ isThis }) => !isThis);
     if (!this.#engine.hasCaughtUp || hasUnreadNamespace(openPool)) return 'behind';
-    if (mailbox?.isOn && !mailbox.trouble && !mailbox.waitsForKey) return undefined;
+    if (mailbox?.isOn && !mailbox.error && !mailbox.waitsForKey) return undefined;
     const paths = others.map(({ path }) => path).filter((path) => path !== 'offline');
     const isConnected = paths.every((path) => path !== 'connecting' && path !== 'unreachable');
     if (paths.length > 0 && !(isConnected && openPool.peers.hasCaughtUp)) return 'behind';

@@ -3,7 +3,7 @@
 import type { Acted } from '../../engine/feature.ts';
 import { inPool } from '../../engine/feature.ts';
 import type { Id, PersonView } from '../../view/entries.ts';
-import type { PathTrouble } from '../../view/pool.ts';
+import type { PathError } from '../../view/pool.ts';
 
 export interface Ring {
   /** What the call is for this person. Only a caller has `calling` and `unanswered`, and only the others `ringing` and `missed`. */
@@ -33,7 +33,7 @@ declare module '../../view/pool.ts' {
      * Who has called this device or accepted its call, and is online but not connected with it yet. `trouble` says why, once
      * an attempt has failed. Omitted if there is nobody.
      */
-    readonly awaitedInCall?: readonly { readonly userId: Id; readonly trouble?: PathTrouble }[];
+    readonly awaitedInCall?: readonly { readonly userId: Id; readonly error?: PathError }[];
   }
 }
 

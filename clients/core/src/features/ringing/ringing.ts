@@ -246,8 +246,8 @@ class PoolRinging {
       .filter(({ userId }) => people.includes(userId))
       .flatMap(({ userId, devices }) => {
         const apart = devices.filter(({ path }) => path === 'connecting' || path === 'unreachable');
-        const trouble = apart.find((it) => it.trouble)?.trouble;
-        return apart.length > 0 ? { userId, ...(trouble && { trouble }) } : [];
+        const error = apart.find((it) => it.error)?.error;
+        return apart.length > 0 ? { userId, ...(error && { error }) } : [];
       });
   }
 

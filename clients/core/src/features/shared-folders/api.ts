@@ -19,7 +19,7 @@ export interface OnDemandFolderView {
   /** The pool's backup keeps it. */
   readonly isBackedUp?: true;
   /** Why the backup lacks changes of this device, or cannot be read. */
-  readonly backupTrouble?: 'noRoom' | 'tooLarge' | 'unreachable';
+  readonly backupError?: 'noRoom' | 'tooLarge' | 'unreachable';
   /** How many changes of this device neither the backup nor a computer has taken yet. */
   readonly waiting: number;
   /** `here`: some go only while this device and a computer are on together. */

@@ -55,8 +55,8 @@ export function start(engine: FeatureContext): DevicePluginOf<typeof sharedFolde
 
 function mailboxFacts(engine: FeatureContext, openPool: OpenPool): MailboxFacts {
   const offer = engine.view().me?.mailbox;
-  const { files = {}, isFetching, trouble } = openPool.view().mailbox ?? {};
-  const isReached = openPool.deps.session.online && trouble !== 'down' && !offer?.isDown;
+  const { files = {}, isFetching, error } = openPool.view().mailbox ?? {};
+  const isReached = openPool.deps.session.online && error !== 'down' && !offer?.isDown;
   const isFull = (offer?.usedPercent ?? 0) >= MAILBOX_USED_PERCENT_MAX;
   return {
     files,

@@ -11,11 +11,11 @@ import type { PoolBackup } from '../../view/mailbox.ts';
 import { type BackupRoute, type BackupState, covers, type MailRoute } from '../file-routes.ts';
 import {
   CONFIRMATION_WAIT_MS,
+  ERROR_SHOWN_MS,
   FEW_MEMBERS,
   HELPER_TURN_MS,
   MAIL_PASSES_MAX,
   PUT_BLOCKS_MAX,
-  TROUBLE_SHOWN_MS,
   WAIT_PAUSE_MS,
 } from '../limits.ts';
 import type { OfferedFile } from '../offers.ts';
@@ -155,7 +155,7 @@ export class BackupSync implements BackupRoute {
     return this.#components.mailboxSetting.isOff;
   }
 
-  get trouble(): PoolBackup['trouble'] {
+  get error(): PoolBackup['error'] {
     const { service, openPool, namespace, setting } = this.#components;
     const refused = (why: string) => [...this.#refusals].filter(([, it]) => it.reason === why);
     if (this.#isPaused) return 'paused';
@@ -172,7 +172,7 @@ export class BackupSync implements BackupRoute {
     if (refused('full').length > 0 && service.backupsAtLimit.has(openPool.id)) return 'atLimit';
     if (refused('full').some(([work]) => work !== 'upload')) return 'full';
     if (refused('full').length > 0) return 'filesFull';
-    return openPool.scope.nowMs() < this.#emptiedMs + TROUBLE_SHOWN_MS ? 'emptied' : undefined;
+    return openPool.scope.nowMs() < this.#emptiedMs + ERROR_SHOWN_MS ? 'emptied' : undefined;
   }
 
   stateOf(offer: OfferedFile): BackupState {
@@ -189,8 +189,7 @@ export class BackupSync implements BackupRoute {
     if (covers(files.blocksOf(offer), [0, offer.file.blocks])) return 'stored';
     if (!files.knows(offer) || !this.mayEncrypt) return 'unknown';
     const mayUpload = this.#mayUpload && (!this.#isPatient || files.isOwn(offer));
-    const isWorking =
-      this.trouble === undefined && !this.#failures.has('upload') && !files.isStalled;
+    const isWorking = this.error === undefined && !this.#failures.has('upload') && !files.isStalled;
     return mayUpload && isWorking && files.isComing(offer) ? 'due' : 'absent';
   }
 
@@ -200,18 +199,16 @@ export class BackupSync implements BackupRoute {
 
   isTooSlowFor({ entry }: OfferedFile): boolean {
     const mayBeStopped = this.#components.openPool.isHidden && this.files.sent.has(entry.id);
-    return mayBeStopped || this.trouble !== undefined || this.#failures.has('read');
+    return mayBeStopped || this.error !== undefined || this.#failures.has('read');
   }
 
   get isUnreadable(): boolean {
-    const { trouble } = this;
+    const { error } = this;
     // One request without an answer is more likely a fault of this device's network.
     const isSilent = (['read', 'look', 'download'] as const).some(
       (it) => (this.#failures.get(it) ?? 0) > 1,
     );
-    return (
-      trouble === 'down' || trouble === 'faulty' || isSilent || this.#components.keys.hasJunkGrant
-    );
+    return error === 'down' || error === 'faulty' || isSilent || this.#components.keys.hasJunkGrant;
   }
 
   uploadSoon(): void {
@@ -280,7 +277,7 @@ export class BackupSync implements BackupRoute {
   #listLater(): void {
     const { namespace, setting } = this.#components;
     const isWaiting =
-      this.waitsForKey || (setting.isOn && (this.trouble || namespace.switch?.on === 0));
+      this.waitsForKey || (setting.isOn && (this.error || namespace.switch?.on === 0));
     if (!isWaiting) this.#waits = 0;
     this.#later.runAfter(
       isWaiting

@@ -182,13 +182,13 @@ export class BackupInPool implements PoolPlugin, ScheduledPool {
   /** Whether it expects records that are older than any mail, and has not fetched them yet. */
   get lacksOlder(): boolean {
     const { openPool, setting } = this.components;
-    const { stage, trouble } = this.#backupSync;
-    const canRead = this.#mayExist && trouble === undefined && !openPool.isPassive;
+    const { stage, error } = this.#backupSync;
+    const canRead = this.#mayExist && error === undefined && !openPool.isPassive;
     return setting.isOn && canRead && stage !== 'fetched';
   }
 
   /** For shared folders, whose parcels are files that no entry offers. */
-  get backupSync(): Pick<BackupSync, 'files' | 'isUsable' | 'trouble' | 'hasFetchedAll' | 'tasks'> {
+  get backupSync(): Pick<BackupSync, 'files' | 'isUsable' | 'error' | 'hasFetchedAll' | 'tasks'> {
     return this.#backupSync;
   }
 
@@ -201,8 +201,8 @@ export class BackupInPool implements PoolPlugin, ScheduledPool {
 
   /** [FILE-21] The entries whose files this device may leave to the backup, once `readBack` has confirmed them. */
   spareFiles(): readonly Id[] {
-    const { isUsable, trouble, files } = this.#backupSync;
-    const isReliable = this.components.setting.isOn && isUsable && trouble !== 'down';
+    const { isUsable, error, files } = this.#backupSync;
+    const isReliable = this.components.setting.isOn && isUsable && error !== 'down';
     return isReliable ? files.spare() : [];
   }
 
@@ -213,9 +213,9 @@ export class BackupInPool implements PoolPlugin, ScheduledPool {
   }
 
   hasMoreOf(device: string): boolean {
-    const { stage, waitsForKey, tasks, trouble } = this.#backupSync;
+    const { stage, waitsForKey, tasks, error } = this.#backupSync;
     const isExpected =
-      this.components.setting.isOn || (tasks.read.isPending && trouble === undefined);
+      this.components.setting.isOn || (tasks.read.isPending && error === undefined);
     const isListed = this.components.fetcher
       .shortLogs()
       .some((logKey) => deviceOf(logKey) === device);
@@ -226,8 +226,8 @@ export class BackupInPool implements PoolPlugin, ScheduledPool {
   }
 
   hasUnsent(): boolean | undefined {
-    const { tasks, trouble, mayEncrypt, files } = this.#backupSync;
-    if (!this.components.setting.isOn || !this.#mayExist || trouble !== undefined) return false;
+    const { tasks, error, mayEncrypt, files } = this.#backupSync;
+    if (!this.components.setting.isOn || !this.#mayExist || error !== undefined) return false;
     const next = tasks.upload.isPending ? files.due()[0] : undefined;
     const isDue =
       !mayEncrypt || tasks.own.isPending || tasks.upkeep.isPending || (next && files.isOwn(next));
@@ -235,18 +235,18 @@ export class BackupInPool implements PoolPlugin, ScheduledPool {
   }
 
   hasWork(): boolean {
-    const { tasks, trouble, mayEncrypt } = this.#backupSync;
+    const { tasks, error, mayEncrypt } = this.#backupSync;
     if (this.components.openPool.isPassive || !this.#mayExist) return false;
-    if (!this.#isInUse) return tasks.read.isPending && trouble === undefined;
+    if (!this.#isInUse) return tasks.read.isPending && error === undefined;
     // It may be down for days. Only what the person has done here keeps a room open for that.
-    if (trouble === 'down') return this.#hasSent || this.components.drops.due.length > 0;
+    if (error === 'down') return this.#hasSent || this.components.drops.due.length > 0;
     return !mayEncrypt || Object.values(tasks).some((task) => task.isPending);
   }
 
   summary(): PluginSummary {
     const { isOn, wasChosen } = this.components.setting;
-    const { trouble, wasFilled } = this.#backupSync;
-    const backup = { isOn, ...(isOn && trouble && trouble !== 'emptied' && { trouble }) };
+    const { error, wasFilled } = this.#backupSync;
+    const backup = { isOn, ...(isOn && error && error !== 'emptied' && { error }) };
     return wasChosen
       ? { memos: { backup: { wasFilled } }, shorten: (view) => ({ ...view, backup }) }
       : {};
@@ -281,7 +281,7 @@ export class BackupInPool implements PoolPlugin, ScheduledPool {
 
   view(): Partial<PoolView> {
     const { isOn, wasChosen } = this.components.setting;
-    const { trouble, isFetching, waitsForKey, saving, completeFiles: files } = this.#backupSync;
+    const { error, isFetching, waitsForKey, saving, completeFiles: files } = this.#backupSync;
     // Whoever has turned the mailbox off has decided against a backup too.
     const isRefused = this.components.mailboxSetting.isOff && !this.components.openPool.isOwn;
     if (!wasChosen && !isRefused && !isFetching) return {};
@@ -295,7 +295,7 @@ export class BackupInPool implements PoolPlugin, ScheduledPool {
       ...(saved.length > 0 && {
         saved: reuseIfEqual(this.#view?.saved, Object.fromEntries(saved)),
       }),
-      ...(isOn && trouble && { trouble }),
+      ...(isOn && error && { error }),
       ...(isFetching && { isFetching }),
       ...(saving.size > 0 && { isSaving: true }),
       ...(waitsForKey && { waitsForKey }),

@@ -305,7 +305,7 @@ export class MailboxInPool implements PoolPlugin, ScheduledPool, Watched, MailRo
     const { waitsForKey, isFaulty } = this.#reader;
     const isFetching = this.#reader.isFetching || this.#isFirstRead;
     if (!isOn && !waitsForKey && !isFetching) return {};
-    const trouble = service.isDown ? 'down' : isFaulty ? 'faulty' : this.#writer.trouble;
+    const error = service.isDown ? 'down' : isFaulty ? 'faulty' : this.#writer.error;
     const isLacking = (id: string) => {
       const file = openPool.deps.swarm.file(openPool.files.ofEntry(id)?.id ?? '');
       // A pointer is no part of the file. The view of the backup says whether that has it.
@@ -321,7 +321,7 @@ export class MailboxInPool implements PoolPlugin, ScheduledPool, Watched, MailRo
       ...(waitsForKey && { waitsForKey }),
       ...(isFetching && { isFetching }),
       ...(statuses.mayLackOwn() && { mayLackOwn: true }),
-      ...(trouble && { trouble }),
+      ...(error && { error }),
     });
     return { mailbox: this.#view };
   }

@@ -1,12 +1,12 @@
 // Writes to the box. Each kind of work is a task of its own, so that one which is slow or keeps failing holds up no other.
 
 import { SerialQueue } from '../../base/serial-queue.ts';
-import type { MailboxTrouble } from '../../view/mailbox.ts';
+import type { MailboxError } from '../../view/mailbox.ts';
 import {
   CONFIRMATION_WAIT_MS,
   DELETION_EXPLAINS_MS,
+  ERROR_SHOWN_MS,
   RECIPIENTS_CHECK_MS,
-  TROUBLE_SHOWN_MS,
 } from '../limits.ts';
 import { tagOf } from '../statuses.ts';
 import { NotNow, Task } from '../task.ts';
@@ -15,7 +15,7 @@ import type { Reader } from './reader.ts';
 
 export class Writer {
   /** What has gone wrong a moment ago. */
-  trouble: MailboxTrouble | undefined;
+  error: MailboxError | undefined;
   /** `own`: the switch and this device's records. `upkeep`: drops, grants, the status, and other devices' records. */
   readonly tasks: Readonly<Record<'own' | 'upkeep' | 'files' | 'endTrouble', Task>>;
   readonly #components: Components;
@@ -38,7 +38,7 @@ export class Writer {
       own: new Task(scope, () => this.#repeat(() => this.#writeOwn())),
       upkeep: new Task(scope, () => this.#repeat(() => this.#keepUp())),
       files: new Task(scope, () => this.#uploadFiles()),
-      endTrouble: new Task(scope, async () => this.#show(undefined)),
+      endError: new Task(scope, async () => this.#show(undefined)),
     };
   }
 
@@ -155,7 +155,7 @@ export class Writer {
       this.#mayHaveLost = true;
       this.tasks.upkeep.runAfter(CONFIRMATION_WAIT_MS);
     }
-    if (this.trouble === 'full') this.#show(undefined);
+    if (this.error === 'full') this.#show(undefined);
     ownItems.updateLogs(index);
     return true;
   }
@@ -175,9 +175,9 @@ export class Writer {
     if (!this.#components.switch.isOn) ownItems.updateFiles({});
   }
 
-  #show(trouble: MailboxTrouble | undefined): void {
-    this.trouble = trouble;
-    if (trouble !== undefined) this.tasks.endTrouble.postpone(TROUBLE_SHOWN_MS);
+  #show(error: MailboxError | undefined): void {
+    this.error = error;
+    if (error !== undefined) this.tasks.endTrouble.postpone(ERROR_SHOWN_MS);
     this.#components.openPool.changed();
   }
 }

@@ -20,10 +20,10 @@ import type {
   PeerConnection,
   PeerConnectionEvents,
 } from '../../base/ports.ts';
-import type { PathTrouble } from '../../view/pool.ts';
+import type { PathError } from '../../view/pool.ts';
 import { CONNECT_TIMEOUT_MS, CONTROL_BUFFER_MAX_BYTES, PEER_PING_MS } from '../limits.ts';
 import { openConnection } from '../paths/hidden-address.ts';
-import { explainTrouble, relayFaultOf } from '../paths/path-trouble.ts';
+import { explainError, relayFaultOf } from '../paths/path-error.ts';
 import type { ConnectionDeps } from './connection-deps.ts';
 import { LazyExtra } from './extra/lazy-extra.ts';
 import { bindingOf, type ConnectionParties, isHelloValid } from './hello.ts';
@@ -55,7 +55,7 @@ export class DeviceConnection implements Peer {
    * Why the connection failed before the other device was authenticated; undefined if it ended in another
    * way.
    */
-  trouble: PathTrouble | undefined;
+  error: PathError | undefined;
   relayFault: RelayFault | undefined;
   readonly createdMs: number;
   readonly #deps: DeviceConnectionDeps;
@@ -208,7 +208,7 @@ export class DeviceConnection implements Peer {
       relayOnly: this.#relayOnly,
       knowsRelay: this.#knowsRelay,
     };
-    this.trouble = explainTrouble(attempt);
+    this.error = explainError(attempt);
     // A timer that is this late shows that this device has slept.
     const hasSlept = this.#deps.platform.clock.nowMs() - this.createdMs > 1.5 * CONNECT_TIMEOUT_MS;
     this.relayFault = hasSlept ? undefined : relayFaultOf(attempt);

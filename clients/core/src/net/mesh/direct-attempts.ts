@@ -14,7 +14,7 @@ import {
 } from '@rockpool/protocol';
 import { backoffMs } from '../../base/backoff.ts';
 import { logOf } from '../../base/log.ts';
-import type { PathTrouble } from '../../view/pool.ts';
+import type { PathError } from '../../view/pool.ts';
 import {
   ANSWER_TIMEOUT_FIRST_MS,
   CONNECT_RETRY_FIRST_MS,
@@ -22,7 +22,7 @@ import {
   CONNECT_TIMEOUT_MS,
   DIRECT_RETRY_MAX_MS,
 } from '../limits.ts';
-import { trouble } from '../paths/path-trouble.ts';
+import { error } from '../paths/path-error.ts';
 import { DeviceConnection } from './device-connection.ts';
 import type { MeshDeps, MeshDevice, MeshSelf } from './mesh-deps.ts';
 import type { MinuteLimit } from './minute-limit.ts';
@@ -59,7 +59,7 @@ export class DirectAttempts {
   active: DeviceConnection | undefined;
   pending: DeviceConnection | undefined;
   /** Why the last attempt failed. */
-  trouble: PathTrouble | undefined;
+  error: PathError | undefined;
   /** An attempt has failed since the last connection. */
   hasFailed = false;
   readonly isInitiator: boolean;
@@ -134,7 +134,7 @@ export class DirectAttempts {
 
   #connect(way?: Route): void {
     const { mesh, pool } = this.#deps;
-    if (mesh.lacksRelay) this.trouble = trouble('noRelay');
+    if (mesh.lacksRelay) this.error = error('noRelay');
     if (mesh.paths() === undefined) return;
     this.#begin(way);
     if (this.isInitiator) {
@@ -142,7 +142,7 @@ export class DirectAttempts {
       return;
     }
     void this.#send({ type: 'restart', pool: pool[1], connection: new Uint8Array(16) });
-    if (this.#attempt >= UNANSWERED_RESTARTS_MAX) this.trouble ??= trouble('noAnswer');
+    if (this.#attempt >= UNANSWERED_RESTARTS_MAX) this.error ??= error('noAnswer');
     this.#retryLater();
   }
 
@@ -220,7 +220,7 @@ export class DirectAttempts {
     if (this.pending === connection) this.pending = undefined;
     this.#attempt = 0;
     this.#route = undefined;
-    this.trouble = undefined;
+    this.error = undefined;
     this.hasFailed = false;
     this.#lastRelayFault = undefined;
     this.#endPause();
@@ -232,12 +232,12 @@ export class DirectAttempts {
     this.#deps.usedIds.add(connection.parties.connection);
     if (this.pending === connection) {
       this.pending = undefined;
-      this.trouble = connection.trouble ?? this.trouble;
+      this.error = connection.error ?? this.error;
       this.hasFailed = this.active === undefined;
       this.#trackFailure(connection.relayFault);
     } else if (this.active === connection) {
       this.active = undefined;
-      this.trouble = undefined;
+      this.error = undefined;
     } else return;
     if (!this.active && !this.pending) this.#retryLater();
     this.#deps.onChanged();

@@ -9,7 +9,7 @@ import type { Peer, PeerHandlers } from './peer.ts';
 
 export type DevicePath = Pick<
   DeviceView,
-  'path' | 'throughDeviceId' | 'roundTripMs' | 'trouble' | 'isSilent'
+  'path' | 'throughDeviceId' | 'roundTripMs' | 'error' | 'isSilent'
 >;
 
 export interface TargetDeps
@@ -80,9 +80,7 @@ export class Target {
       };
     }
     if (!isOnline) return { path: 'offline' };
-    return direct.trouble
-      ? { path: 'unreachable', trouble: direct.trouble }
-      : { path: 'connecting' };
+    return direct.error ? { path: 'unreachable', error: direct.error } : { path: 'connecting' };
   }
 
   /** A circuit is offered once there has been no direct connection for `delayMs`. Without it, none is. */

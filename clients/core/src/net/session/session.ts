@@ -89,7 +89,7 @@ export class Session {
   #attempt = 0;
   #usedMs = 0;
   #stopped = false;
-  #isTroubleShown = false;
+  #isErrorShown = false;
   /** Set while another cluster answers, or the servers do not accept this device. */
   #refused: keyof typeof REFUSED_VIEWS | undefined;
   /** Set while no running node speaks this version. */
@@ -360,7 +360,7 @@ export class Session {
     this.#isAdmin = answer.value.type === 'ok' && answer.value.admin === 1;
     this.#refused = undefined;
     this.#attempt = 0;
-    this.#isTroubleShown = false;
+    this.#isErrorShown = false;
     this.#settleWaiters('hello');
     this.#settleWaiters('auth');
     return true;
@@ -409,7 +409,7 @@ export class Session {
     if (left) return;
     this.#attempt++;
     if (this.#attempt === SILENT_ATTEMPTS_MAX + 1 && !this.#refused && !this.#versionError)
-      this.#notifyTrouble(say('serversUnreachable'));
+      this.#notifyError(say('serversUnreachable'));
     const range = { firstMs: RECONNECT_FIRST_MS, maxMs: reconnectMaxMs(this.#refused) };
     const wait = backoffMs(range, this.#attempt - 1, this.#platform.random);
     this.#cancelRetry();
@@ -463,7 +463,7 @@ export class Session {
     const refused = refusedAs(refusal, hello);
     if (refused === undefined) {
       if (this.#refused === 'forgotten') this.#refused = undefined;
-      return this.#notifyTrouble(refusalMessage(refusal, hello));
+      return this.#notifyError(refusalMessage(refusal, hello));
     }
     // A device that counts as signed out is offered to delete its data, so in doubt the next attempt decides.
     const mayBeLost = refused === 'device' && this.#refused !== 'device';
@@ -474,9 +474,9 @@ export class Session {
   }
 
   /** Shows a lasting problem once, until the next success. */
-  #notifyTrouble(text: Text): void {
-    if (this.#isTroubleShown) return;
-    this.#isTroubleShown = true;
+  #notifyError(text: Text): void {
+    if (this.#isErrorShown) return;
+    this.#isErrorShown = true;
     this.#deps.notify('bad', text);
   }
 }

@@ -72,7 +72,7 @@ function mayBeRestored(
   { deviceId, timeMs }: Message,
   { backup, members, mailEndedMs = 0 }: Pool,
 ): boolean {
-  if (!backup?.isOn || backup.trouble) return false;
+  if (!backup?.isOn || backup.error) return false;
   if (timeMs < mailEndedMs) return true;
   return (
     members.find(({ isMe }) => isMe)?.devices.find(({ isThis }) => isThis)?.deviceId !== deviceId

@@ -100,7 +100,7 @@ export class SleepingPool implements KnownPool {
 
   #withPresence(member: MemberView): MemberView {
     const devices = member.devices.map((device): DeviceView => {
-      const { roundTripMs: _ms, throughDeviceId: _id, trouble: _trouble, ...rest } = device;
+      const { roundTripMs: _ms, throughDeviceId: _id, error: _error, ...rest } = device;
       const isOnline = this.#deps.mesh.isOnline(this.id, device.deviceId);
       return device.isThis ? device : { ...rest, path: isOnline ? 'indirect' : 'offline' };
     });

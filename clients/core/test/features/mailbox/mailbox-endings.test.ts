@@ -9,7 +9,7 @@ import type { TestClient } from '../../../testing/test-client.ts';
 // A backup would deliver what the mailbox fails to, and so hide its faults.
 withoutDefaults(t);
 
-const troubleOf = ({ pool }: TestClient) => pool.mailbox?.trouble;
+const errorOf = ({ pool }: TestClient) => pool.mailbox?.error;
 
 t.test('[BOX-11] a new message does not end with an old one that was left with it', async (t) => {
   const { world, mailbox, a, b } = await threeApart({ keptDays: 1 });
@@ -21,7 +21,7 @@ t.test('[BOX-11] a new message does not end with an old one that was left with i
   t.ok(await visit(a, (client) => isLeft(client, id)));
   world.time.jump(0.2 * DAY_MS);
   t.same(await textsAt(b), ['New']);
-  t.equal(await visit(a, troubleOf), undefined, 'what has expired is not lost');
+  t.equal(await visit(a, errorOf), undefined, 'what has expired is not lost');
 });
 
 t.test('what an owner has deleted is not called lost, but a real loss is', async (t) => {
@@ -34,14 +34,14 @@ t.test('what an owner has deleted is not called lost, but a real loss is', async
   mailbox.state = 'up';
   await visit(b);
   await visit(a, (client) => act(client, (rockpool, poolId) => rockpool.retract(poolId, id)));
-  t.equal(await visit(b, troubleOf), undefined, 'after a deletion');
+  t.equal(await visit(b, errorOf), undefined, 'after a deletion');
 
   await visit(a, async (client) => {
     for (const isOn of [false, true])
       await act(client, (rockpool, poolId) => rockpool.setMailbox(poolId, isOn));
   });
-  t.equal(await visit(b, troubleOf), undefined, 'after turning it off and on');
+  t.equal(await visit(b, errorOf), undefined, 'after turning it off and on');
 
   mailbox.restore();
-  t.equal(await visit(b, troubleOf), 'emptied');
+  t.equal(await visit(b, errorOf), 'emptied');
 });

@@ -158,7 +158,7 @@ t.test('a changed block is refused, named, and uploaded again', async (t) => {
   );
   mailbox.restore({ ...mailbox.disk, items });
   await visit(b, (client) => {
-    t.equal(client.pool.mailbox?.trouble, 'faulty');
+    t.equal(client.pool.mailbox?.error, 'faulty');
     t.match(transferOf(client, id), { state: 'waiting', bytesHeld: 2 * BLOCK_BYTES });
   });
   await visit(a);

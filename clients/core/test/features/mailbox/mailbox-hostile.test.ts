@@ -229,12 +229,12 @@ t.test('changed, moved, repeated and withheld items forge nothing and lose nothi
     await visit(a, (client) => say(client, name));
     changeRecords(mailbox, lie);
     await visit(b, ({ texts, pool }) =>
-      t.same([texts, pool.mailbox?.trouble], [sent, 'faulty'], name),
+      t.same([texts, pool.mailbox?.error], [sent, 'faulty'], name),
     );
     t.equal(await visit(a, waitingFor), 2, 'it is not called delivered');
     changeRecords(mailbox, (item) => [item, item]);
     sent.push(name);
-    await visit(b, ({ texts, pool }) => t.same([texts, pool.mailbox?.trouble], [sent, undefined]));
+    await visit(b, ({ texts, pool }) => t.same([texts, pool.mailbox?.error], [sent, undefined]));
   }
 });
 
@@ -258,14 +258,14 @@ t.test(
       for (const state of ['down', 'full'] as const) {
         mailbox.state = state;
         const id = await say(client, state);
-        t.same([client.pool.mailbox?.trouble, isLeft(client, id)], [state, false]);
+        t.same([client.pool.mailbox?.error, isLeft(client, id)], [state, false]);
         mailbox.state = 'up';
-        await client.until('it is left', () => isLeft(client, id) && !client.pool.mailbox?.trouble);
+        await client.until('it is left', () => isLeft(client, id) && !client.pool.mailbox?.error);
       }
       for (const disk of [undefined, backup]) {
         mailbox.restore(disk);
-        await client.until('the loss is named', () => client.pool.mailbox?.trouble === 'emptied');
-        await client.until('it is over', () => client.pool.mailbox?.trouble === undefined);
+        await client.until('the loss is named', () => client.pool.mailbox?.error === 'emptied');
+        await client.until('it is over', () => client.pool.mailbox?.error === undefined);
       }
       await world.time.pass(1_000);
     });
@@ -325,7 +325,7 @@ t.test('[BOX-13] deleting several messages of one item leaves the others there',
     const ids = [];
     for (const text of ['1', '2', '3', '4', 'Stays']) ids.push(await say(client, text));
     mailbox.state = 'up';
-    await client.until('it answers', () => client.pool.mailbox?.trouble === undefined);
+    await client.until('it answers', () => client.pool.mailbox?.error === undefined);
     for (const id of ids.slice(0, 4))
       await act(client, (rockpool, poolId) => rockpool.retract(poolId, id));
   });

@@ -15,7 +15,7 @@ const EFFECTS = new Map([
   ],
   ['repair', 'What was taken out of it in the last 7 days is back, except deleted messages.'],
 ]);
-const TROUBLES = {
+const ERRORS = {
   paused: 'It gets nothing new while the mailbox is off.',
   absent: 'These servers keep no backups any more.',
   down: 'It does not answer. New messages are added once it does.',
@@ -41,7 +41,7 @@ export const backupAction = {
       const lines = [
         `The backup of ${state.pool.name} is ${state.isOn ? 'on' : 'off'}.`,
         EFFECTS.get(word ?? ''),
-        state.trouble && TROUBLES[state.trouble],
+        state.trouble && ERRORS[state.trouble],
         state.isSaving && 'This device is adding to it. Keep its agent running.',
         state.waitsForKey && "This device can open all of it once another member's has come by.",
       ];

@@ -5,11 +5,11 @@ import { poolIn } from '../mailbox/requests.ts';
 export const BACKUP = requestTable({
   backup: request(map({ pool: anyId }), ({ pool }, { view }) => {
     const { id, name, backup } = poolIn(view, pool);
-    const { isOn = false, trouble, waitsForKey, isSaving } = backup ?? {};
+    const { isOn = false, error, waitsForKey, isSaving } = backup ?? {};
     return {
       pool: { id, name },
       isOn,
-      ...(trouble && { trouble }),
+      ...(error && { trouble: error }),
       ...(isSaving && { isSaving }),
       ...(waitsForKey && { waitsForKey }),
     };

@@ -3,7 +3,7 @@
 import { bytesInWords } from '@rockpool/client-core/for-commands';
 import type { MailboxState } from './api.ts';
 
-const TROUBLES = {
+const ERRORS = {
   down: 'The mailbox does not answer. Until it does, messages arrive only while devices are online together. Nothing is lost.',
   full: 'The mailbox is full. What does not fit arrives when devices are online together. Whoever runs the servers can give it more room.',
   emptied: 'The mailbox has lost what waited there. This device is leaving it there again.',
@@ -14,9 +14,9 @@ const TROUBLES = {
 const WAITS_FOR_KEY =
   'Messages wait in the mailbox. This device can open them once another device of the pool has been online.';
 
-export function troublesInWords(state: Pick<MailboxState, 'trouble' | 'waitsForKey'>): string[] {
+export function errorsInWords(state: Pick<MailboxState, 'trouble' | 'waitsForKey'>): string[] {
   return [
-    ...(state.trouble ? [TROUBLES[state.trouble]] : []),
+    ...(state.trouble ? [ERRORS[state.trouble]] : []),
     ...(state.waitsForKey ? [WAITS_FOR_KEY] : []),
   ];
 }
@@ -31,6 +31,6 @@ export function stateInWords(state: MailboxState): readonly string[] {
   return [
     `The mailbox of ${pool.name} is on. Messages and files wait on the server for up to 30 days, and it cannot read them.`,
     `${large} for visitors stay direct.`,
-    ...troublesInWords(state),
+    ...errorsInWords(state),
   ];
 }

@@ -15,7 +15,7 @@ const UPLOAD_WAIT_MS = 10_000;
 export const MAILBOX = requestTable({
   mailbox: request(map({ pool: anyId }), ({ pool }, { view }): MailboxState => {
     const { id, name, mailbox } = poolIn(view, pool);
-    const { isOn = false, trouble, waitsForKey } = mailbox ?? {};
+    const { isOn = false, error, waitsForKey } = mailbox ?? {};
     const offer = view.me?.mailbox;
     return {
       pool: { id, name },
@@ -23,7 +23,7 @@ export const MAILBOX = requestTable({
       ...(offer && {
         server: { fileBytesMax: offer.fileBytesMax, usedPercent: offer.usedPercent },
       }),
-      ...(trouble && { trouble }),
+      ...(error && { trouble: error }),
       ...(waitsForKey && { waitsForKey }),
     };
   }),
@@ -58,7 +58,7 @@ function statusOf(pool: PoolView, entryId: Id) {
 
 /** Whether there is no point in waiting for the mailbox. */
 export function isRefusing({ mailbox }: PoolView): boolean {
-  return !mailbox?.isOn || mailbox.trouble === 'down' || mailbox.trouble === 'full';
+  return !mailbox?.isOn || mailbox.error === 'down' || mailbox.error === 'full';
 }
 
 export function poolIn(view: ClientView, poolId: Id): PoolView {

@@ -3,7 +3,7 @@
 import { allPools } from '../../agent/pool-facts.ts';
 import { warningAbout } from '../../agent/pool-warnings.ts';
 import type { Service } from '../../agent/running-features.ts';
-import { troublesInWords } from './mailbox-words.ts';
+import { errorsInWords } from './mailbox-words.ts';
 
 export function start(): Service {
   return {
@@ -11,7 +11,7 @@ export function start(): Service {
       // The agent says elsewhere that no server answers.
       if (view.server.status !== 'online') return [];
       return allPools(view).flatMap((pool) =>
-        troublesInWords(pool.mailbox ?? {}).map((words) => warningAbout(view, pool, words, false)),
+        errorsInWords(pool.mailbox ?? {}).map((words) => warningAbout(view, pool, words, false)),
       );
     },
   };

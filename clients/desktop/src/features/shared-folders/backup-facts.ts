@@ -23,14 +23,14 @@ export function isInBackup(
 
 /** False also if an owner has paused the backup, or the operator has ended it. */
 function hasBackup({ backup, openPool }: FolderMail): boolean {
-  return backup.isOn && !['paused', 'absent'].includes(openPool.view().backup?.trouble ?? '');
+  return backup.isOn && !['paused', 'absent'].includes(openPool.view().backup?.error ?? '');
 }
 
 /** Whether this device has all changes of the backup. Undefined unless that keeps the folder. */
 export function readingOf(folders: SharedFolders, folder: Folder) {
   if (!isInBackup(folders, folder.settings)) return undefined;
   const state = backupOf(folders, folder)?.state();
-  return state?.trouble === 'unreachable' ? 'unreachable' : (state?.reading ?? 'coming');
+  return state?.error === 'unreachable' ? 'unreachable' : (state?.reading ?? 'coming');
 }
 
 /** Whether an empty device would find all that this one shares. */

@@ -174,10 +174,10 @@ function headOf(row: SharedFolder): readonly string[] {
     ...(row.isReadOnly ? ['this device only reads'] : []),
     ...(row.isOnDemand ? ['files come on demand'] : []),
   ];
-  const trouble = state === 'failed' ? reasonInWords(failure ?? '') : undefined;
+  const error = state === 'failed' ? reasonInWords(failure ?? '') : undefined;
   return [
     `${name} (${shortId(id)})${pool.name && ` of ${pool.name}`}, in ${path}: ${STATES[row.overall ?? state]}`,
-    PAUSE_ADVICE[state]?.(shortId(id)) ?? trouble ?? notes.join('; '),
+    PAUSE_ADVICE[state]?.(shortId(id)) ?? error ?? notes.join('; '),
     ...(row.unsent ? [unsentInWords(row.unsent)] : []),
     ...(row.needsUpdate
       ? ['It has changes that this version cannot read. Update Rockpool on this device.']

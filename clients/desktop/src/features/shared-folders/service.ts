@@ -5,10 +5,10 @@ import type { PoolWarning } from '../../agent/pool-warnings.ts';
 import type { Services } from '../../agent/request.ts';
 import type { AgentDeps } from '../../agent/running-features.ts';
 import { rowsFor } from './folder-actions.ts';
+import { errorsOf, type FolderError } from './folder-errors.ts';
 import { standingOf } from './folder-facts.ts';
 import type { FolderRequest } from './folder-request.ts';
 import type { FolderRow, OverallFolderState } from './folder-rows.ts';
-import { type FolderTrouble, troublesOf } from './folder-troubles.ts';
 import { allFolderWarnings, stayingWarning } from './folder-warnings.ts';
 import { KeptFolders } from './kept-folders.ts';
 import { sendLastChanges } from './last-changes.ts';
@@ -18,7 +18,7 @@ declare module '../../agent/request.ts' {
   interface Services {
     readonly sharedFolders: SharedFolders;
     folderStates(): readonly { readonly id: string; readonly state: OverallFolderState }[];
-    folderTroubles(): readonly FolderTrouble[];
+    folderErrors(): readonly FolderError[];
     /** Sends for a few seconds at most. Resolves to a warning for each folder with changes that stay behind. */
     sendLastChanges(rockpool: Rockpool): Promise<readonly PoolWarning[]>;
     /** Provided as a service, because commands load requests.ts and should not load all the code behind this function. */
@@ -64,7 +64,7 @@ export async function beforeEngine({
       folderStates,
       sharedFolders: folders,
       sendLastChanges: sendLast,
-      folderTroubles: () => troublesOf(folders),
+      folderErrors: () => errorsOf(folders),
     },
     warnings: (view: ClientView) => allFolderWarnings(view, folders),
     beforeStop: sendLast,

@@ -19,7 +19,7 @@ export function unsentOf(folders: SharedFolders, folder: Folder): readonly Unsen
     unsentToComputers(folders, folder),
   ];
   if (saved === undefined) return toComputers ? [toComputers] : [];
-  const { files: changes, trouble: reason } = saved;
+  const { files: changes, error: reason } = saved;
   return [
     ...(changes > 0 ? [{ changes, ...(reason && { reason }), isForBackup: true } as const] : []),
     ...(toComputers && toComputers.reason === undefined ? [toComputers] : []),

@@ -1,7 +1,7 @@
 // Sums up all shared folders in one state.
 
+import type { FolderError } from '../shared-folders/folder-errors.ts';
 import type { OverallFolderState } from '../shared-folders/folder-rows.ts';
-import type { FolderTrouble } from '../shared-folders/folder-troubles.ts';
 
 /** The first one that any folder has counts. */
 const BY_URGENCY = [
@@ -47,11 +47,11 @@ const SYNC_STATES: Readonly<Record<OverallFolderState, SyncState>> = {
 /** Undefined without folders. `isHeldBack`: transfers are paused, by hand or by the limits. */
 export function syncOf(
   folders: readonly { readonly id: string; readonly state: OverallFolderState }[],
-  troubles: readonly FolderTrouble[],
+  errors: readonly FolderError[],
   isHeldBack: boolean,
 ): Sync | undefined {
   const all = folders.map(({ id, state }): Sync => {
-    if (troubles.some((it) => it.id === id)) return { id, state: 'needsYou' };
+    if (errors.some((it) => it.id === id)) return { id, state: 'needsYou' };
     const own = SYNC_STATES[state];
     return { id, state: isHeldBack && own !== 'needsYou' ? 'paused' : own };
   });

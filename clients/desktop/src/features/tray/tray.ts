@@ -8,13 +8,13 @@ import type { Services } from '../../agent/request.ts';
 import type { RunningDeps } from '../../agent/running-features.ts';
 import { notify } from '../window/desktop-entries.ts';
 import { showWindow } from '../window/show-window.ts';
+import { ErrorNotifier } from './error-notifier.ts';
 import type { Action, Icon, Menu } from './icon-messages.ts';
 import { menuOf } from './menu.ts';
 import { Notifier, type Wishes } from './notifier.ts';
 import { iconOpener, type OpenIcon } from './open-icon.ts';
 import { type Sync, syncOf } from './sync-state.ts';
 import { textsIn } from './texts.ts';
-import { TroubleNotifier } from './trouble-notifier.ts';
 import { earlyCrashes, startWatchdog } from './watchdog.ts';
 
 /** The key under which a page keeps its language: see clients/web/src/platform/language/choice.ts. */
@@ -31,7 +31,7 @@ export class Tray {
   readonly #log: Log;
   readonly #icon: Icon;
   readonly #notifier: Notifier;
-  readonly #troubles: TroubleNotifier;
+  readonly #errors: ErrorNotifier;
   readonly #stopWatchdog: () => void;
   #wishes: Wishes;
   #warning: PoolWarning | undefined;
@@ -55,7 +55,7 @@ export class Tray {
       onClicked: (place) => this.#open(place),
     });
     this.#notifier = new Notifier(clock, this.#icon);
-    this.#troubles = new TroubleNotifier(clock, this.#icon, () => this.#wishes);
+    this.#errors = new ErrorNotifier(clock, this.#icon, () => this.#wishes);
     this.#stopWatchdog = startWatchdog(deps.dataDirectory, this.#log);
     if (earlyCrashes() >= CRASHES_TOLD) this.#tell(wishes.texts.keepsCrashing);
     this.#poll();
@@ -82,14 +82,14 @@ export class Tray {
     const hasChanged = (warning === undefined) !== (this.#warning === undefined);
     this.#warning = warning;
     if (hasChanged) this.update();
-    this.#troubles.update(this.#services.folderTroubles());
+    this.#errors.update(this.#services.folderErrors());
   }
 
   stop(): void {
     this.#stopWatchdog();
     this.#cancelPoll?.();
     this.#notifier.stop();
-    this.#troubles.stop();
+    this.#errors.stop();
     this.#icon.stop();
     // A new start would not help against what ends an agent in order, such as a full disk or a removal.
     process.once(
@@ -99,9 +99,9 @@ export class Tray {
   }
 
   #poll(): void {
-    const { folderStates, folderTroubles, transferLimits } = this.#services;
+    const { folderStates, folderErrors, transferLimits } = this.#services;
     const before = this.#sync?.state;
-    this.#sync = syncOf(folderStates(), folderTroubles(), transferLimits.isPaused);
+    this.#sync = syncOf(folderStates(), folderErrors(), transferLimits.isPaused);
     if (this.#sync?.state !== before) this.#showMenu();
     this.#cancelPoll = this.#deps.platform.clock.after(SYNC_POLL_MS, () => this.#poll());
   }

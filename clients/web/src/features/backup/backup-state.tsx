@@ -3,8 +3,8 @@ import { OperatorContact } from '../../ui/operator.tsx';
 import { needsOperator, t } from './texts.ts';
 
 export function BackupState({ pool }: PoolProps) {
-  const { trouble, waitsForKey, isSaving } = pool.backup ?? {};
-  const state = trouble ?? (waitsForKey ? 'waitsForKey' : isSaving && 'saving');
+  const { error, waitsForKey, isSaving } = pool.backup ?? {};
+  const state = error ?? (waitsForKey ? 'waitsForKey' : isSaving && 'saving');
   return (
     state && (
       <p className="small">

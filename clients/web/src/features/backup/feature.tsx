@@ -19,7 +19,7 @@ export const backup: Feature = {
 function useBackupBanner(pool: PoolView): PoolBanner | undefined {
   const { server } = useView();
   // The page says elsewhere that no server answers.
-  const state = server.status === 'online' ? pool.backup?.trouble : undefined;
+  const state = server.status === 'online' ? pool.backup?.error : undefined;
   if (useSettled(state, undefined) !== state || state === undefined) return undefined;
   const content = (
     <div className="mailbox-bar" data-trouble>

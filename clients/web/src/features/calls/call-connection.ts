@@ -52,7 +52,7 @@ export class CallConnection {
   #offeredRound = 0;
   /** Counts the attempts since the connection last worked. */
   #attempts = 0;
-  #troubleMs: number | undefined = performance.now();
+  #errorMs: number | undefined = performance.now();
   #wasConnected = false;
   #offeredMs = Number.NEGATIVE_INFINITY;
   #isAnswered = false;
@@ -70,16 +70,16 @@ export class CallConnection {
   check(): void {
     const nowMs = performance.now();
     const isConnected = this.#connection?.connectionState === 'connected';
-    this.#troubleMs = isConnected ? undefined : (this.#troubleMs ?? nowMs);
+    this.#errorMs = isConnected ? undefined : (this.#errorMs ?? nowMs);
     this.#wasConnected ||= isConnected;
     if (isConnected) [this.#attempts, this.#answerWaitMs] = [0, ANSWER_WAIT_MS];
     else this.restart();
     const [heard] = this.#connection?.getReceivers()[0]?.getSynchronizationSources() ?? [];
     if (isConnected && (heard?.audioLevel ?? 0) > SPEAKING_LEVEL) this.#spokeMs = nowMs;
     const waiting = this.#wasConnected ? 'reconnecting' : 'connecting';
-    const troubleMs = this.#troubleMs ?? nowMs;
-    const trouble = nowMs - troubleMs > NO_PATH_MS ? 'noPath' : waiting;
-    const phase = isConnected ? 'connected' : trouble;
+    const errorMs = this.#errorMs ?? nowMs;
+    const error = nowMs - errorMs > NO_PATH_MS ? 'noPath' : waiting;
+    const phase = isConnected ? 'connected' : error;
     const isSpeaking = nowMs - this.#spokeMs < SPEAKING_KEPT_MS;
     const before = this.state.get();
     if (phase !== before.phase || isSpeaking !== before.isSpeaking)

@@ -22,7 +22,7 @@ export function CallFacts({ call, pool }: CallProps) {
   const [name = ''] = [...people].map((userId) => nameOf(pool, userId));
   const [awaited] = people.size === 0 ? (pool?.awaitedInCall ?? []) : [];
   const others = awaited
-    ? t(awaited.trouble ? 'phase.noPath' : 'phase.connecting', {
+    ? t(awaited.error ? 'phase.noPath' : 'phase.connecting', {
         name: nameOf(pool, awaited.userId),
       })
     : t('others', { count: people.size, name });
@@ -46,20 +46,20 @@ function Duration({ sinceMs }: { readonly sinceMs: number }) {
 export function CallNotices({ call, pool }: CallProps) {
   const { partners, isPreview, unplayed, isSpeakerRefused } = useObservable(call.state);
   const { callLines } = useSlots();
-  const unreached = pool?.awaitedInCall?.filter(({ trouble }) => trouble) ?? [];
-  const why = unreached[0]?.trouble;
+  const unreached = pool?.awaitedInCall?.filter(({ error }) => error) ?? [];
+  const why = unreached[0]?.error;
   // One note names all who have the same trouble, so that the pictures keep their room.
-  const note = (trouble: 'gone' | 'noPath', troubled: readonly Pick<Partner, 'userId'>[]) => {
-    const names = [...new Set(troubled.map(({ userId }) => nameOf(pool, userId)))];
+  const note = (error: 'gone' | 'noPath', affected: readonly Pick<Partner, 'userId'>[]) => {
+    const names = [...new Set(affected.map(({ userId }) => nameOf(pool, userId)))];
     const values = { names: listInWords(names), count: names.length };
     return (
       names.length > 0 && (
         <LiveNotice
           text={
             <>
-              {t(trouble, values)}
-              {trouble === 'noPath' && <OperatorContact />}
-              {trouble === 'noPath' && why && ` ${fromEngine(why, 'reason')}`}
+              {t(error, values)}
+              {error === 'noPath' && <OperatorContact />}
+              {error === 'noPath' && why && ` ${fromEngine(why, 'reason')}`}
             </>
           }
         />

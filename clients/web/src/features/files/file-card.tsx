@@ -58,8 +58,8 @@ function useIsInMailbox(poolId: Id, entryId: Id | undefined): boolean {
   return useSyncExternalStore(rockpool.subscribe, () => {
     if (entryId === undefined) return false;
     const { ownPool, pools } = rockpool.view();
-    const { listed, trouble } = [ownPool, ...pools].find((it) => it?.id === poolId)?.mailbox ?? {};
-    return trouble !== 'down' && listed?.includes(entryId) === true;
+    const { listed, error } = [ownPool, ...pools].find((it) => it?.id === poolId)?.mailbox ?? {};
+    return error !== 'down' && listed?.includes(entryId) === true;
   });
 }
 

@@ -18,9 +18,9 @@ import './mailbox.css';
 /** Names what is wrong with the mailbox, or offers it while a message waits. What passes in a moment is not shown. */
 export function useMailboxBanner(pool: PoolView): PoolBanner | undefined {
   const { me, server } = useView();
-  const { isOn, trouble, waitsForKey } = pool.mailbox ?? {};
+  const { isOn, error, waitsForKey } = pool.mailbox ?? {};
   // The page says elsewhere that no server answers.
-  const named = trouble === 'down' && server.status !== 'online' ? undefined : trouble;
+  const named = error === 'down' && server.status !== 'online' ? undefined : error;
   const [isDeclined, setDeclined] = useState(declined(pool.id).isSet);
   const isOffered =
     !isOn && !isDeclined && me?.mailbox !== undefined && !me.mailbox.isDown && isWaiting(pool);

@@ -4,7 +4,7 @@ import { bytesInWords } from '../../ui/words.ts';
 
 export const mailboxTraits: PoolTraitsOf = ({ mailbox }) =>
   mailbox && {
-    ...(mailbox.isOn && { laterDelivery: mailbox.trouble ? 'disturbed' : 'works' }),
+    ...(mailbox.isOn && { laterDelivery: mailbox.error ? 'disturbed' : 'works' }),
     ...(mailbox.mayLackOwn && { mayLackEarlier: true }),
     ...(mailbox.waitsForKey && { awaits: 'key' }),
     ...(mailbox.isFetching && { awaits: 'fetching' }),

@@ -11,14 +11,14 @@ export function outlookInWords({ me, pools, ownPool }: ClientView): string {
   if (me === undefined || restore === undefined) return t('outlook.noServer');
   if (restore.isLocked) return lockedInWords(me);
   if (!restore.isOn) return t('outlook.off');
-  if (ownPool?.backup?.trouble === 'paused') return t('outlook.paused');
-  if (restore.state === 'failed' || ownPool?.backup?.trouble) return t('outlook.failed');
+  if (ownPool?.backup?.error === 'paused') return t('outlook.paused');
+  if (restore.state === 'failed' || ownPool?.backup?.error) return t('outlook.failed');
   const isSaving = [ownPool, ...pools].some((it) => it?.backup?.isSaving);
   if (restore.state === 'checking' || isSaving) return t('outlook.checking');
   if (restore.openingPasskeys === 0 && !restore.paperKeyOpens)
     return t(unfinishedPasskeys(me).length > 0 ? 'outlook.noKey' : 'outlook.noSecret');
   const key = restore.openingPasskeys > 0 ? 'passkey' : 'paper';
-  const count = pools.filter((it) => !it.backup?.isOn || it.backup.trouble).length;
+  const count = pools.filter((it) => !it.backup?.isOn || it.backup.error).length;
   const outlook = t(count === 0 ? 'outlook.all' : 'outlook.most', { key, count });
   const lacking = me.passkeys.filter((it) => restore.withoutOpener?.includes(it.passkeyId)).length;
   return key === 'passkey' && lacking > 0

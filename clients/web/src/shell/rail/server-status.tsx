@@ -14,31 +14,31 @@ export function ServerStatus(props: {
   readonly isUpdating?: boolean;
 }) {
   const { server } = props;
-  const trouble = troubleOf(server);
+  const error = errorOf(server);
   return (
     <p
       className="server-status"
-      data-tone={trouble?.tone ?? 'good'}
+      data-tone={error?.tone ?? 'good'}
       role="status"
       aria-label={t('servers')}
       data-details={serversInWords(server, true)}
     >
       <span className="server-status-dot" aria-hidden="true" />
-      {trouble?.text ?? t(props.isUpdating ? 'updating' : 'connected')}
+      {error?.text ?? t(props.isUpdating ? 'updating' : 'connected')}
     </p>
   );
 }
 
 /** The same as plain text. Administrators are also told what the nodes do. */
 export function serversInWords(server: ServerView, namesNodes = server.isAdmin === true): string {
-  const trouble = troubleOf(server)?.text;
-  if (!namesNodes) return trouble ?? t('connected');
-  return trouble === t('someStopped')
+  const error = errorOf(server)?.text;
+  if (!namesNodes) return error ?? t('connected');
+  return error === t('someStopped')
     ? t('tooFewNodes', { names: stoppedNodes(server) })
-    : (trouble ?? nodesInWords(server));
+    : (error ?? nodesInWords(server));
 }
 
-function troubleOf(server: ServerView) {
+function errorOf(server: ServerView) {
   const bad = (text: string) => ({ tone: 'bad', text });
   if (server.versionError) return bad(fromEngine(server.versionError, 'message'));
   if (server.isOtherCluster) return bad(t('otherCluster'));

@@ -67,13 +67,13 @@ export class BackupBundles implements RecordReader {
   }
 
   get isReachable(): boolean {
-    const { isUsable, trouble } = this.#backup.backupSync;
-    return isUsable && !['down', 'absent', 'paused'].includes(trouble ?? '');
+    const { isUsable, error } = this.#backup.backupSync;
+    return isUsable && !['down', 'absent', 'paused'].includes(error ?? '');
   }
 
   /** Whether it refuses even records. */
   get isFull(): boolean {
-    return ['full', 'atLimit'].includes(this.#backup.backupSync.trouble ?? '');
+    return ['full', 'atLimit'].includes(this.#backup.backupSync.error ?? '');
   }
 
   /** Whether this device has all records that wait on the servers, and so knows all parcels. */

@@ -16,7 +16,7 @@ export interface FolderBackupState {
   /** The changed paths and the content that the copy has, and the backup lacks. */
   readonly files: number;
   readonly bytes: number;
-  readonly trouble?: 'noRoom' | 'tooLarge' | 'unreachable';
+  readonly error?: 'noRoom' | 'tooLarge' | 'unreachable';
 }
 
 type Work = 'read' | 'write';
@@ -69,13 +69,13 @@ export class FolderBackup {
     const sizes = new Map(debts.flatMap(({ files }) => [...files]));
     const paths = debts.reduce((sum, it) => sum + it.paths, 0);
     const lack = debts.length > 0 ? this.#whyNotSent() : undefined;
-    const trouble = this.#isReachable ? lack : 'unreachable';
+    const error = this.#isReachable ? lack : 'unreachable';
     return {
       reading: this.reading,
       // A new directory is a change too.
       files: Math.max(paths, Math.min(1, debts.length)),
       bytes: [...sizes.values()].reduce((sum, size) => sum + size, 0),
-      ...(trouble && { trouble }),
+      ...(error && { error }),
     };
   }
 
@@ -213,7 +213,7 @@ export class FolderBackup {
       this.#knowsAll &&
       this.#copy.mayWork(work);
     while (may('send') && (await sender.sendDue(this.#list))) this.#copy.onChanged(false);
-    const isShort = may('send') && this.state()?.trouble === 'noRoom';
+    const isShort = may('send') && this.state()?.error === 'noRoom';
     if (may('tidy') && (await sender.tidy(isShort, this.#list))) void write.run();
     // Nothing else tells that there is room again, or that the records have arrived.
     if (isShort) this.#listWithin(IN_BACKUP.pauseMs);

@@ -59,8 +59,7 @@ export class OnDemandBackup extends FolderBackup {
     const [prefix, own] = [rowKeys.folderHeads(openPool.ref[1], index.id), new OwnBundles()];
     const mayTidy = () =>
       !platform.network.isMetered?.() &&
-      (this.state()?.trouble === 'noRoom' ||
-        !records.computersOf(index.id).some((it) => it.writes));
+      (this.state()?.error === 'noRoom' || !records.computersOf(index.id).some((it) => it.writes));
     super(deps, {
       ...{ id: index.id, definition: index.definition, index: index.index, topic: topic.deps },
       heads: {

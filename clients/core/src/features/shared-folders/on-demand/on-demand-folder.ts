@@ -145,7 +145,7 @@ export class OnDemandFolder {
 
   get #isReadingBackup(): boolean {
     const state = this.backup.state();
-    return state?.reading === 'coming' && state.trouble !== 'unreachable';
+    return state?.reading === 'coming' && state.error !== 'unreachable';
   }
 
   /** [FOLD-25] While no computer is on, nobody else gives a name to a file that has lost against another one. */

@@ -115,7 +115,7 @@ export class OnDemandFolders implements Plugin {
   hasUnsent(): boolean {
     return this.#bundles.untaken().some(({ folder }) => {
       const opened = this.#opened.get(folder);
-      const isDue = opened ? opened.waiting().length > 0 && !opened.backup.state()?.trouble : true;
+      const isDue = opened ? opened.waiting().length > 0 && !opened.backup.state()?.error : true;
       return isDue && this.#records.isBackedUp(folder) && this.#records.mayWrite;
     });
   }
@@ -123,7 +123,7 @@ export class OnDemandFolders implements Plugin {
   /** Nothing would wake the pool when the backup can be reached again. */
   hasWork(): boolean {
     const isAway = (it: OnDemandFolder) =>
-      it.backup.state()?.trouble === 'unreachable' && it.waiting().length > 0;
+      it.backup.state()?.error === 'unreachable' && it.waiting().length > 0;
     return this.hasUnsent() || [...this.#opened.values()].some(isAway);
   }
 
@@ -159,7 +159,7 @@ export class OnDemandFolders implements Plugin {
       const waiting = folder?.waiting() ?? bundles.untaken(id);
       const isStuck = ({ id }: Bundle) =>
         !pool.mailbox?.isOn || ['tooLarge', 'noRoom'].includes(pool.mailbox.files[id]?.state ?? '');
-      const isSaving = isBackedUp && saved?.trouble === undefined;
+      const isSaving = isBackedUp && saved?.error === undefined;
       const isDownloaderOnline = takers.some(({ device }) => online.includes(device));
       const elsewhere =
         !isSaving && !isDownloaderOnline && (takers.length === 0 || waiting.some(isStuck))
@@ -175,14 +175,14 @@ export class OnDemandFolders implements Plugin {
         ...(isBackedUp &&
           this.#records.mayWrite &&
           this.#records.mayEnd(id, definition) && { mayEnd: true }),
-        ...(saved?.trouble && { backupTrouble: saved.trouble }),
+        ...(saved?.error && { backupError: saved.error }),
         waiting: waiting.length,
         waitsIn: waiting.every((it) => bundles.isUploaded(it, pool)) ? 'mailbox' : elsewhere,
         revision: [
           ...listed,
           uploaded?.unreadCount,
           saved?.reading,
-          saved?.trouble,
+          saved?.error,
           saved && folder?.backup.stored.listed().length,
           saved && folder?.backup.stored.listed().at(-1)?.key,
           saved && folder?.backup.hasUnnamed,
@@ -245,8 +245,8 @@ export class OnDemandFolders implements Plugin {
 
   /** [FOLD-26] Whether the computers get the parcel's changes from the backup. */
   #isCovered({ folder }: Bundle): boolean {
-    const trouble = this.#opened.get(folder)?.backup.state()?.trouble;
-    return this.#records.isBackedUp(folder) && trouble === undefined;
+    const error = this.#opened.get(folder)?.backup.state()?.error;
+    return this.#records.isBackedUp(folder) && error === undefined;
   }
 
   /** [FOLD-25] A parcel stays until the backup has it, if that can take it. */
@@ -254,7 +254,7 @@ export class OnDemandFolders implements Plugin {
     return [...Map.groupBy(own, ({ folder }) => folder)].flatMap(([id, all]) => {
       const backup = this.#opened.get(id)?.backup;
       const saved = backup?.saved();
-      const isSaving = this.#records.isBackedUp(id) && backup?.state()?.trouble === undefined;
+      const isSaving = this.#records.isBackedUp(id) && backup?.state()?.error === undefined;
       return all.filter((it) =>
         this.#bundles.receiptsOf(it).size > 0 ? !isSaving || saved?.has(it) : saved?.has(it),
       );

@@ -90,7 +90,7 @@ export class ComputerBackup extends FolderBackup {
     if (state === undefined) this.#reported = undefined;
     if (state === undefined || !own?.writes) return;
     const isAll = !folder.isBusy && state.reading === 'done' && this.lacked()?.size === 0;
-    const isStuck = state.files > 0 && state.trouble !== undefined;
+    const isStuck = state.files > 0 && state.error !== undefined;
     const isBehind = isStuck || state.bytes >= IN_BACKUP.resumedBytes;
     const { number, ms, writes, isAllBackedUp } = own;
     const report = `${number} ${!isAllBackedUp}`;

@@ -6,6 +6,7 @@ import type { ClientView } from '@rockpool/client-core';
 import type { FolderDetails, FolderHere, FolderSummary } from '@rockpool/client-core/window';
 import type { RequestContext } from '../../../agent/request.ts';
 import { backupChoiceOf, isInBackup } from '../backup-facts.ts';
+import { questionOf } from '../folder-errors.ts';
 import {
   devicesOf,
   hasSecondCopy,
@@ -18,7 +19,6 @@ import {
   toldBeforeOf,
 } from '../folder-facts.ts';
 import { isOnDemand } from '../folder-settings.ts';
-import { questionOf } from '../folder-troubles.ts';
 import type { FolderTask } from '../folder-waits.ts';
 import { NAMED_FILES_MAX, SUMMARY_POLL_MS } from '../limits.ts';
 import type { OfferedFolder, SharedFolders } from '../shared-folders.ts';

@@ -126,7 +126,7 @@ export function Welcome(props: {
         />
       )}
       {isInWebView && <OutOfWebView />}
-      <ServerTrouble server={server} />
+      <ServerErrorMessage server={server} />
       {suggestsApp ? wayButton('inApp', 'primary') : form}
       {offersPaper && <p className="small">{t('noPasskey')}</p>}
       {offersPaper && wayButton('withPaperKey', 'plain')}
@@ -233,7 +233,7 @@ function AccountForm(props: {
   );
 }
 
-function ServerTrouble({ server }: Pick<ClientView, 'server'>) {
+function ServerErrorMessage({ server }: Pick<ClientView, 'server'>) {
   useSelfUpdate();
   if (server.versionError) return <Failure error={server.versionError} />;
   return (

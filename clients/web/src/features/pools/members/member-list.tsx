@@ -9,7 +9,7 @@ import { isFullDevice, isSilenced } from '../../../shell/rights.ts';
 import { drawAll, useSlots } from '../../../shell/slots.ts';
 import { PersonAvatar } from '../../../ui/avatar.tsx';
 import { Button, IconButton } from '../../../ui/button.tsx';
-import { DEVICE_KINDS, deviceInWords, troubleToExplain } from '../../../ui/device-words.ts';
+import { DEVICE_KINDS, deviceInWords, errorToExplain } from '../../../ui/device-words.ts';
 import { shownName } from '../../../ui/distinct-name.ts';
 import { OperatorContact } from '../../../ui/operator.tsx';
 import { PersonName } from '../../../ui/person-name.tsx';
@@ -143,7 +143,7 @@ const Member = memo(function Member({
               device={device}
               isShown={hasDevices}
               path={pathInWords(device, relays)}
-              trouble={troubleToExplain(device, member.devices)}
+              error={errorToExplain(device, member.devices)}
             />
           ))}
         </ul>
@@ -166,18 +166,18 @@ function Device(props: {
   readonly device: DeviceView;
   readonly isShown: boolean;
   readonly path: string;
-  readonly trouble: DeviceView['trouble'];
+  readonly error: DeviceView['error'];
 }) {
-  const { device, path, trouble } = props;
+  const { device, path, error } = props;
   const { Icon, name } = DEVICE_KINDS[device.kind];
   const { version } = device;
   return (
     <li
       className="details-device small"
       // A device that cannot connect concerns the person, because messages do not reach it.
-      hidden={!props.isShown && trouble === undefined}
+      hidden={!props.isShown && error === undefined}
       data-path={device.isThis ? 'direct' : device.path}
-      data-trouble={device.trouble?.code}
+      data-trouble={device.error?.code}
     >
       <Icon aria-hidden="true" />
       <bdi className="two-lines">{device.name ?? name}</bdi> ·{' '}
@@ -185,17 +185,17 @@ function Device(props: {
       {device.path === 'connecting' && <LoaderCircle aria-hidden="true" />}
       {device.path === 'unreachable' && <Unplug aria-hidden="true" />}
       {device.isSilent && <p className="soft">{t('silent')}</p>}
-      {trouble !== undefined && <Trouble trouble={trouble} />}
+      {error !== undefined && <ConnectionError error={error} />}
     </li>
   );
 }
 
-function Trouble({ trouble }: { readonly trouble: NonNullable<DeviceView['trouble']> }) {
+function ConnectionError({ error }: { readonly error: NonNullable<DeviceView['error']> }) {
   return (
     <div className="details-trouble">
       <p>
-        {fromEngine(trouble, 'reason')} {fromEngine(trouble, 'help')}
-        <OperatorContact after={trouble.help} />
+        {fromEngine(error, 'reason')} {fromEngine(error, 'help')}
+        <OperatorContact after={error.help} />
       </p>
       <Button variant="quiet" onClick={() => openDialog('connection')}>
         {t('checkConnection')}

@@ -14,17 +14,17 @@ export function FolderState(props: Props) {
 }
 
 function InBackup({ folder, page, isAdding }: Props) {
-  const { backupTrouble: trouble, waiting: count, waitsIn, hasNoComputer } = folder;
-  if (trouble && count > 0)
+  const { backupError: error, waiting: count, waitsIn, hasNoComputer } = folder;
+  if (error && count > 0)
     return (
       <>
-        <Note text={t(`unsaved.${trouble}`, { count })} />
+        <Note text={t(`unsaved.${error}`, { count })} />
         {!hasNoComputer && waitsIn !== 'leaving' && (
           <p className="soft">{t(`waits.${waitsIn}`, { count })}</p>
         )}
       </>
     );
-  if (trouble === 'unreachable') return <Note text={t('unreachable')} />;
+  if (error === 'unreachable') return <Note text={t('unreachable')} />;
   if (count > 0) return <Line text={t('waits.leaving', { count })} />;
   if (isAdding) return <Line text={t('adding')} />;
   if (page.isPartial) return null;

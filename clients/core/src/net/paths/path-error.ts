@@ -4,7 +4,7 @@
 import type { RelayFault } from '@rockpool/protocol';
 import type { SeenCandidates } from '../../base/network/seen-candidates.ts';
 import { worded } from '../../base/text/wording.ts';
-import type { PathTrouble, PathTroubleCode } from '../../view/pool.ts';
+import type { PathError, PathErrorCode } from '../../view/pool.ts';
 import { say } from '../texts.ts';
 
 /** What was observed during a failed attempt. */
@@ -19,10 +19,10 @@ export interface FailedAttempt {
   readonly knowsRelay: boolean;
 }
 
-export function explainTrouble(attempt: FailedAttempt): PathTrouble {
+export function explainError(attempt: FailedAttempt): PathError {
   const fault = relayFaultOf(attempt);
   return {
-    ...trouble(codeOf(attempt)),
+    ...error(codeOf(attempt)),
     ...(fault && !attempt.relayOnly && worded({ help: say(`relayFault.${fault}`) })),
   };
 }
@@ -40,11 +40,11 @@ export function relayFaultOf({
   return other.hasRelay ? 'closed' : undefined;
 }
 
-export function trouble(code: PathTroubleCode): PathTrouble {
+export function error(code: PathErrorCode): PathError {
   return { code, reason: say(`${code}.reason`).english, help: say(`${code}.help`).english };
 }
 
-function codeOf({ own, other, answered, relayOnly }: FailedAttempt): PathTroubleCode {
+function codeOf({ own, other, answered, relayOnly }: FailedAttempt): PathErrorCode {
   if (!own.isSeenOutside && relayOnly) return 'relaySilent';
   // Descriptions travel by the servers, so silence says nothing about a network.
   if (!answered) return 'noAnswer';

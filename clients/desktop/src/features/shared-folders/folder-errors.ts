@@ -13,7 +13,7 @@ interface Subject {
   readonly folder: Folder;
 }
 
-export interface FolderTrouble {
+export interface FolderError {
   readonly id: string;
   readonly name: string;
   readonly kind: 'stopped' | 'diskFull' | 'conflicts' | 'noSecondCopy' | 'otherTool';
@@ -21,7 +21,7 @@ export interface FolderTrouble {
   readonly count: number;
 }
 
-export function troublesOf(folders: SharedFolders): readonly FolderTrouble[] {
+export function errorsOf(folders: SharedFolders): readonly FolderError[] {
   return [...folders.joined.values()].flatMap((folder) => {
     const { id, definition } = folder.settings;
     const question = questionOf({ folders, folder });

@@ -1,13 +1,13 @@
 // Notifies of a shared folder's troubles, each once. It does so with a window open too, which may not be in sight for days.
 
 import type { Clock } from '@rockpool/client-core';
-import type { FolderTrouble } from '../shared-folders/folder-troubles.ts';
+import type { FolderError } from '../shared-folders/folder-errors.ts';
 import { type Screen, shortened, type Wishes } from './notifier.ts';
 
 /** After a login, a disk may be mounted and other computers connected a little later. */
-export const TROUBLE_LASTS_MS = 20_000;
+export const ERROR_LASTS_MS = 20_000;
 
-export class TroubleNotifier {
+export class ErrorNotifier {
   readonly #clock: Clock;
   readonly #screen: Screen;
   readonly #wishes: () => Wishes;
@@ -20,22 +20,22 @@ export class TroubleNotifier {
     this.#wishes = wishes;
   }
 
-  update(troubles: readonly FolderTrouble[]): void {
-    const present = new Map(troubles.map((it) => [`${it.kind}-${it.id}`, it]));
+  update(errors: readonly FolderError[]): void {
+    const present = new Map(errors.map((it) => [`${it.kind}-${it.id}`, it]));
     for (const [tag, { cancel }] of this.#known) {
       if (present.has(tag)) continue;
       cancel();
       this.#known.delete(tag);
       this.#screen.close(tag);
     }
-    for (const [tag, trouble] of present) {
-      const [known, { count }] = [this.#known.get(tag), trouble];
+    for (const [tag, error] of present) {
+      const [known, { count }] = [this.#known.get(tag), error];
       if (known !== undefined && count <= known.count) {
         this.#known.set(tag, { ...known, count });
         continue;
       }
       known?.cancel();
-      const cancel = this.#clock.after(TROUBLE_LASTS_MS, () => this.#show(tag, trouble));
+      const cancel = this.#clock.after(ERROR_LASTS_MS, () => this.#show(tag, error));
       this.#known.set(tag, { count, cancel });
     }
   }
@@ -44,7 +44,7 @@ export class TroubleNotifier {
     for (const { cancel } of this.#known.values()) cancel();
   }
 
-  #show(tag: string, { id, name, kind }: FolderTrouble): void {
+  #show(tag: string, { id, name, kind }: FolderError): void {
     const { showsText, texts } = this.#wishes();
     const [title, body] = [showsText ? shortened(name) : 'Rockpool', texts[kind]];
     this.#screen.show({

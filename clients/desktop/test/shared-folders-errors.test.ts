@@ -3,15 +3,15 @@ import { renameSync } from 'node:fs';
 import { VirtualTime } from '@rockpool/client-core/testing';
 import { until } from '@rockpool/system/testing';
 import t from 'tap';
-import { type FolderTrouble, troublesOf } from '../src/features/shared-folders/folder-troubles.ts';
+import { errorsOf, type FolderError } from '../src/features/shared-folders/folder-errors.ts';
 import { scanAndTell } from '../src/features/shared-folders/folder-waits.ts';
 import { DAY_MS } from '../src/features/shared-folders/limits.ts';
+import { ERROR_LASTS_MS, ErrorNotifier } from '../src/features/tray/error-notifier.ts';
 import { textsIn } from '../src/features/tray/texts.ts';
-import { TROUBLE_LASTS_MS, TroubleNotifier } from '../src/features/tray/trouble-notifier.ts';
 import type { TestDevice } from './kit/folder-devices.ts';
 import { pair, taskOf } from './kit/folder-pair.ts';
 
-const kindsOf = (it: TestDevice) => troublesOf(it.folders).map(({ kind }) => kind);
+const kindsOf = (it: TestDevice) => errorsOf(it.folders).map(({ kind }) => kind);
 const has = (it: TestDevice, kinds: string) =>
   until(
     () => kindsOf(it).join(),
@@ -61,7 +61,7 @@ t.test('days without another device are a trouble only with changes that it lack
 t.test('a trouble that lasts is told once, again if it grows, and is withdrawn', async (t) => {
   const [time, events] = [new VirtualTime(), [] as string[]];
   const wishes = { notifies: false, showsText: true, texts: textsIn('en') };
-  const notifier = new TroubleNotifier(
+  const notifier = new ErrorNotifier(
     time,
     {
       show: ({ title, body, place }) => events.push(`${title} | ${body} | ${place}`),
@@ -70,16 +70,16 @@ t.test('a trouble that lasts is told once, again if it grows, and is withdrawn',
     () => wishes,
   );
   const after = async (ms: number, ...counts: number[]) => {
-    const trouble = { id: 'ab', name: 'Papers\u202e', kind: 'conflicts' } as const;
-    notifier.update(counts.map((count): FolderTrouble => ({ ...trouble, count })));
+    const error = { id: 'ab', name: 'Papers\u202e', kind: 'conflicts' } as const;
+    notifier.update(counts.map((count): FolderError => ({ ...error, count })));
     await time.pass(ms);
     return events.splice(0);
   };
   const told = `${wishes.texts.conflicts} | /?dialog=shared-folders/ab`;
-  t.strictSame([await after(1_000, 1), await after(TROUBLE_LASTS_MS)], [[], ['closed']]);
-  t.strictSame(await after(TROUBLE_LASTS_MS, 2), [`Papers | ${told}`]);
-  for (const count of [2, 1]) t.strictSame(await after(TROUBLE_LASTS_MS, count), []);
+  t.strictSame([await after(1_000, 1), await after(ERROR_LASTS_MS)], [[], ['closed']]);
+  t.strictSame(await after(ERROR_LASTS_MS, 2), [`Papers | ${told}`]);
+  for (const count of [2, 1]) t.strictSame(await after(ERROR_LASTS_MS, count), []);
   wishes.showsText = false;
-  t.strictSame(await after(TROUBLE_LASTS_MS, 2), [`Rockpool | ${told}`]);
+  t.strictSame(await after(ERROR_LASTS_MS, 2), [`Rockpool | ${told}`]);
   t.strictSame(await after(0), ['closed']);
 });

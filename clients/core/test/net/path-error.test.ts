@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import t from 'tap';
 import { isPublicAddress, parseCandidate } from '../../src/base/network/candidate.ts';
 import { SeenCandidates } from '../../src/base/network/seen-candidates.ts';
-import { explainTrouble, relayFaultOf } from '../../src/net/paths/path-trouble.ts';
+import { explainError, relayFaultOf } from '../../src/net/paths/path-error.ts';
 
 const deps = (address: string, port = 5000) =>
   `candidate:1 1 UDP 2122252543 ${address} ${port} typ host`;
@@ -79,7 +79,7 @@ t.test('the reason follows from what this side observed', async (t) => {
   const changing = seen(outside(1), outside(2));
   const none = seen();
   const code = (own: SeenCandidates, other: SeenCandidates, answered = true, relayOnly = false) =>
-    explainTrouble({ own, other, answered, relayOnly, knowsRelay: false }).code;
+    explainError({ own, other, answered, relayOnly, knowsRelay: false }).code;
   t.equal(code(inside, open), 'ownBlocked');
   t.equal(
     code(inside, none, false),
@@ -118,7 +118,7 @@ t.test('the help says why no relay has connected the two', async (t) => {
   t.equal(relayFaultOf({ ...attempt, other: direct }), undefined);
   t.equal(relayFaultOf({ ...attempt, answered: false, knowsRelay: false }), undefined);
   t.match(
-    explainTrouble({ ...attempt, own: direct, knowsRelay: false }).help,
+    explainError({ ...attempt, own: direct, knowsRelay: false }).help,
     /your server has none/,
   );
 });
