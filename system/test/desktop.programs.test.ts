@@ -99,18 +99,21 @@ t.test('on Windows the launcher of the setup program takes the place of Node', a
 });
 
 t.test('Windows and macOS notify in the name that the installation has registered', async (t) => {
-  const news = { title: 'secret', body: 'hi', iconPath: '/i' };
+  const update = { title: 'secret', body: 'hi', iconPath: '/i' };
   const [windows, onWindows] = [desktopOf('win32'), userAt('C:\\a')];
   const key = 'HKCU\\Software\\Classes\\AppUserModelId\\Rockpool.Desktop';
   const registered = commandsOf(windows.install(appWith('node'), onWindows).steps);
   t.strictSame(registered[0], ['reg', 'add', key, '/v', 'DisplayName', '/d', 'Rockpool', '/f']);
   t.match(commandsOf(windows.uninstall(onWindows)).join(' '), `reg,delete,${key},`);
-  t.match(notifierOf(news, 'win32').command.at(-1), `::${key}') { $sender = 'Rockpool.Desktop' }`);
+  t.match(
+    notifierOf(update, 'win32').command.at(-1),
+    `::${key}') { $sender = 'Rockpool.Desktop' }`,
+  );
 
   const [macos, onMac] = [desktopOf('darwin'), userAt('/Users/a')];
   const { path, steps } = macos.install(appWith('node'), onMac);
   const exists = (file: string) => steps.some((it) => 'write' in it && it.write === file);
-  const { command, variables = {} } = notifierOf(news, 'darwin', { ...onMac, exists });
+  const { command, variables = {} } = notifierOf(update, 'darwin', { ...onMac, exists });
   t.strictSame(command, [`${path}/Contents/MacOS/applet`]);
   const scripts = String(commandsOf(steps)[0]).matchAll(/\(do shell script "(.*?)"\)/g);
   const env = { ...process.env, ...variables };
@@ -141,18 +144,24 @@ t.test('a step that fails ends the setup, unless it says what to tell the person
 
 t.test('the text of a notification stays text, and is on no command line', async (t) => {
   const body = '"); secret(`$(x)` <b>&';
-  const news = { title: 'secret', body, publicBody: 'New <1>', iconPath: '/i', link: 'rockpool:a' };
+  const update = {
+    title: 'secret',
+    body,
+    publicBody: 'New <1>',
+    iconPath: '/i',
+    link: 'rockpool:a',
+  };
   for (const platform of ['linux', 'darwin', 'win32'] as const) {
-    t.notMatch(notifierOf(news, platform).command.join(), /secret/, platform);
+    t.notMatch(notifierOf(update, platform).command.join(), /secret/, platform);
   }
-  t.strictSame(notifierOf(news, 'linux').command.slice(-3), ['--', 'Rockpool', 'New &lt;1&gt;']);
+  t.strictSame(notifierOf(update, 'linux').command.slice(-3), ['--', 'Rockpool', 'New &lt;1&gt;']);
   t.match(
-    notifierOf(news, 'win32').variables?.['ROCKPOOL_NOTIFICATION'],
+    notifierOf(update, 'win32').variables?.['ROCKPOOL_NOTIFICATION'],
     /launch="rockpool:a">.*<text>&quot;\); secret\(`\$\(x\)` &lt;b&gt;&amp;<\/text>/,
   );
   const shown: unknown[] = [];
   const app = { displayNotification: (...args: unknown[]) => shown.push(...args) };
   const Application = { currentApplication: () => app };
-  runInNewContext(notifierOf(news, 'darwin', userAt('/Users/a')).input ?? '', { Application });
+  runInNewContext(notifierOf(update, 'darwin', userAt('/Users/a')).input ?? '', { Application });
   t.equal(JSON.stringify(shown), JSON.stringify([body, { withTitle: 'secret' }]));
 });

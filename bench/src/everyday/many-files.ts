@@ -131,10 +131,10 @@ class SortedStore extends MemoryStore {
     if (rows.length > ROWS_INSERTED_MAX) this.#isSorted = false;
     for (const [key, value] of rows) {
       this.cost.bytesWritten += key.length + (value?.length ?? 0);
-      const isNews = this.rows.has(key) !== (value !== undefined);
+      const isNew = this.rows.has(key) !== (value !== undefined);
       if (value === undefined) this.rows.delete(key);
       else this.rows.set(key, value.slice());
-      if (!isNews || !this.#isSorted) continue;
+      if (!isNew || !this.#isSorted) continue;
       if (value === undefined) this.#keys.splice(this.#indexFrom(key), 1);
       else this.#keys.splice(this.#indexFrom(key), 0, key);
     }

@@ -93,7 +93,7 @@ export { prepareRestoredStore } from './engine/after-restore.ts';
 export type { ActionInput } from './engine/feature.ts';
 export type { NewPasskey } from './features/account/api.ts';
 export type { AdminAnswer } from './features/admin/api.ts';
-export type { AlwaysOnNews } from './features/always-on/always-on-news.ts';
+export type { AlwaysOnUpdate } from './features/always-on/always-on-update.ts';
 export type { AppPassView } from './features/apps/api.ts';
 export type {
   ArchivedFile,

@@ -5,7 +5,7 @@ import type { Platform } from './base/ports.ts';
 import { Engine } from './engine/engine.ts';
 import type { DevicePlugin } from './engine/feature.ts';
 import { first } from './engine/feature.ts';
-import type { AlwaysOnNews } from './features/always-on/always-on-news.ts';
+import type { AlwaysOnUpdate } from './features/always-on/always-on-update.ts';
 import { failed } from './features/always-on/api.ts';
 import { DiskLimit } from './features/always-on/disk-limit.ts';
 import { ALWAYS_ON_CHECK_MS } from './features/always-on/limits.ts';
@@ -24,7 +24,7 @@ export interface AlwaysOnSettings {
   readonly isForEverybody: boolean;
   /** What the store with the messages takes on the disk. */
   storeBytes(): Promise<number>;
-  report(news: AlwaysOnNews): void;
+  report(update: AlwaysOnUpdate): void;
 }
 
 /** A stream is stopped by the first write that does not fit. */

@@ -8,7 +8,7 @@ import t from 'tap';
 import type { AgentProgress } from '../src/agent/control-messages.ts';
 import type { Caller } from '../src/agent/control-server.ts';
 import { type PairingDialog, pairDevice } from '../src/agent/pair-device.ts';
-import { EntryReport, type News } from '../src/agent/report-entries.ts';
+import { EntryReport, type Update } from '../src/agent/report-entries.ts';
 import { type AgentScreen, runAgent } from '../src/agent/run-agent.ts';
 import { signOut } from '../src/agent/sign-out.ts';
 import type { CompleteFile } from '../src/features/files/file-types.ts';
@@ -36,7 +36,7 @@ const silentScreen: AgentScreen = {
   confirmDigits: async () => undefined,
   linked: () => {},
   signInEnded: () => {},
-  news: () => {},
+  update: () => {},
   status: () => {},
 };
 
@@ -83,7 +83,7 @@ t.test('the agent links itself, reports new entries but no earlier ones, and sto
   const { world, ada, place } = await adaAndDevice();
   await ada.sendText('long ago');
   const stop = new AbortController();
-  const news: News[] = [];
+  const updates: Update[] = [];
   const dataDirectory = shortDirectory(t);
   let [hasStatus, linked] = [false, false];
   const running = runAgent({
@@ -102,7 +102,7 @@ t.test('the agent links itself, reports new entries but no earlier ones, and sto
         linked = true;
       },
       signInEnded: () => {},
-      news: (each) => void news.push(each),
+      update: (each) => void updates.push(each),
       status: () => {
         hasStatus = true;
       },
@@ -115,10 +115,10 @@ t.test('the agent links itself, reports new entries but no earlier ones, and sto
   await world.time.pass(2_000);
   await ada.sendText('hello');
   await ada.succeeds(ada.rockpool.offerFile(ada.pool.id, fileOf('a.bin', randomBytes(300_000))));
-  await world.time.until('all news is reported', () => news.length === 3);
-  t.match(news[0], { kind: 'entry', pool: { name: 'Harbour' }, entry: { text: 'hello' } });
-  t.match(news[1], { kind: 'entry', entry: { kind: 'file', name: 'a.bin' } });
-  t.match(news[2], { kind: 'received', entry: { name: 'a.bin' } });
+  await world.time.until('all news is reported', () => updates.length === 3);
+  t.match(updates[0], { kind: 'entry', pool: { name: 'Harbour' }, entry: { text: 'hello' } });
+  t.match(updates[1], { kind: 'entry', entry: { kind: 'file', name: 'a.bin' } });
+  t.match(updates[2], { kind: 'received', entry: { name: 'a.bin' } });
   t.match(ada.pool.members[0]?.devices, [{}, { kind: 'desktop' }]);
   stop.abort();
   await running;
@@ -166,16 +166,16 @@ t.test('after a restart the agent reports only the messages that it missed', asy
   await ben.stop();
   await ada.sendText('missed');
   const report = new EntryReport(0, []);
-  const news: News[] = [];
+  const updates: Update[] = [];
   const restarted = place.open();
-  const update = () => void news.push(...report.update(restarted.view));
+  const update = () => void updates.push(...report.update(restarted.view));
   restarted.rockpool.subscribe(update);
   await world.time.until('the pool is open', () => restarted.view.pools.length === 1);
   update();
   await world.time.until('all are shown', () => restarted.texts.length === sent.length + 1);
   await world.time.pass(5_000);
   t.same(
-    news.map(({ entry }) => entry.kind === 'text' && entry.text),
+    updates.map(({ entry }) => entry.kind === 'text' && entry.text),
     ['missed'],
   );
   await restarted.stop();
@@ -191,11 +191,11 @@ t.test('the agent reports each new message once, also if it is too old for the v
   );
   place.entriesShown = 20;
   const report = new EntryReport(0, []);
-  const news: News[] = [];
+  const updates: Update[] = [];
   const restarted = place.open();
-  restarted.rockpool.subscribe(() => void news.push(...report.update(restarted.view)));
+  restarted.rockpool.subscribe(() => void updates.push(...report.update(restarted.view)));
   await world.time.pass(10_000);
-  const reported = news.map(({ entry }) => entry.kind === 'text' && entry.text);
+  const reported = updates.map(({ entry }) => entry.kind === 'text' && entry.text);
   t.equal(reported.sort().join(), texts.sort().join());
   await restarted.stop();
   await ada.stop();

@@ -53,7 +53,7 @@ t.test('an unreachable device is reported once, and again when it can be reached
     const devices = [{ deviceId: 'd2', kind: 'browser', isThis: false, path, trouble: reason }];
     const members = [{ userId: 'b2', name: 'Ben', devices }];
     const view = { pools: [{ id: 'p1', members }] } as unknown as ClientView;
-    return report.update(view).map((news) => news.error?.code ?? 'reached');
+    return report.update(view).map((update) => update.error?.code ?? 'reached');
   };
   t.same(update('connecting'), []);
   t.same(update('unreachable', error), ['noPath']);

@@ -32,7 +32,7 @@ async function startAgent(t: Test, world: TestWorld, platform: Platform) {
     features,
     ...{ platform, dataDirectory, hideAddress: undefined, stop: stop.signal },
     screen: {
-      ...{ linking: ignore, linked: ignore, signInEnded: ignore, news: ignore },
+      ...{ linking: ignore, linked: ignore, signInEnded: ignore, update: ignore },
       confirmDigits: async () => undefined,
       status: () => {
         hasStarted = true;

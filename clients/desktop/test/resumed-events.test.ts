@@ -2,9 +2,9 @@
 
 import { MemoryStore, TestWorld } from '@rockpool/client-core/testing';
 import t, { type Test } from 'tap';
-import { NAME_WAIT_MS } from '../src/agent/news-delay.ts';
 import type { PoolEvent } from '../src/agent/pool-events.ts';
-import type { News } from '../src/agent/report-entries.ts';
+import type { Update } from '../src/agent/report-entries.ts';
+import { NAME_WAIT_MS } from '../src/agent/update-delay.ts';
 import { eventInWords } from '../src/cli/event-words.ts';
 import { EventJournal } from '../src/features/messages/event-journal.ts';
 import { handlerOf } from './kit/request-handler.ts';
@@ -139,16 +139,16 @@ t.test('the text of a deleted message is neither kept nor passed on', async (t) 
 t.test('a reader that is too far behind is told once, and other pools do not count', async (t) => {
   const store = new MemoryStore();
   const journal = await EventJournal.load(store, 3);
-  const news = (pool: string, id: string) =>
-    ({ kind: 'entry', pool: { id: pool }, entry: { id, kind: 'text', timeMs: 1 } }) as News;
+  const update = (pool: string, id: string) =>
+    ({ kind: 'entry', pool: { id: pool }, entry: { id, kind: 'text', timeMs: 1 } }) as Update;
   const { signal } = new AbortController();
   await Promise.all([journal.open('slow', 0), journal.open('choosy', 0)]);
   const chosen = journal.next('choosy', (it) => it === 'wanted', signal);
   for (const id of ['0', '1', '2', '3', '4']) {
-    await journal.add([news('other', id)], 0);
+    await journal.add([update('other', id)], 0);
     await new Promise(setImmediate);
   }
-  await journal.add([news('wanted', '5')], 0);
+  await journal.add([update('wanted', '5')], 0);
   t.equal((await chosen).note.entry, '5');
   const restarted = await EventJournal.load(store, 3);
   await t.rejects(

@@ -13,7 +13,7 @@ const WATCHER = 'org.kde.StatusNotifierWatcher';
 const NOTIFICATIONS = 'org.freedesktop.Notifications';
 const NOTIFICATIONS_PATH = '/org/freedesktop/Notifications';
 const MENU: Menu = {
-  appearance: { isOnline: true, isPaused: false, hasNews: false, sync: undefined },
+  appearance: { isOnline: true, isPaused: false, hasUpdates: false, sync: undefined },
   count: '',
   lines: ['Connected'],
   actions: [{ id: 'pause', label: 'Pause' }],

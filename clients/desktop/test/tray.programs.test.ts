@@ -17,7 +17,7 @@ import { syncOf } from '../src/features/tray/sync-state.ts';
 import { textsIn } from '../src/features/tray/texts.ts';
 
 const ENGLISH = textsIn('en-GB');
-const LOOK = { isOnline: true, isPaused: false, hasNews: false, sync: undefined };
+const LOOK = { isOnline: true, isPaused: false, hasUpdates: false, sync: undefined };
 const MENU = { look: LOOK, count: '', lines: [], actions: [] };
 
 /** Ada writes, and Ben's agent notifies. */
@@ -107,7 +107,7 @@ t.test('the menu says the state and the number of unread messages', async (t) =>
   t.hasStrict(menuOf({ ...facts, view: b.view }, ENGLISH), {
     lines: ['Connected'],
     count: '',
-    look: { hasNews: false },
+    look: { hasUpdates: false },
   });
   await afterSaying('one', 'two');
   const view = { ...b.view, server: { ...b.view.server, status: 'offline' as const } };
@@ -120,7 +120,7 @@ t.test('the menu says the state and the number of unread messages', async (t) =>
   t.strictSame(menu.appearance, {
     isOnline: false,
     isPaused: true,
-    hasNews: true,
+    hasUpdates: true,
     sync: undefined,
   });
   t.hasStrict(menuOf({ ...facts, view: b.view, sync: 'syncing' }, ENGLISH), {

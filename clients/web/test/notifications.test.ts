@@ -2,7 +2,7 @@ import type { ClientView, Entry, PoolView } from '@rockpool/client-core';
 import {
   hasExpired,
   isQuietNow,
-  NewsWatcher,
+  UpdateWatcher,
   unreadCount,
   withdrawnIds,
 } from '@rockpool/client-core/news';
@@ -15,7 +15,7 @@ import {
   type NotifiedMessage,
   type State,
   showMessage,
-  showNews,
+  showUpdate,
   targetOf,
   withPush,
 } from '../src/platform/service-worker/notifications.ts';
@@ -51,8 +51,8 @@ const says = (text: string, changes = {}) =>
     ...changes,
   }) as Entry;
 
-function newsOf(before: object, after: object, view = {}) {
-  const watcher = new NewsWatcher();
+function updatesOf(before: object, after: object, view = {}) {
+  const watcher = new UpdateWatcher();
   watcher.next(viewOf(poolWith(before), view), START_MS);
   const { messages, downloads } = watcher.next(viewOf(poolWith(after), view), START_MS + 5);
   return [...messages, ...downloads].map(({ entry }) => nameOf(entry.id));
@@ -60,7 +60,7 @@ function newsOf(before: object, after: object, view = {}) {
 
 t.test('of new messages the newest wanted one is told', async (t) => {
   const entries = [says('@Ben look'), says('hello')];
-  const told = (changes: object) => newsOf({}, { entries, unread: 2, ...changes });
+  const told = (changes: object) => updatesOf({}, { entries, unread: 2, ...changes });
   t.same(told({}), ['hello']);
   t.same(told({ members: Array(8).fill(ada) }), ['hello']);
   t.same(told({ members: Array(9).fill(ada) }), ['hello']);
@@ -78,18 +78,22 @@ t.test('of new messages the newest wanted one is told', async (t) => {
 t.test('history, own messages and changes of members are not told', async (t) => {
   const old = { timeMs: START_MS - 1 };
   for (const changes of [old, { wasStored: true }, { mine: true }, { kind: 'joined' }]) {
-    t.same(newsOf({}, { entries: [says('x', changes)], unread: 1 }), []);
+    t.same(updatesOf({}, { entries: [says('x', changes)], unread: 1 }), []);
   }
   const entries = [says('x')];
-  t.same(newsOf({ entries }, { entries, unread: 1 }), []);
-  t.same(newsOf({ id: 'other' }, { entries, unread: 1 }), [], 'a pool that has just come');
+  t.same(updatesOf({ entries }, { entries, unread: 1 }), []);
+  t.same(updatesOf({ id: 'other' }, { entries, unread: 1 }), [], 'a pool that has just come');
   const ahead = { server: { clockAheadMs: 60_000 } };
-  t.same(newsOf({}, { entries: [says('x', old)], unread: 1 }, ahead), ['x'], 'a wrong clock here');
+  t.same(
+    updatesOf({}, { entries: [says('x', old)], unread: 1 }, ahead),
+    ['x'],
+    'a wrong clock here',
+  );
 });
 
 t.test('whispers, tags and the name in this pool count as mentions', async (t) => {
   const told = (entry: Entry, members: object[] = []) =>
-    newsOf({}, { entries: [entry], unread: 1, notifyLevel: 'mentions', members });
+    updatesOf({}, { entries: [entry], unread: 1, notifyLevel: 'mentions', members });
   t.same(told(says('psst', { whisperTo: { userId: 'ben' } })), ['psst']);
   t.same(told(says('look', { mentions: ['ben'] })), ['look']);
   t.same(told(says('@Ben', { mentions: ['other'] })), []);
@@ -99,7 +103,7 @@ t.test('whispers, tags and the name in this pool count as mentions', async (t) =
 t.test('a mention that arrives after its text is told once, while it is unread', async (t) => {
   const [plain, tagged] = [says('look'), says('look', { mentions: ['ben'] })];
   const told = (from: Entry[], to: Entry[], notifyLevel = 'mentions') =>
-    newsOf({ entries: from, unread: 1 }, { entries: to, unread: 1, notifyLevel });
+    updatesOf({ entries: from, unread: 1 }, { entries: to, unread: 1, notifyLevel });
   t.same(told([plain], [tagged]), ['look']);
   t.same(told([tagged], [{ ...tagged }]), []);
   t.same(told([plain], [tagged], 'all'), [], 'it was told with its text');
@@ -109,11 +113,15 @@ t.test('a mention that arrives after its text is told once, while it is unread',
 t.test('edits, retractions and unpermitted messages are not told', async (t) => {
   const edited = says('x', { text: '@Ben', versions: [] });
   const before = { entries: [says('x')], unread: 1 };
-  t.same(newsOf(before, { entries: [edited], unread: 1, notifyLevel: 'mentions' }), []);
+  t.same(updatesOf(before, { entries: [edited], unread: 1, notifyLevel: 'mentions' }), []);
   const entries = [says('x', { kind: 'retracted' }), says('y', { isUnpermitted: true })];
-  t.same(newsOf({}, { entries, unread: 1 }), []);
+  t.same(updatesOf({}, { entries, unread: 1 }), []);
   t.same(withdrawnIds(poolWith({ entries: [...entries, says('z')] })).map(nameOf), ['x', 'y']);
-  t.same(newsOf(before, { entries: [...entries, says('z')], unread: 1 }), ['z'], 'the same count');
+  t.same(
+    updatesOf(before, { entries: [...entries, says('z')], unread: 1 }),
+    ['z'],
+    'the same count',
+  );
 });
 
 t.test('a notification ends with the shorter of the two limits on keeping', async (t) => {
@@ -127,7 +135,7 @@ t.test('a notification ends with the shorter of the two limits on keeping', asyn
 t.test('a download is told once it is complete, unless it is tiny or no download', async (t) => {
   const told = (from: string, to: string, changes = {}) => {
     const file = (state: string) => says('f', { size: 9e6, transfer: { state }, ...changes });
-    return newsOf({ files: [file(from)] }, { files: [file(to)] });
+    return updatesOf({ files: [file(from)] }, { files: [file(to)] });
   };
   t.same(told('receiving', 'complete'), ['f']);
   t.same(told('receiving', 'failed'), []);
@@ -234,7 +242,7 @@ t.test('without renotify, a message has its own tag and closes the older ones', 
     ['p', '3'],
     ['p', '3'],
   ] as const) {
-    await showNews(worker, { poolId, entryId }, { body: '' });
+    await showUpdate(worker, { poolId, entryId }, { body: '' });
   }
   t.same([...shown.keys()], ['q/2', 'p/3']);
   t.has([...shown.values()], [{ silent: undefined }, { silent: true }], 'each sounds once');
@@ -382,7 +390,7 @@ t.test('[PUSH-14] a page tells of an album once, of replies, and of no invite', 
   const photo = (index: number, album: object | false = { id: 'a', index, count: 3 }) =>
     says(`photo${index}`, { kind: 'file', ...(album && { album }) });
   const told = (before: Entry[], entry: Entry, more = {}) =>
-    newsOf({ entries: before }, { entries: [...before, entry], unread: 1, ...more });
+    updatesOf({ entries: before }, { entries: [...before, entry], unread: 1, ...more });
   t.same([told([], photo(0)), told([photo(0)], photo(1))], [['photo0'], []]);
   t.same(told([photo(0)], photo(1, false)), [], 'its note is still on its way');
   t.same(told([], says('invite', { isChatInvite: true })), []);

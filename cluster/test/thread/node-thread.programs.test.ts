@@ -149,12 +149,14 @@ t.test('messages and peer changes arrive in order', async (t) => {
   });
   t.ok(remote.nodes.send(ids[2]!, bytes('there')));
   t.same(await arrived, [ids[0], 'there']);
-  const news: string[] = [];
+  const updates: string[] = [];
   const left = new Promise<void>((resolve) => {
-    remote.nodes.onMessage((from, message) => news.push(`${ids.indexOf(from)} ${text(message)}`));
+    remote.nodes.onMessage((from, message) =>
+      updates.push(`${ids.indexOf(from)} ${text(message)}`),
+    );
     remote.nodes.onPeerChange(({ node, connected }) => {
       if (node.id !== ids[2]) return;
-      news.push(`2 is ${connected ? 'here' : 'away'}`);
+      updates.push(`2 is ${connected ? 'here' : 'away'}`);
       if (!connected) resolve();
     });
   });
@@ -163,7 +165,7 @@ t.test('messages and peer changes arrive in order', async (t) => {
   await back;
   await nodes.stop(2);
   await left;
-  t.same(news, ['2 back', '2 is away']);
+  t.same(updates, ['2 back', '2 is away']);
   t.notOk(remote.nodes.send(ids[2]!, bytes('lost')), 'the peer is not connected');
   t.throws(() => remote.nodes.send(ids[1]!, new Uint8Array(2 ** 24)), RangeError);
 });

@@ -28,7 +28,7 @@ import {
   toList,
   vote,
 } from './club.ts';
-import type { News } from './phone.ts';
+import type { Update } from './phone.ts';
 import { AWAY, expect, softly } from './visits.ts';
 
 export const WELCOME = 'Welcome to the club';
@@ -45,7 +45,7 @@ const AT_COMPUTERS = [
   ...(options.pairs ? [] : ['Ivy', 'Jon', 'Kim', 'Lou']),
 ];
 
-export function said(author: string, text: string): News {
+export function said(author: string, text: string): Update {
   return { push: text, words: `${CLUB} | ${author}: ${text}` };
 }
 

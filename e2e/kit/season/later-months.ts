@@ -108,13 +108,13 @@ export async function restForMonths(club: Club): Promise<void> {
   const text = 'The season starts on Sunday';
   await cam.use('Cam writes without a prompt', (it) => write(it, text));
   await softly('Dee is woken', () => dee.isPushed(text));
-  const news = said('Cam', text);
-  await ada.answer(news, 'Ada reads it', async (it) => {
+  const update = said('Cam', text);
+  await ada.answer(update, 'Ada reads it', async (it) => {
     await enter(it);
     await it.goToEnd();
     await it.reads(text);
   });
-  await ben.answer(news, "Ben reads it, and finds the first week's photos", async (it) => {
+  await ben.answer(update, "Ben reads it, and finds the first week's photos", async (it) => {
     await enter(it);
     await it.goToEnd();
     await it.reads(text);
@@ -160,9 +160,9 @@ export async function keepMinutes(club: Club): Promise<void> {
     await expect.poll(second.minutes).toBe(MINUTES);
   });
   await Promise.all([first.device.stop(), second.device.stop()]);
-  const news = said('Eve', 'The minutes are in our folder');
+  const update = said('Eve', 'The minutes are in our folder');
   await club.ada.answer(
-    news,
+    update,
     'Ada reads them while no computer is on, and adds a photo',
     async (it) => {
       const dialog = it.page.getByRole('dialog');

@@ -17,7 +17,7 @@ export interface Surroundings {
   readonly calendar: Calendar;
 }
 
-export interface News {
+export interface Update {
   /** What the push is about: the state of a call, a subject such as `photos`, or its text. */
   readonly push: string;
   /** The notification, as `TITLE | BODY`. */
@@ -103,9 +103,9 @@ export class Phone {
   }
 
   /** Waits for a notification, reads its words, taps it, and acts. */
-  async answer(news: News, what: string, act: Act): Promise<void> {
-    await softly(`${this.name} is told "${news.words}"`, async () => {
-      await this.isPushed(news.push);
+  async answer(update: Update, what: string, act: Act): Promise<void> {
+    await softly(`${this.name} is told "${update.words}"`, async () => {
+      await this.isPushed(update.push);
       const waiting = this.#pushes(this.#delivered);
       this.#delivered = this.#world.stub.requests.length;
       await this.#wake();
@@ -117,9 +117,9 @@ export class Phone {
         for (const words of await this.#notifications()) seen.add(words);
         return [...seen];
       };
-      await expect.poll(look).toContain(news.words);
-      await this.#dismissAllBut(news.words);
-      await this.browser.click(news.button);
+      await expect.poll(look).toContain(update.words);
+      await this.#dismissAllBut(update.words);
+      await this.browser.click(update.button);
     });
     await this.use(what, act);
   }

@@ -111,15 +111,15 @@ export class AppSocket {
   }
 
   /** Ends the socket if its pass has ended. With `changed`, the app is told to check its peers' passes too. */
-  check(news?: 'changed'): void {
+  check(update?: 'changed'): void {
     const { pass } = this;
     if (pass === undefined || this.#isStale) return;
-    this.#isStale = news !== undefined;
+    this.#isStale = update !== undefined;
     this.#enqueue(async () => {
-      if (news) this.#isStale = false;
+      if (update) this.#isStale = false;
       const refusal = await this.#judge(pass);
       if (refusal !== undefined) this.end(refusal);
-      else if (news) this.#send({ type: news });
+      else if (update) this.#send({ type: update });
     });
   }
 

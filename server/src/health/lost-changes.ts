@@ -77,12 +77,12 @@ export class LostChanges {
     const before = this.#chains.get(toHex(chain));
     if (before === undefined ? this.#chains.size >= CHAINS_MAX : before.isDismissed) return false;
     const needsRestore = chainEntry.needsRestore || before?.needsRestore === true;
-    const isNews = needsRestore !== before?.needsRestore;
+    const isNew = needsRestore !== before?.needsRestore;
     const toldMs = performance.now();
-    if (!isNews && toldMs - before.toldMs < REPEAT_PAUSE_MS) return false;
+    if (!isNew && toldMs - before.toldMs < REPEAT_PAUSE_MS) return false;
     const sinceMs = Math.min(chainEntry.sinceMs, before?.sinceMs ?? chainEntry.sinceMs);
     this.#chains.set(toHex(chain), { sinceMs, needsRestore, toldMs, isDismissed: false });
-    if (isNews) {
+    if (isNew) {
       const message = 'devices have changes that the cluster has lost: run rockpool status';
       this.#log.warn({ since: new Date(sinceMs).toISOString(), needsRestore }, message);
     }

@@ -21,7 +21,7 @@ import type { SignalMessage } from '../node-messages/node-messages.ts';
 import { type SignalFrame, writeSignal } from '../node-messages/signal-codec.ts';
 import { AnchorOffers } from './anchor-offers.ts';
 import { AnonymousSessions } from './anonymous-sessions.ts';
-import { type ChainReader, pushChainNews } from './chain-news.ts';
+import { type ChainReader, pushChainUpdate } from './chain-updates.ts';
 import type { HubSocket } from './hub-socket.ts';
 import { type OnlineDevice, OnlineList } from './online-list.ts';
 import type { PresenceExchange } from './presence-exchange.ts';
@@ -176,7 +176,7 @@ export class SignalingHub {
     const audience = pool.sockets();
     await this.membersChanged(ref);
     const chainEntry = { chain: 'pool', ref, head, joined } as const;
-    await pushChainNews(this.#ports.directory, chainEntry, audience);
+    await pushChainUpdate(this.#ports.directory, chainEntry, audience);
     // A new member may have come online at another node before this node applied the join.
     this.#schedulePush(pool);
   }
@@ -203,7 +203,7 @@ export class SignalingHub {
       }
     }
     if (head === undefined) return;
-    await pushChainNews(this.#ports.directory, { chain: 'user', ref, head }, audience);
+    await pushChainUpdate(this.#ports.directory, { chain: 'user', ref, head }, audience);
   }
 
   /** [CMD-11] */
@@ -355,14 +355,15 @@ export class SignalingHub {
 
   *#pushPresence(pool: WatchedPool): Generator<undefined> {
     pool.pushBegins();
-    const news = pool.online.update(this.#present(pool));
-    if (news === undefined) return;
+    const updates = pool.online.update(this.#present(pool));
+    if (updates === undefined) return;
     const { changes } = pool.online;
     for (const socket of pool.sockets()) {
       yield;
       // All sockets have left meanwhile, and one that came back has a newer list.
       if (pool.online.changes !== changes) return;
-      if (this.#watching.get(socket)?.includes(pool)) for (const frame of news) socket.push(frame);
+      if (this.#watching.get(socket)?.includes(pool))
+        for (const frame of updates) socket.push(frame);
     }
   }
 

@@ -243,7 +243,7 @@ t.test('[DIR-9] authority from an older head than the pool has seen does not cou
   const old = pool.invite(owner);
   owner.append(owner.deviceAdd().envelope);
   const fresh = pool.invite(owner);
-  const news = owner.links.slice(1);
+  const update = owner.links.slice(1);
   t.equal(codeOf(append(cluster, pool, fresh.envelope, [])), 'CHAIN_STALE', 'not yet seen here');
   t.equal(
     codeOf(append(cluster, pool, fresh.envelope, owner.links)),
@@ -254,7 +254,7 @@ t.test('[DIR-9] authority from an older head than the pool has seen does not cou
   t.same(await memberEvidence(cluster, pool.ref, owner.ref), owner.state);
   t.match(append(cluster, pool, old.envelope, []), { code: 'CHAIN_CONFLICT', head: pool.head });
   const twin = createTestPool(owner, { nowMs: NOW });
-  t.equal(codeOf(append(cluster, twin, twin.invite(owner).envelope, news)), 'CHAIN_UNKNOWN');
+  t.equal(codeOf(append(cluster, twin, twin.invite(owner).envelope, update)), 'CHAIN_UNKNOWN');
 });
 
 t.test('[DIR-9] a link that cites the older head is stale, another head is a fork', (t) => {

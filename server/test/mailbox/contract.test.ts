@@ -115,8 +115,8 @@ for (const [which, start] of Object.entries({ real, fake })) {
         t.same((await use(as(2, 101)).look()).streams, []);
         t.equal(await owner.put(make(1, 2)), 400, 'a stream keeps its reader');
         await ben.put(make(0, 2));
-        const news = await ben.look({ cursor });
-        t.same([news.whole, news.streams.map((it) => it.ranges)], [0, [[[0, 3]]]]);
+        const update = await ben.look({ cursor });
+        t.same([update.whole, update.streams.map((it) => it.ranges)], [0, [[[0, 3]]]]);
         t.same(
           (await cy.read(2)).items.map(([, , , data]) => data.join()),
           ['0,2', '2,3'],

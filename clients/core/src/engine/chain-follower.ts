@@ -278,8 +278,8 @@ export class ChainFollower {
     // refresh.
     const from = this.#chainEntriesAnnounced ?? chain.entries.length;
     this.#chainEntriesAnnounced = chain.entries.length;
-    for (const news of addedDeviceNotices(chain, from, account.device))
-      this.#engine.notify('info', news);
+    for (const update of addedDeviceNotices(chain, from, account.device))
+      this.#engine.notify('info', update);
     return refreshed;
   }
 

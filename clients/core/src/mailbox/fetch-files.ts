@@ -17,7 +17,7 @@ import {
   openBlock,
   Pace,
 } from './offers.ts';
-import type { OwnNews } from './statuses.ts';
+import type { OwnStatusFields } from './statuses.ts';
 import type { Source, StreamIndex } from './stream-index.ts';
 
 type FileSlice = Slice & Source & { readonly offer: OfferedFile; readonly isSample: boolean };
@@ -55,7 +55,7 @@ export class FileFetcher {
   }
 
   /** For this device's status: the tags of the recent files that it has, and of those that it waits for. The newest come first. */
-  tags(backup: BackupRoute): Pick<OwnNews, 'has' | 'wants' | 'lacksBackup'> {
+  tags(backup: BackupRoute): Pick<OwnStatusFields, 'has' | 'wants' | 'lacksBackup'> {
     const openPool = this.#openPool;
     const offers = this.#offers.all().toReversed();
     const wanted = offers.filter((it) => this.#isWanted(it));

@@ -46,7 +46,7 @@ export interface DeviceStatus {
 }
 
 /** What the other parts put into this device's status. */
-export interface OwnNews extends Pick<Status, 'failed' | 'has' | 'wants' | 'lacksBackup'> {
+export interface OwnStatusFields extends Pick<Status, 'failed' | 'has' | 'wants' | 'lacksBackup'> {
   readonly contradicting: readonly StoredRecord[];
   readonly hasGap: boolean;
 }
@@ -119,13 +119,13 @@ export class Statuses {
       const read = this.#read.get(id);
       return read?.version !== version || (read.key !== undefined && this.#keys.of(read.key));
     });
-    const news: DeviceStatus[] = [];
+    const updates: DeviceStatus[] = [];
     this.#old.clear();
     for await (const [stream, [item]] of this.#namespace.readAll(changed)) {
       const status = item && (await this.#add(stream, item, wasSeen(stream)));
-      if (status !== undefined) news.push(status);
+      if (status !== undefined) updates.push(status);
     }
-    return news;
+    return updates;
   }
 
   async #add(stream: Stream, item: Item, wasSeen: boolean): Promise<DeviceStatus | undefined> {
@@ -280,16 +280,16 @@ export class Statuses {
 
   /** Writes this device's status, unless the box has it. Until the switch is known to be on, it only asks, without a sealed part. */
   async write(
-    news: OwnNews,
+    update: OwnStatusFields,
     { isOn: mayEncrypt, lacksProof }: Pick<Switch, 'isOn' | 'lacksProof'>,
   ): Promise<void> {
     const { deps, self } = this.#openPool;
     const lacks = this.#keys.lacking().slice(0, STATUS_FAULTS_MAX);
-    const status = this.#compose(news);
+    const status = this.#compose(update);
     const needs =
       lacks.length + status.failed.length + status.wants.length + status.contradicting.length;
     const stream = this.#namespace.own('status', self.device);
-    if (!this.isSmallPool && needs === 0 && !news.hasGap) {
+    if (!this.isSmallPool && needs === 0 && !update.hasGap) {
       if (stream !== undefined) await this.#namespace.drop([allItemsOf(stream)]);
       return;
     }
@@ -316,7 +316,7 @@ export class Statuses {
     this.#own = { content, ms: status.ms };
   }
 
-  #compose({ failed, has, wants, contradicting, lacksBackup }: OwnNews): Status {
+  #compose({ failed, has, wants, contradicting, lacksBackup }: OwnStatusFields): Status {
     const { ref, deps } = this.#openPool;
     const ms = Math.max(Math.floor(deps.session.nowMs()), (this.#own?.ms ?? 0) + 1);
     return {

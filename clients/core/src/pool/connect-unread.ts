@@ -42,10 +42,10 @@ export function createUnread(openPool: OpenPool): UnreadMessages {
     },
     values,
     // In "My devices", a message from one of the person's devices is unread on the others.
-    isNews: (entry): entry is Entry =>
+    isNew: (entry): entry is Entry =>
       (entry?.kind === 'text' || entry?.kind === 'file' || entry?.kind === 'unreadable') &&
       !isImported(entry) &&
-      (members.isOwn ? entry.deviceId !== openPool.deviceId : ignored.isNews(entry)),
+      (members.isOwn ? entry.deviceId !== openPool.deviceId : ignored.isNew(entry)),
     isBlocked: (logKey) => ignored.isBlocked(openPool.authors.userOf(deviceOf(logKey)) ?? ''),
     logs: () => openPool.logs,
     onRead: (lengths) => {

@@ -2,7 +2,7 @@
 
 import { createTestSubscription } from '@rockpool/protocol/testing';
 import t from 'tap';
-import { NewsWatcher } from '../../src/features/notifications/news.ts';
+import { UpdateWatcher } from '../../src/features/notifications/updates.ts';
 import { type Id, SUMMARY_ROWS, unsentIn } from '../../src/index.ts';
 import { UPLOADS_MAX } from '../../src/mailbox/limits.ts';
 import { ASLEEP_MS, awakeIds, busyPerson, openCounted, poolOf } from '../../testing/busy-person.ts';
@@ -48,7 +48,7 @@ t.test('[MESH-10] a message wakes its pool alone, is news, and stays in the list
   const { world, place, me, friend, chat, settle } = await asleep();
   t.same(me.engine.mesh.connections(), []);
   t.ok(poolOf(me, chat).members.every(({ online }) => online));
-  const watcher = new NewsWatcher();
+  const watcher = new UpdateWatcher();
   watcher.next(me.view, world.time.nowMs());
   for (const text of ['one', 'two']) await send(friend, chat, text);
   await world.time.pass(1_000);

@@ -8,7 +8,7 @@ import {
 import t from 'tap';
 import { AUTO_DOWNLOAD_BYTES_MAX } from '../../src/blocks/limits.ts';
 import { DiskLimit } from '../../src/features/always-on/disk-limit.ts';
-import { type AlwaysOnNews, MemoryBlobs, withAlwaysOn } from '../../src/index.ts';
+import { type AlwaysOnUpdate, MemoryBlobs, withAlwaysOn } from '../../src/index.ts';
 import { furtherDevice } from '../../testing/own-devices.ts';
 import { fileOf, TestClient, twoInAPool } from '../../testing/test-client.ts';
 import { randomBytes } from '../../testing/test-seed.ts';
@@ -20,7 +20,7 @@ async function withAnchor(blocks: number, isForEverybody = false) {
   await ordinary.until('it has the pool', () => ordinary.view.pools.length === 1);
   await ordinary.stop();
   place.kind = 'anchor';
-  const news: AlwaysOnNews[] = [];
+  const updates: AlwaysOnUpdate[] = [];
   const store = { bytes: 0 };
   const start = async (limitBlocks = blocks) => {
     const tab = {};
@@ -28,7 +28,7 @@ async function withAnchor(blocks: number, isForEverybody = false) {
       diskLimitBytes: limitBlocks * BLOCK_BYTES,
       isForEverybody,
       storeBytes: async () => store.bytes,
-      report: (each) => void news.push(each),
+      report: (each) => void updates.push(each),
     });
     const client = new TestClient(world, rockpool, tab);
     await client.until(
@@ -46,8 +46,20 @@ async function withAnchor(blocks: number, isForEverybody = false) {
     await rest();
   };
   const named = (event: string) =>
-    news.flatMap((each) => (each.event === event && 'name' in each ? [each.name] : []));
-  return { world, a, b, place, anchor: await start(), start, news, store, rest, offer, named };
+    updates.flatMap((each) => (each.event === event && 'name' in each ? [each.name] : []));
+  return {
+    world,
+    a,
+    b,
+    place,
+    anchor: await start(),
+    start,
+    news: updates,
+    store,
+    rest,
+    offer,
+    named,
+  };
 }
 
 function held({ view }: TestClient): readonly string[] {
@@ -70,7 +82,7 @@ t.test('a file with a link stays, and a pinned one is deleted after newer ones',
 });
 
 t.test('[FILE-21] at the disk limit a last copy stays, and the agent says so', async (t) => {
-  const { a, b, anchor, offer, rest, news } = await withAnchor(2);
+  const { a, b, anchor, offer, rest, news: updates } = await withAnchor(2);
   for (const name of ['last', 'plain']) await offer(a, name, 1);
   const drop = async (name: string) => {
     const id = a.files.find((file) => file.name === name)?.id ?? '';
@@ -83,7 +95,7 @@ t.test('[FILE-21] at the disk limit a last copy stays, and the agent says so', a
   await drop('new');
   await offer(a, 'late', 1);
   t.same(held(anchor), ['last', 'new']);
-  t.match(news.at(-1), { event: 'skipped', name: 'late', lastCopyBytes: 2 * BLOCK_BYTES });
+  t.match(updates.at(-1), { event: 'skipped', name: 'late', lastCopyBytes: 2 * BLOCK_BYTES });
 });
 
 t.test('a stream ends at the disk limit, and leaves nothing', async (t) => {
@@ -243,7 +255,7 @@ t.test(
 );
 
 t.test('[OWN-10] it joins on a sealed invite, and leaves that pool when it is alone', async (t) => {
-  const { a, b, anchor, poolId, pool, rest, news } = await withOffer();
+  const { a, b, anchor, poolId, pool, rest, news: updates } = await withOffer();
   await b.createPool('Attic');
   await a.succeeds(a.rockpool.addServerAnchor(poolId));
   t.equal(pool()?.members.length, 2);
@@ -252,7 +264,7 @@ t.test('[OWN-10] it joins on a sealed invite, and leaves that pool when it is al
   await a.succeeds(a.rockpool.endMembership(poolId, a.view.me?.userId ?? ''));
   await rest();
   t.same(anchor.view.pools.map(({ name }) => name).sort(), ['Attic', 'Harbour']);
-  t.match(news.at(-1), { event: 'abandoned', pool: { name: 'Tides' } });
+  t.match(updates.at(-1), { event: 'abandoned', pool: { name: 'Tides' } });
 });
 
 t.test('a device that has been connected for long still joins by an invite', async (t) => {

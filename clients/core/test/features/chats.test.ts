@@ -1,7 +1,7 @@
 import { toHex } from '@rockpool/protocol';
 import t from 'tap';
 import { inviteText } from '../../src/features/chats/invites.ts';
-import { NewsWatcher } from '../../src/features/notifications/news.ts';
+import { UpdateWatcher } from '../../src/features/notifications/updates.ts';
 import { signInvite } from '../../src/features/pools/create.ts';
 import { deliveryStatus, type Id } from '../../src/index.ts';
 import { DAY_MS, visit } from '../../testing/apart.ts';
@@ -318,7 +318,7 @@ t.test(
 
 t.test('an open page is told of the first message', async (t) => {
   const { world, a, b, c } = await named();
-  const watcher = new NewsWatcher();
+  const watcher = new UpdateWatcher();
   watcher.next(c.view, world.time.nowMs());
   await begin(b, userOf(c), 'Hello');
   t.match(watcher.next(c.view, world.time.nowMs()).messages, [

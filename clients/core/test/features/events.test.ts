@@ -1,7 +1,7 @@
 import t from 'tap';
 import type { EventAnswer, EventPlan } from '../../src/features/events/api.ts';
 import { clockAt, DAY_MS } from '../../src/features/events/zones.ts';
-import { NewsWatcher } from '../../src/features/notifications/news.ts';
+import { UpdateWatcher } from '../../src/features/notifications/updates.ts';
 import {
   act,
   join,
@@ -266,15 +266,15 @@ t.test('[CON-17] only the author and owners change an event, if they may write',
 t.test('a reminder is sent once, and notifies only those who have not answered', async (t) => {
   const { a, b, c, world, id, day, answers } = await planned();
   await answers(a, 'no');
-  const watchers = [a, c].map((client) => ({ client, watcher: new NewsWatcher() }));
-  const news = () => watchers.map((it) => it.watcher.next(it.client.view, 0).messages.length);
-  news();
+  const watchers = [a, c].map((client) => ({ client, watcher: new UpdateWatcher() }));
+  const update = () => watchers.map((it) => it.watcher.next(it.client.view, 0).messages.length);
+  update();
   const remind = () => b.succeeds(b.rockpool.remindOfEvent(b.pool.id, id));
   await Promise.all([remind(), remind()]);
   await world.time.pass(1_000);
   t.same(c.texts.slice(1), [`⏰ Reminder: Training · ${day(1)} 19:00 (UTC) · ${LINK}`]);
   t.same(lastAt(a).mentions, [userOf(c)]);
-  t.same(news(), [0, 1]);
+  t.same(update(), [0, 1]);
   await stopAll(a, b, c);
 });
 

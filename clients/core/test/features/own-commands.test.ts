@@ -5,7 +5,7 @@ import { decodePush } from '@rockpool/protocol/push';
 import { createTestSubscription } from '@rockpool/protocol/testing';
 import t from 'tap';
 import { PUSH_PAUSE_MS } from '../../src/features/notifications/limits.ts';
-import { NewsWatcher } from '../../src/features/notifications/news.ts';
+import { UpdateWatcher } from '../../src/features/notifications/updates.ts';
 import type { TestClient } from '../../testing/index.ts';
 import { fileOf, furtherDevice, reopen, stopAll, TestWorld, textsOf } from '../../testing/index.ts';
 import { MOMENT_MS, ZONE } from '../../testing/subscribed.ts';
@@ -66,7 +66,7 @@ t.test('[PUSH-19] an open phone tells of commands only, and gets no push', async
   const { world, phone, desk, own, settle, pushes, copy } = await twoDevices();
   const told: string[] = [];
   for (const [name, { rockpool }] of Object.entries({ phone, desk })) {
-    const watcher = new NewsWatcher();
+    const watcher = new UpdateWatcher();
     const look = () => {
       for (const { entry } of watcher.next(rockpool.view(), world.time.nowMs()).messages)
         told.push(`${name}: ${entry.kind === 'text' && entry.text}`);

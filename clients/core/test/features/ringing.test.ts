@@ -5,7 +5,7 @@ import { createTestSubscription } from '@rockpool/protocol/testing';
 import t from 'tap';
 import { startEngine } from '../../src/engine/actions.ts';
 import { CALL_ALONE_IN_CHAT_MS } from '../../src/features/calls/limits.ts';
-import { NewsWatcher } from '../../src/features/notifications/news.ts';
+import { UpdateWatcher } from '../../src/features/notifications/updates.ts';
 import { isRecent } from '../../src/features/ringing/decide.ts';
 import { RING_MS, RINGS_MAX } from '../../src/features/ringing/limits.ts';
 import { FEATURES } from '../../src/features.ts';
@@ -112,11 +112,11 @@ t.test('[RING-5] the line of a call says how long each person has talked', async
 
 t.test('[RING-2] it ends when all decline, the caller gives up, or the time is up', async (t) => {
   const { world, a, b } = await twoInAPool();
-  const watcher = new NewsWatcher();
-  const news: unknown[] = [];
+  const watcher = new UpdateWatcher();
+  const updates: unknown[] = [];
   watcher.next(b.view, 0);
   b.rockpool.subscribe(() => {
-    for (const { entry } of watcher.next(b.view, 0).messages) news.push(entry.ring?.state);
+    for (const { entry } of watcher.next(b.view, 0).messages) updates.push(entry.ring?.state);
   });
   let hangUp = await enter(a);
   await decline(b);
@@ -132,7 +132,7 @@ t.test('[RING-2] it ends when all decline, the caller gives up, or the time is u
   t.same([rings(b), a.pool.ownCall?.state, b.pool.unread], [false, 'unanswered', 2]);
   t.same(lines(a), ['declined', 'unanswered', 'unanswered']);
   t.same(lines(b), ['declined', 'missed', 'missed']);
-  t.same(news, ['ringing', 'ringing', 'missed', 'ringing', 'missed']);
+  t.same(updates, ['ringing', 'ringing', 'missed', 'ringing', 'missed']);
   await hangUp();
   const newcomer = await join(a, world.device());
   await newcomer.until('it has the history', () => lines(newcomer).length === 3);

@@ -32,13 +32,13 @@ t.test('[CON-7] where only owners write, the messages of others are flagged', as
   const toMember = b.rockpool.sendText(id, 'no', { whisperTo: userOf(c) });
   t.equal(await b.failureOf(toMember), 'POOL_OWNERS_WRITE');
   const whisper = await say(b, 'a question', { whisperTo: userOf(a) });
-  const news = await say(a, 'an announcement');
+  const update = await say(a, 'an announcement');
   const { unread } = c.pool;
   const forced = await world.time.settled(b.openPool.write('text', { v: 1, text: 'anyway' }));
   await world.time.pass(1_000);
   t.equal(c.pool.unread, unread);
   await act(a, (it) => it.setRules(id, { writers: 'everybody' }));
-  const flags = [before, whisper, news, forced, await say(b, 'again')].map(
+  const flags = [before, whisper, update, forced, await say(b, 'again')].map(
     (entry) => messageAt(a, entry).isUnpermitted,
   );
   t.same(flags, [undefined, undefined, undefined, true, undefined]);

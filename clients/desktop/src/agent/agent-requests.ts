@@ -8,12 +8,12 @@ import { AgentError } from '../platform/agent-errors.ts';
 import { chooseRecipient } from './choose.ts';
 import { messageOf } from './event-of.ts';
 import { findPresent } from './find-messages.ts';
-import { NAME_WAIT_MS } from './news-delay.ts';
 import type { Recipient } from './pool-facts.ts';
 import { poolMembers, poolSummaries, poolSummary, poolWithId } from './pool-facts.ts';
 import { warningInWords } from './pool-warnings.ts';
 import type { RequestContext } from './request.ts';
 import { anyId, noInput, request, requestTable, typedText } from './request.ts';
+import { NAME_WAIT_MS } from './update-delay.ts';
 import { versionWarning } from './version-warning.ts';
 import { waitForView, waitForViewUpTo } from './wait-for-view.ts';
 

@@ -5,19 +5,19 @@ import { isMentioned, sharesNameWith } from '@rockpool/client-core/for-commands'
 import { shortMessageId } from './find-messages.ts';
 import type { MessageEvents } from './message-events.ts';
 import type { Message, MessageFacts, Named, PoolEvent } from './pool-events.ts';
-import type { News } from './report-entries.ts';
+import type { Update } from './report-entries.ts';
 
 /** Cached per member list, because otherwise every message of a long list would search the members again. */
 const nameTests = new WeakMap<PoolView['members'], ReturnType<typeof sharesNameWith>>();
 
-export function eventOf(news: News, events: readonly MessageEvents[]): PoolEvent {
-  const { pool, entry } = news;
-  if (news.kind === 'reacted') {
-    const { userId: id, emoji, isOn } = news;
+export function eventOf(update: Update, events: readonly MessageEvents[]): PoolEvent {
+  const { pool, entry } = update;
+  if (update.kind === 'reacted') {
+    const { userId: id, emoji, isOn } = update;
     const { name = 'A former member' } = pool.members.find(({ userId }) => userId === id) ?? {};
     return {
       event: 'reacted',
-      ...messageFacts(pool, news.entry, events),
+      ...messageFacts(pool, update.entry, events),
       by: named(pool, { userId: id, name }),
       emoji,
       isOn,
@@ -29,8 +29,8 @@ export function eventOf(news: News, events: readonly MessageEvents[]): PoolEvent
     case 'text':
     case 'file': {
       const message = messageOf(pool, entry, events);
-      if (news.kind === 'entry') return message;
-      if (news.kind === 'changed') return { ...message, event: news.event } as PoolEvent;
+      if (update.kind === 'entry') return message;
+      if (update.kind === 'changed') return { ...message, event: update.event } as PoolEvent;
       if (message.event === 'file') return { ...message, event: 'received' };
       return { ...message, event: 'edited' };
     }
@@ -112,7 +112,7 @@ function messageFacts(
   return facts;
 }
 
-function entryFacts(pool: PoolView, entry: News['entry']) {
+function entryFacts(pool: PoolView, entry: Update['entry']) {
   const { id, name } = pool;
   return {
     pool: { id, name },

@@ -38,8 +38,8 @@ export class WarningReport {
 
   update(warnings: readonly PoolWarning[]): readonly PoolWarning[] {
     const keyOf = ({ pool, message }: PoolWarning) => pool.id + message;
-    const news = warnings.filter((warning) => !this.#reported.has(keyOf(warning)));
+    const updates = warnings.filter((warning) => !this.#reported.has(keyOf(warning)));
     this.#reported = new Set(warnings.map(keyOf));
-    return news;
+    return updates;
   }
 }

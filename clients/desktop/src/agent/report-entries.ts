@@ -4,7 +4,7 @@ import type { ClientView, Entry, FileEntry, Id, PoolView, TextEntry } from '@roc
 import type { MessageEvents } from './message-events.ts';
 import { allPools } from './pool-facts.ts';
 
-export type News =
+export type Update =
   | {
       readonly kind: 'entry';
       readonly pool: PoolView;
@@ -62,11 +62,11 @@ export class EntryReport {
   }
 
   /** Returns what is new in this view. */
-  update(view: ClientView): readonly News[] {
+  update(view: ClientView): readonly Update[] {
     return allPools(view).flatMap((pool) => this.#updatePool(pool, view.me));
   }
 
-  #updatePool(pool: PoolView, me: ClientView['me']): readonly News[] {
+  #updatePool(pool: PoolView, me: ClientView['me']): readonly Update[] {
     const ownDevice = me?.deviceId;
     const linkedMs = me?.devices.find(({ isThis }) => isThis)?.addedMs ?? 0;
     const historyEndMs = (entry: Entry) =>
@@ -84,7 +84,7 @@ export class EntryReport {
       ...changedPart(last.view.files, pool.files),
     ];
     last.view = pool;
-    const news: News[] = [];
+    const updates: Update[] = [];
     for (const entry of changed) {
       const before = last.reported.get(entry.id);
       last.reported.set(entry.id, entry);
@@ -95,19 +95,19 @@ export class EntryReport {
       const isOwn = isFromChain ? entry.mine : entry.deviceId === ownDevice;
       const isNew =
         before === undefined ? !isHistory && (this.#hasOwn || !isOwn) : before.kind !== entry.kind;
-      if (isNew) news.push({ kind: 'entry', pool, entry });
+      if (isNew) updates.push({ kind: 'entry', pool, entry });
       if (entry.kind === 'file' && !isOwn && isComplete(entry) && !mayHaveBeenComplete(before))
-        news.push({ kind: 'received', pool, entry });
+        updates.push({ kind: 'received', pool, entry });
       if (before === undefined) continue;
       const isOldEdit =
         isHistory &&
         entry.kind === 'text' &&
         (entry.versions?.at(-1)?.timeMs ?? 0) < historyEndMs(entry);
       const changes = changesOf(pool, before, entry, this.#events);
-      news.push(...changes.filter(({ kind }) => kind !== 'edited' || !isOldEdit));
+      updates.push(...changes.filter(({ kind }) => kind !== 'edited' || !isOldEdit));
     }
     forgetOldest(last);
-    return news;
+    return updates;
   }
 }
 
@@ -132,7 +132,7 @@ function changesOf(
   before: Entry,
   entry: Entry,
   events: readonly MessageEvents[],
-): readonly News[] {
+): readonly Update[] {
   if ((entry.kind !== 'text' && entry.kind !== 'file') || before.kind !== entry.kind) return [];
   const reacted = [...onlyIn(before, entry, false), ...onlyIn(entry, before, true)];
   const isEdited = entry.kind === 'text' && before.kind === 'text' && entry.text !== before.text;

@@ -2,7 +2,7 @@
 // until it is stopped.
 
 import {
-  type AlwaysOnNews,
+  type AlwaysOnUpdate,
   type ClientView,
   createRockpool,
   type LinkingView,
@@ -16,12 +16,12 @@ import { releaseMemorySoon } from '../platform/release-memory.ts';
 import { type AgentMode, storeBytes } from './always-on-settings.ts';
 import { startControlServer } from './control-server.ts';
 import { type AgentInvite, createInvitedAccount, joinWithAccount } from './join-by-invite.ts';
-import { NAME_WAIT_MS, NewsDelay } from './news-delay.ts';
 import { pairDevice } from './pair-device.ts';
 import { type PoolWarning, WarningReport } from './pool-warnings.ts';
-import { EntryReport, type News } from './report-entries.ts';
+import { EntryReport, type Update } from './report-entries.ts';
 import type { AgentDeps, LoadedFeatures, Notice, Service } from './running-features.ts';
 import { RunningFeatures } from './running-features.ts';
+import { NAME_WAIT_MS, UpdateDelay } from './update-delay.ts';
 import { throwIfRefused, waitForView, waitForViewUpTo } from './wait-for-view.ts';
 
 /** Shows the agent's output to a person or a program. */
@@ -38,13 +38,13 @@ export interface AgentScreen {
   linked(view: ClientView): void;
   /** Called if this device's sign-in ended at `atMs`. The device can be paired again. */
   signInEnded(atMs: number): void;
-  news(news: News): void;
+  update(update: Update): void;
   /** Shows what a feature has to tell. */
   notice?(notice: Notice): void;
   warning?(warning: PoolWarning): void;
   /** Called first, if the agent is always on or has a disk limit. */
   mode?(mode: AgentMode): void;
-  alwaysOn?(news: AlwaysOnNews): void;
+  alwaysOn?(update: AlwaysOnUpdate): void;
   /** Called after every change of the view. */
   status(view: ClientView): void;
 }
@@ -101,7 +101,7 @@ export async function runAgent(options: RunAgentOptions): Promise<void> {
       await Promise.all(features.services.map((it) => it.onSignedIn?.()));
       checkWarnings = warn;
       releaseMemorySoon();
-      await showNews(rockpool, { sinceMs, services: features.services, warn }, options);
+      await showUpdate(rockpool, { sinceMs, services: features.services, warn }, options);
       for (const it of await features.beforeStop(rockpool)) screen.warning?.(it);
     } finally {
       checkWarnings = undefined;
@@ -126,7 +126,7 @@ function startEngine(
     ...mode,
     storeBytes: async () =>
       services.reduce((sum, it) => sum + (it.diskBytes?.() ?? 0), await storeBytes(dataDirectory)),
-    report: (news) => screen.alwaysOn?.(news),
+    report: (update) => screen.alwaysOn?.(update),
   });
 }
 
@@ -189,29 +189,29 @@ async function waitForServer(
   });
 }
 
-interface NewsSources {
+interface UpdateSources {
   readonly sinceMs: number;
   readonly services: readonly Service[];
   warn(): void;
 }
 
 /** Resolves when `stop` aborts. Rejects with AGENT_EXPIRED or AGENT_REMOVED if the sign-in ends. */
-async function showNews(
+async function showUpdate(
   rockpool: Rockpool,
-  { sinceMs, services, warn }: NewsSources,
+  { sinceMs, services, warn }: UpdateSources,
   { platform, features, screen, stop }: RunAgentOptions,
 ): Promise<void> {
   const entries = new EntryReport(sinceMs, features.events);
   const update = () => {
     const view = rockpool.view();
-    for (const news of delay.add(view, entries.update(view))) {
-      screen.news(services.reduce((marked, it) => it.markNews?.(marked) ?? marked, news));
+    for (const update of delay.add(view, entries.update(view))) {
+      screen.update(services.reduce((marked, it) => it.markUpdate?.(marked) ?? marked, update));
     }
     for (const service of services) service.onView?.(view);
     warn();
     screen.status(view);
   };
-  const delay = new NewsDelay(platform.clock, update);
+  const delay = new UpdateDelay(platform.clock, update);
   const unsubscribe = rockpool.subscribe(update);
   update();
   try {

@@ -10,7 +10,7 @@ import { loadEvents, type MessageEvents } from './message-events.ts';
 import type { PoolWarning } from './pool-warnings.ts';
 import { poolAlarms } from './pool-warnings.ts';
 import { ACTIONS } from './program-actions.ts';
-import type { News } from './report-entries.ts';
+import type { Update } from './report-entries.ts';
 import type { Request, Services } from './request.ts';
 import { waitForView } from './wait-for-view.ts';
 
@@ -53,7 +53,7 @@ export interface Service {
   /** Called after each change of the view, from the sign-in on. */
   onView?(view: ClientView): void;
   /** May add to news before the agent prints it. */
-  markNews?(news: News): News;
+  markUpdate?(update: Update): Update;
   warnings?(view: ClientView): readonly PoolWarning[];
   /** Called with the warnings of all services, whenever they may have changed. */
   onWarnings?(warnings: readonly PoolWarning[]): void;

@@ -1,13 +1,13 @@
 // The agent's output for programs: prints one JSON object per line, and reads answers from standard input.
 
 import type { CommandContext, InputLines } from '@rockpool/cli';
-import type { AlwaysOnNews, ClientView, LinkingView, PoolView } from '@rockpool/client-core';
+import type { AlwaysOnUpdate, ClientView, LinkingView, PoolView } from '@rockpool/client-core';
 import type { AgentMode } from '../agent/always-on-settings.ts';
 import { eventOf } from '../agent/event-of.ts';
 import type { MessageEvents } from '../agent/message-events.ts';
 import { allPools, fileEntries, poolSummaries } from '../agent/pool-facts.ts';
 import type { PoolWarning } from '../agent/pool-warnings.ts';
-import type { News } from '../agent/report-entries.ts';
+import type { Update } from '../agent/report-entries.ts';
 import type { AgentScreen } from '../agent/run-agent.ts';
 import type { Notice } from '../agent/running-features.ts';
 import { versionText } from '../agent/version-warning.ts';
@@ -44,8 +44,8 @@ export class JsonScreen implements AgentScreen {
     this.#write({ event: 'mode', isAlwaysOn, isForEverybody, ...limit });
   }
 
-  alwaysOn(news: AlwaysOnNews): void {
-    this.#write(news);
+  alwaysOn(update: AlwaysOnUpdate): void {
+    this.#write(update);
   }
 
   linking(step: LinkingView): void {
@@ -83,11 +83,11 @@ export class JsonScreen implements AgentScreen {
     this.#write({ event: 'expired', atMs });
   }
 
-  news(news: News): void {
-    const event = eventOf(news, this.#events);
+  update(update: Update): void {
+    const event = eventOf(update, this.#events);
     // A program that passes on each `message` must not publish a whisper.
     const isWhisper = event.event === 'message' && event.whisperTo !== undefined;
-    const onRequest = news.kind === 'entry' && news.onRequest === true && !this.#isAlwaysOn;
+    const onRequest = update.kind === 'entry' && update.onRequest === true && !this.#isAlwaysOn;
     this.#write({
       ...event,
       ...(isWhisper && { event: 'whisper' }),

@@ -2,7 +2,7 @@
 
 import type { CommandContext, InputLines } from '@rockpool/cli';
 import {
-  type AlwaysOnNews,
+  type AlwaysOnUpdate,
   bytesInWords,
   type ClientView,
   countInWords,
@@ -14,7 +14,7 @@ import { eventOf } from '../agent/event-of.ts';
 import type { MessageEvents } from '../agent/message-events.ts';
 import { allPools } from '../agent/pool-facts.ts';
 import { type PoolWarning, warningInWords } from '../agent/pool-warnings.ts';
-import type { News } from '../agent/report-entries.ts';
+import type { Update } from '../agent/report-entries.ts';
 import type { AgentScreen } from '../agent/run-agent.ts';
 import type { Notice } from '../agent/running-features.ts';
 import { versionText } from '../agent/version-warning.ts';
@@ -66,8 +66,8 @@ export class TextScreen implements AgentScreen {
     this.#line.printMessage(modeInWords(mode));
   }
 
-  alwaysOn(news: AlwaysOnNews): void {
-    this.#line.printMessage(plainLine(newsInWords(news)));
+  alwaysOn(update: AlwaysOnUpdate): void {
+    this.#line.printMessage(plainLine(updateInWords(update)));
   }
 
   linking(step: LinkingView): void {
@@ -167,9 +167,9 @@ export class TextScreen implements AgentScreen {
     );
   }
 
-  news(news: News): void {
-    const event = eventOf(news, this.#events);
-    const onRequest = news.kind === 'entry' && news.onRequest === true && !this.#isAlwaysOn;
+  update(update: Update): void {
+    const event = eventOf(update, this.#events);
+    const onRequest = update.kind === 'entry' && update.onRequest === true && !this.#isAlwaysOn;
     const hint = onRequest ? '; use `rockpool receive` to download it' : '';
     this.#line.printResult(eventInWords(event, this.#events) + hint);
   }
@@ -280,34 +280,34 @@ function lastCopiesInWords({ lastCopyBytes }: { readonly lastCopyBytes?: number 
   return ` Last copies take ${bytesInWords(lastCopyBytes)}; \`rockpool files cache --free SIZE --into DIR\` moves them.`;
 }
 
-function newsInWords(news: AlwaysOnNews): string {
-  switch (news.event) {
+function updateInWords(update: AlwaysOnUpdate): string {
+  switch (update.event) {
     case 'deleted':
     case 'skipped': {
-      const { pool, name, size } = news;
+      const { pool, name, size } = update;
       const file =
         pool === undefined ? 'A file that no pool offers any more' : `${pool.name}  ${name}`;
       const what =
-        news.event === 'deleted'
+        update.event === 'deleted'
           ? 'was deleted here to stay within the disk limit'
           : 'is not downloaded, because it does not fit into the disk limit';
-      return `${file} (${bytesInWords(size)}) ${what}.${news.event === 'skipped' ? lastCopiesInWords(news) : ''}`;
+      return `${file} (${bytesInWords(size)}) ${what}.${update.event === 'skipped' ? lastCopiesInWords(update) : ''}`;
     }
     case 'overLimit':
-      return `Messages and the files that must stay exceed the disk limit, or less than 1 GB of the disk is free. Messages still arrive; files do not.${lastCopiesInWords(news)}`;
+      return `Messages and the files that must stay exceed the disk limit, or less than 1 GB of the disk is free. Messages still arrive; files do not.${lastCopiesInWords(update)}`;
     case 'offering': {
-      if (news.refusal === undefined)
+      if (update.refusal === undefined)
         return 'People on this server can have their new pools kept here.';
-      const { code, message, remedy } = news.refusal;
+      const { code, message, remedy } = update.refusal;
       const reason = REFUSALS[code] ?? `${message} ${remedy}`;
       return `This device is not offered to others. ${reason}`;
     }
     case 'keeping':
-      return `Somebody has asked this device to keep a pool (${news.pool.id.slice(0, 8)}). It is a member now.`;
+      return `Somebody has asked this device to keep a pool (${update.pool.id.slice(0, 8)}). It is a member now.`;
     case 'notJoined':
-      return `Somebody has asked this device to keep a pool, but it could not join. ${news.refusal.message} (${news.refusal.code})`;
+      return `Somebody has asked this device to keep a pool, but it could not join. ${update.refusal.message} (${update.refusal.code})`;
     case 'abandoned':
-      return `This device has left ${news.pool.name}, because nobody else is in it.`;
+      return `This device has left ${update.pool.name}, because nobody else is in it.`;
   }
 }
 

@@ -5,7 +5,7 @@
 export type Sizes = ReadonlyMap<string, number>;
 
 /** News needs this long to reach a device that is on. */
-const NEWS_MS = 5_000;
+const UPDATE_MS = 5_000;
 
 interface Content {
   readonly text: string;
@@ -99,7 +99,7 @@ export class Promises<Device> {
 
   /** What speaks against these files being up to date on a device that has been on since `startedMs`. */
   against(sizes: Sizes, nowMs: number, startedMs = nowMs): readonly string[] {
-    const knownMs = Math.max(startedMs, nowMs - NEWS_MS);
+    const knownMs = Math.max(startedMs, nowMs - UPDATE_MS);
     const known = [...this.#safe.values()].filter(({ ms }) => ms <= knownMs);
     const here = new Set(sizes.values());
     const lives = (size: number): boolean => {

@@ -50,18 +50,19 @@ export function watchEndings(backups: Backups, options: Options): () => void {
     if (asked.size === 0) return backups.poolCount === 0 ? RETRY_AFTER_MS : ASK_EVERY_MS;
     const ids = [...asked].map((id) => Buffer.from(id, 'hex'));
     const ended = await askNodes(options, ids, stopped.signal);
-    const news = { ended: 0, back: 0 };
+    const update = { ended: 0, back: 0 };
     const open = new Set(backups.pools('open'));
     for (const pool of ids) {
       stopped.signal.throwIfAborted();
       const hasEnded = ended.has(hex(pool));
       if (!hasEnded && open.has(hex(pool))) continue;
       await backups.change({ pool }, async (it) => {
-        if (await it.setEnded(hasEnded)) news[hasEnded ? 'ended' : 'back'] += 1;
+        if (await it.setEnded(hasEnded)) update[hasEnded ? 'ended' : 'back'] += 1;
       });
     }
-    if (news.ended > 0) log.info({ pools: news.ended }, 'ended backups are erased in 7 days');
-    if (news.back > 0) log.info({ pools: news.back }, 'backups that had ended are in use again');
+    if (update.ended > 0) log.info({ pools: update.ended }, 'ended backups are erased in 7 days');
+    if (update.back > 0)
+      log.info({ pools: update.back }, 'backups that had ended are in use again');
     if (unasked.length > 0) nextRoundMs = nowMs() + ROUND_EVERY_MS;
     unasked = unasked.filter((pool) => !asked.has(pool));
     if (due.some((pool) => ended.has(pool))) {

@@ -49,7 +49,7 @@ export interface FeedDeps {
   /** Items and objects. */
   count(): number;
   /** The nodes should hear `report` soon. */
-  hasNews(): void;
+  hasUpdates(): void;
   /** A standby has more than this mailbox, whose disk must have been set back. */
   isBehind(): void;
 }
@@ -139,7 +139,7 @@ export class Feed {
     standby.acknowledged = standby.sent;
     if (request.isWhole) standby.wholeAt ??= this.#count;
     this.#answers.wake();
-    if (isInStep(standby) && !wasInStep) this.#deps.hasNews();
+    if (isInStep(standby) && !wasInStep) this.#deps.hasUpdates();
     const endMs = clock.nowMs() + (wasInStep && !request.isComparing ? FOLLOW_WAIT_MS : 0);
     while (
       standby.queue.length === 0 &&
@@ -200,7 +200,7 @@ export class Feed {
     this.#requests.wake();
     if (!isInStep(standby)) return;
     this.#losses += 1;
-    this.#deps.hasNews();
+    this.#deps.hasUpdates();
   }
 }
 

@@ -323,7 +323,7 @@ export class Role<L extends Transport> {
     await replica.begin(term);
     const feed = new Feed({
       ...{ id, term, replica, clock, count, expectsStandbys: this.#others.length > 0 },
-      ...{ hasNews: this.#hurry, isBehind: this.#makeWay },
+      ...{ hasUpdates: this.#hurry, isBehind: this.#makeWay },
     });
     if (backups?.journal)
       backups.journal.listener = {

@@ -400,7 +400,7 @@ export class BlockExchange {
     const shown = () =>
       [completeOn.size, connectedHolders.size, fileState.download?.isQueued].join();
     const before = shown();
-    const isNews = this.#deps.copies.track(file, peer.device, all);
+    const isNew = this.#deps.copies.track(file, peer.device, all);
     if (all) {
       completeOn.add(peer.device);
       fileState.partlyOn.delete(peer.device);
@@ -422,7 +422,7 @@ export class BlockExchange {
       else this.#fetchSample(fileState, peer, audiences);
     }
     tellIfNoSpace(fileState, [peer]);
-    if (isNews || before !== shown()) this.#deps.onChanged(file.id);
+    if (isNew || before !== shown()) this.#deps.onChanged(file.id);
   }
 
   /** [FILE-5] Whether the device may already download the file from here in another pool. Then it need not prove that it has it. */

@@ -8,7 +8,7 @@ import type { SharedFile } from '../../blocks/files/shared-file.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import { FileKeepers } from '../../pool/entries/file-keepers.ts';
 import type { FileEntry } from '../../view/entries.ts';
-import type { AlwaysOnNews } from './always-on-news.ts';
+import type { AlwaysOnUpdate } from './always-on-update.ts';
 import { DISK_RESERVED_BYTES } from './limits.ts';
 import { type RankedFile, rankFiles } from './rank-files.ts';
 
@@ -20,7 +20,7 @@ export interface DiskLimitDeps {
   engine(): FeatureContext;
   /** What the store with the messages takes on the disk. */
   storeBytes(): Promise<number>;
-  report(news: AlwaysOnNews): void;
+  report(update: AlwaysOnUpdate): void;
 }
 
 class DiskLimitError extends Error {

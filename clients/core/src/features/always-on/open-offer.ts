@@ -9,7 +9,7 @@ import type { SignatureOf } from '../../engine/feature.ts';
 import { hasOtherKind } from '../../identity/renew-device.ts';
 import type { pools } from '../pools/api.ts';
 import type { signIn } from '../sign-in/api.ts';
-import type { AlwaysOnNews } from './always-on-news.ts';
+import type { AlwaysOnUpdate } from './always-on-update.ts';
 import { ANCHOR_INVITES_PENDING_MAX } from './limits.ts';
 import { anchorInviteInfo } from './server-anchor.ts';
 
@@ -21,12 +21,12 @@ interface Actions {
 export class OpenOffer {
   readonly #engine: FeatureContext;
   readonly #actions: Actions;
-  readonly #report: (news: AlwaysOnNews) => void;
+  readonly #report: (update: AlwaysOnUpdate) => void;
   #pendingInvites = 0;
   /** The servers' last answer to the offer. */
   #answer: string | undefined;
 
-  constructor(engine: FeatureContext, actions: Actions, report: (news: AlwaysOnNews) => void) {
+  constructor(engine: FeatureContext, actions: Actions, report: (update: AlwaysOnUpdate) => void) {
     this.#engine = engine;
     this.#actions = actions;
     this.#report = report;

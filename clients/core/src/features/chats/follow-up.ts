@@ -76,7 +76,7 @@ export class FollowUp {
         [main, ...others].some((it) => it.openPool.isMember && !it.hasPartner),
       ) ||
       invites.some((it) => this.#list.isUnanswered(it) || exposedId(this.#engine, it)) ||
-      this.#noNews(chats, invites).length > 0;
+      this.#noUpdates(chats, invites).length > 0;
     if (mayHaveWork) this.#check.request();
   }
 
@@ -87,7 +87,7 @@ export class FollowUp {
   }
 
   /** The unread entries that are no news: invites, and the copies of whispers that the person has read. */
-  #noNews(chats: readonly Chat[], invites: readonly Invite[]) {
+  #noUpdates(chats: readonly Chat[], invites: readonly Invite[]) {
     const isNew = (poolId: Id, id: Id) =>
       isUnread(this.#engine.pools.get(poolId)?.view() ?? {}, id);
     const unseen = invites
@@ -100,7 +100,7 @@ export class FollowUp {
   async #run(): Promise<void> {
     const [engine, list, joiner] = [this.#engine, this.#list, this.#joiner];
     const [chats, invites] = [list.chats(), list.invites()];
-    for (const [poolId, id] of this.#noNews(chats, invites)) markRead(engine, poolId, [id]);
+    for (const [poolId, id] of this.#noUpdates(chats, invites)) markRead(engine, poolId, [id]);
     for (const chat of chats) await this.#several.align(chat);
     if (!joiner.mayAct || !engine.session.online) return;
     if (!engine.hasCaughtUp) return this.#check.request();

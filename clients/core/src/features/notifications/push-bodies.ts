@@ -15,10 +15,10 @@ import type { OpenPool } from '../../pool/open-pool.ts';
 import type { Message } from '../../pool/relations/aggregate-entry.ts';
 import { fingerprint } from '../../view/shared-names.ts';
 import type { CarriedRecords } from './carried-records.ts';
-import { sayingOf, summaryOf } from './news.ts';
 import { encryptFor } from './push-keys.ts';
 import type { NotifiedPool } from './push-records.ts';
 import type { Target } from './push-targets.ts';
+import { sayingOf, summaryOf } from './updates.ts';
 
 /** Every service worker shows "New message" for a push that it cannot read. */
 const WITHOUT_CONTENT = utf8('{}');

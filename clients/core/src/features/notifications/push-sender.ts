@@ -29,12 +29,12 @@ import {
   PUSH_RETRY_MS,
   PUSH_REVISED_AGE_MAX_MS,
 } from './limits.ts';
-import { isToldApart, isWantedBy, summaryOf } from './news.ts';
 import type { NotifyClient, ServerKeys } from './notify-client.ts';
 import { hasHeardNobody } from './prepared-pushes.ts';
 import { encryptedPush, payloadFor, type Told } from './push-bodies.ts';
 import type { NotifiedPool } from './push-records.ts';
 import { type Target, targetsIn } from './push-targets.ts';
+import { isToldApart, isWantedBy, summaryOf } from './updates.ts';
 
 interface Untold {
   readonly entryId: Id;

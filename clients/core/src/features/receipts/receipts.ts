@@ -125,7 +125,9 @@ class Receipts implements PoolPluginOf<typeof receipts> {
     const openPool = this.#openPool;
     const due = this.#sharesSeen() ? [...this.#due] : [];
     this.#due.clear();
-    const news = due.filter(([key, length]) => length > this.#seen.lengthOf(key, openPool.userId));
-    for (const body of seenBodies(news)) await openPool.writeSecond('seen', body);
+    const updates = due.filter(
+      ([key, length]) => length > this.#seen.lengthOf(key, openPool.userId),
+    );
+    for (const body of seenBodies(updates)) await openPool.writeSecond('seen', body);
   }
 }

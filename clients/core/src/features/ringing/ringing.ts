@@ -20,7 +20,7 @@ import { recordPlace } from '../../records/logs/entry-id.ts';
 import { relation } from '../../records/logs/record-batch.ts';
 import type { Aggregations, Id } from '../../view/entries.ts';
 import type { PoolView } from '../../view/pool.ts';
-import { isQuietNow, levelOf } from '../notifications/news.ts';
+import { isQuietNow, levelOf } from '../notifications/updates.ts';
 import type { Ring, ringing } from './api.ts';
 import { callerStep, isCall, isRecent, ringOf, type Step, timeOf } from './decide.ts';
 import { RING_MS } from './limits.ts';
@@ -312,7 +312,7 @@ class PoolRinging {
     const { platform } = this.#engine;
     return (
       this.#openPool.isMember &&
-      this.#openPool.ignored.isNews(entry) &&
+      this.#openPool.ignored.isNew(entry) &&
       pool.members.length <= NOTIFY_ALL_MEMBERS_MAX &&
       levelOf(pool) === 'all' &&
       !isQuietNow(this.#engine.view(), platform.clock.nowMs())

@@ -266,10 +266,10 @@ export class BackupSync implements BackupRoute {
         this.#listLater();
       } finally {
         const hasSavedFiles = this.saving.delete(name) && name === 'upload';
-        const isNews =
+        const isNew =
           hasSavedFiles || name === 'read' || name === 'look' || this.#failures.has(name);
         if (setting.wasChosen) openPool.changed();
-        if (setting.wasChosen && isNews) this.#mail.onBackupChanged(false);
+        if (setting.wasChosen && isNew) this.#mail.onBackupChanged(false);
       }
     });
   }

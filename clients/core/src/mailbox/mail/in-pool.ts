@@ -69,11 +69,11 @@ export class MailboxInPool implements PoolPlugin, ScheduledPool, Watched, MailRo
         if (isFirst || !own.isWaiting) void own.run();
       },
       onWanted: () => this.#writer.tasks.files.runAfter(0),
-      onFetched: (hasNews) => {
+      onFetched: (hasUpdates) => {
         openPool.keeping.resume();
-        this.#writer.tasks.upkeep.runAfter(hasNews ? 0 : CONFIRMATION_WAIT_MS);
+        this.#writer.tasks.upkeep.runAfter(hasUpdates ? 0 : CONFIRMATION_WAIT_MS);
         this.#writer.tasks.files.runAfter(0);
-        if (hasNews && !this.#isCatchingUp) openPool.deps.followUpRemovalsSoon();
+        if (hasUpdates && !this.#isCatchingUp) openPool.deps.followUpRemovalsSoon();
         const mayHaveLost =
           this.components.namespace.own('status', openPool.self.device) === undefined;
         for (const plugin of openPool.plugins.values()) plugin.onCaughtUp?.(mayHaveLost);

@@ -12,8 +12,8 @@ import { WantedOffers } from './wanted-offers.ts';
 export interface ReaderEvents {
   /** This device knows what is in the box, and who lacks what. */
   onListed(isFirst: boolean): void;
-  /** It has fetched what it can. `hasNews`: the others should hear of that at once. */
-  onFetched(hasNews: boolean): void;
+  /** It has fetched what it can. `hasUpdates`: the others should hear of that at once. */
+  onFetched(hasUpdates: boolean): void;
   /** It has read old offers whose files somebody wants. */
   onWanted(): void;
 }

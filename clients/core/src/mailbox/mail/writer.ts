@@ -133,7 +133,7 @@ export class Writer {
   async #writeStatus(): Promise<void> {
     const { openPool, statuses, recordFetcher, fileFetcher } = this.#components;
     await openPool.allEntries();
-    const news = {
+    const update = {
       ...fileFetcher.tags(this.#components.backup()),
       failed: [
         ...recordFetcher.failedLogs().map((logKey) => tagOf(logKey)),
@@ -142,7 +142,7 @@ export class Writer {
       contradicting: [...recordFetcher.contradicting.values()],
       hasGap: recordFetcher.hasGap,
     };
-    await statuses.write(news, this.#components.switch);
+    await statuses.write(update, this.#components.switch);
   }
 
   /** Makes one request, if one is due. Resolves with whether it was. */

@@ -46,7 +46,7 @@ export class IgnoredPeople {
   }
 
   /** Whether a message counts as unread until it is seen. */
-  isNews(entry: Entry): boolean {
+  isNew(entry: Entry): boolean {
     return !(entry.mine || 'isUnpermitted' in entry || this.#all.has(entry.author.userId));
   }
 }

@@ -105,16 +105,16 @@ export class ReadMarkers {
   }
 
   /**
-   * Shares what was read here, and returns up to where the logs have nothing left to read. `withoutNews` returns the length up
+   * Shares what was read here, and returns up to where the logs have nothing left to read. `withoutUnread` returns the length up
    * to which a log has no unread message. With it, a mark can skip the records that are not messages, which nobody reads.
    * `absentIn` returns those that it must not skip, because they may still become messages.
    */
-  share(withoutNews: (logKey: string) => number, absentIn: (logKey: string) => Runs): Lengths {
+  share(withoutUnread: (logKey: string) => number, absentIn: (logKey: string) => Runs): Lengths {
     if (this.#unshared.size === 0 && !this.#hasUnsharedRuns) return [];
     this.#hasUnsharedRuns = false;
     const marks = [...this.#unshared].map((logKey) => {
       const read = this.of(logKey);
-      const [first] = withRun(read, [0, Math.min(withoutNews(logKey), read.at(-1)?.[1] ?? 0)]);
+      const [first] = withRun(read, [0, Math.min(withoutUnread(logKey), read.at(-1)?.[1] ?? 0)]);
       return [logKey, first?.[0] === 0 ? first[1] : 0] as const;
     });
     this.#unshared.clear();

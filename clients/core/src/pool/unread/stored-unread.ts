@@ -80,8 +80,11 @@ export function absentRow(logs: RunsByLog): Bytes | undefined {
  * The entries that a release up to 0.2.0 counted as unread: the newest of each log for that log's count, and the newest of the
  * others for the rest of the total. `news` is sorted, oldest first.
  */
-export function countedEntries({ total, byLog }: FormerCounts, news: readonly string[]): string[] {
-  const places = news.map(recordPlace);
+export function countedEntries(
+  { total, byLog }: FormerCounts,
+  updates: readonly string[],
+): string[] {
+  const places = updates.map(recordPlace);
   const counted = new Set(
     byLog.flatMap(([logKey, count, end]) => {
       const seqs = places.filter(([key, seq]) => key === logKey && seq < end).map(([, seq]) => seq);
@@ -89,7 +92,7 @@ export function countedEntries({ total, byLog }: FormerCounts, news: readonly st
     }),
   );
   const rest = total - byLog.reduce((sum, [, count]) => sum + count, 0);
-  const others = news.filter((id) => !counted.has(id));
+  const others = updates.filter((id) => !counted.has(id));
   return [...counted, ...last(others, rest)];
 }
 

@@ -31,7 +31,7 @@ export interface UnreadMessagesDeps {
   readonly values: MarkerValues;
   logs(): PoolLogs;
   /** Whether an entry counts as unread until it is shown. */
-  isNews(entry: Entry | undefined): entry is Entry;
+  isNew(entry: Entry | undefined): entry is Entry;
   isBlocked(logKey: string): boolean;
   changed(): void;
   /** The person has read these logs up to these lengths on this device. */
@@ -48,7 +48,7 @@ export class UnreadMessages {
   readonly #readElsewhere = new Map<string, Runs>();
   readonly #absent = new AbsentMessages();
   /** A stored message counts as read unless the row names it, so new ones do not wait for the usual delay. */
-  readonly #saveNews: Soon;
+  readonly #saveUnread: Soon;
   #isAbsentSaved = true;
   /** The counts that a release up to 0.2.0 stored, until `migrate` has found their messages. */
   #former: FormerCounts | undefined;
@@ -59,7 +59,7 @@ export class UnreadMessages {
 
   constructor(deps: UnreadMessagesDeps) {
     this.#deps = deps;
-    this.#saveNews = new Soon(deps.platform.clock, 0, () => this.save());
+    this.#saveUnread = new Soon(deps.platform.clock, 0, () => this.save());
     this.#markers = new ReadMarkers(deps.values);
   }
 
@@ -95,8 +95,8 @@ export class UnreadMessages {
     const former = this.#former;
     if (former === undefined) return;
     this.#forgetFormer();
-    const news = entries.filter(this.#deps.isNews).map(({ id }) => id);
-    for (const id of countedEntries(former, news)) this.#add(id);
+    const updates = entries.filter(this.#deps.isNew).map(({ id }) => id);
+    for (const id of countedEntries(former, updates)) this.#add(id);
   }
 
   /** A record has arrived, or a whisper was opened. `isHistory`: it was written before the person joined. */
@@ -104,11 +104,11 @@ export class UnreadMessages {
     if (entry === undefined || entry.kind === 'retracted') return;
     const [logKey, seq] = recordPlace(entry.id);
     if (this.#absent.remove(logKey, [seq, seq + 1])) this.#onAbsentChanged();
-    if (!this.#deps.isNews(entry)) return;
+    if (!this.#deps.isNew(entry)) return;
     // It is marked, so that the person's other devices count it as read too.
     if (isHistory) this.#read(logKey, [seq, seq + 1]);
     else this.#add(entry.id);
-    if (!isHistory && !this.#onScreen) this.#saveNews.request();
+    if (!isHistory && !this.#onScreen) this.#saveUnread.request();
   }
 
   /** A record of somebody else has arrived that is a message, but cannot be shown, or not yet. */
@@ -254,7 +254,7 @@ export class UnreadMessages {
     const next = () => this.#byLog.get(logKey)?.[0]?.[0];
     for (let seq = next(); seq !== undefined; seq = next()) {
       const entry = await entryAt(entryId(logKey, seq));
-      if (this.#deps.isNews(entry)) return entry;
+      if (this.#deps.isNew(entry)) return entry;
       this.remove(logKey, [seq, seq + 1]);
     }
     return undefined;
@@ -317,7 +317,7 @@ export class UnreadMessages {
     }
     // The store logs its failure, and the next change writes these rows again.
     void Promise.allSettled(writes);
-    const withoutNews = (key: string) =>
+    const withoutUnread = (key: string) =>
       this.needsMigration
         ? 0
         : Math.min(this.#lengthOf(key), this.#byLog.get(key)?.[0]?.[0] ?? Infinity);
@@ -326,6 +326,6 @@ export class UnreadMessages {
       const [absent, first] = [this.#absent.of(key), logs().missingBodies.first(key)];
       return has(absent, first) ? absent : withRun(absent, [first, Infinity]);
     };
-    onRead(this.#markers.share(withoutNews, absentIn));
+    onRead(this.#markers.share(withoutUnread, absentIn));
   }
 }

@@ -23,7 +23,7 @@ withoutDefaults(t);
 type Parts = ReturnType<LocalNamespace['partsOf']>;
 
 const LATER = new NotNow('later');
-const NO_NEWS = { failed: [], has: [], wants: [], contradicting: [], hasGap: false };
+const NO_UPDATES = { failed: [], has: [], wants: [], contradicting: [], hasGap: false };
 const FILE = fileOf('map.txt', new Uint8Array(9));
 const latin1 = (bytes?: Uint8Array) => Buffer.from(bytes ?? []).toString('latin1');
 
@@ -63,8 +63,8 @@ async function putStatus(namespace: LocalNamespace, author: TestClient, forgery:
   const { signer = author, uploader = author, ...more } = forgery;
   const { keys, namespace: own, read, done } = namespace.partsOf(uploader);
   const { ref, self } = author.openPool;
-  const { hasGap: _, ...news } = NO_NEWS;
-  const status = encodeCbor({ v: 1, pool: ref[1], ms: 5, logs: [], ...news, ...more });
+  const { hasGap: _, ...update } = NO_UPDATES;
+  const status = encodeCbor({ v: 1, pool: ref[1], ms: 5, logs: [], ...update, ...more });
   const place = { kind: 'status', name: self.device, from: 0, to: 1 } as const;
   await read();
   const key = await done(keys.forEncryption(FOR_ALL));
@@ -132,7 +132,7 @@ t.test('[BOX-7] nothing is sent if the device has paused since it chose the key'
     records: (it: Parts) =>
       it.recordUploader.uploadSome((key) => key === a.openPool.logs.ownKeys[0]),
     file: (it: Parts) => it.fileUploader.uploadSome(),
-    status: (it: Parts) => it.statuses.write(NO_NEWS, { isOn: true, lacksProof: false }),
+    status: (it: Parts) => it.statuses.write(NO_UPDATES, { isOn: true, lacksProof: false }),
   };
   await a.world.time.pass(60_000);
   for (const [kind, step] of Object.entries(steps)) {

@@ -22,17 +22,17 @@ import { SLICE_BYTES_MAX } from '../../platform/frames.ts';
 import type { BroadcastStatus } from './api.ts';
 
 /** The news must fit into one message, so further devices follow with the next. */
-const ASKING_PER_NEWS_MAX = 100;
+const ASKING_PER_UPDATE_MAX = 100;
 
-export interface BroadcastNews {
+export interface BroadcastUpdate {
   readonly status: BroadcastStatus;
   /** The devices that have asked to listen since the last news. */
   readonly asking: readonly { readonly device: string; readonly member: Named }[];
 }
 
 interface Running {
-  status: BroadcastNews['status'];
-  readonly asking: BroadcastNews['asking'][number][];
+  status: BroadcastUpdate['status'];
+  readonly asking: BroadcastUpdate['asking'][number][];
   /** The key is the id of the device that asks. */
   readonly answers: Map<string, (isAdmitted: boolean) => void>;
 }
@@ -68,9 +68,9 @@ export const BROADCASTS = requestTable({
     const { broadcast } = runningOf(caller);
     unwrap(await broadcast.push([{ ...chunk, data: await caller.read(0, bytes) }]));
   }),
-  broadcastNews: request(noInput, (_, { caller }): BroadcastNews => {
+  broadcastUpdate: request(noInput, (_, { caller }): BroadcastUpdate => {
     const { status, asking } = runningOf(caller);
-    return { status, asking: asking.splice(0, ASKING_PER_NEWS_MAX) };
+    return { status, asking: asking.splice(0, ASKING_PER_UPDATE_MAX) };
   }),
   broadcastAdmit: request(
     map({ device: anyId, isAdmitted: flag }),

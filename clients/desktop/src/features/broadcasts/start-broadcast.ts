@@ -8,10 +8,10 @@ import type { Connections } from '../../library/connections.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
 import { ReportedError } from '../../platform/failure.ts';
 import type { Broadcast, BroadcastOptions } from './api.ts';
-import { BROADCASTS, type BroadcastNews } from './requests.ts';
+import { BROADCASTS, type BroadcastUpdate } from './requests.ts';
 
 /** How often the status is asked for, and who wants to listen. */
-const NEWS_MS = 200;
+const UPDATE_MS = 200;
 
 /** Releases `agent` when the broadcast ends. */
 export async function startBroadcast(
@@ -37,21 +37,21 @@ export async function startBroadcast(
     clearTimeout(timer);
     connections.release(agent);
   };
-  const answer = async ({ device, member }: BroadcastNews['asking'][number]) => {
+  const answer = async ({ device, member }: BroadcastUpdate['asking'][number]) => {
     const decided = await (async () => admit?.(member))().catch(() => false);
     // If the connection has ended, the next request for news notices it.
     await enqueue(BROADCASTS.broadcastAdmit, { device, isAdmitted: decided === true }).catch(
       () => {},
     );
   };
-  const readNews = async () => {
-    const news = await enqueue(BROADCASTS.broadcastNews, {});
-    if (news.status.isEnded || status.isEnded) return close();
-    status = news.status;
-    for (const asking of news.asking) void answer(asking);
+  const readUpdate = async () => {
+    const update = await enqueue(BROADCASTS.broadcastUpdate, {});
+    if (update.status.isEnded || status.isEnded) return close();
+    status = update.status;
+    for (const asking of update.asking) void answer(asking);
     timer.refresh();
   };
-  const timer = setTimeout(() => readNews().catch(close), NEWS_MS);
+  const timer = setTimeout(() => readUpdate().catch(close), UPDATE_MS);
   return {
     status: () => status,
     async push({ track, isKey = false, timestampUs, data }) {

@@ -5,7 +5,7 @@ import { deviceInWords, findMemberDevice } from '@rockpool/client-core';
 import type { AgentDeps, Notice, Service } from '../../agent/running-features.ts';
 import { plainLine } from '../../platform/plain-text.ts';
 
-interface ErrorNews {
+interface ErrorUpdate {
   readonly pool: PoolView;
   readonly person: { readonly id: Id; readonly name: string };
   readonly device: DeviceView;
@@ -18,17 +18,17 @@ export class ErrorReport {
   readonly #reported = new Map<string, string>();
 
   /** Returns what has changed in this view. */
-  update({ pools }: ClientView): readonly ErrorNews[] {
-    const news: ErrorNews[] = [];
+  update({ pools }: ClientView): readonly ErrorUpdate[] {
+    const updates: ErrorUpdate[] = [];
     for (const pool of pools) {
       for (const { userId: id, name, devices } of pool.members) {
         for (const device of devices) {
           const error = this.#errorToReport(pool, device);
-          if (error !== 'same') news.push({ pool, person: { id, name }, device, error });
+          if (error !== 'same') updates.push({ pool, person: { id, name }, device, error });
         }
       }
     }
-    return news;
+    return updates;
   }
 
   #errorToReport(pool: PoolView, device: DeviceView): PathError | undefined | 'same' {
@@ -50,12 +50,12 @@ export function start({ tell }: Pick<AgentDeps, 'tell'>): Service {
   const errors = new ErrorReport();
   return {
     onView(view) {
-      for (const news of errors.update(view)) tell(noticeOf(news));
+      for (const update of errors.update(view)) tell(noticeOf(update));
     },
   };
 }
 
-function noticeOf({ pool: { id, name, members }, person, device, error }: ErrorNews): Notice {
+function noticeOf({ pool: { id, name, members }, person, device, error }: ErrorUpdate): Notice {
   const event = error === undefined ? 'reached' : 'unreachable';
   const through = findMemberDevice(members, device.throughDeviceId);
   const json = {

@@ -11,7 +11,7 @@ import type {
 import { bytesInWords } from '@rockpool/client-core';
 import { shortMessageId } from '../../agent/find-messages.ts';
 import { allPools } from '../../agent/pool-facts.ts';
-import type { News } from '../../agent/report-entries.ts';
+import type { Update } from '../../agent/report-entries.ts';
 import type { AgentDeps, Notice, Service } from '../../agent/running-features.ts';
 import { plainLine } from '../../platform/plain-text.ts';
 import { LostOriginals } from './lost-originals.ts';
@@ -36,7 +36,7 @@ export async function start(deps: AgentDeps, rockpool: Rockpool): Promise<Servic
   return {
     provides: { saved, fileLimits },
     onSignedIn: () => fileLimits.load(),
-    markNews: (news) => fileLimits.mark(news),
+    markUpdate: (update) => fileLimits.mark(update),
     async beforeStop() {
       await receiver?.stop();
       return [];
@@ -105,14 +105,15 @@ class FileLimits {
   }
 
   /** Marks a new file that is not downloaded automatically because of these settings. */
-  mark(news: News): News {
-    const { pool, entry } = news;
-    if (news.kind !== 'entry' || entry.kind !== 'file' || this.#settings === undefined) return news;
+  mark(update: Update): Update {
+    const { pool, entry } = update;
+    if (update.kind !== 'entry' || entry.kind !== 'file' || this.#settings === undefined)
+      return update;
     const { cacheBytes, askAboveBytes, askAboveBytesByPool } = this.#settings;
     const bytesMax = Math.min(cacheBytes, askAboveBytesByPool[pool.id] ?? askAboveBytes);
     const isOwnPool = pool.id === this.#rockpool.view().ownPool?.id;
     const comes = isOwnPool || entry.size <= bytesMax || entry.transfer.state === 'complete';
-    return comes ? news : { ...news, onRequest: true };
+    return comes ? update : { ...update, onRequest: true };
   }
 }
 
@@ -128,7 +129,7 @@ export class MissingSpaceReport {
 
   /** Returns the files that are new in this view. */
   update(view: ClientView): readonly FileWithoutSpace[] {
-    const news: FileWithoutSpace[] = [];
+    const updates: FileWithoutSpace[] = [];
     for (const pool of allPools(view)) {
       if (this.#checked.has(pool.files)) continue;
       this.#checked.add(pool.files);
@@ -137,10 +138,10 @@ export class MissingSpaceReport {
         if (!lacksSpace) this.#reported.delete(entry.id);
         else if ((!entry.wasStored || state === 'failed') && !this.#reported.has(entry.id)) {
           this.#reported.add(entry.id);
-          news.push({ pool, entry });
+          updates.push({ pool, entry });
         }
       }
     }
-    return news;
+    return updates;
   }
 }

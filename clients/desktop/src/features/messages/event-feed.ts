@@ -13,14 +13,14 @@ import {
   type Source,
   searchMessages,
 } from '../../agent/find-messages.ts';
-import { NewsDelay } from '../../agent/news-delay.ts';
 import type { PoolEvent } from '../../agent/pool-events.ts';
 import { allPools } from '../../agent/pool-facts.ts';
-import type { News } from '../../agent/report-entries.ts';
+import type { Update } from '../../agent/report-entries.ts';
 import type { RequestContext } from '../../agent/request.ts';
 import { anyId, flag, typedText } from '../../agent/request.ts';
+import { UpdateDelay } from '../../agent/update-delay.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
-import { followNews, NOTES_WAIT_MS } from './follow-news.ts';
+import { followUpdates, NOTES_WAIT_MS } from './follow-updates.ts';
 
 /** Fits into a frame. A larger event is a page of its own. */
 const PAGE_BYTES_MAX = 128 * 1024;
@@ -50,8 +50,8 @@ export class EventFeed {
   readonly #context: RequestContext;
   readonly #options: FeedOptions;
   /** What is sent next, the last one first. */
-  #sending: News[] = [];
-  #unread: News[] = [];
+  #sending: Update[] = [];
+  #unread: Update[] = [];
   /** A message that arrives while older ones are searched can be both a hit and news. */
   #listed: ReadonlySet<Id> = new Set();
   #hasLost = false;
@@ -70,14 +70,14 @@ export class EventFeed {
     if (options.follow) feed.#follow(source);
     const stored = await storedMessages(source, options);
     feed.#listed = new Set(stored.map(({ entry }) => entry.id));
-    feed.#sending = stored.map((found): News => ({ kind: 'entry', ...found })).reverse();
+    feed.#sending = stored.map((found): Update => ({ kind: 'entry', ...found })).reverse();
     return feed;
   }
 
   /** Empty at the end of a feed that does not follow. Rejects with EVENTS_LOST. */
   async nextPage(): Promise<readonly PoolEvent[]> {
     const { gone, events } = this.#context;
-    const isWanted = (news: News) => !this.#wasListed(news);
+    const isWanted = (update: Update) => !this.#wasListed(update);
     while (this.#sending.length === 0 && this.#options.follow) {
       gone.throwIfAborted();
       if (this.#unread.length === 0) {
@@ -91,8 +91,8 @@ export class EventFeed {
     }
     const page: PoolEvent[] = [];
     let bytes = 0;
-    for (let news = this.#sending.at(-1); news !== undefined; news = this.#sending.at(-1)) {
-      const event = eventOf(news, events);
+    for (let update = this.#sending.at(-1); update !== undefined; update = this.#sending.at(-1)) {
+      const event = eventOf(update, events);
       bytes += Buffer.byteLength(JSON.stringify(event));
       if (bytes > PAGE_BYTES_MAX && page.length > 0) break;
       page.push(event);
@@ -101,35 +101,35 @@ export class EventFeed {
     return page;
   }
 
-  #add(news: readonly News[]): void {
-    for (const each of news) {
+  #add(updates: readonly Update[]): void {
+    for (const each of updates) {
       this.#hasLost ||= this.#unread.length === UNREAD_EVENTS_MAX;
       if (!this.#hasLost) this.#unread.push(each);
     }
     this.#wake();
   }
 
-  #wasListed({ kind, entry }: News): boolean {
+  #wasListed({ kind, entry }: Update): boolean {
     return kind === 'entry' && entry.kind !== 'retracted' && this.#listed.has(entry.id);
   }
 
   #follow({ view }: Source): void {
     const { rockpool, clock, gone, log } = this.#context;
-    const onView = (now: ClientView, news: readonly News[]) => {
+    const onView = (now: ClientView, updates: readonly Update[]) => {
       const due = delay.add(
         now,
-        news.filter((it) => !isBlocked(it)),
+        updates.filter((it) => !isBlocked(it)),
       );
       if (due.length === 0) return;
       clock.after(NOTES_WAIT_MS, () => this.#add(due.map((it) => withNotes(it, rockpool.view()))));
     };
-    const delay = new NewsDelay(clock, () => onView(rockpool.view(), []));
-    followNews(
+    const delay = new UpdateDelay(clock, () => onView(rockpool.view(), []));
+    followUpdates(
       { ...this.#context, view },
       {
         ...this.#options,
         onView,
-        onLateChanges: (news) => this.#add(news),
+        onLateChanges: (updates) => this.#add(updates),
         onLost: (cause) => {
           log.warn('A change of an old message was not read.', cause);
           this.#hasLost = true;
@@ -145,12 +145,12 @@ export class EventFeed {
 }
 
 /** Adds what has arrived a moment after a message, except for edits and reactions, which are news of their own. */
-function withNotes(news: News, view: ClientView): News {
-  const { kind, pool, entry } = news;
-  if (kind !== 'entry' || (entry.kind !== 'text' && entry.kind !== 'file')) return news;
+function withNotes(update: Update, view: ClientView): Update {
+  const { kind, pool, entry } = update;
+  if (kind !== 'entry' || (entry.kind !== 'text' && entry.kind !== 'file')) return update;
   const entries = allPools(view).find(({ id }) => id === pool.id)?.entries;
   const now = entries?.findLast(({ id }) => id === entry.id);
-  if (now?.kind !== entry.kind) return news;
+  if (now?.kind !== entry.kind) return update;
   const added = Object.entries(now).filter(([name]) => !['versions', 'reactions'].includes(name));
   const { replyTo, mentions } = now;
   const notes = { ...(replyTo && { replyTo }), ...(mentions && { mentions }) };

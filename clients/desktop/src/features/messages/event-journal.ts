@@ -5,7 +5,7 @@ import type { Entry, Platform } from '@rockpool/client-core';
 import { SerialQueue } from '@rockpool/client-core/turns';
 import type { SchemaType } from '@rockpool/protocol';
 import { array, decodeCbor, encodeCbor, map, oneOf, tuple, uint } from '@rockpool/protocol';
-import type { News } from '../../agent/report-entries.ts';
+import type { Update } from '../../agent/report-entries.ts';
 import { anyId, NAME_CHARACTERS_MAX, typedText } from '../../agent/request.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
 
@@ -108,8 +108,8 @@ export class EventJournal {
     });
   }
 
-  add(news: readonly News[], notedMs: number): Promise<void> {
-    return this.#queue.run(() => this.#save(news.map((it) => ({ ...noteOf(it), notedMs }))));
+  add(updates: readonly Update[], notedMs: number): Promise<void> {
+    return this.#queue.run(() => this.#save(updates.map((it) => ({ ...noteOf(it), notedMs }))));
   }
 
   /** The reader has handled all notes before this position. */
@@ -171,15 +171,15 @@ function keyOf(position: number): string {
   return NOTE_PREFIX + position.toString(16).padStart(14, '0');
 }
 
-function noteOf(news: News): Omit<Note, 'notedMs'> {
-  const { kind, pool, entry } = news;
+function noteOf(update: Update): Omit<Note, 'notedMs'> {
+  const { kind, pool, entry } = update;
   return {
     ...{ v: 1, kind, pool: pool.id, entry: entry.id, entryKind: entry.kind, timeMs: entry.timeMs },
-    ...(news.kind === 'changed' && { event: news.event }),
-    ...(news.kind === 'reacted' && {
-      userId: news.userId,
-      emoji: news.emoji,
-      isOn: news.isOn ? 1 : 0,
+    ...(update.kind === 'changed' && { event: update.event }),
+    ...(update.kind === 'reacted' && {
+      userId: update.userId,
+      emoji: update.emoji,
+      isOn: update.isOn ? 1 : 0,
     }),
   };
 }

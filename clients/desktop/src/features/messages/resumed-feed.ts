@@ -6,10 +6,9 @@ import { map, uint } from '@rockpool/protocol/shape';
 import type { AgentConnection } from '../../agent/control-client.ts';
 import { eventOf } from '../../agent/event-of.ts';
 import { isBlocked, storedMessage } from '../../agent/find-messages.ts';
-import { NAME_WAIT_MS } from '../../agent/news-delay.ts';
 import type { PoolEvent } from '../../agent/pool-events.ts';
 import { allPools } from '../../agent/pool-facts.ts';
-import type { News } from '../../agent/report-entries.ts';
+import type { Update } from '../../agent/report-entries.ts';
 import {
   anyId,
   flag,
@@ -18,10 +17,11 @@ import {
   requestTable,
   typedText,
 } from '../../agent/request.ts';
+import { NAME_WAIT_MS } from '../../agent/update-delay.ts';
 import { waitForViewUpTo } from '../../agent/wait-for-view.ts';
 import { failureOf } from '../../platform/failure.ts';
 import type { Note } from './event-journal.ts';
-import { type Followed, isFollowed, NOTES_WAIT_MS } from './follow-news.ts';
+import { type Followed, isFollowed, NOTES_WAIT_MS } from './follow-updates.ts';
 
 const RECONNECT_MS = 500;
 const readerName = typedText(100);
@@ -48,8 +48,8 @@ export const RESUMING = requestTable({
       for (;;) {
         const { position, note } = await journal.next(key, isWanted, gone);
         await waitForDetails(note, context);
-        const news = await newsOf(note, context);
-        if (news !== undefined) return { position, event: eventOf(news, events) };
+        const update = await updatesOf(note, context);
+        if (update !== undefined) return { position, event: eventOf(update, events) };
         await journal.advance(key, position + 1);
       }
     },
@@ -88,7 +88,7 @@ function namelessIn({ pools }: ClientView, note: Note): string | undefined {
 }
 
 /** Undefined if the entry was deleted or has expired since, its author is blocked, or the pool was left. */
-async function newsOf(note: Note, context: RequestContext): Promise<News | undefined> {
+async function updatesOf(note: Note, context: RequestContext): Promise<Update | undefined> {
   const { pool: poolId, entry: id, entryKind } = note;
   const pool = allPools(context.rockpool.view()).find((it) => it.id === poolId);
   if (pool === undefined) return undefined;
@@ -98,7 +98,7 @@ async function newsOf(note: Note, context: RequestContext): Promise<News | undef
     pool.files.findLast(isIt) ??
     (await storedMessage(context, pool, id));
   if (entry?.kind !== entryKind || isBlocked({ pool, entry })) return undefined;
-  return { ...note, isOn: note.isOn === 1, pool, entry } as News;
+  return { ...note, isOn: note.isOn === 1, pool, entry } as Update;
 }
 
 export interface Reconnecting {

@@ -2,10 +2,10 @@
 
 import { type Entry, Log, type Rockpool } from '@rockpool/client-core';
 import { allPools } from '../../agent/pool-facts.ts';
-import type { News } from '../../agent/report-entries.ts';
+import type { Update } from '../../agent/report-entries.ts';
 import type { RunningDeps } from '../../agent/running-features.ts';
 import { EventJournal } from './event-journal.ts';
-import { followNews } from './follow-news.ts';
+import { followUpdates } from './follow-updates.ts';
 
 declare module '../../agent/request.ts' {
   interface Services {
@@ -22,15 +22,15 @@ export async function start({ platform, events }: RunningDeps, rockpool: Rockpoo
   const stopping = new AbortController();
   const onLost = (cause: unknown) => log.error('An event was not kept for programs.', cause);
   let adding: Promise<void> | undefined;
-  const add = (news: readonly News[]) => {
-    if (news.length > 0) adding = journal.add(news, clock.nowMs()).catch(onLost);
+  const add = (updates: readonly Update[]) => {
+    if (updates.length > 0) adding = journal.add(updates, clock.nowMs()).catch(onLost);
   };
   let isFollowing = false;
   const follow = (wasMissed?: (entry: Entry) => boolean) => {
     isFollowing = true;
-    followNews(
+    followUpdates(
       { rockpool, view: rockpool.view(), gone: stopping.signal, events },
-      { wasMissed, onLost, onView: (_, news) => add(news), onLateChanges: add },
+      { wasMissed, onLost, onView: (_, updates) => add(updates), onLateChanges: add },
     );
   };
   if (journal.hasReaders) follow(journal.missedSoFar());

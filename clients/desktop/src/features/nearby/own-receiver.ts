@@ -24,7 +24,7 @@ const ROW = 'agent/nearby';
 const ROW_BYTES_MAX = 20_000;
 const rowSchema = map({ v: oneOf(1), directory: lines(ROW_BYTES_MAX) });
 
-type NearbyNews = { readonly from: string } & (
+type NearbyUpdate = { readonly from: string } & (
   | { readonly path: string }
   | { readonly failure: Failure }
 );
@@ -41,13 +41,13 @@ export class OwnReceiver {
   readonly device: OwnDevice;
   readonly #platform: Platform;
   readonly #rockpool: Rockpool;
-  readonly #tell: (news: NearbyNews) => void;
+  readonly #tell: (update: NearbyUpdate) => void;
   #running:
     | { readonly directory: string; readonly port: number; stop(): Promise<void> }
     | undefined;
   readonly #changes = new SerialQueue();
 
-  constructor(platform: Platform, rockpool: Rockpool, tell: (news: NearbyNews) => void) {
+  constructor(platform: Platform, rockpool: Rockpool, tell: (update: NearbyUpdate) => void) {
     this.#platform = platform;
     this.#rockpool = rockpool;
     this.device = ownDevice(platform, rockpool);

@@ -12,10 +12,13 @@ declare module '../../agent/request.ts' {
 }
 
 export function start({ platform, tell }: AgentDeps, rockpool: Rockpool): Service {
-  const nearby = new OwnReceiver(platform, rockpool, (news) => {
+  const nearby = new OwnReceiver(platform, rockpool, (update) => {
     const what =
-      'path' in news ? `has sent ${news.path}` : `could not send: ${news.failure.message}`;
-    tell({ json: { event: 'nearby', ...news }, text: plainLine(`Nearby  ${news.from} ${what}`) });
+      'path' in update ? `has sent ${update.path}` : `could not send: ${update.failure.message}`;
+    tell({
+      json: { event: 'nearby', ...update },
+      text: plainLine(`Nearby  ${update.from} ${what}`),
+    });
   });
   return { provides: { nearby }, onSignedIn: () => nearby.load(), stop: () => nearby.stop() };
 }

@@ -11,10 +11,10 @@ const IN_PLACE_OF_COPY = '(a copy, which `rockpool paste` prints)';
 export function start({ platform }: AgentDeps): Service {
   return {
     // A copy is often a password, and nothing deletes it from a log.
-    markNews: (news) =>
-      news.kind === 'entry' && news.entry.kind === 'text' && news.entry.clipboard
-        ? { ...news, entry: { ...news.entry, text: IN_PLACE_OF_COPY } }
-        : news,
+    markUpdate: (update) =>
+      update.kind === 'entry' && update.entry.kind === 'text' && update.entry.clipboard
+        ? { ...update, entry: { ...update.entry, text: IN_PLACE_OF_COPY } }
+        : update,
     warnings(view) {
       const usedMs = view.me?.paperKeyUsedMs;
       if (usedMs === undefined || view.ownPool === undefined) return [];

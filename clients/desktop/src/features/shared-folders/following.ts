@@ -201,11 +201,11 @@ export class Following implements Source {
     if (hasMore === 1) return;
     this.#recall = undefined;
     const known = await this.folder.context.ledger.batches.replaced();
-    const isNews = ({ id, madeMs = Infinity }: Listed) => {
+    const isNew = ({ id, madeMs = Infinity }: Listed) => {
       const batch = known.get(id);
       return batch === undefined || madeMs < batch.madeMs;
     };
-    await this.#fetchAll(recall.listed.filter(isNews));
+    await this.#fetchAll(recall.listed.filter(isNew));
     const { historySinceMs = Infinity } = this.folder.settings;
     if (this.#isTrusted() && !this.#isClosed && sinceMs < historySinceMs) {
       await this.folder.change({ historySinceMs: sinceMs });

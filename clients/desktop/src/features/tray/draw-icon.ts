@@ -56,7 +56,7 @@ const BADGES: Readonly<Record<SyncState, Badge>> = {
 };
 
 /** Four bytes a pixel: red, green, blue and opacity. */
-export function drawIcon({ isOnline, isPaused, hasNews, sync }: Appearance): Buffer {
+export function drawIcon({ isOnline, isPaused, hasUpdates, sync }: Appearance): Buffer {
   const marks = isPaused
     ? [box(20, 12, 22, 31, 3), box(33, 12, 35, 31, 3)]
     : [circle(23, 23, 8), circle(42, 27, 5)];
@@ -64,7 +64,7 @@ export function drawIcon({ isOnline, isPaused, hasNews, sync }: Appearance): Buf
     [box(16, 16, 48, 48, 16), isOnline ? TEAL : GREY],
     ...[wave, ...marks].map((shape) => [shape, WHITE] as const),
   ];
-  if (hasNews) layers.push([circle(49, 15, 15), WHITE], [circle(49, 15, 12), RED]);
+  if (hasUpdates) layers.push([circle(49, 15, 15), WHITE], [circle(49, 15, 12), RED]);
   if (sync !== undefined) {
     const [colour, ...signs] = BADGES[sync];
     layers.push([circle(46, 46, 18), WHITE], [circle(46, 46, 15.5), colour]);

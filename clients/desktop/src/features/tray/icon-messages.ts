@@ -9,7 +9,7 @@ export type Action = (typeof ACTIONS)[number];
 export interface Appearance {
   readonly isOnline: boolean;
   readonly isPaused: boolean;
-  readonly hasNews: boolean;
+  readonly hasUpdates: boolean;
   readonly sync: SyncState | undefined;
 }
 

@@ -35,7 +35,7 @@ export function menuOf(facts: TrayFacts, texts: Texts): Menu {
     appearance: {
       isOnline: status === 'online',
       isPaused,
-      hasNews: unread > 0 || needsAttention,
+      hasUpdates: unread > 0 || needsAttention,
       sync,
     },
     count: unread > 0 ? `${unread}` : '',

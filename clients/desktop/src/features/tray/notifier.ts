@@ -10,12 +10,12 @@ import {
 } from '@rockpool/client-core';
 import { lineInWords } from '@rockpool/client-core/events';
 import {
-  callNews,
+  callUpdate,
   hasExpired,
   isQuietNow,
   levelOf,
-  type News,
-  NewsWatcher,
+  type Update,
+  UpdateWatcher,
   withdrawnIds,
 } from '@rockpool/client-core/news';
 import { allPools } from '../../agent/pool-facts.ts';
@@ -43,12 +43,12 @@ export interface Screen {
   close(tag: string): void;
 }
 
-type Item = News<TextEntry | FileEntry> & { readonly isDownload: boolean };
+type Item = Update<TextEntry | FileEntry> & { readonly isDownload: boolean };
 
 export class Notifier {
   readonly #clock: Clock;
   readonly #screen: Screen;
-  readonly #watcher = new NewsWatcher();
+  readonly #watcher = new UpdateWatcher();
   /** Both are kept by tag: one item for each pool, and one for downloads. */
   readonly #waiting = new Map<string, Item>();
   readonly #shown = new Map<string, Item>();
@@ -66,14 +66,14 @@ export class Notifier {
     const nowMs = this.#clock.nowMs();
     const { messages, downloads } = this.#watcher.next(view, nowMs);
     this.#ring(wishes.notifies ? callNotice(view, wishes) : undefined);
-    for (const it of messages.filter(({ pool, entry }) => callNews(pool, entry) !== 'ringing'))
+    for (const it of messages.filter(({ pool, entry }) => callUpdate(pool, entry) !== 'ringing'))
       this.#waiting.set(it.pool.id, { ...it, isDownload: false });
     for (const it of downloads) this.#waiting.set('download', { ...it, isDownload: true });
     if (!wishes.notifies || (this.#waiting.size > 0 && isQuietNow(view, nowMs)))
       this.#waiting.clear();
     for (const items of [this.#waiting, this.#shown]) {
       for (const [tag, item] of items) {
-        const current = stillNews(item, view, nowMs);
+        const current = stillUpdate(item, view, nowMs);
         if (current !== undefined) items.set(tag, current);
         else if (items.delete(tag) && items === this.#shown) this.#screen.close(tag);
       }
@@ -122,7 +122,7 @@ function callNotice(view: ClientView, wishes: Wishes): Notice | undefined {
 }
 
 /** The item as it is now. Undefined if it was read anywhere, withdrawn, has expired, or is not wanted any more. */
-function stillNews(item: Item, view: ClientView, nowMs: number): Item | undefined {
+function stillUpdate(item: Item, view: ClientView, nowMs: number): Item | undefined {
   const { id, timeMs, author } = item.entry;
   const pool = allPools(view).find((it) => it.id === item.pool.id);
   if (pool === undefined || levelOf(pool) === 'none' || pool.ignored[author.userId])
@@ -138,7 +138,7 @@ function noticeOf(tag: string, item: Item, view: ClientView, { showsText, texts 
   const { pool, entry, isDownload } = item;
   const publicBody = isDownload
     ? texts.hiddenDownload
-    : texts[callNews(pool, entry) ?? 'hiddenMessage'];
+    : texts[callUpdate(pool, entry) ?? 'hiddenMessage'];
   const hidden = { tag, title: 'Rockpool', body: publicBody, publicBody };
   const place = `/pools/${pool.id}/messages/${entry.id}`;
   if (!showsText) return { ...hidden, place };
@@ -151,7 +151,7 @@ function titleOf(pool: PoolView, view: ClientView, texts: Texts): string {
 }
 
 function bodyOf({ pool, entry, isDownload }: Item, texts: Texts): string {
-  const call = callNews(pool, entry);
+  const call = callUpdate(pool, entry);
   const author = entry.author.distinctName ?? entry.author.name;
   if (entry.kind === 'text')
     return `${author}: ${call ? texts[call] : wordsOf(entry.shortText ?? entry.text)}`;

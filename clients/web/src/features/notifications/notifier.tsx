@@ -2,13 +2,13 @@
 
 import { type ClientView, type Id, isUnread } from '@rockpool/client-core';
 import {
-  callNews,
+  callUpdate,
   hasExpired,
   isQuietNow,
   levelOf,
-  NewsWatcher,
   sayingOf,
   summaryOf,
+  UpdateWatcher,
   unreadCount,
   withdrawnIds,
 } from '@rockpool/client-core/news';
@@ -37,7 +37,7 @@ import {
   saveState,
   setBadge,
   showMessage,
-  showNews,
+  showUpdate,
 } from '../../platform/service-worker/notifications.ts';
 import { useServices, useView } from '../../platform/services.ts';
 import { albumKey } from '../../shell/message/albums.ts';
@@ -224,7 +224,7 @@ function useClosing(isOn: boolean, view: ClientView, seenId: Id | undefined): vo
 function useNews(isOn: boolean, showsText: boolean) {
   const { rockpool, runsEngine, seenPools } = useServices();
   const [downloaded, setDownloaded] = useState<{ readonly name: string }>();
-  const tell = useEffectEvent(async (watcher: NewsWatcher) => {
+  const tell = useEffectEvent(async (watcher: UpdateWatcher) => {
     const view = rockpool.view();
     const { messages, downloads } = watcher.next(view, Date.now());
     const download = downloads.at(-1);
@@ -248,7 +248,7 @@ function useNews(isOn: boolean, showsText: boolean) {
         text: isFile ? beginningOf(entry) : text,
         subject,
         says: sayingOf(entry),
-        call: callNews(pool, entry),
+        call: callUpdate(pool, entry),
       } as const;
       // A page that is in use rings by itself.
       if (message.call === 'ringing' && isVisible && document.hasFocus()) continue;
@@ -257,7 +257,7 @@ function useNews(isOn: boolean, showsText: boolean) {
     }
     if (!download || isVisible || seen.length > 0 || levelOf(download.pool) === 'none') return;
     const { pool, entry } = download;
-    await showNews(
+    await showUpdate(
       worker,
       { poolId: pool.id, entryId: entry.id, timeMs: entry.timeMs, isDownload: true },
       showsText
@@ -266,7 +266,7 @@ function useNews(isOn: boolean, showsText: boolean) {
     );
   });
   useEffect(() => {
-    const watcher = new NewsWatcher();
+    const watcher = new UpdateWatcher();
     watcher.next(rockpool.view(), Date.now());
     return rockpool.subscribe(
       () => void tell(watcher).catch(logged('A notification was not shown.')),

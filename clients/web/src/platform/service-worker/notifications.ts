@@ -145,9 +145,9 @@ export function showMessage(
   const answers = message?.call === 'ringing' ? preferences?.answers : undefined;
   const look = { isRinging: message?.call === 'ringing' && !isSilent, isSilent, answers };
   if (message === undefined || !preferences?.showsText)
-    return showNews(worker, about, { ...look, body: call ?? preferences?.words.hidden ?? '' });
+    return showUpdate(worker, about, { ...look, body: call ?? preferences?.words.hidden ?? '' });
   const body = bodyOf(message, call, preferences);
-  return showNews(worker, about, { ...look, title: message.poolName, body });
+  return showUpdate(worker, about, { ...look, title: message.poolName, body });
 }
 
 /** [PUSH-14] */
@@ -177,7 +177,7 @@ function bodyOf(
 
 export async function showUnsent(worker: Notifying): Promise<void> {
   const body = (await changeState((state) => state))?.unsent;
-  if (body !== undefined) await showNews(worker, { isUnsent: true }, { body });
+  if (body !== undefined) await showUpdate(worker, { isUnsent: true }, { body });
 }
 
 interface Shown {
@@ -190,7 +190,7 @@ interface Shown {
 }
 
 /** Replaces the notification of the same pool. A message that comes both by push and to a page rings once. */
-export async function showNews(
+export async function showUpdate(
   worker: Notifying,
   data: About,
   { title, body, isRinging = false, isSilent, answers }: Shown,

@@ -9,7 +9,7 @@ import {
   isReminderDue,
   setBadge,
   showMessage,
-  showNews,
+  showUpdate,
   targetOf,
   titleOf,
   withPush,
@@ -64,7 +64,7 @@ async function show(worker: ServiceWorkerGlobalScope, bytes: Uint8Array): Promis
   const about = message ? { ...targetOf(message, state), timeMs: Date.now() } : {};
   if (state !== undefined) setBadge(state.unread);
   if (subject?.is === 'test') {
-    await showNews(worker.registration, {}, { body: state?.subjects?.test?.[0] ?? '' });
+    await showUpdate(worker.registration, {}, { body: state?.subjects?.test?.[0] ?? '' });
     return void (await tellPages(worker, TEST_PUSHED));
   }
   const callState = call && callNow(call, Date.now(), state?.clockAheadMs);
@@ -83,7 +83,7 @@ async function show(worker: ServiceWorkerGlobalScope, bytes: Uint8Array): Promis
   await showMessage(worker.registration, about, told, state);
   if (await tellPages(worker, RECORDS_PUSHED)) return;
   if (state?.paused === undefined || !isReminderDue(state, Date.now())) return;
-  await showNews(worker.registration, {}, { body: state.paused });
+  await showUpdate(worker.registration, {}, { body: state.paused });
   await changeState((before) => before && { ...before, remindedMs: Date.now() });
 }
 
@@ -125,5 +125,5 @@ async function askForSubscription(worker: ServiceWorkerGlobalScope): Promise<voi
   // The event also comes when the person has taken the permission back.
   if (hasPage || Notification.permission !== 'granted') return;
   const body = (await changeState((state) => state))?.paused;
-  if (body !== undefined) await showNews(worker.registration, {}, { body });
+  if (body !== undefined) await showUpdate(worker.registration, {}, { body });
 }

@@ -2,19 +2,19 @@
 // after the messages of their pool. Until then the engine shows invented names.
 
 import type { ClientView, Clock, Id } from '@rockpool/client-core';
-import type { News } from './report-entries.ts';
+import type { Update } from './report-entries.ts';
 
 /** If no name has arrived by then, the person has probably not chosen one. */
 export const NAME_WAIT_MS = 5_000;
 
-export class NewsDelay {
+export class UpdateDelay {
   readonly #clock: Clock;
   readonly #onDue: () => void;
   /** When a pool or member was first seen without a name. The key is the pool's id, or `pool/user`. */
   readonly #namelessSinceMs = new Map<string, number>();
   /** Lists of members that were already searched for missing names. */
   readonly #checkedMembers = new WeakSet<object>();
-  #delayed: readonly News[] = [];
+  #delayed: readonly Update[] = [];
   #cancel: (() => void) | undefined;
 
   /** `onDue` is called when delayed news is due. */
@@ -28,12 +28,12 @@ export class NewsDelay {
   }
 
   /** Adds news. Returns the news that is due: its names are known, or NAME_WAIT_MS is over. Keeps the order in each pool. */
-  add(view: ClientView, news: readonly News[]): readonly News[] {
+  add(view: ClientView, updates: readonly Update[]): readonly Update[] {
     this.#recordMissingNames(view);
     const delayedPools = new Set<Id>();
-    const due: News[] = [];
-    const delayed: News[] = [];
-    for (const each of [...this.#delayed, ...news]) {
+    const due: Update[] = [];
+    const delayed: Update[] = [];
+    for (const each of [...this.#delayed, ...updates]) {
       const current = withCurrentNames(view, each);
       if (delayedPools.has(current.pool.id) || this.#lacksRecentName(current)) {
         delayedPools.add(current.pool.id);
@@ -65,7 +65,7 @@ export class NewsDelay {
     if (!this.#namelessSinceMs.has(key)) this.#namelessSinceMs.set(key, this.#clock.nowMs());
   }
 
-  #lacksRecentName({ pool, entry }: News): boolean {
+  #lacksRecentName({ pool, entry }: Update): boolean {
     const { hasInventedName, userId } = entry.author;
     const isRecent = (key: string) => {
       return this.#clock.nowMs() - (this.#namelessSinceMs.get(key) ?? 0) < NAME_WAIT_MS;
@@ -77,12 +77,12 @@ export class NewsDelay {
   }
 }
 
-function withCurrentNames(view: ClientView, news: News): News {
-  const pool = view.pools.find(({ id }) => id === news.pool.id) ?? news.pool;
-  if (pool === news.pool) return news;
-  const now = pool.entries.findLast(({ id }) => id === news.entry.id) ?? news.entry;
+function withCurrentNames(view: ClientView, update: Update): Update {
+  const pool = view.pools.find(({ id }) => id === update.pool.id) ?? update.pool;
+  if (pool === update.pool) return update;
+  const now = pool.entries.findLast(({ id }) => id === update.entry.id) ?? update.entry;
   // An edit or retraction since then is news of its own.
-  const isMessage = news.entry.kind === 'text' || news.entry.kind === 'file';
-  const entry = isMessage ? { ...news.entry, author: now.author } : now;
-  return { ...news, pool, entry } as News;
+  const isMessage = update.entry.kind === 'text' || update.entry.kind === 'file';
+  const entry = isMessage ? { ...update.entry, author: now.author } : now;
+  return { ...update, pool, entry } as Update;
 }

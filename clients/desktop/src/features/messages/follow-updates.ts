@@ -4,7 +4,7 @@ import type { ClientView, Entry, Id, PoolView } from '@rockpool/client-core';
 import { type Source, storedMessage } from '../../agent/find-messages.ts';
 import type { MessageEvents } from '../../agent/message-events.ts';
 import { allPools } from '../../agent/pool-facts.ts';
-import { EntryReport, type News } from '../../agent/report-entries.ts';
+import { EntryReport, type Update } from '../../agent/report-entries.ts';
 
 /** A message's reply reference and mentions are separate records, which arrive a moment after the message. */
 export const NOTES_WAIT_MS = 250;
@@ -27,14 +27,14 @@ export interface Follower extends Followed {
   readonly sinceMs?: number | undefined;
   /** With this function, the first view is news too. It chooses among the entries that earlier runs have stored. */
   readonly wasMissed?: ((entry: Entry) => boolean) | undefined;
-  onView(view: ClientView, news: readonly News[]): void;
-  onLateChanges(news: readonly News[]): void;
+  onView(view: ClientView, updates: readonly Update[]): void;
+  onLateChanges(updates: readonly Update[]): void;
   /** A change of an old message could not be read from the store. */
   onLost(cause: unknown): void;
 }
 
 /** Ends when `gone` aborts. */
-export function followNews(
+export function followUpdates(
   source: Source & { readonly events: readonly MessageEvents[] },
   follower: Follower,
 ): void {
@@ -71,14 +71,14 @@ export function followNews(
 
 /** Edits of and reactions to old messages. The messages are read from the store, so these may follow later news. */
 async function lateChangesOf(source: Source, pool: PoolView, sinceMs: number) {
-  const news: News[] = [];
+  const updates: Update[] = [];
   for (const { entryId, timeMs, reaction } of pool.lateChanges ?? []) {
     if (timeMs < sinceMs) continue;
     const entry = await storedMessage(source, pool, entryId);
     if (entry?.kind !== 'text') continue;
-    news.push(
+    updates.push(
       reaction ? { kind: 'reacted', ...reaction, pool, entry } : { kind: 'edited', pool, entry },
     );
   }
-  return news;
+  return updates;
 }

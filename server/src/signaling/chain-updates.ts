@@ -27,7 +27,7 @@ interface NewChainEntry {
   readonly joined?: Ref | undefined;
 }
 
-export async function pushChainNews(
+export async function pushChainUpdate(
   reader: ChainReader,
   { joined, ...place }: NewChainEntry,
   sockets: readonly HubSocket[],

@@ -30,7 +30,7 @@ const TOLD_DOWNLOAD_BYTES_MIN = 5_000_000;
 const ALBUM_PAUSE_MAX_MS = 60_000;
 const DAY_MS = 24 * 3600 * 1000;
 
-export interface News<About> {
+export interface Update<About> {
   readonly pool: PoolView;
   readonly entry: About;
 }
@@ -144,7 +144,7 @@ export function isQuietNow({ me }: ClientView, nowMs: number): boolean {
   return me?.quietHours !== undefined && isQuiet(me.quietHours, timeZone(), nowMs);
 }
 
-export class NewsWatcher {
+export class UpdateWatcher {
   /** Each pool as it was last, and since when it is known here. What was written before that is history. */
   #pools = new Map<Id, { readonly pool: PoolView; readonly sinceMs: number }>();
 
@@ -152,8 +152,8 @@ export class NewsWatcher {
 
   /** What is new since the last call: the newest wanted message of each pool, and finished downloads. */
   next(view: ClientView, nowMs: number) {
-    const messages: News<TextEntry | FileEntry>[] = [];
-    const downloads: News<FileEntry>[] = [];
+    const messages: Update<TextEntry | FileEntry>[] = [];
+    const downloads: Update<FileEntry>[] = [];
     const known = this.#pools;
     this.#pools = new Map();
     this.#startMs ??= nowMs;
@@ -194,7 +194,7 @@ function isMessage(entry: Entry): entry is TextEntry | FileEntry {
 }
 
 /** A call is news when it begins to ring here, and again when it is missed. */
-export function callNews({ incomingCall }: PoolView, entry: Entry | undefined) {
+export function callUpdate({ incomingCall }: PoolView, entry: Entry | undefined) {
   if (entry?.kind !== 'text' || entry.ring === undefined) return undefined;
   if (entry.id === incomingCall?.entryId) return 'ringing';
   return entry.ring.state === 'missed' ? 'missed' : undefined;
@@ -215,8 +215,8 @@ function newestWanted(before: PoolView, pool: PoolView, fromMs: number, me: Pers
     if (entry.wasStored || entry.timeMs < fromMs) return false;
     if (!isUnread(pool, entry.id) || !isTold(entry)) return false;
     const earlier = known.get(entry.id);
-    const call = callNews(pool, entry);
-    if (entry.ring) return call !== undefined && call !== callNews(before, earlier);
+    const call = callUpdate(pool, entry);
+    if (entry.ring) return call !== undefined && call !== callUpdate(before, earlier);
     // A mention is a record of its own, and may arrive after its text. An edit is no news.
     const isEdited = entry.kind === 'text' && entry.versions !== undefined;
     const isNew = earlier === undefined || (!isEdited && isMessage(earlier) && !isTold(earlier));

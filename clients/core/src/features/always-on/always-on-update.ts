@@ -15,7 +15,7 @@ interface AboutFile {
 }
 
 /** What an agent has decided by itself. */
-export type AlwaysOnNews =
+export type AlwaysOnUpdate =
   /** The content of a file was deleted for the disk limit. */
   | ({ readonly event: 'deleted' } & AboutFile)
   /** A file is not downloaded, because it does not fit. `lastCopyBytes`: what the last copies of others' files take. */
