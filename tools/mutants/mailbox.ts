@@ -162,7 +162,7 @@ export const MAILBOX_MUTANTS = [
     ['a key is for late members too', 'Math.min(before, head[0] + 1)', 'head[0] + 1'],
     [
       "a key is granted without reading the recipients' chains",
-      'await this.chains.read(this.#withoutGrant(key).map(({ user }) => user));',
+      'await this.chains.read(this.#withoutWrappedKey(key).map(({ user }) => user));',
       '',
     ],
     [

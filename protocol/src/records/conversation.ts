@@ -11,15 +11,15 @@ export { ALBUM_ID_BYTES, type Preview, previewSchema } from './kinds/previews.ts
 export { meaningOf } from './meaning-of.ts';
 export { SECOND_KINDS } from './second-bodies.ts';
 export {
-  decodeGrantContent,
   decodeWhisperContent,
+  decodeWrappedKeyContent,
   encodeWhisperContent,
-  GRANT_KEYS_MAX,
-  type GrantContent,
   WHISPER_KEY_BYTES,
   WHISPER_SLOT_BYTES,
   WHISPER_SLOTS,
   type WhisperContent,
+  WRAPPED_KEYS_MAX,
+  type WrappedKeyContent,
   whisperContext,
   whisperSlot,
   whisperTag,

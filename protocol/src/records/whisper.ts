@@ -38,17 +38,17 @@ const contentSchema = map(
 export type WhisperContent = SchemaType<typeof contentSchema> & { readonly preview?: Preview };
 
 /** They fill the longest size of a whisper. */
-export const GRANT_KEYS_MAX = 512;
+export const WRAPPED_KEYS_MAX = 512;
 const TAG_BYTES = 16;
 
 /** The keys of earlier whispers between the author and `to`, each by its tag. `seq` is the newest known link of the chain of `to`. */
-const grantSchema = map({
+const wrappedKeySchema = map({
   v: oneOf(1),
   to: bytes(32),
   seq: uint(),
-  keys: array(tuple(bytes(TAG_BYTES), bytes(WHISPER_KEY_BYTES)), GRANT_KEYS_MAX, 1),
+  keys: array(tuple(bytes(TAG_BYTES), bytes(WHISPER_KEY_BYTES)), WRAPPED_KEYS_MAX, 1),
 });
-export type GrantContent = SchemaType<typeof grantSchema>;
+export type WrappedKeyContent = SchemaType<typeof wrappedKeySchema>;
 
 /** Random bytes of its first slot. Unlike the id of its record, they stay when a whisper is written again in another log. */
 export function whisperTag(slots: Bytes): Bytes {
@@ -69,7 +69,7 @@ export function whisperContext(pool: Bytes, device: Bytes): Bytes {
  * Padded as in ISO/IEC 7816-4: the byte 0x80, then zeros. A preview stands between the two. It is written in base64url, because
  * the last 0x80 is the end of the content.
  */
-export function encodeWhisperContent(whole: WhisperContent | GrantContent): Bytes {
+export function encodeWhisperContent(whole: WhisperContent | WrappedKeyContent): Bytes {
   const { preview, ...content }: { readonly v: 1; readonly preview?: Preview } = whole;
   const encoded = concatBytes(
     encodeCbor(content),
@@ -96,8 +96,8 @@ function previewIn(padded: Bytes): Preview | undefined {
   return decoded?.ok ? decoded.value : undefined;
 }
 
-export function decodeGrantContent(padded: Bytes): Result<GrantContent> {
-  return decodePadded(padded, grantSchema);
+export function decodeWrappedKeyContent(padded: Bytes): Result<WrappedKeyContent> {
+  return decodePadded(padded, wrappedKeySchema);
 }
 
 function decodePadded<T>(padded: Bytes, schema: Schema<T>): Result<T> {

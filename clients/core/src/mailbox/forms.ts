@@ -21,11 +21,11 @@ import {
 } from '@rockpool/protocol';
 import { MAILBOX_ITEM_BYTES_MAX, MAILBOX_ITEM_SPAN_MAX } from '@rockpool/protocol/limits';
 import {
-  GRANTS_PER_ITEM_MAX,
   STATUS_FAULTS_MAX,
   STATUS_FILES_MAX,
   STATUS_LOGS_MAX,
-  STORED_GRANTS_MAX,
+  STORED_WRAPPED_KEYS_MAX,
+  WRAPPED_KEYS_PER_ITEM_MAX,
 } from './limits.ts';
 
 /** The id of a key, and the beginning of a device's id or a link's hash. */
@@ -59,11 +59,11 @@ export const statementSchema = map(
 export type KeyStatement = SchemaType<typeof statementSchema>;
 
 /** [BOX-8] Each grant is [the beginning of the device's id, the sealed key]. */
-export const grantsSchema = map({
+export const wrappedKeysSchema = map({
   v,
   statement: content,
   sig: signature,
-  grants: array(tuple(shortId, bytesUpTo(256)), GRANTS_PER_ITEM_MAX),
+  grants: array(tuple(shortId, bytesUpTo(256)), WRAPPED_KEYS_PER_ITEM_MAX),
 });
 
 /** [BKP-16] A key in a device's own store. Each of `streams` is [its id, its version, the devices for which it has grants]. */
@@ -71,12 +71,15 @@ const storedKeySchema = map(
   {
     statement: content,
     sig: signature,
-    links: array(bytes(SHORT_ID_BYTES + 32), STORED_GRANTS_MAX),
-    streams: array(tuple(text(512), uint(), array(shortId, STORED_GRANTS_MAX)), STORED_GRANTS_MAX),
+    links: array(bytes(SHORT_ID_BYTES + 32), STORED_WRAPPED_KEYS_MAX),
+    streams: array(
+      tuple(text(512), uint(), array(shortId, STORED_WRAPPED_KEYS_MAX)),
+      STORED_WRAPPED_KEYS_MAX,
+    ),
   },
   { secret: id },
 );
-export const storedKeysSchema = array(storedKeySchema, STORED_GRANTS_MAX);
+export const storedKeysSchema = array(storedKeySchema, STORED_WRAPPED_KEYS_MAX);
 
 /** What a stream has: [layer, device, incarnation, seq]. The seq is that of a file's offer, and 0 for records. */
 export const labelSchema = tuple(oneOf('whole', 'headers', 'file'), id, bytes(16), uint());

@@ -20,13 +20,17 @@ import type { OpenPool } from '../pool/open-pool.ts';
 import { Cipher } from './cipher.ts';
 import {
   decoded,
-  grantsSchema,
   type KeyStatement,
   SHORT_ID_BYTES,
   statementSchema,
+  wrappedKeysSchema,
 } from './forms.ts';
 import { FreshChains, type PoolForChains } from './fresh-chains.ts';
-import { BACKUP_KEYS_PER_ACCOUNT_MAX, GRANTS_TRIED_MAX, KEYS_PER_ACCOUNT_MAX } from './limits.ts';
+import {
+  BACKUP_KEYS_PER_ACCOUNT_MAX,
+  KEYS_PER_ACCOUNT_MAX,
+  WRAPPED_KEYS_TRIED_MAX,
+} from './limits.ts';
 import type { Namespace, Stream } from './namespace.ts';
 
 export interface Key {
@@ -62,7 +66,7 @@ export class KeyReader {
   /** By id (hex). */
   protected readonly byId = new Map<string, Key>();
   /** By stream: its key (hex), and the devices (hex, short) for which it has a grant. */
-  protected readonly grants = new Map<
+  protected readonly wrappedKeys = new Map<
     string,
     { version: number; key: string; devices: Set<string> }
   >();
@@ -94,9 +98,9 @@ export class KeyReader {
     };
     const changed = namespace
       .ofKind('key')
-      .filter((it) => this.grants.get(it.id)?.version !== it.version || isTriedAgain(it));
-    const gone = [...this.grants.keys()].filter((id) => !namespace.streams.has(id));
-    for (const id of gone) this.grants.delete(id);
+      .filter((it) => this.wrappedKeys.get(it.id)?.version !== it.version || isTriedAgain(it));
+    const gone = [...this.wrappedKeys.keys()].filter((id) => !namespace.streams.has(id));
+    for (const id of gone) this.wrappedKeys.delete(id);
     const retired = changed.length > 0 && (await loadRetiredKeys(openPool.deps.platform.store));
     const ofPerson = [...pairs.values()].map((keys) => ({ device: pointId(keys.pub), keys }));
     const holders = new Map<string, Holder>(
@@ -107,15 +111,15 @@ export class KeyReader {
     );
     const found = new Map<Stream, Set<string>>();
     for await (const [stream, items] of namespace.readAll(changed)) {
-      const devices = items.flatMap(({ data }) => this.#addGrants(stream, data, holders));
+      const devices = items.flatMap(({ data }) => this.#addWrappedKeys(stream, data, holders));
       found.set(stream, new Set([...(found.get(stream) ?? []), ...devices]));
     }
     this.#pairs = pairs;
     for (const [{ id, version, name }, devices] of found) {
-      this.grants.set(id, { version, key: shortHex(name), devices });
+      this.wrappedKeys.set(id, { version, key: shortHex(name), devices });
     }
-    if (changed.length + gone.length > 0) this.onGrantsChanged();
-    const listed = new Set([...this.grants.values()].map(({ key }) => key));
+    if (changed.length + gone.length > 0) this.onWrappedKeysChanged();
+    const listed = new Set([...this.wrappedKeys.values()].map(({ key }) => key));
     for (const [id, key] of this.byId) if (!isOpen(key) && !listed.has(id)) this.byId.delete(id);
     for (const key of this.byId.values()) await this.#verify(key);
     for (const key of this.valid()) await this.#open(key);
@@ -127,11 +131,15 @@ export class KeyReader {
     return false;
   }
 
-  protected onGrantsChanged(): void {}
+  protected onWrappedKeysChanged(): void {}
 
   /** Returns the devices (hex, short) for which the item has a grant. */
-  #addGrants(stream: Stream, data: Bytes, holders: ReadonlyMap<string, Holder>): readonly string[] {
-    const item = decoded(data, grantsSchema);
+  #addWrappedKeys(
+    stream: Stream,
+    data: Bytes,
+    holders: ReadonlyMap<string, Holder>,
+  ): readonly string[] {
+    const item = decoded(data, wrappedKeysSchema);
     const statement = decoded(item?.statement, statementSchema);
     if (item === undefined || statement === undefined) return [];
     const id = idOf(item.statement);
@@ -149,8 +157,10 @@ export class KeyReader {
       const holder = holders.get(toHex(device));
       return holder ? [[holder, encrypted] as const] : [];
     });
-    const grants = [...(key.untried.get(stream.id)?.grants ?? []), ...own].slice(-GRANTS_TRIED_MAX);
-    if (!isOpen(key)) key.untried.set(stream.id, { sig: item.sig, grants });
+    const wrappedKeys = [...(key.untried.get(stream.id)?.grants ?? []), ...own].slice(
+      -WRAPPED_KEYS_TRIED_MAX,
+    );
+    if (!isOpen(key)) key.untried.set(stream.id, { sig: item.sig, grants: wrappedKeys });
     this.byId.set(toHex(id), key);
     return item.grants.map(([device]) => toHex(device));
   }
@@ -179,7 +189,7 @@ export class KeyReader {
 
   async #open(key: Key): Promise<void> {
     const { platform } = this.#deps.openPool.deps;
-    const grants = [...key.untried.values()].flatMap((it) => it.grants);
+    const wrappedKeys = [...key.untried.values()].flatMap((it) => it.grants);
     key.untried.clear();
     const [linked] = isOpen(key) ? [] : this.linksOf(key);
     if (linked)
@@ -187,9 +197,9 @@ export class KeyReader {
         secret: linked.secret,
         cipher: new Cipher(platform, key.id, linked.secret),
       });
-    for (const [{ keys, device }, encrypted] of grants) {
+    for (const [{ keys, device }, encrypted] of wrappedKeys) {
       if (isOpen(key)) return;
-      const info = grantInfo(key.id, device);
+      const info = wrappedKeyInfo(key.id, device);
       const secret = await (typeof keys === 'string'
         ? platform.keys.open(keys, encrypted, info)
         : platform.crypto.open?.(keys, encrypted, info));
@@ -245,6 +255,6 @@ export function hashOf(secret: Bytes): Bytes {
   return taggedHash('mailboxsecret', secret);
 }
 
-export function grantInfo(keyId: Bytes, device: Bytes): Bytes {
+export function wrappedKeyInfo(keyId: Bytes, device: Bytes): Bytes {
   return concatBytes(utf8('rockpool/mailbox-grant/v1\0'), keyId, device);
 }

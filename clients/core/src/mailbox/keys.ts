@@ -28,7 +28,6 @@ import {
   storedKeysSchema,
 } from './forms.ts';
 import {
-  grantInfo,
   hashOf,
   idOf,
   isOpen,
@@ -37,9 +36,10 @@ import {
   type OpenKey,
   SECRET_BYTES,
   shortHex,
+  wrappedKeyInfo,
 } from './key-reader.ts';
 import { isForPeople, KeyRules } from './key-rules.ts';
-import { GRANTING_ACCOUNTS, GRANTS_PER_ITEM_MAX, KEY_ENCRYPTS_MS } from './limits.ts';
+import { KEY_ENCRYPTS_MS, WRAPPED_KEYS_PER_ITEM_MAX, WRAPPING_ACCOUNTS } from './limits.ts';
 import { endOf, type Namespace, UNLISTED } from './namespace.ts';
 import { NotNow } from './task.ts';
 
@@ -61,7 +61,7 @@ export class Keys extends KeyReader {
   /** By key (hex): the devices (hex, short) which say that their grant has not opened. */
   readonly #askedFor = new Map<string, Set<string>>();
   /** The keys of which all recipients have a grant. It spares each message a pass over all devices. */
-  #granted = new WeakSet<Key>();
+  #wrapped = new WeakSet<Key>();
   /** For the keys that have sealed or been granted here: whether the next upkeep looks up all their people. */
   readonly #isLookUpDue = new Map<Key, boolean>();
   #rules: KeyRules | undefined;
@@ -82,7 +82,7 @@ export class Keys extends KeyReader {
   /** To be called when a chain or a rule has changed. */
   outdate(): void {
     this.#rules = undefined;
-    this.#granted = new WeakSet();
+    this.#wrapped = new WeakSet();
   }
 
   /** The keys that this device should have, and cannot open. */
@@ -99,17 +99,17 @@ export class Keys extends KeyReader {
     const short = device.slice(0, 2 * SHORT_ID_BYTES);
     const isAnswered = (id: Bytes) => {
       const own = namespace.own('key', concatBytes(id, openPool.self.device));
-      return wasSeen && own && this.grants.get(own.id)?.devices.has(short);
+      return wasSeen && own && this.wrappedKeys.get(own.id)?.devices.has(short);
     };
     for (const id of ids.filter((it) => !isAnswered(it)).map(toHex)) {
       if (!this.byId.has(id)) continue;
       this.#askedFor.set(id, (this.#askedFor.get(id) ?? new Set()).add(short));
-      this.#granted = new WeakSet();
+      this.#wrapped = new WeakSet();
     }
   }
 
   /** Whether a lacking key has a grant for this device, so that nobody will grant it again unasked. */
-  get hasJunkGrant(): boolean {
+  get hasJunkWrappedKey(): boolean {
     return this.lacking().some((id) => !this.#lacks({ id })(this.#deps.openPool.self));
   }
 
@@ -124,7 +124,7 @@ export class Keys extends KeyReader {
   async stored(): Promise<Bytes> {
     const { deps, members, deviceId } = this.#deps.openPool;
     const point = members.device(deviceId)?.ecdh;
-    const read = [...this.grants].filter(([, { version }]) => version !== UNLISTED);
+    const read = [...this.wrappedKeys].filter(([, { version }]) => version !== UNLISTED);
     const byKey = Map.groupBy(read, ([, { key }]) => key);
     const bytesOf = (all: Set<string>) => [...all].flatMap((it) => fromHex(it) ?? []);
     const all = [...this.byId].flatMap(([id, { encoded: statement, sig, links, secret }]) => {
@@ -158,7 +158,11 @@ export class Keys extends KeyReader {
         ...(secret && { secret, cipher: new Cipher(openPool.deps.platform, id, secret) }),
       });
       for (const [stream, version, devices] of listed)
-        this.grants.set(stream, { version, key: toHex(id), devices: new Set(devices.map(toHex)) });
+        this.wrappedKeys.set(stream, {
+          version,
+          key: toHex(id),
+          devices: new Set(devices.map(toHex)),
+        });
     }
   }
 
@@ -172,8 +176,8 @@ export class Keys extends KeyReader {
     return !this.rules.admits(this.#deps.openPool.userId, before);
   }
 
-  protected override onGrantsChanged(): void {
-    this.#granted = new WeakSet();
+  protected override onWrappedKeysChanged(): void {
+    this.#wrapped = new WeakSet();
   }
 
   /**
@@ -206,11 +210,11 @@ export class Keys extends KeyReader {
   }
 
   /** Grants the keys that are in use to the devices that lack them. */
-  async grantAll(): Promise<void> {
+  async wrapAll(): Promise<void> {
     for (const key of this.#inUse().filter(isOpen)) {
       await this.#queue.run(async () => {
         if (this.#deps.namespace.isBackup && (await this.#link(key))) return;
-        await this.#grant(key, this.#isLookUpDue.get(key));
+        await this.#wrap(key, this.#isLookUpDue.get(key));
       });
     }
   }
@@ -234,7 +238,7 @@ export class Keys extends KeyReader {
       // Somebody may have got a new key of their own since the last grants.
       if (!this.#isLookUpDue.has(key))
         this.#isLookUpDue.set(key, this.#deps.openPool.recipients.all().size > 0);
-      await this.#grant(key);
+      await this.#wrap(key);
       return key;
     });
   }
@@ -305,48 +309,48 @@ export class Keys extends KeyReader {
     return key;
   }
 
-  async #grant(key: OpenKey, looksUpAll = false): Promise<void> {
-    if (this.#granted.has(key) && !looksUpAll) return;
+  async #wrap(key: OpenKey, looksUpAll = false): Promise<void> {
+    if (this.#wrapped.has(key) && !looksUpAll) return;
     const { openPool } = this.#deps;
     const isBehind = !this.rules.hasHead(key.statement);
     await this.chains.read([...(isBehind ? [openPool.ref] : []), ...this.#unknownChains(key)]);
-    await this.chains.read(this.#withoutGrant(key).map(({ user }) => user));
-    const granted = this.#granted;
+    await this.chains.read(this.#withoutWrappedKey(key).map(({ user }) => user));
+    const wrapped = this.#wrapped;
     const devices = [
-      ...(await this.#peopleWithoutGrant(key, looksUpAll)),
-      ...this.#withoutGrant(key),
+      ...(await this.#peopleWithoutWrappedKey(key, looksUpAll)),
+      ...this.#withoutWrappedKey(key),
     ];
-    for (let at = 0; at < devices.length; at += GRANTS_PER_ITEM_MAX) {
-      await this.#putGrants(key, devices.slice(at, at + GRANTS_PER_ITEM_MAX));
+    for (let at = 0; at < devices.length; at += WRAPPED_KEYS_PER_ITEM_MAX) {
+      await this.#putWrappedKeys(key, devices.slice(at, at + WRAPPED_KEYS_PER_ITEM_MAX));
     }
     this.#askedFor.delete(toHex(key.id));
-    granted.add(key);
+    wrapped.add(key);
   }
 
-  #withoutGrant(key: Key): readonly PoolDevice[] {
+  #withoutWrappedKey(key: Key): readonly PoolDevice[] {
     return this.rules.recipientsOf(key.statement).filter(this.#lacks(key));
   }
 
   #lacks({ id }: Pick<Key, 'id'>): (recipient: Pick<Recipient, 'device'>) => boolean {
     const [{ namespace, openPool }, hex] = [this.#deps, toHex(id)];
-    const grants = [...this.grants].filter(([, { key }]) => key === hex);
+    const wrappedKeys = [...this.wrappedKeys].filter(([, { key }]) => key === hex);
     const asking = this.#askedFor.get(hex);
     return ({ device }) => {
       const short = shortHex(device);
-      const given = grants.filter(([, { devices }]) => devices.has(short));
+      const given = wrappedKeys.filter(([, { devices }]) => devices.has(short));
       if (!asking?.has(short)) return given.length === 0;
       const accounts = given.map(([stream]) => toHex(namespace.streams.get(stream)?.account ?? id));
-      return openPool.isOwner || new Set(accounts).size < GRANTING_ACCOUNTS;
+      return openPool.isOwner || new Set(accounts).size < WRAPPING_ACCOUNTS;
     };
   }
 
   /** [PER-7] */
-  async #peopleWithoutGrant(key: Key, looksUpAll: boolean): Promise<readonly Recipient[]> {
+  async #peopleWithoutWrappedKey(key: Key, looksUpAll: boolean): Promise<readonly Recipient[]> {
     if (!isForPeople(key.statement)) return [];
     const { personKeys, userId } = this.#deps.openPool;
     const asked = looksUpAll
       ? this.rules.peopleOf(key.statement).map(({ entry }) => entry)
-      : this.#withoutGrant(key);
+      : this.#withoutWrappedKey(key);
     const users = new Map(asked.map(({ user }) => [toHex(user[1]), user]));
     users.delete(userId);
     const found = await personKeys.lookUp([...users.values()]);
@@ -366,11 +370,15 @@ export class Keys extends KeyReader {
       users.has(toHex(person.user[1])) && stillCounts(person, chains.user(person.user));
   }
 
-  async #putGrants(key: OpenKey, devices: readonly Recipient[]): Promise<void> {
+  async #putWrappedKeys(key: OpenKey, devices: readonly Recipient[]): Promise<void> {
     const { platform } = this.#deps.openPool.deps;
-    const grants = await Promise.all(
+    const wrappedKeys = await Promise.all(
       devices.map(async ({ device, ecdh }) => {
-        const encryption = platform.crypto.encrypt(ecdh, key.secret, grantInfo(key.id, device));
+        const encryption = platform.crypto.encrypt(
+          ecdh,
+          key.secret,
+          wrappedKeyInfo(key.id, device),
+        );
         // A member may have published an invalid key. The grant without bytes keeps others from trying too.
         const encrypted = await encryption.catch(() => new Uint8Array(0));
         return [device.subarray(0, SHORT_ID_BYTES), encrypted] as const;
@@ -385,24 +393,24 @@ export class Keys extends KeyReader {
       !devices.every(({ device, person }) => (person ? mayGet(person) : allowed.has(toHex(device))))
     )
       throw new NotNow('later');
-    await this.#putItem(key, grants);
+    await this.#putItem(key, wrappedKeys);
   }
 
-  async #putItem(key: OpenKey, grants: readonly (readonly [Bytes, Bytes])[]): Promise<void> {
+  async #putItem(key: OpenKey, wrappedKeys: readonly (readonly [Bytes, Bytes])[]): Promise<void> {
     const { namespace, openPool } = this.#deps;
     const { session } = openPool.deps;
     const name = concatBytes(key.id, openPool.self.device);
     const from = endOf(namespace.own('key', name));
     const ageMs = Math.max(0, Math.floor(session.nowMs()) - key.statement.ms);
-    const data = encodeCbor({ v: 1, statement: key.encoded, sig: key.sig, grants });
+    const data = encodeCbor({ v: 1, statement: key.encoded, sig: key.sig, grants: wrappedKeys });
     await namespace.put([
       { kind: 'key', name, from, to: from + 1, lifeMs: MAILBOX_KEY_LIFE_MAX_MS - ageMs, data },
     ]);
     const { id = '', version = 0 } = namespace.own('key', name) ?? {};
     const all = [
-      ...(this.grants.get(id)?.devices ?? []),
-      ...grants.map(([device]) => toHex(device)),
+      ...(this.wrappedKeys.get(id)?.devices ?? []),
+      ...wrappedKeys.map(([device]) => toHex(device)),
     ];
-    this.grants.set(id, { version, key: toHex(key.id), devices: new Set(all) });
+    this.wrappedKeys.set(id, { version, key: toHex(key.id), devices: new Set(all) });
   }
 }

@@ -8,13 +8,13 @@ export const KEY_ENCRYPTS_MS = 30 * DAY_MS;
 export const KEYS_PER_ACCOUNT_MAX = 32;
 /** The same in a backup, whose keys never end. */
 export const BACKUP_KEYS_PER_ACCOUNT_MAX = 2_048;
-export const GRANTS_PER_ITEM_MAX = 1024;
+export const WRAPPED_KEYS_PER_ITEM_MAX = 1024;
 /** The stored listing of a box, which may have 250,000 files. */
 export const STORED_NAMESPACE_BYTES_MAX = 128 * 1024 * 1024;
 /** Streams of one stored key, and devices in one of them. */
-export const STORED_GRANTS_MAX = 65_536;
+export const STORED_WRAPPED_KEYS_MAX = 65_536;
 /** The newest grants for this device that are tried in each stream. Each costs a key exchange, and may be junk. */
-export const GRANTS_TRIED_MAX = 4;
+export const WRAPPED_KEYS_TRIED_MAX = 4;
 /** A chain that was read this recently is not read again before a grant. */
 export const CHAIN_FRESH_MS = 10_000;
 export const CHAINS_AT_ONCE_MAX = 16;
@@ -40,7 +40,7 @@ export const STATUS_FAULTS_MAX = 64;
  * [BOX-8] Once so many accounts have granted a key to a device, only owners answer its status. One grant may be junk, but an
  * answer from everybody would take a stream for each pair of members.
  */
-export const GRANTING_ACCOUNTS = 2;
+export const WRAPPING_ACCOUNTS = 2;
 /** In a pool of up to this size, a newcomer's key and a further copy of all headers cost so little that the backup waits for neither. */
 export const FEW_MEMBERS = 8;
 /** Requests for all grants or all statuses of a box. A lying mailbox could offer further pages without end. */

@@ -23,12 +23,12 @@ export class NamespaceList {
     answer: { ticket: Bytes; without: readonly number[] },
     sinceMs: number,
   ) {
-    const granted = [...namespaces.values()].filter((_, at) => !answer.without.includes(at));
+    const wrapped = [...namespaces.values()].filter((_, at) => !answer.without.includes(at));
     this.ticket = answer.ticket;
     this.sinceMs = sinceMs;
     this.asked = new Set(namespaces.keys());
-    this.ids = granted.map(({ ref }) => toHex(ref[1]));
-    this.#first = granted.map(({ ref, cursor = NO_CURSOR }) => [ref[1], cursor]);
+    this.ids = wrapped.map(({ ref }) => toHex(ref[1]));
+    this.#first = wrapped.map(({ ref, cursor = NO_CURSOR }) => [ref[1], cursor]);
   }
 
   /** The fields of a `wait` for these boxes. */

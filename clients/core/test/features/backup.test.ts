@@ -3,7 +3,7 @@ import { decodePush } from '@rockpool/protocol/push';
 import { createTestSubscription } from '@rockpool/protocol/testing';
 import t from 'tap';
 import type { PoolRules } from '../../src/index.ts';
-import { decoded, grantsSchema } from '../../src/mailbox/forms.ts';
+import { decoded, wrappedKeysSchema } from '../../src/mailbox/forms.ts';
 import { deliveryStatus } from '../../src/pool/delivery/delivery-status.ts';
 import { DAY_MS, joinApart, textsAt, threeApart, visit } from '../../testing/apart.ts';
 import { withoutDefaults } from '../../testing/defaults.ts';
@@ -220,7 +220,7 @@ t.test('[BKP-8] a removed member gets no later key, and a late one no earlier ke
     .map(keyOf);
   const grants = listed(backup, 'key')
     .filter((it) => keys.includes(keyOf(it)))
-    .flatMap(({ data }) => decoded(data, grantsSchema)?.grants ?? []);
+    .flatMap(({ data }) => decoded(data, wrappedKeysSchema)?.grants ?? []);
   const hasGrant = (device: string) => grants.some(([id]) => device.startsWith(toHex(id)));
   t.same([owner, removed, await idAt(place)].map(hasGrant), [true, false, false]);
 });

@@ -1,7 +1,7 @@
 // The mailbox of a run: its faults, and what somebody could open with a copy of all that it has ever held.
 
 import { toHex } from '@rockpool/protocol';
-import { decoded, grantsSchema, SHORT_ID_BYTES } from '../../src/mailbox/forms.ts';
+import { decoded, SHORT_ID_BYTES, wrappedKeysSchema } from '../../src/mailbox/forms.ts';
 import type { FakeMailbox, MailboxDisk } from '../fake-mailbox.ts';
 import type { Disk } from './device.ts';
 import { labelsIn } from './labels.ts';
@@ -41,9 +41,9 @@ export class WatchedMailbox {
       const id = toHex(name.subarray(0, SHORT_ID_BYTES));
       const key = this.#keys.get(id) ?? { devices: new Set(), labels: new Set() };
       this.#keys.set(id, key);
-      const grants = kind === 'key' ? decoded(data, grantsSchema)?.grants : [];
-      if (grants === undefined) throw new Error('a device has uploaded malformed grants');
-      for (const [device] of grants) key.devices.add(toHex(device));
+      const wrappedKeys = kind === 'key' ? decoded(data, wrappedKeysSchema)?.grants : [];
+      if (wrappedKeys === undefined) throw new Error('a device has uploaded malformed grants');
+      for (const [device] of wrappedKeys) key.devices.add(toHex(device));
       for (const label of labelsIn(data)) key.labels.add(label);
     }
   }

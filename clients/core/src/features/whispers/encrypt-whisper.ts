@@ -2,14 +2,14 @@
 
 import { type Bytes, concatBytes, type SecondBodies } from '@rockpool/protocol';
 import {
-  decodeGrantContent,
   decodeWhisperContent,
+  decodeWrappedKeyContent,
   encodeWhisperContent,
-  type GrantContent,
   WHISPER_KEY_BYTES,
   WHISPER_SLOT_BYTES,
   WHISPER_SLOTS,
   type WhisperContent,
+  type WrappedKeyContent,
 } from '@rockpool/protocol/conversation';
 import type { CryptoPort, Platform } from '../../base/ports.ts';
 
@@ -42,7 +42,7 @@ export interface Encryption {
 /** [CON-6] An empty slot holds random bytes that are sealed in the same way, because a slot begins with a curve point. */
 export async function encryptWhisper(
   { crypto, random }: Pick<Platform, 'crypto' | 'random'>,
-  content: WhisperContent | GrantContent,
+  content: WhisperContent | WrappedKeyContent,
   { context, readers, filler }: Encryption,
 ): Promise<Whisper> {
   const key = random.bytes(WHISPER_KEY_BYTES);
@@ -78,14 +78,14 @@ export async function openWhisper(
 }
 
 /** Undefined if the key does not fit, or this version cannot read the content. */
-export async function openGrant(
+export async function unwrapKeys(
   crypto: CryptoPort,
   { sealed: encrypted }: Whisper,
   secret: { readonly key: Bytes; readonly context: Bytes },
-): Promise<GrantContent | undefined> {
+): Promise<WrappedKeyContent | undefined> {
   // Decrypting fails with any key but the right one.
   const padded = await aesGcm(crypto, 'decrypt', secret, encrypted).catch(() => undefined);
-  const content = padded && decodeGrantContent(padded);
+  const content = padded && decodeWrappedKeyContent(padded);
   return content?.ok ? content.value : undefined;
 }
 

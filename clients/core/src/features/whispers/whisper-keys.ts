@@ -17,9 +17,9 @@ import {
   uint,
 } from '@rockpool/protocol';
 import {
-  type GrantContent,
   WHISPER_KEY_BYTES,
   type WhisperContent,
+  type WrappedKeyContent,
   whisperContext,
   whisperSlot,
   whisperTag,
@@ -34,7 +34,7 @@ import type { OpenPool } from '../../pool/open-pool.ts';
 import { SHORT_ID_DIGITS } from '../../pool/pool-values.ts';
 import { type Position, positionOf, type StoredRecord } from '../../records/logs/device-log.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
-import { encryptWhisper, openGrant, openWhisper, slotOf } from './encrypt-whisper.ts';
+import { encryptWhisper, openWhisper, slotOf, unwrapKeys } from './encrypt-whisper.ts';
 import { UNHEARD_DEVICE_MS } from './limits.ts';
 import { type KeyRecord, type OpenedWhisper, WhisperReaders } from './whisper-readers.ts';
 
@@ -51,7 +51,7 @@ export class WhisperKeys {
   /** Whispers without a key, by record id (hex). Another device of either person may still send one. */
   readonly #unopened = new Map<string, { readonly position: Position; readonly tag: string }>();
   /** The keys that grants have brought, by the tag (hex) of the whisper and then by who wrote the grant. Anybody can name a tag. */
-  readonly #granted = new Map<string, Map<string, Bytes>>();
+  readonly #unwrapped = new Map<string, Map<string, Bytes>>();
   /** The whispers (hex) that were first opened with a key from a grant or from another own device, not from their slot. */
   readonly #openedLate = new Set<string>();
   /** By log key. */
@@ -86,7 +86,7 @@ export class WhisperKeys {
   }
 
   /** Seals the keys of these whispers to the devices that both people have now. */
-  encryptGrant(to: Ref, whispers: readonly OpenedWhisper[]): Promise<WhisperBody | undefined> {
+  wrapKeys(to: Ref, whispers: readonly OpenedWhisper[]): Promise<WhisperBody | undefined> {
     const keys = whispers.map(({ tag, key }) => [tag, key] as const);
     return this.#keyRecord(to, { v: 1, to: to[1], seq: this.#newestSeqOf(to), keys });
   }
@@ -98,7 +98,7 @@ export class WhisperKeys {
 
   async #keyRecord(
     to: Ref,
-    content: WhisperContent | GrantContent,
+    content: WhisperContent | WrappedKeyContent,
   ): Promise<WhisperBody | undefined> {
     const {
       deps: { platform },
@@ -141,7 +141,7 @@ export class WhisperKeys {
     const found = await this.#findKey(record, body);
     const { author, isOwn, contexts } = found;
     const tag = whisperTag(body.slots);
-    const keys = found.key ? [found.key] : [...(this.#granted.get(toHex(tag))?.values() ?? [])];
+    const keys = found.key ? [found.key] : [...(this.#unwrapped.get(toHex(tag))?.values() ?? [])];
     const tried = await Promise.all(
       keys.flatMap((key) =>
         contexts.map(async (context) => ({
@@ -177,28 +177,30 @@ export class WhisperKeys {
   }
 
   /** Reads a grant, if it is by or for this person. Returns the whispers that it may open. */
-  async openGrant(record: StoredRecord): Promise<readonly Position[]> {
+  async unwrapKeys(record: StoredRecord): Promise<readonly Position[]> {
     const body = secondBodyOf(record);
     if (body?.kind !== 'grant') return [];
     const { key, isStored, author, isOwn, contexts } = await this.#findKey(record, body);
     if (key === undefined) return [];
     const tried = contexts.map((context) =>
-      openGrant(this.#platform.crypto, body, { key, context }),
+      unwrapKeys(this.#platform.crypto, body, { key, context }),
     );
-    const grant = (await Promise.all(tried)).find((it) => it !== undefined);
-    if (grant === undefined) return [];
+    const wrappedKey = (await Promise.all(tried)).find((it) => it !== undefined);
+    if (wrappedKey === undefined) return [];
     if (!isStored) this.#keep(record, key);
-    const tags = grant.keys.map(([tag]) => tag);
-    if (isOwn && toHex(grant.to) === author) this.readers.addOwnGrant(tags, grant.seq);
-    else if (isOwn) this.readers.addGrant(tags, { position: positionOf(record), seq: grant.seq });
-    return this.addGranted(author, grant.keys);
+    const tags = wrappedKey.keys.map(([tag]) => tag);
+    if (isOwn && toHex(wrappedKey.to) === author)
+      this.readers.addOwnWrappedKey(tags, wrappedKey.seq);
+    else if (isOwn)
+      this.readers.addWrappedKey(tags, { position: positionOf(record), seq: wrappedKey.seq });
+    return this.addUnwrapped(author, wrappedKey.keys);
   }
 
   /** Takes the [tag, key] of whispers from a member (hex). Returns the whispers that they may open. */
-  addGranted(author: string, keys: GrantContent['keys']): readonly Position[] {
-    for (const [tag, granted] of keys) {
-      const byAuthor = this.#granted.get(toHex(tag)) ?? new Map<string, Bytes>();
-      this.#granted.set(toHex(tag), byAuthor.set(author, granted));
+  addUnwrapped(author: string, keys: WrappedKeyContent['keys']): readonly Position[] {
+    for (const [tag, unwrapped] of keys) {
+      const byAuthor = this.#unwrapped.get(toHex(tag)) ?? new Map<string, Bytes>();
+      this.#unwrapped.set(toHex(tag), byAuthor.set(author, unwrapped));
     }
     const named = new Set(keys.map(([tag]) => toHex(tag)));
     return this.#takeUnopened((_, tag) => named.has(tag));

@@ -32,7 +32,7 @@ export class WhisperReaders {
   /** By position. */
   readonly #opened = new Map<string, OpenedWhisper>();
   /** The grants of this person's devices, by the tag (hex) of the whisper, then by their position. */
-  readonly #grants = new Map<string, Map<string, KeyRecord>>();
+  readonly #wrappedKeys = new Map<string, Map<string, KeyRecord>>();
 
   /** By the tag (hex) of a whisper: the newest seq of this person's own chain for which one of their devices has granted it. */
   readonly #ownSeqs = new Map<string, number>();
@@ -46,14 +46,14 @@ export class WhisperReaders {
     this.#opened.delete(position.join());
   }
 
-  addGrant(tags: readonly Bytes[], keyRecord: KeyRecord): void {
+  addWrappedKey(tags: readonly Bytes[], keyRecord: KeyRecord): void {
     for (const tag of tags.map(toHex)) {
-      const keyRecords = this.#grants.get(tag) ?? new Map<string, KeyRecord>();
-      this.#grants.set(tag, keyRecords.set(keyRecord.position.join(), keyRecord));
+      const keyRecords = this.#wrappedKeys.get(tag) ?? new Map<string, KeyRecord>();
+      this.#wrappedKeys.set(tag, keyRecords.set(keyRecord.position.join(), keyRecord));
     }
   }
 
-  addOwnGrant(tags: readonly Bytes[], seq: number): void {
+  addOwnWrappedKey(tags: readonly Bytes[], seq: number): void {
     for (const tag of tags) this.#ownSeqs.set(toHex(tag), Math.max(seq, this.ownSeqOf(tag)));
   }
 
@@ -61,8 +61,8 @@ export class WhisperReaders {
     return this.#ownSeqs.get(toHex(tag)) ?? -1;
   }
 
-  get hasGrants(): boolean {
-    return this.#grants.size > 0;
+  get hasWrappedKeys(): boolean {
+    return this.#wrappedKeys.size > 0;
   }
 
   all(): Iterable<OpenedWhisper> {
@@ -76,7 +76,7 @@ export class WhisperReaders {
   /** The whisper at this position itself, and the grants of its key. */
   keyRecordsOf(position: Position): readonly KeyRecord[] {
     const whisper = this.#opened.get(position.join());
-    return whisper ? [whisper, ...(this.#grants.get(toHex(whisper.tag))?.values() ?? [])] : [];
+    return whisper ? [whisper, ...(this.#wrappedKeys.get(toHex(whisper.tag))?.values() ?? [])] : [];
   }
 }
 

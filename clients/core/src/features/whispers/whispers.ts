@@ -16,10 +16,10 @@ import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
 import type { RecordReader } from '../../records/readers.ts';
 import type { Id } from '../../view/entries.ts';
 import type { whispers } from './api.ts';
-import { GrantWriter, writeEncrypted } from './grant-writer.ts';
-import { PersonGrants } from './person-grants.ts';
+import { PersonWrappedKeys } from './person-wrapped-keys.ts';
 import { WhisperKeys } from './whisper-keys.ts';
 import { opens, wasThere } from './whisper-readers.ts';
+import { WrappedKeyWriter, writeEncrypted } from './wrapped-key-writer.ts';
 
 export function start(): DevicePluginOf<typeof whispers> {
   return { pool: (openPool) => new Whispers(openPool) };
@@ -31,36 +31,36 @@ class Whispers implements PoolPlugin, PrivateMessages, RecordReader {
   opened: Promise<void> = Promise.resolve();
   readonly #openPool: OpenPool;
   readonly #keys: WhisperKeys;
-  readonly #grants: GrantWriter;
+  readonly #wrappedKeys: WrappedKeyWriter;
   readonly #log: Log;
   /** The whispers and grants that are being opened, by entry id. */
   readonly #opening = new Map<string, StoredRecord>();
-  readonly #personGrants: PersonGrants;
+  readonly #personWrappedKeys: PersonWrappedKeys;
   readonly #personWrites = new SerialQueue();
   readonly #writes = new SerialQueue();
 
   constructor(openPool: OpenPool) {
     this.#openPool = openPool;
     this.#keys = new WhisperKeys(openPool);
-    this.#personGrants = new PersonGrants(openPool, this.#keys);
-    this.#grants = new GrantWriter(openPool, this.#keys);
+    this.#personWrappedKeys = new PersonWrappedKeys(openPool, this.#keys);
+    this.#wrappedKeys = new WrappedKeyWriter(openPool, this.#keys);
     this.#log = logOf(openPool.deps.platform, 'whispers');
   }
 
   hasWork(): boolean {
-    return this.#grants.isPending;
+    return this.#wrappedKeys.isPending;
   }
 
   onMembersChanged(): void {
-    this.#grants.checkSoon();
-    for (const grant of this.#personGrants.takeUnopened()) this.add(grant, false);
+    this.#wrappedKeys.checkSoon();
+    for (const wrappedKey of this.#personWrappedKeys.takeUnopened()) this.add(wrappedKey, false);
   }
 
   onCaughtUp(): void {
     const write = async () => {
       await this.#openPool.allEntries();
       await this.opened;
-      await this.#personGrants.writeDue();
+      await this.#personWrappedKeys.writeDue();
     };
     this.#log.spawn(
       this.#personWrites.run(write),
@@ -101,7 +101,7 @@ class Whispers implements PoolPlugin, PrivateMessages, RecordReader {
     if (kind !== 'personGrant') this.#keys.add(record);
     this.#opening.set(id, record);
     this.opened = this.opened.then(() =>
-      kind === 'whisper' ? this.#show(id, record, isNew) : this.#useGrant(id, record, isNew),
+      kind === 'whisper' ? this.#show(id, record, isNew) : this.#useWrappedKey(id, record, isNew),
     );
   }
 
@@ -126,7 +126,7 @@ class Whispers implements PoolPlugin, PrivateMessages, RecordReader {
     if (content === undefined) return;
     const isLate = this.#keys.takeOpenedLate(record);
     if (this.#openPool.entries.addPrivate(record, content, isNew || isLate))
-      this.#grants.checkSoon();
+      this.#wrappedKeys.checkSoon();
   }
 
   async #open(record: StoredRecord): Promise<WhisperContent | 'newer' | 'deleted' | undefined> {
@@ -134,10 +134,12 @@ class Whispers implements PoolPlugin, PrivateMessages, RecordReader {
     return (await this.#keys.wasOpened(record)) ? 'deleted' : undefined;
   }
 
-  async #useGrant(id: string, grant: StoredRecord, isNew: boolean): Promise<void> {
+  async #useWrappedKey(id: string, wrappedKey: StoredRecord, isNew: boolean): Promise<void> {
     const openPool = this.#openPool;
     const opening =
-      grant.header.kind === 'grant' ? this.#keys.openGrant(grant) : this.#personGrants.open(grant);
+      wrappedKey.header.kind === 'grant'
+        ? this.#keys.unwrapKeys(wrappedKey)
+        : this.#personWrappedKeys.open(wrappedKey);
     const unlocked = await opening
       .then((positions) => (positions.length > 0 ? openPool.logs.reader.readAt(positions) : []))
       .catch(this.#log.warning('A grant was not read. That is tried again at the next start.'));
@@ -166,7 +168,7 @@ class Whispers implements PoolPlugin, PrivateMessages, RecordReader {
 
   /** Another device may have got a grant, and may now be able to read more whispers. */
   onStored(): void {
-    if (this.#keys.readers.hasGrants) this.#openPool.entries.recountPrivate();
+    if (this.#keys.readers.hasWrappedKeys) this.#openPool.entries.recountPrivate();
   }
 
   /** [CON-8] All devices store a whisper, but its author wants to know whether the recipient (hex) can read it. */

@@ -208,7 +208,9 @@ export class BackupSync implements BackupRoute {
     const isSilent = (['read', 'look', 'download'] as const).some(
       (it) => (this.#failures.get(it) ?? 0) > 1,
     );
-    return error === 'down' || error === 'faulty' || isSilent || this.#components.keys.hasJunkGrant;
+    return (
+      error === 'down' || error === 'faulty' || isSilent || this.#components.keys.hasJunkWrappedKey
+    );
   }
 
   uploadSoon(): void {
@@ -378,7 +380,7 @@ export class BackupSync implements BackupRoute {
     if (wasOff) return void this.tasks.read.run();
     void this.tasks.own.run();
     void this.tasks.others.run();
-    await this.#carryOutDrops().finally(() => keys.grantAll());
+    await this.#carryOutDrops().finally(() => keys.wrapAll());
     // After the grants, so that whoever could open a duplicate can open its survivor.
     if (this.#hasSoughtDuplicates || !this.#mayUpload || openPool.deps.platform.onlySends) return;
     this.#hasSoughtDuplicates = true;

@@ -121,7 +121,7 @@ export class Writer {
       void this.tasks.own.run();
     }
     if (namespace.switch?.on === 0) return false;
-    await keys.grantAll();
+    await keys.wrapAll();
     this.#hasKeptUp = true;
     if (this.#components.openPool.deps.platform.onlySends) return false;
     await this.#writeStatus();

@@ -184,7 +184,7 @@ t.test('[BOX-9] a key reaches no late member who must not read what it seals', a
   const anew = namespace.partsOf(b);
   const narrow = await anew.done(anew.keys.forEncryption(a.openPool.head[0]));
   t.same(
-    [earlier, narrow, wide].map((key) => namespace.hasGrant(key, c.openPool.deviceId)),
+    [earlier, narrow, wide].map((key) => namespace.hasWrappedKey(key, c.openPool.deviceId)),
     [false, false, true],
   );
   await stopAll(a, b, c);
@@ -196,7 +196,10 @@ t.test('[BOX-6] a device reads all chains anew before it makes a key', async (t)
   await act(a, (it, pool) => it.endMembership(pool, userC));
   t.ok(b.openPool.device(lost) && b.openPool.device(deviceC), 'it has not heard');
   const key = await parts.done(parts.keys.forEncryption(FOR_ALL));
-  t.same([namespace.hasGrant(key, lost), namespace.hasGrant(key, deviceC)], [false, false]);
+  t.same(
+    [namespace.hasWrappedKey(key, lost), namespace.hasWrappedKey(key, deviceC)],
+    [false, false],
+  );
   t.same(
     [key.statement.head, key.statement.endings],
     [a.openPool.head, statementOf(a.openPool).endings],
@@ -254,7 +257,10 @@ t.test("[BOX-8] a device reads the recipients' chains before it grants", async (
   await act(a, (it) => it.shutOutDevice(lost));
   await parts.read();
   await parts.done(parts.keys.forEncryption(FOR_ALL));
-  t.same([namespace.hasGrant(key, lost), namespace.hasGrant(key, deviceC)], [false, true]);
+  t.same(
+    [namespace.hasWrappedKey(key, lost), namespace.hasWrappedKey(key, deviceC)],
+    [false, true],
+  );
   await stopAll(a, b);
 });
 

@@ -2,7 +2,7 @@
 
 import { type Bytes, encodeCbor, toHex } from '@rockpool/protocol';
 import type { MailboxItem, MailboxRequest, MailboxSlice } from '@rockpool/protocol/mailbox';
-import { decoded, grantsSchema, type KeyStatement } from '../../../src/mailbox/forms.ts';
+import { decoded, type KeyStatement, wrappedKeysSchema } from '../../../src/mailbox/forms.ts';
 import { KeyRules } from '../../../src/mailbox/key-rules.ts';
 import { createComponents } from '../../../src/mailbox/mail/components.ts';
 import { namespacesOf } from '../../../src/mailbox/pool-namespaces.ts';
@@ -59,10 +59,10 @@ export class LocalNamespace {
   }
 
   /** Whether the device has a grant of the key. */
-  hasGrant({ id }: { readonly id: Bytes }, device: string): boolean {
+  hasWrappedKey({ id }: { readonly id: Bytes }, device: string): boolean {
     return this.ofKind('key')
       .filter(({ name }) => toHex(name).startsWith(toHex(id)))
-      .flatMap(({ data }) => decoded(data, grantsSchema)?.grants ?? [])
+      .flatMap(({ data }) => decoded(data, wrappedKeysSchema)?.grants ?? [])
       .some(([short]) => device.startsWith(toHex(short)));
   }
 

@@ -3,7 +3,7 @@
 import { type Bytes, concatBytes, encodeCbor, toHex, utf8 } from '@rockpool/protocol';
 import t from 'tap';
 import { Cipher, paddedLength } from '../../../src/mailbox/cipher.ts';
-import { decoded, grantsSchema } from '../../../src/mailbox/forms.ts';
+import { decoded, wrappedKeysSchema } from '../../../src/mailbox/forms.ts';
 import {
   isLeft,
   joinApart,
@@ -27,11 +27,11 @@ useRealCryptography(t);
 
 const latin1 = (all: readonly Bytes[]) =>
   all.map((it) => Buffer.from(it).toString('latin1')).join();
-const grantInfo = (keyId: Bytes, device: Bytes) =>
+const wrappedKeyInfo = (keyId: Bytes, device: Bytes) =>
   concatBytes(utf8('rockpool/mailbox-grant/v1\0'), keyId, device);
-const grantsIn = (items: readonly StoredItem[]) =>
+const wrappedKeysIn = (items: readonly StoredItem[]) =>
   items.flatMap((item) => {
-    const read = item.kind === 'key' ? decoded(item.data, grantsSchema) : undefined;
+    const read = item.kind === 'key' ? decoded(item.data, wrappedKeysSchema) : undefined;
     return read === undefined ? [] : [{ item, keyId: item.name.slice(0, 16), ...read }];
   });
 
@@ -44,12 +44,12 @@ async function thiefWith(
   const platform = place.platform();
   return async (items) => {
     const ciphers: Cipher[] = [];
-    for (const { keyId, grants } of grantsIn(items)) {
-      for (const [, encrypted] of grants) {
+    for (const { keyId, grants: wrappedKeys } of wrappedKeysIn(items)) {
+      for (const [, encrypted] of wrappedKeys) {
         const secret = await platform.keys.open(
           account.keys,
           encrypted,
-          grantInfo(keyId, account.device),
+          wrappedKeyInfo(keyId, account.device),
         );
         if (secret !== undefined) ciphers.push(new Cipher(platform, keyId, secret));
       }
@@ -154,11 +154,17 @@ t.test('[BOX-6] a key that the mailbox puts into a grant is not used', async (t)
   const { ecdh } = (await platform.keys.load(account?.keys ?? '')) ?? {};
   if (account === undefined || ecdh === undefined) throw new Error('this device has no keys');
   const secret = new Uint8Array(32).fill(7);
-  const forged = grantsIn(mailbox.disk.items).map(async ({ item, keyId, grants: _, ...signed }) => {
-    const encrypted = await platform.crypto.encrypt(ecdh, secret, grantInfo(keyId, account.device));
-    const data = encodeCbor({ ...signed, grants: [[account.device.slice(0, 16), encrypted]] });
-    return { item: { ...item, data }, cipher: new Cipher(platform, keyId, secret) };
-  });
+  const forged = wrappedKeysIn(mailbox.disk.items).map(
+    async ({ item, keyId, grants: _, ...signed }) => {
+      const encrypted = await platform.crypto.encrypt(
+        ecdh,
+        secret,
+        wrappedKeyInfo(keyId, account.device),
+      );
+      const data = encodeCbor({ ...signed, grants: [[account.device.slice(0, 16), encrypted]] });
+      return { item: { ...item, data }, cipher: new Cipher(platform, keyId, secret) };
+    },
+  );
   const keys = await Promise.all(forged);
   mailbox.restore({ ...mailbox.disk, items: keys.map(({ item }) => item) });
   await visit(b, (client) => say(client, 'Not for the mailbox'));
@@ -344,7 +350,7 @@ t.test('[BOX-13] a full mailbox still loses what is deleted', async (t) => {
 t.test('[BOX-6] a copy of a statement with a wrong signature hides no key', async (t) => {
   const { mailbox, a, b } = await threeApart();
   await visit(a, (client) => say(client, 'Still readable'));
-  const copies = grantsIn(mailbox.disk.items).map(({ item, statement }) => {
+  const copies = wrappedKeysIn(mailbox.disk.items).map(({ item, statement }) => {
     const data = encodeCbor({ v: 1, statement, sig: new Uint8Array(64), grants: [] });
     return { ...item, account: new Uint8Array(32), data };
   });

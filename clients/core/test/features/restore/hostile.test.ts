@@ -15,7 +15,7 @@ import { rowSchema } from '../../../src/features/restore/forms.ts';
 import type { Account } from '../../../src/identity/account.ts';
 import { type Opener, wrapOpener } from '../../../src/identity/person/opener.ts';
 import { pointId } from '../../../src/identity/person/person-keys.ts';
-import { decoded, grantsSchema, statementSchema } from '../../../src/mailbox/forms.ts';
+import { decoded, statementSchema, wrappedKeysSchema } from '../../../src/mailbox/forms.ts';
 import { DAY_MS } from '../../../testing/apart.ts';
 import { act, say, userOf } from '../../../testing/conversation.ts';
 import { addPaperKey, Club, replacePasskey } from '../../../testing/losses/club.ts';
@@ -112,7 +112,7 @@ t.test('[PER-8] the endings of a key name an id that no member has', async (t) =
   const { club } = await withTwoDevices();
   const items = club.mailbox.disk.items.filter(({ kind }) => kind === 'key');
   const statements = items.flatMap(
-    ({ data }) => decoded(decoded(data, grantsSchema)?.statement, statementSchema) ?? [],
+    ({ data }) => decoded(decoded(data, wrappedKeysSchema)?.statement, statementSchema) ?? [],
   );
   t.same(
     new Set(statements.map(({ endings }) => endings.map(([id]) => toHex(id)).join())),
@@ -237,14 +237,14 @@ t.test('[PER-12] a new device needs one grant, however many keys the backup has 
     await club.visit(ada, (it) => addPaperKey(it).then(() => say(it, text)));
   club.world.time.jump(31 * DAY_MS);
   await club.visit(ada, (client) => act(client, (it, pool) => it.setMailbox(pool, false)));
-  const grants = () => club.mailbox.backup.disk.items.filter(({ kind }) => kind === 'key');
-  const before = grants().length;
-  t.equal(new Set(grants().map(({ name }) => toHex(name.subarray(0, 16)))).size >= 4, true);
+  const wrappedKeys = () => club.mailbox.backup.disk.items.filter(({ kind }) => kind === 'key');
+  const before = wrappedKeys().length;
+  t.equal(new Set(wrappedKeys().map(({ name }) => toHex(name.subarray(0, 16)))).size >= 4, true);
   const phone = club.device(ben.authenticator);
   for (const place of [phone, ada]) await club.visit(place);
   t.same(await club.visit(phone, (it) => it.texts), texts);
-  const byAda = grants()
+  const byAda = wrappedKeys()
     .slice(before)
-    .filter(({ account }) => toHex(account) === toHex(grants()[0]?.account ?? account));
+    .filter(({ account }) => toHex(account) === toHex(wrappedKeys()[0]?.account ?? account));
   t.equal(byAda.length, 1);
 });

@@ -2,8 +2,8 @@
 
 import type { Mutant } from './mutant.ts';
 
-const NO_GRANTS = [
-  'features/whispers/grant-writer.ts',
+const NO_WRAPPED_KEYS = [
+  'features/whispers/wrapped-key-writer.ts',
   'return !devices.every(hasKey);',
   'return false;',
 ] as const;
@@ -49,7 +49,7 @@ export const MUTANTS: readonly Mutant[] = [
     edits: [
       ['features/whispers/whispers.ts', 'if (session.online) await', 'if (false) await'],
       ['engine/engine.ts', 'await this.#follower.readMembersOfSmallPools();', ''],
-      NO_GRANTS,
+      NO_WRAPPED_KEYS,
     ],
     seed: 1,
     steps:
@@ -210,7 +210,9 @@ export const MUTANTS: readonly Mutant[] = [
   {
     id: 'ungranted-whisper',
     mistake: 'a new device gets no key of a whisper whose other person has left',
-    edits: [['features/whispers/grant-writer.ts', '? other : room.userId', '? other : other']],
+    edits: [
+      ['features/whispers/wrapped-key-writer.ts', '? other : room.userId', '? other : other'],
+    ],
     seed: 24,
     steps:
       'use-mailbox apart; a1 invite i0 3; b1 join i0; c1 join i0; a1 role b owner; c1 whisper m1 a; seconds 15; a1 come; seconds 15; a1 remove a; c2 sign-in browser; gather',
@@ -235,7 +237,7 @@ export const MUTANTS: readonly Mutant[] = [
         'if (chain === undefined) return 0;',
         'return holding.length;',
       ],
-      NO_GRANTS,
+      NO_WRAPPED_KEYS,
     ],
     seed: 1,
     steps: 'a1 invite i0 2; b1 join i0; b1 go; a1 whisper m1 b; b2 sign-in browser; meet',

@@ -28,7 +28,7 @@ const settle = ({ world }: TestClient) => world.time.pass(30_000);
 const whisper = (from: TestClient, to: TestClient, text: string) =>
   say(from, text, { whisperTo: userOf(to) });
 
-async function grantsOf({ openPool, world }: TestClient): Promise<number> {
+async function wrappedKeysOf({ openPool, world }: TestClient): Promise<number> {
   const reads = [...openPool.logs.logs()].map(({ key, length }) =>
     openPool.logs.reader.read(key, 0, length),
   );
@@ -61,7 +61,7 @@ t.test('[CON-8] a new phone reads the whispers to and from a lost one', async (t
   const later = await reopen(placeC);
   await settle(later);
   t.equal(messageAt(later, waiting).heldByOthers, 1);
-  t.equal(await grantsOf(later), 1, 'one grant has both keys, also after a restart');
+  t.equal(await wrappedKeysOf(later), 1, 'one grant has both keys, also after a restart');
   await stopAll(b, again, later);
 });
 
@@ -78,7 +78,7 @@ t.test(
     await whisper(author, b, 'for the new one');
     const again = await reopen(place);
     await settle(again);
-    t.same([again.texts, await grantsOf(author)], [['for the new one'], 0]);
+    t.same([again.texts, await wrappedKeysOf(author)], [['for the new one'], 0]);
     await stopAll(author, again);
   },
 );
@@ -103,7 +103,7 @@ t.test('[CON-8] once the other person has left, an own device grants in their pl
   await whisper(c, b, 'between us');
   await act(b, (it, pool) => it.endMembership(pool, userOf(b)));
   await settle(c);
-  t.equal(await grantsOf(c), 0, 'it has no other device');
+  t.equal(await wrappedKeysOf(c), 0, 'it has no other device');
   await stopAll(b, c);
   const { place, client: phone } = await furtherDevice(placeC);
   await phone.stop();
@@ -114,7 +114,7 @@ t.test('[CON-8] once the other person has left, an own device grants in their pl
   await author.stop();
   const again = await reopen(place);
   await settle(again);
-  t.same([again.texts, a.texts, await grantsOf(again)], [['between us'], [], 1]);
+  t.same([again.texts, a.texts, await wrappedKeysOf(again)], [['between us'], [], 1]);
   await stopAll(a, again);
 });
 
@@ -131,7 +131,7 @@ t.test('renewed keys need no grant', async (t) => {
     await settle(a);
   }
   const [author, recipient] = clients;
-  t.same([recipient.texts, await grantsOf(author)], [['long ago'], 0]);
+  t.same([recipient.texts, await wrappedKeysOf(author)], [['long ago'], 0]);
   t.equal(messageAt(author, id).heldByOthers, 1);
   await stopAll(...clients);
 });

@@ -2,20 +2,20 @@
 // Their other devices would share the keys too, but may be lost, or never be online together with it.
 
 import type { SecondBodies } from '@rockpool/protocol';
-import { GRANT_KEYS_MAX } from '@rockpool/protocol/conversation';
+import { WRAPPED_KEYS_MAX } from '@rockpool/protocol/conversation';
 import { SerialQueue } from '../../base/serial-queue.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import type { RecordBatch } from '../../records/logs/record-batch.ts';
 import type { Id } from '../../view/entries.ts';
-import { GRANT_DELAY_MAX_MS, GRANT_DELAY_MS } from './limits.ts';
+import { WRAP_DELAY_MAX_MS, WRAP_DELAY_MS } from './limits.ts';
 import type { WhisperKeys } from './whisper-keys.ts';
 import { type OpenedWhisper, opens, wasThere } from './whisper-readers.ts';
 
-export class GrantWriter {
+export class WrappedKeyWriter {
   readonly #openPool: OpenPool;
   readonly #keys: WhisperKeys;
   /** Doubles with each grant, so that a member who adds device after device cannot make this one write without end. */
-  #delayMs = GRANT_DELAY_MS;
+  #delayMs = WRAP_DELAY_MS;
   #cancelTimer: (() => void) | undefined;
   readonly #writes = new SerialQueue();
 
@@ -47,12 +47,12 @@ export class GrantWriter {
     for (const [user, all] of Map.groupBy(this.#keys.readers.all(), readerOf)) {
       const member = members.all().get(user);
       const due = this.#lackingKeys(user, all);
-      for (let at = 0; member !== undefined && at < due.length; at += GRANT_KEYS_MAX) {
-        const keys = due.slice(at, at + GRANT_KEYS_MAX);
-        const encrypted = await this.#keys.encryptGrant(member.entry.user, keys);
+      for (let at = 0; member !== undefined && at < due.length; at += WRAPPED_KEYS_MAX) {
+        const keys = due.slice(at, at + WRAPPED_KEYS_MAX);
+        const encrypted = await this.#keys.wrapKeys(member.entry.user, keys);
         if (encrypted === undefined || openPool.scope.isClosed) break;
         await writeEncrypted(openPool, 'grant', encrypted);
-        this.#delayMs = Math.min(2 * this.#delayMs, GRANT_DELAY_MAX_MS);
+        this.#delayMs = Math.min(2 * this.#delayMs, WRAP_DELAY_MAX_MS);
       }
     }
   }
@@ -76,8 +76,8 @@ export class GrantWriter {
     }
     return all.filter(({ position, isOwn }) => {
       // A grant beyond the end of its log is passed on to nobody.
-      const [whisper, ...grants] = this.#keys.readers.keyRecordsOf(position);
-      const passedOn = grants.filter((it) => !authors.isUnconfirmed(it.position));
+      const [whisper, ...wrappedKeys] = this.#keys.readers.keyRecordsOf(position);
+      const passedOn = wrappedKeys.filter((it) => !authors.isUnconfirmed(it.position));
       const keyRecords = whisper === undefined ? [] : [whisper, ...passedOn];
       // A device stores the key when it opens a whisper, so later renewals do not matter then.
       const isOpened = !isOwn || peers.isDelivered(other, position);

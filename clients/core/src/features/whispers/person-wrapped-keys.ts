@@ -10,7 +10,7 @@ import { UNHEARD_DEVICE_MS } from './limits.ts';
 import type { WhisperKeys } from './whisper-keys.ts';
 import type { OpenedWhisper } from './whisper-readers.ts';
 
-export class PersonGrants {
+export class PersonWrappedKeys {
   readonly #openPool: OpenPool;
   readonly #keys: WhisperKeys;
   /** The tags (hex) of the whispers for which this person has written one. */
@@ -77,7 +77,7 @@ export class PersonGrants {
     if (author === userId || record.header.ms > cameMs + UNHEARD_DEVICE_MS) return [];
     for (const pair of personKeys.pairs.values()) {
       const key = await deps.platform.crypto.open?.(pair, body.slot, this.#infoOf(body.tag));
-      if (key !== undefined) return this.#keys.addGranted(author, [[body.tag, key]]);
+      if (key !== undefined) return this.#keys.addUnwrapped(author, [[body.tag, key]]);
     }
     this.#unopened.push(record);
     return [];
