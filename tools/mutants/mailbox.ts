@@ -5,11 +5,11 @@ import { mutantsOf } from './mutant.ts';
 const source = (name: string) => `clients/core/src/mailbox/${name}.ts`;
 const test = (name: string) => `clients/core/test/features/mailbox/${name}.test.ts`;
 
-const ENDINGS = 'clients/core/src/identity/chains/ended-devices.ts';
+const REVOCATIONS = 'clients/core/src/identity/chains/ended-devices.ts';
 const THIEVES = 'clients/core/test/features/restore/hostile.test.ts';
 
 export const MAILBOX_MUTANTS = [
-  ...mutantsOf(ENDINGS, test('key-rules'), [
+  ...mutantsOf(REVOCATIONS, test('key-rules'), [
     ["a borrowed computer's end counts", "capability === 'full'", 'true'],
     [
       'only the first ending counts',
@@ -17,7 +17,7 @@ export const MAILBOX_MUTANTS = [
       "if (capability === 'full' && newestSeq < 0)",
     ],
   ]),
-  ...mutantsOf(ENDINGS, THIEVES, [
+  ...mutantsOf(REVOCATIONS, THIEVES, [
     ['a removed passkey is no ending', 'statement.passkeys || ', ''],
     ['expired keys outlast an ending', '&& expiry > (', '&& Infinity > ('],
   ]),
@@ -79,7 +79,7 @@ export const MAILBOX_MUTANTS = [
     ],
     [
       'a key from before the end of a device seals',
-      'equalBytes(encodeCbor(key.endings), this.#encodedEndings)',
+      'equalBytes(encodeCbor(key.endings), this.#encodedRevocations)',
       'true',
     ],
     ['the hash of a head is not compared', ' && equalBytes(state.head, hash)', ''],
@@ -133,10 +133,10 @@ export const MAILBOX_MUTANTS = [
     ['a device seals in a forked pool', 'room.isSendingPaused || ', ''],
     ['a device seals while it may miss a removal', ' || this.rules.mayMissRemoval', ''],
     ['the chain of a resting pool is not read', '!this.#host.isFollowed()', 'false'],
-    ["an ending in another's key is not looked up", '!this.#hasReadEndings)', 'false)'],
+    ["an ending in another's key is not looked up", '!this.#hasReadRevocations)', 'false)'],
     [
       'a new key does not make its endings looked up',
-      'if (hasNew) this.#hasReadEndings = false;',
+      'if (hasNew) this.#hasReadRevocations = false;',
       '',
     ],
     ['the last check ignores a pause', 'void {\n    this.#checkAllowed();', 'void {'],

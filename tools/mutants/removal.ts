@@ -143,7 +143,7 @@ export const REMOVAL_MUTANTS = [
     ["the end of a device's logs suspends its person", ' || statement.device !== undefined', ''],
     [
       'the former keys of a device are not suspended',
-      'withFormerIds(deviceEndings(chain), id)',
+      'withFormerIds(deviceRevocations(chain), id)',
       'id',
     ],
     ['a link counts although a node has sent its place', 'seq < chain.links.length', 'false'],

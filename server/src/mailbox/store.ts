@@ -65,7 +65,7 @@ const ROW_BYTES = 300;
 const ORDERS_PER_TERM = 2 ** 36;
 const MS_PER_ORDER = 100;
 
-export type Ending = 'replaced' | 'evicted' | 'dropped' | 'expired' | 'lost';
+export type RemovalReason = 'replaced' | 'evicted' | 'dropped' | 'expired' | 'lost';
 
 export interface StoreOptions {
   readonly quotas: Quotas;
@@ -73,7 +73,7 @@ export interface StoreOptions {
   nowMs(): number;
   /** A change of this pool's box has become durable. The pool is in hex. */
   changed(pool: string): void;
-  ended(why: Ending, items: number): void;
+  ended(why: RemovalReason, items: number): void;
   /** Damaged rows have been deleted here, which no standby repeats. */
   discarded(keys: readonly Buffer[]): void;
 }

@@ -2,7 +2,7 @@
 
 import { isDeviceActive, toHex } from '@rockpool/protocol';
 import { accountHistory } from '../identity/chains/account-history.ts';
-import { deviceEndings, withFormerIds } from '../identity/chains/ended-devices.ts';
+import { deviceRevocations, withFormerIds } from '../identity/chains/ended-devices.ts';
 import { isPaperKeyEnough, passkeysOf } from '../identity/chains/placeholder.ts';
 import { newestState } from '../identity/chains/stored-chain.ts';
 import type { Me, OwnDeviceView, PasskeyView } from '../view/account.ts';
@@ -17,21 +17,21 @@ export function accountDevices(engine: EngineContext): readonly OwnDeviceView[] 
   const self = toHex(account.device);
   const devices: OwnDeviceView[] = [];
   const { renewed, arrivedSeq, passkeyOfDevice, byPaperKey } = accountHistory(chain);
-  const endings = deviceEndings(chain);
+  const revocations = deviceRevocations(chain);
   for (const entry of newestState(chain).devices) {
     const deviceId = toHex(entry.id);
     const isThis = deviceId === self;
     const isExpired = !isThis && !isDeviceActive(entry, nowMs);
     if (!isThis && renewed.has(deviceId)) continue;
     // [PUSH-13] An expired device is woken until it is removed. A borrowed one never is.
-    if (isExpired && (endings.ended.has(deviceId) || entry.capability !== 'full')) continue;
+    if (isExpired && (revocations.ended.has(deviceId) || entry.capability !== 'full')) continue;
     const passkeyId = passkeyOfDevice.get(deviceId);
     const name = isThis ? engine.names.device : nameInAnyPool(engine, deviceId);
     const online = isThis || isOnlineAnywhere(engine, deviceId);
     const formerIds = [...renewed.keys()].filter(
       (id) => arrivedSeq.get(id) === arrivedSeq.get(deviceId),
     );
-    const addedById = endings.addedBy.get(withFormerIds(endings, deviceId).at(-1) ?? '');
+    const addedById = revocations.addedBy.get(withFormerIds(revocations, deviceId).at(-1) ?? '');
     devices.push({
       deviceId,
       ...(formerIds.length === 0 ? {} : { formerIds }),
@@ -56,7 +56,7 @@ export function idsLeftOpen(engine: FeatureContext): readonly string[] {
   const account = engine.account();
   const chain = account && engine.chains.user(account.user);
   if (chain === undefined) return [];
-  const { ended } = deviceEndings(chain);
+  const { ended } = deviceRevocations(chain);
   const active = newestState(chain).devices.filter((it) =>
     isDeviceActive(it, engine.session.nowMs()),
   );

@@ -178,13 +178,13 @@ export class ChainFollower {
             id,
             {
               entry: { expiry, capability },
-              ending,
+              revocation,
             },
           ]) =>
             expiry > readMs &&
             expiry <= session.nowMs() &&
             capability === 'full' &&
-            !ending &&
+            !revocation &&
             !members.renewedAs(id),
         );
       })

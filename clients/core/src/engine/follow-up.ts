@@ -161,14 +161,14 @@ function withdrawal(
   const peeked = chainEntry && peekPoolStatement(chainEntry.envelope);
   if (chainEntry === undefined || !peeked?.ok) return undefined;
   const { author, hash: invite } = peeked.value;
-  const knewIt = ({ user, device, ending }: PoolDevice, ownerSinceMs: number) => {
-    if (ending?.isShutOut !== true) return false;
+  const knewIt = ({ user, device, revocation }: PoolDevice, ownerSinceMs: number) => {
+    if (revocation?.isShutOut !== true) return false;
     if (toHex(device) === toHex(author.device)) return true;
     // The clocks of two chains may differ a little, so the author's own chain is compared by seq.
     return toHex(user[1]) === toHex(author.user[1])
-      ? author.head[0] < ending.seq
+      ? author.head[0] < revocation.seq
       : Math.max(chainEntry.time, ownerSinceMs) <=
-          (engine.chains.user(user)?.entries[ending.seq]?.time ?? 0);
+          (engine.chains.user(user)?.entries[revocation.seq]?.time ?? 0);
   };
   const owners = [...openPool.members.all().values()].filter(({ entry }) => entry.role === 'owner');
   const isKnown = owners.some(({ entry, devices }) => {

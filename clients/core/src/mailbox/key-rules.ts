@@ -2,7 +2,7 @@
 // which is replaced when a chain or a rule changes.
 
 import { type Bytes, encodeCbor, equalBytes, POOL_MEMBERS_MAX, toHex } from '@rockpool/protocol';
-import { deviceEndings, outlastsEndings } from '../identity/chains/ended-devices.ts';
+import { deviceRevocations, outlastsRevocations } from '../identity/chains/ended-devices.ts';
 import type { Member, PoolDevice } from '../pool/members/members.ts';
 import type { OpenPool } from '../pool/open-pool.ts';
 import type { Written } from '../pool/rules/rules.ts';
@@ -27,11 +27,11 @@ export function invitedTo({ members, rules, deps }: OpenPool): Member | undefine
 }
 
 export class KeyRules {
-  readonly endings: KeyStatement['endings'];
+  readonly revocations: KeyStatement['endings'];
   /** A removal may have happened that the chains here do not show, so no key can cover it. */
   readonly mayMissRemoval: boolean;
   readonly #openPool: OpenPool;
-  readonly #encodedEndings: Bytes;
+  readonly #encodedRevocations: Bytes;
   /** The late members (hex), with the seq and time of their last join. */
   readonly #late = new Map<string, { readonly seq: number; readonly ms: number }>();
   readonly #excluding = new WeakMap<KeyStatement, boolean>();
@@ -42,12 +42,13 @@ export class KeyRules {
     this.#openPool = openPool;
     // An invitee keeps the keys that they were granted, so their endings count also while no invite is open.
     const holders = [...members.all().values(), ...(members.invitee ? [members.invitee] : [])];
-    this.endings = [FOR_PEOPLE, ...holders.flatMap((member) => this.#endingOf(member))].slice(
-      -POOL_MEMBERS_MAX,
-    );
-    this.#encodedEndings = encodeCbor(this.endings);
-    const isSuspended = ([id, { ending }]: [string, PoolDevice]) =>
-      !ending && members.isRemoved(id);
+    this.revocations = [
+      FOR_PEOPLE,
+      ...holders.flatMap((member) => this.#revocationOf(member)),
+    ].slice(-POOL_MEMBERS_MAX);
+    this.#encodedRevocations = encodeCbor(this.revocations);
+    const isSuspended = ([id, { revocation }]: [string, PoolDevice]) =>
+      !revocation && members.isRemoved(id);
     this.mayMissRemoval =
       members.doubtsInvitee ||
       (authors.chatPeople?.length === 1 && members.invitee === undefined) ||
@@ -70,9 +71,9 @@ export class KeyRules {
     return this.#openPool.deps.chains.pool(this.#openPool.ref)?.states ?? [];
   }
 
-  #endingOf({ entry: { user } }: Member): KeyStatement['endings'] {
+  #revocationOf({ entry: { user } }: Member): KeyStatement['endings'] {
     const chain = this.#openPool.deps.chains.user(user);
-    const seq = chain === undefined ? -1 : deviceEndings(chain).newestSeq;
+    const seq = chain === undefined ? -1 : deviceRevocations(chain).newestSeq;
     const hash = chain?.states[seq]?.head;
     return hash === undefined ? [] : [[user[1], seq, hash.slice(0, SHORT_ID_BYTES)]];
   }
@@ -118,14 +119,14 @@ export class KeyRules {
     const endedThen = this.#states[key.head[0]]?.former?.length ?? 0;
     return (
       maker !== undefined &&
-      maker.ending === undefined &&
-      outlastsEndings(this.#openPool.deps.chains.user(maker.user), maker.entry.expiry) &&
+      maker.revocation === undefined &&
+      outlastsRevocations(this.#openPool.deps.chains.user(maker.user), maker.entry.expiry) &&
       members.has(maker.user) &&
       // Its maker has the key, whatever `before` says.
       this.admits(toHex(maker.user[1]), key.before) &&
       this.hasHead(key) &&
       endedThen === (members.state.former?.length ?? 0) &&
-      equalBytes(encodeCbor(key.endings), this.#encodedEndings)
+      equalBytes(encodeCbor(key.endings), this.#encodedRevocations)
     );
   }
 
@@ -135,7 +136,7 @@ export class KeyRules {
   }
 
   /** The members for whom the key names an ending that their chain here does not have. */
-  unknownEndings(key: KeyStatement): readonly Member[] {
+  unknownRevocations(key: KeyStatement): readonly Member[] {
     const { members, deps } = this.#openPool;
     return key.endings.flatMap(([user, seq, hash]) => {
       const isInvitee = members.invitee && equalBytes(members.invitee.entry.user[1], user);
@@ -149,7 +150,7 @@ export class KeyRules {
   /** [BOX-8] The people who may get the key. A device that is behind must not give it to one that its maker has left out. */
   peopleOf(key: KeyStatement): readonly Member[] {
     if (!this.hasHead(key)) return [];
-    const unknown = new Set(this.unknownEndings(key));
+    const unknown = new Set(this.unknownRevocations(key));
     const invited = invitedTo(this.#openPool);
     return [
       ...this.#openPool.members.all(),

@@ -65,7 +65,7 @@ export class Keys extends KeyReader {
   /** For the keys that have sealed or been granted here: whether the next upkeep looks up all their people. */
   readonly #isLookUpDue = new Map<Key, boolean>();
   #rules: KeyRules | undefined;
-  #hasReadEndings = false;
+  #hasReadRevocations = false;
   /** Records and files are uploaded side by side, and must not each make a key. */
   readonly #queue = new SerialQueue();
 
@@ -168,7 +168,7 @@ export class Keys extends KeyReader {
 
   override async read(): Promise<boolean> {
     const hasNew = await super.read();
-    if (hasNew) this.#hasReadEndings = false;
+    if (hasNew) this.#hasReadRevocations = false;
     return hasNew;
   }
 
@@ -190,7 +190,7 @@ export class Keys extends KeyReader {
       !lacks({ device: newer.id }) && rules.hasSameAudience(newer.statement, statement.before);
     if (this.linksOf(key).some(covers)) return true;
     const newer = this.#find(statement.before);
-    const isBehind = !rules.hasHead(statement) || rules.unknownEndings(statement).length > 0;
+    const isBehind = !rules.hasHead(statement) || rules.unknownRevocations(statement).length > 0;
     if (newer === undefined || newer.statement.ms <= statement.ms || isBehind) return false;
     this.checkEncryption([newer]);
     const link = [newer.id, masked(key.secret, newer.secret, key.id)] as const;
@@ -231,9 +231,9 @@ export class Keys extends KeyReader {
       const { invitee } = this.#deps.openPool.members;
       if (invitee) await this.chains.read([invitee.entry.user]);
       // Another device may have made a key for an ending that is not known here yet.
-      if (!this.#hasReadEndings)
+      if (!this.#hasReadRevocations)
         await this.chains.read(this.valid().flatMap((it) => this.#unknownChains(it)));
-      this.#hasReadEndings = true;
+      this.#hasReadRevocations = true;
       const key = this.#find(before) ?? (await this.#findOrMake(before));
       // Somebody may have got a new key of their own since the last grants.
       if (!this.#isLookUpDue.has(key))
@@ -278,7 +278,7 @@ export class Keys extends KeyReader {
   }
 
   #unknownChains({ statement }: Key): readonly Ref[] {
-    return this.rules.unknownEndings(statement).map(({ entry }) => entry.user);
+    return this.rules.unknownRevocations(statement).map(({ entry }) => entry.user);
   }
 
   async #make(before: number): Promise<OpenKey> {
@@ -288,7 +288,7 @@ export class Keys extends KeyReader {
       ...{ v: 1, pool: ref[1], secret: hashOf(secret), user: self.user, device: self.device, head },
       ms: Math.floor(deps.session.nowMs()),
       before: Math.min(before, head[0] + 1),
-      endings: this.rules.endings,
+      endings: this.rules.revocations,
       ...(this.#deps.namespace.isBackup && { backup: 1 }),
     };
     const encoded = encodeCbor(statement);

@@ -200,7 +200,7 @@ export class Statuses {
     this.#old.clear();
     for (const status of this.all.values()) this.#fillInOldLogs(status);
     for (const [device, status] of this.all) {
-      if (members.isRemoved(device) || members.device(device)?.ending !== undefined) continue;
+      if (members.isRemoved(device) || members.device(device)?.revocation !== undefined) continue;
       entries.heardOf(device, status.ms);
       const counted = this.#counted.get(device) ?? new Map<string, number>();
       this.#counted.set(device, counted);

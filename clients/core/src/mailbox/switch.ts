@@ -73,7 +73,7 @@ export class Switch {
     const subject = newest && chainEnds.subjectOf(newest.position[0]);
     if (!newest || !subject || !chain) return undefined;
     const device = members.newestId(deviceOf(newest.position[0]));
-    if (members.device(device)?.ending?.isShutOut) return undefined;
+    if (members.device(device)?.revocation?.isShutOut) return undefined;
     const last = members.state.former?.find(({ user }) => toHex(user[1]) === subject.user);
     const ends = [subject.sinceSeq, last?.endedSeq ?? subject.sinceSeq];
     const authors = ends.map((seq) => membershipChange(chain, seq)?.author);

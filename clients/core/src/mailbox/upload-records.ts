@@ -141,7 +141,7 @@ export class RecordUploader {
       const before = befores.at(-1);
       const same = records.slice(befores.findLastIndex((it) => it !== before) + 1);
       if (before !== undefined)
-        return { logKey, layer: 'whole', before, records: await this.#endingTogether(same) };
+        return { logKey, layer: 'whole', before, records: await this.#revokedTogether(same) };
       const [from, to] = rangeOf({ records: same });
       // Otherwise each visit to a backup would read all that has ever expired.
       const isPast = namespace.isBackup && same.some((it) => openPool.keeping.isExpired(it));
@@ -203,7 +203,7 @@ export class RecordUploader {
   }
 
   /** The newest of these records that expire at about the same time. An item ends with its first body, and takes the others along. */
-  async #endingTogether(records: readonly StoredRecord[]): Promise<readonly StoredRecord[]> {
+  async #revokedTogether(records: readonly StoredRecord[]): Promise<readonly StoredRecord[]> {
     if (!this.#hasTimeLimit) return records;
     const lives = await Promise.all(records.map((record) => this.#lifeOfBody(record)));
     let [shortest, longest] = [Infinity, 0];

@@ -425,7 +425,11 @@ export class PoolInstance {
     if (equalRefs(user, this.ref)) this.chainChanged();
     else if (this.members.userChanged(user)) this.#membersChanged([toHex(user[1])]);
     const devices = [...(this.members.all().get(toHex(user[1]))?.devices ?? [])];
-    if (devices.some(([id, { ending }]) => ending?.isShutOut || this.members.isRenewedTwice(id)))
+    if (
+      devices.some(
+        ([id, { revocation }]) => revocation?.isShutOut || this.members.isRenewedTwice(id),
+      )
+    )
       this.logs.onDevicesEnded();
   }
 

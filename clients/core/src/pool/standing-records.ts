@@ -64,7 +64,7 @@ function subjectOf({ authors, members }: OpenPool, record: StoredRecord): string
   if (body?.kind === 'picture' && body.of !== 'pool') return `${kind} ${user} ${body.of}`;
   if (kind === 'picture') return authors.isByOwner(record) ? kind : undefined;
   const device = members.newestId(deviceOf(record.logKey));
-  const hasEnded = !members.mayWrite(device) || members.device(device)?.ending !== undefined;
+  const hasEnded = !members.mayWrite(device) || members.device(device)?.revocation !== undefined;
   return hasEnded ? undefined : `${kind} ${device}`;
 }
 

@@ -147,7 +147,7 @@ t.test("[BOX-20] no deletion, edit, rule or lost device's record is kept unasked
   }
   const { owner, logKeys, keepsUnasked } = await withWitness(writeLate);
   const device = owner.openPool.members.device(logKeys[0].split('/')[0] ?? '') ?? {
-    ending: undefined,
+    revocation: undefined,
   };
   pretend(device, 'ending', { isShutOut: true });
   t.notOk(await keepsUnasked(), 'a lost device');

@@ -13,7 +13,7 @@ import type { ActionResult } from '../../base/result.ts';
 import { failed, succeeded } from '../../base/result.ts';
 import { idsLeftOpen } from '../../engine/account-devices.ts';
 import type { FeatureContext } from '../../engine/context.ts';
-import { deviceEndings, withFormerIds } from '../../identity/chains/ended-devices.ts';
+import { deviceRevocations, withFormerIds } from '../../identity/chains/ended-devices.ts';
 import type { Id } from '../../view/entries.ts';
 import { changeAccount, remaining } from './change-account.ts';
 
@@ -59,11 +59,11 @@ export function allIdsOf(
   const chain = engine.chains.user(state.ref);
   const self = engine.account()?.device;
   if (chain === undefined) return [];
-  const endings = deviceEndings(chain);
-  const ids = new Set(devices.flatMap((id) => withFormerIds(endings, id)));
+  const revocations = deviceRevocations(chain);
+  const ids = new Set(devices.flatMap((id) => withFormerIds(revocations, id)));
   const isLater = (id: Bytes) =>
     !(self && equalBytes(id, self)) &&
-    withFormerIds(endings, toHex(id)).some((it) => devices.includes(it));
+    withFormerIds(revocations, toHex(id)).some((it) => devices.includes(it));
   const open = state.devices.filter(
     ({ id, ended }) => (ids.has(toHex(id)) || isLater(id)) && (ended?.by ?? 'device') === 'device',
   );

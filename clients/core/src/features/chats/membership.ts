@@ -12,7 +12,7 @@ import { type ActionResult, failedBy, succeeded } from '../../base/result.ts';
 import { nameFailure } from '../../base/text/name-failure.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import type { Acted } from '../../engine/feature.ts';
-import { deviceEndings } from '../../identity/chains/ended-devices.ts';
+import { deviceRevocations } from '../../identity/chains/ended-devices.ts';
 import { readNamespaces } from '../../mailbox/pool-namespaces.ts';
 import { chatIn, chatSalt, SALT_RANDOM_BYTES } from '../../pool/members/chat-chain.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
@@ -165,7 +165,7 @@ export function exposedId(
     ?.members.find(({ user }) => toHex(user[1]) === other);
   const chain = member && chains.user(member.user);
   if (!made || !chain) return undefined;
-  const { ended, newestSeq } = deviceEndings(chain);
+  const { ended, newestSeq } = deviceRevocations(chain);
   const seqs = [newestSeq, ...[...ended.values()].map(({ seq }) => seq)];
   const timesMs = seqs.map((seq) => chain.entries[seq]?.time ?? 0);
   const hasEnded = timesMs.some((ms) => whisper.timeMs < ms && ms < session.nowMs());

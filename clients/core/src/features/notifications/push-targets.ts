@@ -50,7 +50,7 @@ function browsersOf({ members }: OpenPool, records: PushRecords, user: string) {
     const record = records.of(id);
     if (record === undefined) continue;
     const deviceId = members.newestId(id);
-    const hasEnded = (it: string) => members.isRemoved(it) || members.device(it)?.ending;
+    const hasEnded = (it: string) => members.isRemoved(it) || members.device(it)?.revocation;
     if (!hasEnded(id) && !hasEnded(deviceId)) newest.set(deviceId, { deviceId, writer, record });
   }
   return [...newest.values()];

@@ -10,7 +10,7 @@ import {
   validateChainAssertion,
 } from '@rockpool/protocol';
 import type { CryptoPort, KeyPair } from '../../base/ports.ts';
-import { deviceEndings, outlastsEndings } from '../../identity/chains/ended-devices.ts';
+import { deviceRevocations, outlastsRevocations } from '../../identity/chains/ended-devices.ts';
 import { passkeysOf } from '../../identity/chains/placeholder.ts';
 import { newestState, type UserChain } from '../../identity/chains/stored-chain.ts';
 import { type Opener, openerChallenge, openerSalt } from '../../identity/person/opener.ts';
@@ -46,7 +46,8 @@ export function knowsHead({ user, head: [seq, hash] }: Statement, chain: UserCha
 export function counts(statement: Statement, chain: UserChain): boolean {
   const { expiry = 0 } = findDevice(newestState(chain), statement.device) ?? {};
   const hasEnded =
-    deviceEndings(chain).ended.has(toHex(statement.device)) || !outlastsEndings(chain, expiry);
+    deviceRevocations(chain).ended.has(toHex(statement.device)) ||
+    !outlastsRevocations(chain, expiry);
   return knowsHead(statement, chain) && stillCounts({ seq: statement.head[0] }, chain) && !hasEnded;
 }
 

@@ -20,7 +20,7 @@ import {
 import { taggedMac } from '@rockpool/protocol/mailbox';
 import type { KeyPair } from '../../base/ports.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
-import { deviceEndings, outlastsEndings } from '../../identity/chains/ended-devices.ts';
+import { deviceRevocations, outlastsRevocations } from '../../identity/chains/ended-devices.ts';
 import { newestState } from '../../identity/chains/stored-chain.ts';
 import { pointId } from '../../identity/person/person-keys.ts';
 import { Section } from '../../identity/values/section.ts';
@@ -91,11 +91,13 @@ export class SavedValues {
     if (openPool !== undefined)
       return !(await openPool.peers.sync.receive(saved.records ?? [])).needsChains;
     const [device, [section = '', values = []] = []] = [toHex(saved.device), saved.section];
-    const ending = deviceEndings(chain).ended.get(device);
+    const revocation = deviceRevocations(chain).ended.get(device);
     const { expiry = 0 } = findDevice(newestState(chain), saved.device) ?? {};
     // The person may have removed their only device before they could open what it had saved.
-    if ((ending?.isShutOut || !outlastsEndings(chain, expiry)) && !isRestoring) return true;
-    const untilMs = ending ? (chain.entries[ending.seq]?.time ?? 0) : Number.POSITIVE_INFINITY;
+    if ((revocation?.isShutOut || !outlastsRevocations(chain, expiry)) && !isRestoring) return true;
+    const untilMs = revocation
+      ? (chain.entries[revocation.seq]?.time ?? 0)
+      : Number.POSITIVE_INFINITY;
     await this.#signIn.values.receive(
       section,
       values.filter(([, version]) => version <= untilMs),

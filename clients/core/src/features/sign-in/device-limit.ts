@@ -19,7 +19,7 @@ import {
 import { type Failure, reworded } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import { accountHistory } from '../../identity/chains/account-history.ts';
-import { deviceEndings } from '../../identity/chains/ended-devices.ts';
+import { deviceRevocations } from '../../identity/chains/ended-devices.ts';
 import { newestState, type UserChain } from '../../identity/chains/stored-chain.ts';
 import type { Ask } from '../../net/session/node-request.ts';
 import type { Id } from '../../view/entries.ts';
@@ -64,7 +64,7 @@ function removableDevices(
 ): readonly RemovableDevice[] {
   const nowMs = session.nowMs();
   const { renewed, arrivedSeq, extendedMs } = accountHistory(chain);
-  const { addedBy } = deviceEndings(chain);
+  const { addedBy } = deviceRevocations(chain);
   const active = newestState(chain).devices.filter((it) => isDeviceActive(it, nowMs));
   const activeIds = new Set(active.map(({ id }) => toHex(id)));
   // The operator's limit does not count borrowed computers.

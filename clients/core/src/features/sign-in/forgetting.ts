@@ -2,7 +2,7 @@
 
 import { findDevice, toHex } from '@rockpool/protocol';
 import type { FeatureContext } from '../../engine/context.ts';
-import { deviceEndings } from '../../identity/chains/ended-devices.ts';
+import { deviceRevocations } from '../../identity/chains/ended-devices.ts';
 import { newestState } from '../../identity/chains/stored-chain.ts';
 import { FORGETTING_DAYS_MIN, FORGETTING_WINDOW_DAYS } from './limits.ts';
 
@@ -14,7 +14,7 @@ export function keepsForgetting(engine: FeatureContext): boolean {
   const own = chain && findDevice(newestState(chain), account.device);
   if (!chain || own?.capability !== 'full' || !['browser', 'phone'].includes(own.keys.kind))
     return false;
-  const { addedBy } = deviceEndings(chain);
+  const { addedBy } = deviceRevocations(chain);
   const dayOf = (seq: number) => Math.floor((chain.entries[seq]?.time ?? 0) / DAY_MS);
   const days = newestState(chain)
     .devices.filter((it) => it.keys.kind === own.keys.kind && it.capability === 'full')

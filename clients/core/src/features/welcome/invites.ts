@@ -10,7 +10,7 @@ import {
   type Ref,
   toHex,
 } from '@rockpool/protocol';
-import { deviceEndings } from '../../identity/chains/ended-devices.ts';
+import { deviceRevocations } from '../../identity/chains/ended-devices.ts';
 import type { Components } from '../../mailbox/mail/components.ts';
 import { tagOf } from '../../mailbox/statuses.ts';
 import { membershipChange } from '../../pool/members/membership-change.ts';
@@ -114,8 +114,8 @@ function wasAnybodyRemovedSince(openPool: OpenPool, invite: Invite): boolean {
   const chain = chains.pool(openPool.ref);
   return endedSince(openPool, invite).some(({ user, endedSeq }) => {
     const end = chain && membershipChange(chain, endedSeq);
-    const mayHideEnding = chains.isForked('user', user) || chains.isNewer('user', user);
-    return end === undefined || mayHideEnding || !equalBytes(end.author, end.user);
+    const mayHideRevocation = chains.isForked('user', user) || chains.isNewer('user', user);
+    return end === undefined || mayHideRevocation || !equalBytes(end.author, end.user);
   });
 }
 
@@ -129,7 +129,7 @@ function hasAnybodyEndedSince(openPool: OpenPool, invite: Invite): boolean {
   ];
   return people.some((user) => {
     const chain = deps.chains.user(user);
-    const seq = chain === undefined ? -1 : deviceEndings(chain).newestSeq;
+    const seq = chain === undefined ? -1 : deviceRevocations(chain).newestSeq;
     const link = chain?.entries[seq];
     if (link === undefined || seq <= (findMember(then, user)?.userHead[0] ?? -1)) return false;
     const peeked = peekUserStatement(link.envelope);

@@ -48,7 +48,8 @@ export class PersonWrappedKeys {
     const found = await openPool.personKeys.lookUp([to]);
     const devices = [...(members.all().get(user)?.devices ?? [])];
     const mayBeRemoved =
-      !members.has(to) || devices.some(([id, { ending }]) => !ending && members.isRemoved(id));
+      !members.has(to) ||
+      devices.some(([id, { revocation }]) => !revocation && members.isRemoved(id));
     if (found === undefined || mayBeRemoved || !openPool.isMember || openPool.isSendingPaused)
       return;
     // A grant for somebody without such a key looks the same, so that it does not give away the recipient.

@@ -3,7 +3,7 @@
 
 import { type Bytes, toHex } from '@rockpool/protocol';
 import { accountHistory } from '../../identity/chains/account-history.ts';
-import { deviceEndings, withFormerIds } from '../../identity/chains/ended-devices.ts';
+import { deviceRevocations, withFormerIds } from '../../identity/chains/ended-devices.ts';
 import { newestState, type UserChain } from '../../identity/chains/stored-chain.ts';
 import type { Position } from '../../records/logs/device-log.ts';
 
@@ -82,7 +82,7 @@ export class WhisperReaders {
 
 /** Whether the device (hex) has a slot in the seal. After a renewal it still has the keys that it had before. */
 export function opens(chain: UserChain, device: string, keyRecord: KeyRecord): boolean {
-  const former = deviceEndings(chain).formerOf.get(device) ?? device;
+  const former = deviceRevocations(chain).formerOf.get(device) ?? device;
   const entry = newestState(chain).devices.find(({ id }) => toHex(id) === former);
   return (
     entry !== undefined && entry.addedSeq <= keyRecord.seq && wasThere(chain, device, keyRecord)
@@ -98,7 +98,7 @@ export function wasThere(
   const arrivedSeq = accountHistory(chain).arrivedSeq.get(device) ?? Number.POSITIVE_INFINITY;
   const knownSeq = keyRecord.sureSeq ?? keyRecord.seq;
   if (arrivedSeq > knownSeq || keyRecord.timeMs === undefined) return arrivedSeq <= knownSeq;
-  const ids = withFormerIds(deviceEndings(chain), device);
+  const ids = withFormerIds(deviceRevocations(chain), device);
   // The writer gave no slot to keys whose extension it had not seen.
   const { devices } = chain.states[knownSeq] ?? newestState(chain);
   const known = devices.findLast(({ id }) => ids.includes(toHex(id)));

@@ -6,16 +6,16 @@ import type { Id } from '../../view/entries.ts';
 import { renewedBy } from './renewed-devices.ts';
 import type { UserChain } from './stored-chain.ts';
 
-export interface Ending {
+export interface Revocation {
   /** Seq of the link that ended the id, or the device from which it comes. */
   readonly seq: number;
   /** False if the device signed itself out. */
   readonly isShutOut: boolean;
 }
 
-export interface DeviceEndings {
+export interface DeviceRevocations {
   /** [USR-23] The ids that a link names, their former ids, and whatever any of them added afterwards. */
-  readonly ended: ReadonlyMap<Id, Ending>;
+  readonly ended: ReadonlyMap<Id, Revocation>;
   /** For each id that a device signed into the account without a passkey: the id of that device. */
   readonly addedBy: ReadonlyMap<Id, Id>;
   /** For each id that came by a renewal: the id before it. */
@@ -24,35 +24,37 @@ export interface DeviceEndings {
   readonly newestSeq: number;
 }
 
-const read = new WeakMap<UserChain, DeviceEndings & { readonly length: number }>();
+const read = new WeakMap<UserChain, DeviceRevocations & { readonly length: number }>();
 
 /** Returns the same object until the chain grows. */
-export function deviceEndings(chain: UserChain): DeviceEndings {
+export function deviceRevocations(chain: UserChain): DeviceRevocations {
   const { length } = chain.entries;
   const before = read.get(chain);
   if (before?.length === length) return before;
-  const endings = { ...readEndings(chain), length };
-  read.set(chain, endings);
-  return endings;
+  const revocations = { ...readRevocations(chain), length };
+  read.set(chain, revocations);
+  return revocations;
 }
 
 /**
  * [PER-2] Whether keys with this expiry were still valid at the newest ending. Keys that had expired by then may lie on the removed
  * device, from before it signed in again.
  */
-export function outlastsEndings(chain: UserChain | undefined, expiry: number): boolean {
-  return chain !== undefined && expiry > (chain.entries[deviceEndings(chain).newestSeq]?.time ?? 0);
+export function outlastsRevocations(chain: UserChain | undefined, expiry: number): boolean {
+  return (
+    chain !== undefined && expiry > (chain.entries[deviceRevocations(chain).newestSeq]?.time ?? 0)
+  );
 }
 
 /** The id and all former ids of its device, the newest first. */
-export function withFormerIds({ formerOf }: Pick<DeviceEndings, 'formerOf'>, id: Id): Id[] {
+export function withFormerIds({ formerOf }: Pick<DeviceRevocations, 'formerOf'>, id: Id): Id[] {
   const ids = [];
   for (let each: Id | undefined = id; each !== undefined; each = formerOf.get(each)) ids.push(each);
   return ids;
 }
 
-function readEndings(chain: UserChain): DeviceEndings {
-  const ended = new Map<Id, Ending>();
+function readRevocations(chain: UserChain): DeviceRevocations {
+  const ended = new Map<Id, Revocation>();
   const addedBy = new Map<Id, Id>();
   const formerOf = new Map<Id, Id>();
   let newestSeq = -1;
@@ -75,8 +77,8 @@ function readEndings(chain: UserChain): DeviceEndings {
       const [id, signer] = [toHex(deviceId(statement.device.sign)), toHex(signature.device)];
       addedBy.set(id, signer);
       if (renewedBy(chain, seq) !== undefined) formerOf.set(id, signer);
-      const ending = ended.get(signer);
-      if (ending !== undefined) ended.set(id, ending);
+      const revocation = ended.get(signer);
+      if (revocation !== undefined) ended.set(id, revocation);
     }
   }
   for (const { id, capability } of chain.states.at(-1)?.devices ?? [])

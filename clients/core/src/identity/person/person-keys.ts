@@ -3,7 +3,7 @@
 import { type Bytes, type Ref, taggedHash } from '@rockpool/protocol';
 import type { Push } from '@rockpool/protocol/push';
 import type { KeyPair } from '../../base/ports.ts';
-import { deviceEndings } from '../chains/ended-devices.ts';
+import { deviceRevocations } from '../chains/ended-devices.ts';
 import type { UserChain } from '../chains/stored-chain.ts';
 
 const ID_BYTES = 16;
@@ -23,7 +23,7 @@ export function stillCounts(
   { seq }: Pick<PersonKey, 'seq'>,
   chain: UserChain | undefined,
 ): boolean {
-  return chain !== undefined && deviceEndings(chain).newestSeq <= seq;
+  return chain !== undefined && deviceRevocations(chain).newestSeq <= seq;
 }
 
 export class PersonKeys {

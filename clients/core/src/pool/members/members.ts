@@ -15,7 +15,7 @@ import { idOf } from '../../base/id-of.ts';
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
 import { accountHistory } from '../../identity/chains/account-history.ts';
 import type { Chains } from '../../identity/chains/chains.ts';
-import { deviceEndings, type Ending } from '../../identity/chains/ended-devices.ts';
+import { deviceRevocations, type Revocation } from '../../identity/chains/ended-devices.ts';
 import { newestState } from '../../identity/chains/stored-chain.ts';
 import type { MeshDevice } from '../../net/mesh/mesh-deps.ts';
 import type { OpenInviteView } from '../../view/pool.ts';
@@ -25,7 +25,7 @@ type MemberEntry = PoolState['members'][number];
 export interface PoolDevice extends MeshDevice {
   readonly entry: DeviceEntry;
   /** Set if this device id has ended, even if `entry` does not say so. */
-  readonly ending: Ending | undefined;
+  readonly revocation: Revocation | undefined;
   /** Seq of the pool link with which the owner joined. */
   readonly joinedSeq: number;
 }
@@ -140,7 +140,9 @@ export class Members {
   get doubtsInvitee(): boolean {
     const [invitee, list] = [this.invitee, this.#ifJoined];
     if (invitee === undefined || list === undefined) return false;
-    const isSuspended = [...invitee.devices].some(([id, it]) => !it.ending && list.isRemoved(id));
+    const isSuspended = [...invitee.devices].some(
+      ([id, it]) => !it.revocation && list.isRemoved(id),
+    );
     return isSuspended || list.hasFork || list.isNewer;
   }
 
@@ -161,7 +163,7 @@ export class Members {
   /** A member's device that has neither expired nor ended, by its id in hex. Only these get anything new. */
   activeDevice(id: string, nowMs: number): MeshDevice | undefined {
     const found = this.#devices.get(id);
-    if (found === undefined || found.ending !== undefined || !this.has(found.user))
+    if (found === undefined || found.revocation !== undefined || !this.has(found.user))
       return undefined;
     const isActive = isDeviceActive(found.entry, nowMs) && !this.#isSuspended(found.user, id);
     return isActive ? found : undefined;
@@ -204,7 +206,7 @@ export class Members {
   #renewalsOf(id: string): ReadonlyMap<string, string> | undefined {
     const device = this.#devices.get(id);
     const chain = device && this.#chains.user(device.user);
-    return chain && deviceEndings(chain).formerOf;
+    return chain && deviceRevocations(chain).formerOf;
   }
 
   /**
@@ -252,7 +254,7 @@ export class Members {
   /** Whether new records of this device (hex) count. One that signed itself out may have written some that are still on their way. */
   mayWrite(id: string): boolean {
     const found = this.#devices.get(id);
-    return found !== undefined && this.has(found.user) && found.ending?.isShutOut !== true;
+    return found !== undefined && this.has(found.user) && found.revocation?.isShutOut !== true;
   }
 
   /** Whether the device (hex) is unknown or removed. Also true if only another device, and no node, has shown the removal. */
@@ -267,8 +269,8 @@ export class Members {
    */
   wroteInTime(id: string, timeMs: number): boolean {
     const found = this.#devices.get(id);
-    if (found?.ending === undefined || !this.has(found.user)) return false;
-    const chainEntry = this.#chains.user(found.user)?.entries[found.ending.seq];
+    if (found?.revocation === undefined || !this.has(found.user)) return false;
+    const chainEntry = this.#chains.user(found.user)?.entries[found.revocation.seq];
     return chainEntry !== undefined && timeMs <= chainEntry.time;
   }
 
@@ -330,14 +332,14 @@ export class Members {
     const id = toHex(user[1]);
     for (const key of this.#devicesOf.get(id)?.keys() ?? []) this.#devices.delete(key);
     const devices = new Map<string, PoolDevice>();
-    const endings = chain && deviceEndings(chain).ended;
+    const revocations = chain && deviceRevocations(chain).ended;
     for (const entry of chain === undefined ? [] : newestState(chain).devices) {
       // [OWN-1] A borrowed computer takes no part in the person's own pool.
       if (entry.capability !== 'full' && equalRefs(user, this.#state.ref)) continue;
       const { sign, ecdh, kind } = entry.keys;
       const key = toHex(entry.id);
-      const ending = endings?.get(key);
-      devices.set(key, { user, device: entry.id, sign, ecdh, kind, entry, ending, joinedSeq });
+      const revocation = revocations?.get(key);
+      devices.set(key, { user, device: entry.id, sign, ecdh, kind, entry, revocation, joinedSeq });
     }
     for (const [key, device] of devices) this.#devices.set(key, device);
     this.#devicesOf.set(id, devices);

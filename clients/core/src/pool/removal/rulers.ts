@@ -83,7 +83,7 @@ export function createReview(
       if (record === undefined || author === undefined) return undefined;
       return { author: openPool.people.person(author).name, timeMs: shownTime(record).ms };
     },
-    isShutOut: (device) => openPool.members.device(device)?.ending?.isShutOut === true,
+    isShutOut: (device) => openPool.members.device(device)?.revocation?.isShutOut === true,
     sentTo: (device, records) => keeping.sentTo(device, records),
     unconfirmedRules: () => openPool.rules.unconfirmed,
     expiredBeforeMs: () => keeping.deletedBeforeMs,

@@ -15,7 +15,7 @@ import {
   validateUserChainEntry,
 } from '@rockpool/protocol';
 import type { Chains } from '../../identity/chains/chains.ts';
-import { deviceEndings, withFormerIds } from '../../identity/chains/ended-devices.ts';
+import { deviceRevocations, withFormerIds } from '../../identity/chains/ended-devices.ts';
 import { newestState } from '../../identity/chains/stored-chain.ts';
 
 export interface SignedRemoval {
@@ -51,7 +51,9 @@ export function readRemoval(chains: StoredChains, envelope: Bytes): SignedRemova
   const { statement, hash, seq, user } = ofUser.value;
   const chain = chains.user(user);
   const named = (statement.devices ?? []).map(toHex);
-  const devices = chain ? named.flatMap((id) => withFormerIds(deviceEndings(chain), id)) : named;
+  const devices = chain
+    ? named.flatMap((id) => withFormerIds(deviceRevocations(chain), id))
+    : named;
   const isSignOut = ofUser.value.envelope.sigs[0]?.by === 'device';
   return { envelope, id: toHex(hash), seq, pool: undefined, user, devices, isSignOut };
 }

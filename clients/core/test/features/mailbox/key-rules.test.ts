@@ -70,8 +70,14 @@ t.test('[BOX-7] a key seals only if it names the newest ending of each member', 
     );
     t.notOk(encrypts({ ...key, device: self.device }), 'the lost device claims its own ending');
     t.same(recipients(a, key), idsOf(a, b), '[BOX-8]');
-    const endings = key.endings.map(([user, seq]) => [user, seq, OTHER_HASH.slice(16)] as const);
-    t.same(recipients(a, { ...key, endings }), idsOf(a), '[BOX-8] an ending that is not here');
+    const revocations = key.endings.map(
+      ([user, seq]) => [user, seq, OTHER_HASH.slice(16)] as const,
+    );
+    t.same(
+      recipients(a, { ...key, endings: revocations }),
+      idsOf(a),
+      '[BOX-8] an ending that is not here',
+    );
   }
   await stopAll(a, b);
 });

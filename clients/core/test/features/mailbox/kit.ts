@@ -98,7 +98,7 @@ export function statementOf(
   return {
     ...{ v: 1, pool: ref[1], secret: new Uint8Array(32), user: self.user, device: self.device },
     ...{ head, ms: Math.floor(deps.session.nowMs()), before: head[0] + 1 },
-    endings: new KeyRules(openPool).endings,
+    endings: new KeyRules(openPool).revocations,
     ...more,
   };
 }
