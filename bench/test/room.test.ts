@@ -19,9 +19,9 @@ async function portOf(server: Server): Promise<number> {
 
 t.test('the first answer takes two round trips, and the next one', async (t) => {
   const echo = await portOf(createServer((socket) => socket.pipe(socket)));
-  const door = await portOf(createServer((socket) => carryDelayed(socket, echo, DELAY_MS)));
+  const proxy = await portOf(createServer((socket) => carryDelayed(socket, echo, DELAY_MS)));
   let startMs = performance.now();
-  const client = connect(door, LOOPBACK);
+  const client = connect(proxy, LOOPBACK);
   for (const roundTrips of [2, 1]) {
     client.write(`${roundTrips}`);
     t.equal(String(await once(client, 'data')), `${roundTrips}`);

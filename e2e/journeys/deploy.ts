@@ -7,10 +7,10 @@ import { Deployment, otherThan } from '../kit/deployment/deployment.ts';
 import {
   checkChangedSetting,
   checkContainers,
-  checkFrontDoor,
   checkMailbox,
   checkMetricsAndStun,
   checkNothingWritten,
+  checkReverseProxy,
 } from '../kit/deployment/deployment-checks.ts';
 import { checkApplyRefuses, checkUpFallsBack } from '../kit/deployment/deployment-mistakes.ts';
 import { blockOf, inlineOf, settingsOf } from '../kit/deployment/page-commands.ts';
@@ -85,7 +85,7 @@ async function firstUse(test: Test, ada: Person, ben: Person): Promise<void> {
     ]);
   });
   await test.step('the front door serves each node over TLS with secure headers', () => {
-    return checkFrontDoor(cluster);
+    return checkReverseProxy(cluster);
   });
   await test.step('metrics are private, STUN answers', () => checkMetricsAndStun(cluster));
   await test.step('every container has minimal privileges', () => checkContainers(cluster));

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { scriptsOf, updatePage } from '../kit/browser/worker-update.ts';
 import { Deployment } from '../kit/deployment/deployment.ts';
-import { checkFrontDoor, checkRestartsInTurn } from '../kit/deployment/deployment-checks.ts';
+import { checkRestartsInTurn, checkReverseProxy } from '../kit/deployment/deployment-checks.ts';
 import { exchange, meet } from '../kit/deployment/first-use.ts';
 import { LabEngine } from '../kit/deployment/lab-engine.ts';
 import { blockOf, inlineOf } from '../kit/deployment/page-commands.ts';
@@ -46,7 +46,7 @@ async function useNew(test: Test, { directory, version }: ReleaseFiles): Promise
     const [ada, ben] = [await test.person('ada'), await test.person('ben')];
     await meet(await cluster.firstAdminLink(), ada, ben);
     await exchange(ada, ben);
-    await checkFrontDoor(cluster);
+    await checkReverseProxy(cluster);
   });
   await test.step('the files have every image, for both architectures', async () => {
     const images = await linesOf(cluster, 'config', '--images');

@@ -45,7 +45,7 @@ async function openNode(name: string) {
 }
 
 /** Starts Caddy with the front door of deploy/ before these nodes; a fourth one is the mailbox. Resolves to its port. */
-async function openFrontDoor(
+async function openReverseProxy(
   t: Test,
   nodes: readonly { readonly port: number }[],
   settings: Readonly<Record<string, string>> = {},
@@ -95,7 +95,7 @@ t.test('pages come from one node, sockets are spread over all', async (t) => {
   t.teardown(() => {
     for (const node of nodes) node.close();
   });
-  const port = await openFrontDoor(t, nodes);
+  const port = await openReverseProxy(t, nodes);
   const read = async (path: string) => (await fetch(`http://localhost:${port}${path}`)).text();
   const until = (name: string) => untilPage(port, name);
   await until('1');
@@ -116,7 +116,7 @@ t.test('sockets for a node that is not here go to a ready one', async (t) => {
   t.teardown(() => {
     for (const node of nodes) node.close();
   });
-  const port = await openFrontDoor(t, nodes);
+  const port = await openReverseProxy(t, nodes);
   nodes[0]!.ready = false;
   await untilPage(port, '2');
   t.equal(await socketOf(t, port, '/n/3/ws'), '3');
@@ -132,7 +132,7 @@ t.test('a machine without a ready node leads to another one', async (t) => {
     for (const node of [...nodes, elsewhere]) node.close();
   });
   const settings = { FRONT_DOOR_NEIGHBOURS: `127.0.0.1:${elsewhere.port}` };
-  const port = await openFrontDoor(t, nodes, settings);
+  const port = await openReverseProxy(t, nodes, settings);
   await untilPage(port, '1');
   for (const node of nodes) node.ready = false;
   await untilPage(port, 'elsewhere');
@@ -146,7 +146,7 @@ t.test('/mailbox goes to the mailbox, and to no node while that is down', async 
   t.teardown(() => {
     for (const node of nodes) node.close();
   });
-  const port = await openFrontDoor(t, nodes, { FRONT_DOOR_MAILBOX: 'here' });
+  const port = await openReverseProxy(t, nodes, { FRONT_DOOR_MAILBOX: 'here' });
   const read = async (path: string) => (await fetch(`http://localhost:${port}${path}`)).text();
   await untilPage(port, '1');
   const paths = ['/mailbox', '/mailbox/put', '/mailbox-key'];
@@ -171,7 +171,12 @@ t.test('a mailbox on another machine is reached by HTTPS, and told the visitor',
     other.close().closeAllConnections();
   });
   const settings = { FRONT_DOOR_MAILBOX: 'elsewhere', ROCKPOOL_MAILBOX_MACHINE: '127.0.0.1' };
-  const port = await openFrontDoor(t, [...nodes, other.address() as AddressInfo], settings, cert);
+  const port = await openReverseProxy(
+    t,
+    [...nodes, other.address() as AddressInfo],
+    settings,
+    cert,
+  );
   await untilPage(port, '1');
   const ask = (headers: Record<string, string>) =>
     fetch(`http://localhost:${port}/mailbox`, { headers });

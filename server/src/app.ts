@@ -142,7 +142,9 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   cluster.nodes.onPeerChange(({ connected }) => {
     if (connected && connectedPeers(cluster).length === 1) deps.gateway.checkSockets();
   });
-  const announce = announceGrace(cluster, deps.clock.nowMs, () => deps.gateway.sendToFrontDoor());
+  const announce = announceGrace(cluster, deps.clock.nowMs, () =>
+    deps.gateway.sendToReverseProxy(),
+  );
   cluster.onEvent(({ event }) => {
     const decoded = decodeEvent(event);
     if (!decoded.ok || decoded.value.event !== 'graceChanged') return;
@@ -156,8 +158,8 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     // Devices ask for the keys once for each connection.
     deps.pushSecret.start(greetAnew),
     new CutOffWatch(cluster, () => {
-      deps.gateway.sendToFrontDoor();
-      deps.apps.sendToFrontDoor();
+      deps.gateway.sendToReverseProxy();
+      deps.apps.sendToReverseProxy();
     }).start(),
   ];
   try {

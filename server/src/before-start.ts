@@ -4,7 +4,7 @@
 import { isIPv4 } from 'node:net';
 import type { Environment } from '@rockpool/cli';
 import { loadConfig } from './config.ts';
-import { askFrontDoor, placesOf } from './health/ask-front-door.ts';
+import { askReverseProxy, placesOf } from './health/ask-reverse-proxy.ts';
 import { addressesByDns } from './neighbours/other-machines.ts';
 import { operatorMessage } from './operator-errors.ts';
 import { passkeyHostsAt, servedHost } from './passkey-hosts.ts';
@@ -29,7 +29,7 @@ export async function secondClusterProblem(
   if (Math.max(ipv4, addresses.length - ipv4) > 1) {
     return refusal(`${hostname} leads to several machines`);
   }
-  const answers = await Promise.all(placesOf(origin, addresses).map((at) => askFrontDoor(at)));
+  const answers = await Promise.all(placesOf(origin, addresses).map((at) => askReverseProxy(at)));
   const clusterId = answers.find((answer) => answer?.clusterId !== undefined)?.clusterId;
   return clusterId && refusal(`cluster ${clusterId} answers at ${hostname}`);
 }
@@ -51,7 +51,7 @@ export async function checkJoin(
   const { publicOrigin, origins } = loaded.config;
   const { hostname } = new URL(publicOrigin);
   const places = placesOf(publicOrigin, await addressesOf(hostname).catch(() => []));
-  const answers = (await Promise.all(places.map((at) => askFrontDoor(at)))).flatMap((answer) =>
+  const answers = (await Promise.all(places.map((at) => askReverseProxy(at)))).flatMap((answer) =>
     answer?.clusterId === undefined ? [] : [answer],
   );
   const lacking = answers.flatMap((answer) => answer.origins).find((it) => !origins.includes(it));

@@ -4,6 +4,6 @@
 export { type NodeOptions, type RunningNode, startNode } from './app.ts';
 export { type Config, type ConfigResult, loadConfig, readConfig } from './config.ts';
 export { freeTcpPort, freeTcpPorts, freeUdpPort } from './launcher/free-ports.ts';
-export { openFrontDoor } from './launcher/front-door.ts';
+export { openReverseProxy } from './launcher/reverse-proxy.ts';
 export { buildWebClient } from './launcher/web-build.ts';
 export { type OpenClusterOptions, openCluster } from './open-cluster.ts';

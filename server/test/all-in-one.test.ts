@@ -15,12 +15,12 @@ import { until } from '@rockpool/system/testing';
 import { ProxyServer } from 'httpxy';
 import t, { type Test } from 'tap';
 import { loadConfig } from '../src/config.ts';
-import { type FrontDoorOptions, openFrontDoor } from '../src/launcher/front-door.ts';
 import { missingOnMachine } from '../src/launcher/machine/machine-check.ts';
 import { ownPeerAddress, prepareData } from '../src/launcher/machine/machine-data.ts';
 import { prepareMachine } from '../src/launcher/machine/machine-secret.ts';
 import { readMachineSettings } from '../src/launcher/machine/machine-settings.ts';
 import { readOwnCertificate, watchOwnCertificate } from '../src/launcher/own-certificate.ts';
+import { openReverseProxy, type ReverseProxyOptions } from '../src/launcher/reverse-proxy.ts';
 import { securePort } from '../src/launcher/secure-port.ts';
 import { OtherMachines } from '../src/neighbours/other-machines.ts';
 import { frameBody, OpenRequests } from '../src/neighbours/proxied-requests.ts';
@@ -61,8 +61,8 @@ t.test('a host name alone gives a mailbox, backups, and a relay at port 443 too'
     backup: { directory: /backups$/ },
     peer: { address: '127.0.0.1' },
   });
-  const door = `${HOST}:443?transport=tcp`;
-  t.same(config.turn.urls, [`turn:${HOST}:3479`, `turn:${door}`, `turns:${door}`]);
+  const proxy = `${HOST}:443?transport=tcp`;
+  t.same(config.turn.urls, [`turn:${HOST}:3479`, `turn:${proxy}`, `turns:${proxy}`]);
   const proxied = await machine(t, { ROCKPOOL_BEHIND_PROXY: '127.0.0.1:8081' });
   t.same(proxied.config.turn.urls, [`turn:${HOST}:3479`, `turn:${HOST}:3479?transport=tcp`]);
   t.same((await machine(t, { ROCKPOOL_RELAY: 'no' })).config.turn.urls, []);
@@ -183,13 +183,13 @@ t.test('one port takes HTTP/1.1, HTTP/2, and TURN with and without TLS', async (
 });
 
 /** Its node and mailbox answer with their names, the path and the visitor. */
-async function door(t: Test, name: string, more: Partial<FrontDoorOptions['machine']> = {}) {
+async function proxy(t: Test, name: string, more: Partial<ReverseProxyOptions['machine']> = {}) {
   const part = (kind: string) =>
     createHttpServer(({ url, headers }, response) => {
       if (url === '/readyz' && name === 'unready') response.statusCode = 503;
       response.end(`${name} ${kind} ${url} for ${headers['x-forwarded-for']}`);
     });
-  const opened = await openFrontDoor({
+  const opened = await openReverseProxy({
     port: 0,
     upstreams: [{ name: 'own', port: await listen(t, part('node')) }],
     mailboxPort: await listen(t, part('mailbox')),
@@ -205,11 +205,11 @@ async function door(t: Test, name: string, more: Partial<FrontDoorOptions['machi
 }
 
 t.test('a machine whose node is not ready passes visitors on, while another is', async (t) => {
-  const { opened } = await door(t, 'other');
+  const { opened } = await proxy(t, 'other');
   const addressesOf = async () => ['127.0.0.1'];
   const place = { host: 'localhost', scheme: 'http', port: opened.port } as const;
   const others = new OtherMachines({ ...place, nodes: ['own'], addressesOf });
-  const { get } = await door(t, 'unready', { others });
+  const { get } = await proxy(t, 'unready', { others });
   t.match(await get('/n/5/notify'), 'other node /notify');
   t.match(await get('/mailbox'), 'other mailbox /mailbox');
   t.match(await get('/n/own/livez'), 'unready node /livez');
@@ -219,13 +219,13 @@ t.test('a machine whose node is not ready passes visitors on, while another is',
 });
 
 t.test('only behind a proxy does X-Forwarded-For reach the node', async (t) => {
-  t.equal(await (await door(t, 'a')).get('/'), 'a node / for 127.0.0.1');
-  const proxied = await door(t, 'a', { isBehindProxy: true });
+  t.equal(await (await proxy(t, 'a')).get('/'), 'a node / for 127.0.0.1');
+  const proxied = await proxy(t, 'a', { isBehindProxy: true });
   t.equal(await proxied.get('/'), 'a node / for 192.0.2.7, 127.0.0.1');
 });
 
 t.test('a request that announces trailers is served', async (t) => {
-  const socket = connect((await door(t, 'a')).opened.port, '127.0.0.1');
+  const socket = connect((await proxy(t, 'a')).opened.port, '127.0.0.1');
   socket.write('GET / HTTP/1.1\r\nhost: localhost\r\ntrailer: x\r\nconnection: close\r\n\r\n');
   t.match(await text(socket), 'a node /');
 });
@@ -252,7 +252,7 @@ t.test(
       t,
       createServer((socket) => socket.once('data', () => socket.destroy())),
     );
-    const opened = await openFrontDoor({
+    const opened = await openReverseProxy({
       port: 0,
       upstreams: [{ name: 'own', port }],
       mailboxPort: port,

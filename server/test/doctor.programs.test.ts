@@ -31,7 +31,7 @@ type Served = {
 };
 
 /** A front door at both MACHINES whose certificate is in the middle of its life, or has `remainingDays` of 90 days. */
-async function frontDoor(
+async function reverseProxy(
   t: Test,
   remainingDays = 45,
   aheadMs = 0,
@@ -68,7 +68,7 @@ async function frontDoor(
 }
 
 t.test('every address of the public name needs a certificate and STUN', async (t) => {
-  const { cert, origin } = await frontDoor(t);
+  const { cert, origin } = await reverseProxy(t);
   const stun = await startStunServer({ port: 0, addresses: ['127.0.0.2'] });
   t.teardown(() => stun.close());
   const service = { origin, stunUrls: [`stun:${HOST}:${stun.port}`] };
@@ -82,7 +82,7 @@ t.test('every address of the public name needs a certificate and STUN', async (t
 });
 
 t.test('a certificate that ends soon, or that browsers refuse, is a problem', async (t) => {
-  const ending = await frontDoor(t, 10);
+  const ending = await reverseProxy(t, 10);
   const findingOf = async (origin: string, ca?: string) => {
     return (await publicFindings({ origin, stunUrls: [] }, surroundings(ca, ['127.0.0.2'])))[1];
   };
@@ -92,7 +92,7 @@ t.test('a certificate that ends soon, or that browsers refuse, is a problem', as
 
 t.test('a machine whose clock is ahead or behind is a problem', async (t) => {
   for (const aheadMs of [DAY_MS, -DAY_MS]) {
-    const { origin, cert } = await frontDoor(t, 45, aheadMs);
+    const { origin, cert } = await reverseProxy(t, 45, aheadMs);
     const found = await publicFindings({ origin, stunUrls: [] }, surroundings(cert, ['127.0.0.2']));
     t.match(found[2], { check: 'clock', tone: 'bad', words: /by 24 h$/, remedy: /NTP/ });
   }
@@ -101,7 +101,7 @@ t.test('a machine whose clock is ahead or behind is a problem', async (t) => {
 t.test('machines with different clusters or names are a problem', async (t) => {
   const problemsWith = async (second: Served) => {
     const served = (address: string) => ({ cluster: ONE, ...(address === MACHINES[1] && second) });
-    const { origin, cert } = await frontDoor(t, 45, 0, served);
+    const { origin, cert } = await reverseProxy(t, 45, 0, served);
     const addressesOf = async (host: string) => (host === HOST ? MACHINES : []);
     const found = await publicFindings(
       { origin, stunUrls: [] },
@@ -126,7 +126,7 @@ t.test('the mailbox is on, missing, down, nearly full, or not the same everywher
     const mailbox = both[MACHINES.indexOf(address)];
     return mailbox === undefined ? {} : { mailbox };
   };
-  const { origin, cert } = await frontDoor(t, 45, 0, served);
+  const { origin, cert } = await reverseProxy(t, 45, 0, served);
   const said = async (...mailboxes: Served['mailbox'][]) => {
     both = mailboxes;
     const found = await publicFindings({ origin, stunUrls: [] }, surroundings(cert, MACHINES));
@@ -149,7 +149,7 @@ t.test('the mailbox is on, missing, down, nearly full, or not the same everywher
 
 t.test('a first cluster is made only under a name that leads to no other machine', async (t) => {
   const served = (address: string) => (address === MACHINES[1] ? { cluster: ONE } : {});
-  const { origin } = await frontDoor(t, 45, 0, served);
+  const { origin } = await reverseProxy(t, 45, 0, served);
   const problemAt = (...addresses: string[]) => secondClusterProblem(origin, async () => addresses);
   t.equal(await problemAt('127.0.0.2'), undefined, 'a front door without a node');
   t.equal(await problemAt('127.0.0.3'), undefined);
@@ -162,14 +162,14 @@ t.test(
   'a machine joins only the cluster under its name, and only with all its names',
   async (t) => {
     const former = 'https://old.example';
-    const { origin } = await frontDoor(t, 45, 0, () => ({ cluster: ONE, origins: [former] }));
+    const { origin } = await reverseProxy(t, 45, 0, () => ({ cluster: ONE, origins: [former] }));
     const checkWith = (ROCKPOOL_FORMER_HOSTS: string, address = '127.0.0.4') =>
       checkJoin({ ROCKPOOL_PUBLIC_ORIGIN: origin, ROCKPOOL_FORMER_HOSTS }, async () => [address]);
     t.match(
       (await checkWith('')).problem,
       /also serves https:..old.example.*ROCKPOOL_FORMER_HOSTS/,
     );
-    const { origin: same } = await frontDoor(t, 45, 0, () => ({ cluster: ONE }));
+    const { origin: same } = await reverseProxy(t, 45, 0, () => ({ cluster: ONE }));
     const check = await checkJoin({ ROCKPOOL_PUBLIC_ORIGIN: same }, async () => MACHINES);
     t.same([check.problem, check.clusterProblem(ONE)], [undefined, undefined]);
     t.match(check.clusterProblem(OTHER), /leads to another one/);

@@ -13,8 +13,6 @@ import { upCommand } from '../src/cli/up-command.ts';
 import type { NodeStatus } from '../src/control/control-messages.ts';
 import { confirmFresh } from '../src/launcher/confirm-fresh.ts';
 import { freeTcpPort, freeTcpPorts, freeUdpPort } from '../src/launcher/free-ports.ts';
-import { type FrontDoor, openFrontDoor } from '../src/launcher/front-door.ts';
-import { routeRequest } from '../src/launcher/front-door-routes.ts';
 import {
   isLauncherDirectory,
   readLauncherFile,
@@ -23,6 +21,8 @@ import {
 import { readLauncherOptions } from '../src/launcher/launcher-options.ts';
 import { choosePorts } from '../src/launcher/local-ports.ts';
 import { isUnclaimed, NodeBoard, renderNodeLine } from '../src/launcher/node-board.ts';
+import { openReverseProxy, type ReverseProxy } from '../src/launcher/reverse-proxy.ts';
+import { routeRequest } from '../src/launcher/reverse-proxy-routes.ts';
 import { buildWebClient, sourceHash } from '../src/launcher/web-build.ts';
 
 t.test('[GW-12] paths choose the node, addresses are sent to localhost', (t) => {
@@ -91,7 +91,7 @@ async function scene(t: { teardown(fn: () => unknown): void }) {
   for (const node of nodes) await node.listen();
   const upstreams = nodes.map(({ name, port }) => ({ name, port }));
   const changes: (() => void)[] = [];
-  const door = await openFrontDoor({
+  const proxy = await openReverseProxy({
     port: 0,
     upstreams,
     changed: () => {
@@ -99,7 +99,7 @@ async function scene(t: { teardown(fn: () => unknown): void }) {
     },
   });
   t.teardown(async () => {
-    await door.close();
+    await proxy.close();
     await Promise.all(nodes.map((node) => node.kill().catch(() => {})));
   });
   const until = (holds: () => boolean) =>
@@ -108,14 +108,14 @@ async function scene(t: { teardown(fn: () => unknown): void }) {
       changes.push(look);
       look();
     });
-  return { nodes: nodes as [FakeNode, FakeNode], door, until };
+  return { nodes: nodes as [FakeNode, FakeNode], proxy, until };
 }
 
-function get(door: FrontDoor, path: string, headers: Record<string, string> = {}) {
+function get(proxy: ReverseProxy, path: string, headers: Record<string, string> = {}) {
   return new Promise<{ status: number; text: string; location: string | undefined }>(
     (resolve, reject) => {
-      const wanted = { port: door.port, host: '127.0.0.1', path, agent: false as const };
-      const host = { host: `localhost:${door.port}`, ...headers };
+      const wanted = { port: proxy.port, host: '127.0.0.1', path, agent: false as const };
+      const host = { host: `localhost:${proxy.port}`, ...headers };
       request({ ...wanted, headers: host }, (response) => {
         let text = '';
         response.on('data', (chunk: Buffer) => {
@@ -130,9 +130,9 @@ function get(door: FrontDoor, path: string, headers: Record<string, string> = {}
   );
 }
 
-function firstMessage(door: FrontDoor, path: string): Promise<string> {
+function firstMessage(proxy: ReverseProxy, path: string): Promise<string> {
   return new Promise((resolve) => {
-    const socket = new WebSocket(`ws://localhost:${door.port}${path}`);
+    const socket = new WebSocket(`ws://localhost:${proxy.port}${path}`);
     socket.on('message', (data: Buffer) => {
       resolve(data.toString());
       socket.close();
@@ -145,40 +145,40 @@ function firstMessage(door: FrontDoor, path: string): Promise<string> {
 t.test(
   '[GW-12] the front door keeps serving when a node is down, and uses it again afterwards',
   async (t) => {
-    const { nodes, door, until } = await scene(t);
+    const { nodes, proxy, until } = await scene(t);
     const [one, two] = nodes;
     for (const path of ['/', '/assets/a.js', '/assets/b.js'])
-      t.equal((await get(door, path)).text, `1 ${path}`, 'a page and its scripts: from one node');
-    const both = new Set([await firstMessage(door, '/ws'), await firstMessage(door, '/ws')]);
+      t.equal((await get(proxy, path)).text, `1 ${path}`, 'a page and its scripts: from one node');
+    const both = new Set([await firstMessage(proxy, '/ws'), await firstMessage(proxy, '/ws')]);
     t.same(both, new Set(['1 /ws', '2 /ws']), 'sockets go to the ready nodes in turn');
-    t.equal((await get(door, '/n/1/livez?a=b')).text, '1 /livez?a=b');
-    t.equal(await firstMessage(door, '/n/2/ws'), '2 /ws');
+    t.equal((await get(proxy, '/n/1/livez?a=b')).text, '1 /livez?a=b');
+    t.equal(await firstMessage(proxy, '/n/2/ws'), '2 /ws');
 
     const { port } = one;
     await one.kill();
     for (let i = 0; i < 3; i++)
-      t.equal((await get(door, '/x')).text, '2 /x', 'at once, and always');
-    for (let i = 0; i < 3; i++) t.equal(await firstMessage(door, '/ws'), '2 /ws');
-    t.equal((await get(door, '/n/1/livez')).status, 503, 'a named node is never another one');
-    t.equal(await firstMessage(door, '/n/1/ws'), '503');
-    t.equal(await firstMessage(door, '/n/9/ws'), '503');
+      t.equal((await get(proxy, '/x')).text, '2 /x', 'at once, and always');
+    for (let i = 0; i < 3; i++) t.equal(await firstMessage(proxy, '/ws'), '2 /ws');
+    t.equal((await get(proxy, '/n/1/livez')).status, 503, 'a named node is never another one');
+    t.equal(await firstMessage(proxy, '/n/1/ws'), '503');
+    t.equal(await firstMessage(proxy, '/n/9/ws'), '503');
 
     const back = new FakeNode('1');
     await back.listen(port);
     t.teardown(() => back.kill());
-    await until(() => door.ready('1'));
-    t.equal((await get(door, '/x')).text, '1 /x');
+    await until(() => proxy.ready('1'));
+    t.equal((await get(proxy, '/x')).text, '1 /x');
 
     two.ready = false;
-    await until(() => !door.ready('2'));
-    for (let i = 0; i < 3; i++) t.equal((await get(door, '/x')).text, '1 /x', 'only a ready one');
+    await until(() => !proxy.ready('2'));
+    for (let i = 0; i < 3; i++) t.equal((await get(proxy, '/x')).text, '1 /x', 'only a ready one');
   },
 );
 
 t.test('[GW-12] if no node is ready, browsers get a page that says so', async (t) => {
-  const { nodes, door } = await scene(t);
+  const { nodes, proxy } = await scene(t);
   for (const node of nodes) await node.kill();
-  const answer = await get(door, '/');
+  const answer = await get(proxy, '/');
   t.equal(answer.status, 503);
   t.match(answer.text, /Rockpool is not ready yet/);
 });
@@ -186,26 +186,26 @@ t.test('[GW-12] if no node is ready, browsers get a page that says so', async (t
 t.test(
   "the front door tells nodes the client's address, and redirects requests to IP addresses",
   async (t) => {
-    const { nodes, door } = await scene(t);
-    await get(door, '/n/1/x', { 'x-forwarded-for': '192.0.2.99' });
+    const { nodes, proxy } = await scene(t);
+    await get(proxy, '/n/1/x', { 'x-forwarded-for': '192.0.2.99' });
     t.match(nodes[0].seen[0]?.headers['x-forwarded-for'], /^127\.0\.0\.1$/);
-    t.match(await get(door, '/a?b', { host: `127.0.0.1:${door.port}` }), {
+    t.match(await get(proxy, '/a?b', { host: `127.0.0.1:${proxy.port}` }), {
       status: 307,
-      location: `http://localhost:${door.port}/a?b`,
+      location: `http://localhost:${proxy.port}/a?b`,
     });
-    t.match(await get(door, '/', { host: 'evil.example' }), { status: 421 });
+    t.match(await get(proxy, '/', { host: 'evil.example' }), { status: 421 });
   },
 );
 
 t.test('an idle connection stays open, so that the next message needs no handshake', async (t) => {
-  const { door } = await scene(t);
-  const { headers } = await fetch(`http://127.0.0.1:${door.port}/`, { redirect: 'manual' });
+  const { proxy } = await scene(t);
+  const { headers } = await fetch(`http://127.0.0.1:${proxy.port}/`, { redirect: 'manual' });
   t.equal(headers.get('keep-alive'), 'timeout=120');
 });
 
 t.test('a taken port is an error that names it', async (t) => {
-  const { door } = await scene(t);
-  await t.rejects(openFrontDoor({ port: door.port, upstreams: [] }), { code: 'EADDRINUSE' });
+  const { proxy } = await scene(t);
+  await t.rejects(openReverseProxy({ port: proxy.port, upstreams: [] }), { code: 'EADDRINUSE' });
 });
 
 t.test('an option that npm start has kept for itself is not ignored', async (t) => {

@@ -10,11 +10,11 @@ import { checkServerIdentity } from 'node:tls';
 import t from 'tap';
 import { readConfig } from '../src/config.ts';
 import { freeTcpPort } from '../src/launcher/free-ports.ts';
-import { openFrontDoor } from '../src/launcher/front-door.ts';
 import { readLauncherOptions } from '../src/launcher/launcher-options.ts';
 import { findPhoneAddress } from '../src/launcher/phone-address.ts';
 import { phoneCertificate } from '../src/launcher/phone-certificate.ts';
 import { phoneLines } from '../src/launcher/phone-lines.ts';
+import { openReverseProxy } from '../src/launcher/reverse-proxy.ts';
 
 const ADDRESS = '127.0.0.2';
 const DAY_MS = 86_400_000;
@@ -70,14 +70,14 @@ t.test('a phone that has installed the certificate reaches a node without a warn
   const node = createServer((request, response) => response.end(request.url));
   await once(node.listen(0, '127.0.0.1'), 'listening');
   const upstreams = [{ name: '1', port: (node.address() as AddressInfo).port }];
-  const door = await openFrontDoor({ port: await freeTcpPort(), upstreams });
+  const proxy = await openReverseProxy({ port: await freeTcpPort(), upstreams });
   t.teardown(async () => {
-    await door.close();
+    await proxy.close();
     node.close().closeAllConnections();
   });
   const certificate = await phoneCertificate(t.testdir(), ADDRESS, Date.now());
-  const origin = await door.openForPhones(ADDRESS, certificate);
-  t.equal(origin, `https://${ADDRESS}:${door.port}`);
+  const origin = await proxy.openForPhones(ADDRESS, certificate);
+  t.equal(origin, `https://${ADDRESS}:${proxy.port}`);
   const ask = async (path: string, headers = {}) => {
     const asked = get(origin + path, {
       headers,
@@ -90,7 +90,7 @@ t.test('a phone that has installed the certificate reaches a node without a warn
   t.equal(String((await ask('/n/1/a')).body), '/a');
   t.same((await ask('/rockpool.crt')).body, certificate.authority.raw);
   t.equal((await ask('/', { host: 'localhost' })).status, 421);
-  const typed = await fetch(`http://${ADDRESS}:${door.port}`, { redirect: 'manual' });
+  const typed = await fetch(`http://${ADDRESS}:${proxy.port}`, { redirect: 'manual' });
   t.equal(typed.headers.get('location'), `${origin}/`, 'an address typed without https leads on');
 });
 

@@ -22,7 +22,7 @@ const DAY_MS = 24 * 3600 * 1000;
 const ROUTED = { addressesOf: async () => [HERE], isLocal: () => false };
 
 /** Its certificate is of a private authority, and has `remainingDays` of 90 days. */
-async function frontDoor(t: Test, remainingDays: number | 'plain', cluster = CLUSTER) {
+async function reverseProxy(t: Test, remainingDays: number | 'plain', cluster = CLUSTER) {
   const mailbox = { status: 204, headers: {} };
   const answer: RequestListener = ({ url }, response) =>
     url === '/mailbox'
@@ -74,7 +74,7 @@ t.test(
   'the front door must lead to this cluster, with a certificate that is renewed',
   async (t) => {
     const found = async (remainingDays: number, cluster?: string) => {
-      const { port } = await frontDoor(t, remainingDays, cluster);
+      const { port } = await reverseProxy(t, remainingDays, cluster);
       return watching({ publicOrigin: `https://${HOST}:${port}` }, ROUTED)();
     };
     t.equal(await found(30), 'up up');
@@ -90,7 +90,7 @@ t.test('without a way to the public address, the front door is asked inside', as
     ['https', 30, 'up up'],
     ['http', 'plain', 'up unknown'],
   ] as const) {
-    const { port, close } = await frontDoor(t, days);
+    const { port, close } = await reverseProxy(t, days);
     const network = networkView({ HEALTH_FRONT_DOOR: `${scheme}://${HERE}:${port}` });
     const check = watching({ publicOrigin: `https://${HOST}` }, network);
     t.equal(await check(), states);
@@ -101,7 +101,7 @@ t.test('without a way to the public address, the front door is asked inside', as
 
 t.test('a silent STUN server or relay is a fault only where the node has a way', async (t) => {
   const udp = await startStunServer({ port: 0, addresses: [HERE] });
-  const tcp = await frontDoor(t, 'plain');
+  const tcp = await reverseProxy(t, 'plain');
   const config = {
     stunUrls: [`stun:${HOST}:${udp.port}`],
     turn: { urls: [`turn:${HOST}:${udp.port}`, `turn:${HOST}:${tcp.port}?transport=tcp`] },
@@ -140,7 +140,7 @@ t.test('a dead machine is named by its address, though others answer for the nam
 });
 
 t.test('a single mailbox is asked at the front door', async (t) => {
-  const { port, mailbox } = await frontDoor(t, 30);
+  const { port, mailbox } = await reverseProxy(t, 30);
   const check = watching({ publicOrigin: `https://${HOST}:${port}` }, ROUTED);
   t.notMatch(await check('words'), /mailbox/);
   Object.assign(mailbox, { status: 200, headers: { 'rockpool-mailbox': '1' } });
@@ -170,12 +170,12 @@ t.test('a node reports on a STUN server beside it, and serves its counters', asy
   const env = { HEALTH_STUN_SOCKET: join(nodes.dir, 'stun.sock') };
   void runWith({ env, stopped: stop.promise }, 'stun', '--port', `${port}`, '--address', HERE);
   await until(async () => (await probeStun({ host: HERE, port })).ok);
-  const door = await frontDoor(t, 'plain');
+  const proxy = await reverseProxy(t, 'plain');
   await run('init', '--data', nodes.dir, '--nodes', `1=${nodes.peerAddress('1')}`);
   nodes.start('1', undefined, {
     ...env,
     HEALTH_CHECKS: 'yes',
-    HEALTH_FRONT_DOOR: `http://${HERE}:${door.port}`,
+    HEALTH_FRONT_DOOR: `http://${HERE}:${proxy.port}`,
     ROCKPOOL_STUN_URLS: `stun:${HERE}:${port}`,
     ROCKPOOL_METRICS_PORT: `${metricsPort}`,
   });

@@ -345,7 +345,7 @@ t.test('a node that is cut off sends all its clients to the front door', (t) => 
   const { gate } = gateway();
   const sockets = Array.from({ length: 300 }, () => new FakeSocket());
   for (const socket of sockets) gate.accept(socket, 'o', 'a');
-  gate.sendToFrontDoor();
+  gate.sendToReverseProxy();
   t.same(
     sockets.map(({ sent }) => sent),
     sockets.map(() => [{ type: 'drain', to: [] }]),

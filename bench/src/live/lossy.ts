@@ -31,8 +31,8 @@ export async function measureLossy(seconds: number): Promise<Sample> {
   const spaces = running.adopt(await NetworkNamespaces.open('lossy'), (it) => it.remove());
   await joinInLine(spaces);
   for (const side of SIDES) {
-    const door = await forwardPort(spaces.enter(side), Number(new URL(cluster.origin).port));
-    running.defer(() => void door.close());
+    const proxy = await forwardPort(spaces.enter(side), Number(new URL(cluster.origin).port));
+    running.defer(() => void proxy.close());
   }
   // Between themselves agents would use TCP, which carries the whole film on this link.
   const start = async (link: string, side: string) =>

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { initCluster } from '@rockpool/cluster';
 import { CLUSTER_VERSION, toBase64url } from '@rockpool/protocol';
-import { buildWebClient, freeTcpPorts, openFrontDoor } from '@rockpool/server';
+import { buildWebClient, freeTcpPorts, openReverseProxy } from '@rockpool/server';
 import { Child } from '../harness/child.ts';
 import { LOOPBACK } from '../signal/loopback.ts';
 import { firstAdminToken, rockpool, startNode, waitUntilReady } from '../signal/prepared-node.ts';
@@ -29,7 +29,7 @@ export async function startMachines(
   await buildWebClient(ROOT, () => {});
   const secretFile = join(directory, 'secret');
   await writeFile(secretFile, randomBytes(32).toString('hex'), { mode: 0o600 });
-  const [doorPort = 0, ...ports] = await freeTcpPorts(1 + 4 * count);
+  const [proxyPort = 0, ...ports] = await freeTcpPorts(1 + 4 * count);
   const machines = Array.from({ length: count }, (_, at) => {
     const [port = 0, peerPort = 0, mailboxPort = 0, standbyPort = 0] = ports.slice(4 * at);
     const [name, data] = [`${at + 1}`, join(directory, `node-${at + 1}`)];
@@ -43,10 +43,10 @@ export async function startMachines(
     level: CLUSTER_VERSION,
   });
   // The door reads these for each request, so a page stays open while it is led to another mailbox.
-  const doorOptions = { port: doorPort, upstreams: machines, mailboxPort: first.mailboxPort };
-  const door = running.adopt(await openFrontDoor(doorOptions), (it) => it.close());
+  const proxyOptions = { port: proxyPort, upstreams: machines, mailboxPort: first.mailboxPort };
+  const proxy = running.adopt(await openReverseProxy(proxyOptions), (it) => it.close());
   const environment = {
-    ROCKPOOL_PUBLIC_ORIGIN: door.origin,
+    ROCKPOOL_PUBLIC_ORIGIN: proxy.origin,
     ROCKPOOL_CLUSTER_SECRET_FILE: secretFile,
   };
   const untilReady = async (machine: typeof first, starting: Promise<Child>, port: number) => {
@@ -64,12 +64,12 @@ export async function startMachines(
     await untilReady(machine, Child.start({ command: process.execPath, args }), mailboxPort);
   }
   return {
-    origin: door.origin,
+    origin: proxy.origin,
     firstAdminLink: async () =>
-      `${door.origin}/#admin=${toBase64url(await firstAdminToken(first.data))}`,
+      `${proxy.origin}/#admin=${toBase64url(await firstAdminToken(first.data))}`,
     untilInStep: () => untilInStep(first.data, first.standbyPort, count - 1),
     leadToStandby() {
-      doorOptions.mailboxPort = machines[1]?.mailboxPort ?? 0;
+      proxyOptions.mailboxPort = machines[1]?.mailboxPort ?? 0;
     },
     killActive: () => Promise.all(first.processes.map((it) => it.stop('SIGKILL'))),
   };

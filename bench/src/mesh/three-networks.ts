@@ -26,8 +26,8 @@ export async function threeNetworks(
     await spaces.ip(side, 'address', 'add', `10.77.0.${at + 1}/24`, 'dev', 'link0');
     await spaces.ip(side, 'link', 'set', 'link0', 'up');
     await spaces.run(side, ['tc', 'qdisc', 'add', 'dev', 'link0', 'root', ...UPLOAD_20_MBIT]);
-    const door = await forwardPort(spaces.enter(side), Number(new URL(origin).port));
-    opening.defer(() => void door.close());
+    const proxy = await forwardPort(spaces.enter(side), Number(new URL(origin).port));
+    opening.defer(() => void proxy.close());
   }
   const opened = opening.move();
   return {

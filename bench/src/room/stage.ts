@@ -86,8 +86,8 @@ export async function openBrowsers(
   const open = async (enter: readonly string[]) => {
     for (const server of new Set(Object.values(servers.of))) {
       const port = Number(new URL(server).port);
-      const door = await forwardPort(enter, port, (inside) => carryDelayed(inside, port, delayMs));
-      running.defer(() => void door.close());
+      const proxy = await forwardPort(enter, port, (inside) => carryDelayed(inside, port, delayMs));
+      running.defer(() => void proxy.close());
     }
     const { context } = running.adopt(await openMeasuredBrowser(enter), (it) => it.close());
     const page = await context.newPage();

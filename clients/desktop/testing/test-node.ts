@@ -3,7 +3,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdir, rename } from 'node:fs/promises';
 import { join } from 'node:path';
-import { freeTcpPort, freeTcpPorts, openFrontDoor } from '@rockpool/server';
+import { freeTcpPort, freeTcpPorts, openReverseProxy } from '@rockpool/server';
 import { until } from '@rockpool/system/testing';
 import { COMMAND, type CommandResult, runCommand } from './run-command.ts';
 
@@ -42,8 +42,8 @@ export class TestNode {
     const list = upstreams.map(({ name, peer }) => `${name}=127.0.0.1:${peer}`).join();
     const created = await runCommand(['init', '--data', dir, '--nodes', list]);
     if (created.code !== 0) throw new Error(created.errors);
-    const door = await openFrontDoor({ port, upstreams });
-    const { origin } = door;
+    const proxy = await openReverseProxy({ port, upstreams });
+    const { origin } = proxy;
     const nodes = upstreams.map(
       ({ name, port, peer }) =>
         new TestNode(origin, settingsOf(dir, `node-${name}`, origin, port, peer)),
@@ -54,7 +54,7 @@ export class TestNode {
       origin,
       firstPort: ports[0] ?? 0,
       adminFragment: async () => (await nodes[0]?.adminFragment()) ?? '',
-      stop: () => Promise.all([door.close(), ...nodes.map((node) => node.stop())]),
+      stop: () => Promise.all([proxy.close(), ...nodes.map((node) => node.stop())]),
     };
   }
 

@@ -174,11 +174,11 @@ export function watch(room: Room): Watched {
 }
 
 /** Passes connections on to the port in `to`. `cut` ends them as a killed node does. */
-export async function startFrontDoor(to: number | undefined) {
+export async function startReverseProxy(to: number | undefined) {
   const open = new Set<Socket>();
   const server = createServer((outer) => {
-    if (door.to === undefined) return void outer.destroy();
-    const inner = connect(door.to, '127.0.0.1');
+    if (proxy.to === undefined) return void outer.destroy();
+    const inner = connect(proxy.to, '127.0.0.1');
     for (const [from, onto] of [
       [outer, inner],
       [inner, outer],
@@ -191,7 +191,7 @@ export async function startFrontDoor(to: number | undefined) {
     }
   }).unref();
   await once(server.listen(0, '127.0.0.1'), 'listening');
-  const door = {
+  const proxy = {
     to,
     address: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
     /** The open connections carry nothing more, as after a change of network. */
@@ -202,5 +202,5 @@ export async function startFrontDoor(to: number | undefined) {
       for (const socket of open) socket.destroy();
     },
   };
-  return door;
+  return proxy;
 }

@@ -9,7 +9,7 @@ import { join, nodePlatform } from '../src/node.ts';
 import { NodeSocket } from '../src/node-socket.ts';
 import { readProgramPass } from '../src/program-pass.ts';
 import { enterRoom } from '../src/room.ts';
-import { ok, startFrontDoor, type TestPass, World, watch } from './kit.ts';
+import { ok, startReverseProxy, type TestPass, World, watch } from './kit.ts';
 
 const world = await World.start(3);
 const { cluster, owner } = world;
@@ -130,10 +130,10 @@ t.test('a pass ends with its date', async (t) => {
 
 t.test('peers drop one whose pass has ended, although it has no socket to be told', async (t) => {
   const pass = world.pass(ben.person, { name: 'Ben' });
-  const door = await startFrontDoor(cluster.port('2'));
-  const [a, b] = await meet(pass, 'deaf', door.address);
-  door.to = undefined;
-  door.cut();
+  const proxy = await startReverseProxy(cluster.port('2'));
+  const [a, b] = await meet(pass, 'deaf', proxy.address);
+  proxy.to = undefined;
+  proxy.cut();
   await b.room.send('still here');
   await until('it arrives', () => a.messages.length === 1);
   await ok(ben.client.request(endFrame(pass)));
@@ -153,11 +153,11 @@ t.test('[APP-5] a device ends one pass at all nodes, and no pass of another devi
 });
 
 t.test('a connection outlasts its node, and the peer goes on at another', async (t) => {
-  const door = await startFrontDoor(cluster.port('2'));
-  const [a, b] = await meet(benPass, 'killed', door.address);
-  door.cut();
+  const proxy = await startReverseProxy(cluster.port('2'));
+  const [a, b] = await meet(benPass, 'killed', proxy.address);
+  proxy.cut();
   await cluster.stopNode('2');
-  door.to = cluster.port('3');
+  proxy.to = cluster.port('3');
   const late = await world.join(world.pass(owner, { name: 'Late' }), 'killed');
   await Promise.all([late.has(2), a.has(2), b.has(2)]);
   t.same(a.events, ['join Ben', 'join Late']);
@@ -166,9 +166,9 @@ t.test('a connection outlasts its node, and the peer goes on at another', async 
 
 t.test('after a change of network, socket and connection are made anew', async (t) => {
   const { credentials } = await readProgramPass(benPass.line);
-  const door = await startFrontDoor(cluster.port('3'));
-  t.teardown(door.cut);
-  const server = door.address;
+  const proxy = await startReverseProxy(cluster.port('3'));
+  t.teardown(proxy.cut);
+  const server = proxy.address;
   const socket = new NodeSocket(nodePlatform, server);
   const { room, session } = await enterRoom(
     { server, credentials, platform: nodePlatform, room: 'lost' },
@@ -177,7 +177,7 @@ t.test('after a change of network, socket and connection are made anew', async (
   t.teardown(() => room.leave());
   const [a, b] = [await world.join(ada, 'lost'), watch(room)];
   await Promise.all([a.has(1), b.has(1)]);
-  door.mute();
+  proxy.mute();
   for (const { connection } of session.peers.values()) connection?.end();
   await until('both have it again', () => a.events.length === 3 && b.events.length === 3);
   t.same(a.events, ['join Ben', 'leave Ben', 'join Ben']);

@@ -285,11 +285,11 @@ function ufragOf(sdp = ''): string {
   return /^a=ice-ufrag:(.*)$/m.exec(sdp)?.[1] ?? '';
 }
 
-const door = { run, heldElsewhere, readWhileAborted, fillDevice, echo, greet, renew };
+const proxy = { run, heldElsewhere, readWhileAborted, fillDevice, echo, greet, renew };
 declare global {
   interface Window {
     /** The interface for the test that controls this page. */
-    ports: typeof door;
+    ports: typeof proxy;
   }
 }
-window.ports = door;
+window.ports = proxy;

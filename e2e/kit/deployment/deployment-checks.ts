@@ -22,7 +22,7 @@ const SAFE_HEADERS = {
 };
 
 /** Checks TLS, the path to each node, and the security headers. */
-export async function checkFrontDoor(cluster: Deployment): Promise<void> {
+export async function checkReverseProxy(cluster: Deployment): Promise<void> {
   const plain = await cluster.ask({ path: '/x', scheme: 'http' });
   assert.deepEqual([plain.status, plain.headers.location], [308, `${cluster.origin}/x`]);
   for (const node of cluster.nodes) assert.ok(await cluster.isReady(node), `node ${node} is ready`);

@@ -6,14 +6,14 @@ import { join } from 'node:path';
 import { AgentDevice } from '../desktop/agent-device.ts';
 import type { Servers } from '../servers/servers.ts';
 import { waitUntil } from '../waiting.ts';
-import {
-  askFrontDoor,
-  type FrontDoorRequest,
-  type FrontDoorResponse,
-} from './front-door-request.ts';
 import { LabEngine } from './lab-engine.ts';
 import type { Settings } from './operator.ts';
 import { blockOf, inlineOf } from './page-commands.ts';
+import {
+  askReverseProxy,
+  type ReverseProxyRequest,
+  type ReverseProxyResponse,
+} from './reverse-proxy-request.ts';
 
 const HOST = 'rockpool.localhost';
 export const OWN_HOST = { 'pool.example.org': HOST };
@@ -104,8 +104,8 @@ export class Deployment implements Servers {
   }
 
   /** Sends a request to the front door, and verifies its certificate. */
-  ask(asked: FrontDoorRequest): Promise<FrontDoorResponse> {
-    return askFrontDoor(HOST, this.#authority, asked);
+  ask(asked: ReverseProxyRequest): Promise<ReverseProxyResponse> {
+    return askReverseProxy(HOST, this.#authority, asked);
   }
 
   async container(service: string): Promise<Container> {

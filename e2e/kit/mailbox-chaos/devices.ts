@@ -142,7 +142,7 @@ export class Devices {
   }
 
   /** Undefined unless it is answered with 200. */
-  async #ask({ door }: Machine, path: string, fields: object, lastByte?: Promise<unknown>) {
+  async #ask({ proxy }: Machine, path: string, fields: object, lastByte?: Promise<unknown>) {
     const key = { key: this.#key.jwk, format: 'jwk', dsaEncoding: 'ieee-p1363' } as const;
     const who = { pool: ID, user: ID, device: ID, owner: 1, expiry: Date.now() + 600_000 } as const;
     const ticket = encodeMailboxTicket({ v: 1, ...who }, (message) => sign('sha256', message, key));
@@ -153,7 +153,7 @@ export class Devices {
       'content-length': body.length,
     };
     const sent = request({
-      socketPath: door,
+      socketPath: proxy,
       path: `/${path}`,
       method: 'POST',
       headers,

@@ -22,7 +22,7 @@ type Part = 'doors' | 'node' | 'mailbox';
 export class Machine {
   readonly place: number;
   readonly address: string;
-  readonly door: string;
+  readonly proxy: string;
   /** Of its mailbox. */
   readonly disk: Disk;
   readonly #all: Machines;
@@ -34,7 +34,7 @@ export class Machine {
     this.#all = all;
     this.place = place;
     this.address = all.network.addressOf(place);
-    this.door = join(all.directory, `${place}.sock`);
+    this.proxy = join(all.directory, `${place}.sock`);
     this.#data = join(all.directory, `data-${place}`);
   }
 
@@ -46,7 +46,7 @@ export class Machine {
     const lines = {
       doors: [
         join(import.meta.dirname, 'doors-main.ts'),
-        this.door,
+        this.proxy,
         keySocket,
         MAILBOX_PORT,
         KEY_PORT,

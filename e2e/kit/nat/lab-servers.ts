@@ -11,10 +11,10 @@ import { LabProcess } from './lab-process.ts';
 import { type Client, INTERNET, type NatLab } from './nat-lab.ts';
 
 const REPOSITORY = join(import.meta.dirname, '..', '..', '..');
-const FRONT_DOOR = join(import.meta.dirname, 'front-door-main.ts');
+const REVERSE_PROXY = join(import.meta.dirname, 'reverse-proxy-main.ts');
 const FORWARD = join(import.meta.dirname, 'forward-main.ts');
 const NODES = [1, 2, 3] as const;
-const DOOR = '203.0.113.1:8080';
+const PROXY = '203.0.113.1:8080';
 const ORIGIN = 'http://localhost:8080';
 /** The third node also has IPv6. The others have two IPv4 addresses, which the NAT test of RFC 5780 needs. */
 export const STUN_URLS: readonly string[] = [
@@ -90,15 +90,15 @@ export class LabServers {
     const dataDirs = NODES.map((node) => this.#data(node));
     await initCluster({ dataDirs, nodes: peers, level: CLUSTER_VERSION });
     for (const node of NODES) await this.#startNode(node);
-    const door = await this.#program(INTERNET, 'front-door', [
-      ...[FRONT_DOOR, '8080'],
+    const proxy = await this.#program(INTERNET, 'front-door', [
+      ...[REVERSE_PROXY, '8080'],
       ...NODES.map((node) => `${8100 + node}`),
     ]);
-    this.#others.push(door);
-    await door.ready('the front door');
-    this.#others.push(await this.#forward(INTERNET, DOOR, '127.0.0.1:8080'));
+    this.#others.push(proxy);
+    await proxy.ready('the front door');
+    this.#others.push(await this.#forward(INTERNET, PROXY, '127.0.0.1:8080'));
     for (const client of ['a', 'b'] as const) {
-      this.#forwards.set(client, await this.#forward(client, '127.0.0.1:8080', DOOR));
+      this.#forwards.set(client, await this.#forward(client, '127.0.0.1:8080', PROXY));
     }
   }
 

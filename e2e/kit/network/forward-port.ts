@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { connect, type Server, type Socket } from 'node:net';
 import { join } from 'node:path';
 
-const DOOR = join(import.meta.dirname, 'namespace-door-main.ts');
+const PROXY = join(import.meta.dirname, 'namespace-proxy-main.ts');
 
 /** Makes a port on this machine's loopback address reachable under the same address in a network namespace. */
 export async function forwardPort(
@@ -11,10 +11,10 @@ export async function forwardPort(
   port: number,
   carry = (inside: Socket) => pipeTo(inside, port),
 ) {
-  const door = spawn(command, [...args, process.execPath, DOOR, `${port}`], {
+  const proxy = spawn(command, [...args, process.execPath, PROXY, `${port}`], {
     stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
   });
-  const [, server] = (await once(door, 'message')) as [string, Server];
+  const [, server] = (await once(proxy, 'message')) as [string, Server];
   return server.on('connection', carry);
 }
 

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { runCommand } from '@rockpool/desktop/testing';
-import { freeTcpPort, freeTcpPorts, openFrontDoor } from '@rockpool/server';
+import { freeTcpPort, freeTcpPorts, openReverseProxy } from '@rockpool/server';
 import type { Servers } from '../servers/servers.ts';
 import type { Program } from './program.ts';
 
@@ -37,7 +37,7 @@ export class MixedCluster implements Servers {
   readonly trustedKeys = [];
   readonly directory: string;
   readonly #ports: Ports;
-  #door: Awaited<ReturnType<typeof openFrontDoor>> | undefined;
+  #proxy: Awaited<ReturnType<typeof openReverseProxy>> | undefined;
   /** The mailboxes that answer. The front door sends devices to the first one. */
   readonly #readyMailboxes = new Set<ProcessName>();
   readonly #running = new Map<ProcessName, RunningProcess>();
@@ -59,7 +59,7 @@ export class MixedCluster implements Servers {
     const directory = await mkdtemp(join(tmpdir(), 'versions-'));
     const cluster = new MixedCluster(directory, Object.fromEntries(ports));
     try {
-      await cluster.#openDoor(port ?? (await freeTcpPort()), hasMailbox);
+      await cluster.#openProxy(port ?? (await freeTcpPort()), hasMailbox);
       await writeFile(cluster.#secretFile, randomBytes(32).toString('hex'));
       const nodes = NODES.map((it) => `${it}=${cluster.#peerAddressOf(`node-${it}`)}`).join(',');
       const { rockpool } = program;
@@ -77,7 +77,7 @@ export class MixedCluster implements Servers {
   }
 
   get origin(): string {
-    return this.#door?.origin ?? '';
+    return this.#proxy?.origin ?? '';
   }
 
   /** Stops the node if it runs, starts this version of it on the same data, and waits until it is ready. */
@@ -144,16 +144,16 @@ export class MixedCluster implements Servers {
 
   async discard(): Promise<void> {
     await Promise.all([...this.#running.keys()].map((name) => this.#stop(name)));
-    await this.#door?.close();
+    await this.#proxy?.close();
     await rm(this.directory, { recursive: true, force: true });
   }
 
-  async #openDoor(port: number, hasMailbox: boolean): Promise<void> {
+  async #openProxy(port: number, hasMailbox: boolean): Promise<void> {
     const mailboxPort = () => {
       const [mailbox = 'mailbox-1'] = this.#readyMailboxes;
       return hasMailbox ? this.#ports[mailbox].http : undefined;
     };
-    this.#door = await openFrontDoor({
+    this.#proxy = await openReverseProxy({
       port,
       upstreams: NODES.map((name) => ({ name, port: this.#ports[`node-${name}`].http })),
       // The front door reads this for each request.

@@ -25,20 +25,20 @@ export class AppGateway {
   start(cluster: Cluster): () => void {
     const { rooms, log } = this.#ports;
     cluster.nodes.onPeerChange(({ node, connected }) => rooms.nodeChanged(node.id, connected));
-    cluster.onReplaced(() => this.sendToFrontDoor());
+    cluster.onReplaced(() => this.sendToReverseProxy());
     cluster.onEvent(({ event }) => {
       const decoded = this.#sockets.size > 0 ? decodeEvent(event) : undefined;
       if (!decoded?.ok) return;
       this.#applied(decoded.value).catch((err: unknown) => {
         log.error({ err }, 'apps could not be notified of a change');
-        this.sendToFrontDoor();
+        this.sendToReverseProxy();
       });
     });
     rooms.start();
     const timer = setInterval(() => this.#heartbeat(), HEARTBEAT_MS).unref();
     return () => {
       clearInterval(timer);
-      this.sendToFrontDoor();
+      this.sendToReverseProxy();
     };
   }
 
@@ -67,7 +67,7 @@ export class AppGateway {
     else this.#byAddress.delete(address);
   }
 
-  sendToFrontDoor(): void {
+  sendToReverseProxy(): void {
     for (const socket of this.#sockets) socket.end('APP_UNREACHABLE');
   }
 

@@ -6,7 +6,7 @@ import { decodeKnownFields } from '@rockpool/protocol';
 import { MAILBOX_PATH, mailboxInfoSchema } from '@rockpool/protocol/mailbox';
 import type { Finding } from '../findings/finding.ts';
 import { healthFindings } from '../findings/service-findings.ts';
-import type { Place } from '../health/ask-front-door.ts';
+import type { Place } from '../health/ask-reverse-proxy.ts';
 import {
   ERROR_HEADER,
   INSTANCE_HEADER,

@@ -4,11 +4,11 @@
 import { probeStun } from '@rockpool/stun';
 import type { Finding } from '../findings/finding.ts';
 import {
-  askFrontDoor,
-  type FrontDoorAnswer,
+  askReverseProxy,
   type Place,
   placesOf,
-} from '../health/ask-front-door.ts';
+  type ReverseProxyAnswer,
+} from '../health/ask-reverse-proxy.ts';
 import { addressesByDns } from '../neighbours/other-machines.ts';
 import { durationOf } from '../phrases.ts';
 import { mailboxFindings } from './doctor-mailbox.ts';
@@ -69,14 +69,14 @@ async function checkName(
   if (addresses.length === 0) return { findings: [noAddress(hostname)], origins: [], trusted: [] };
   const places = placesOf(origin, addresses);
   const [asked, stun] = await Promise.all([
-    Promise.all(places.map((place) => askFrontDoor(place, ca))),
+    Promise.all(places.map((place) => askReverseProxy(place, ca))),
     Promise.all(stunUrls.flatMap((url) => stunServers(url, hostname, addresses)).map(stunAnswer)),
   ]);
   const answers = asked.filter((answer) => answer !== undefined);
   return {
     findings: [
       { check: 'address', tone: 'good', words: `${hostname} leads to ${addresses.join(' and ')}` },
-      ...places.flatMap((place, at) => frontDoorFindings(place, asked[at])),
+      ...places.flatMap((place, at) => reverseProxyFindings(place, asked[at])),
       ...disagreements(answers),
       ...stun,
     ],
@@ -111,7 +111,10 @@ function noAddress(host: string): Finding {
   return { check: 'address', tone: 'bad', words: `${host} has no address`, remedy };
 }
 
-function frontDoorFindings(place: Place, answer: FrontDoorAnswer | undefined): readonly Finding[] {
+function reverseProxyFindings(
+  place: Place,
+  answer: ReverseProxyAnswer | undefined,
+): readonly Finding[] {
   const at = `${place.address} port ${place.port}`;
   if (answer !== undefined) return [certificateOf(answer, at), ...wrongClock(answer)];
   const remedy =
@@ -120,14 +123,14 @@ function frontDoorFindings(place: Place, answer: FrontDoorAnswer | undefined): r
 }
 
 /** Agreement is no finding, because this may be the same machine. */
-function wrongClock({ place, clockOffMs }: FrontDoorAnswer): readonly Finding[] {
+function wrongClock({ place, clockOffMs }: ReverseProxyAnswer): readonly Finding[] {
   if (Number.isNaN(clockOffMs) || clockOffMs <= CLOCK_OFF_MAX_MS) return [];
   const words = `the clock at ${place.address} differs from that of this computer by ${durationOf(clockOffMs)}`;
   const remedy = 'Let both set their clocks by NTP: timedatectl shows whether they do.';
   return [{ check: 'clock', tone: 'bad', words, remedy }];
 }
 
-function certificateOf({ certificate }: FrontDoorAnswer, at: string): Finding {
+function certificateOf({ certificate }: ReverseProxyAnswer, at: string): Finding {
   const check = 'certificate';
   const { fromMs, toMs, refusal } = certificate;
   const remedy =
@@ -142,9 +145,9 @@ function certificateOf({ certificate }: FrontDoorAnswer, at: string): Finding {
   return isNearEnd ? { check, tone: 'bad', words, remedy } : { check, tone: 'good', words };
 }
 
-function disagreements(answers: readonly FrontDoorAnswer[]): readonly Finding[] {
+function disagreements(answers: readonly ReverseProxyAnswer[]): readonly Finding[] {
   const ofNodes = answers.filter(({ clusterId }) => clusterId !== undefined);
-  const differing = (what: (answer: FrontDoorAnswer) => string) => {
+  const differing = (what: (answer: ReverseProxyAnswer) => string) => {
     if (new Set(ofNodes.map(what)).size < 2) return undefined;
     return ofNodes.map((answer) => `${answer.place.address} has ${what(answer)}`).join('; ');
   };

@@ -15,7 +15,7 @@ const ADDRESSES_MAX = 16;
 
 export interface NetworkView {
   /** The front door of this machine, by its address in a private network. */
-  readonly frontDoor: URL | undefined;
+  readonly reverseProxy: URL | undefined;
   /** The address of the machine around this container, if the host is a name of that machine. */
   machineOf(host: string): string | undefined;
   /** Empty if the host cannot or must not be asked. */
@@ -29,9 +29,9 @@ export function networkView(env: Environment | undefined, lookUp = addressesByDn
   const isOn = env !== undefined && parseYesNo(env['HEALTH_CHECKS'] || 'yes') !== false;
   const { HEALTH_FRONT_DOOR = '', HEALTH_OWN_HOSTS = '' } = isOn ? env : {};
   const ownHosts = splitList(HEALTH_OWN_HOSTS.toLowerCase());
-  const frontDoor = URL.parse(HEALTH_FRONT_DOOR);
+  const reverseProxy = URL.parse(HEALTH_FRONT_DOOR);
   return {
-    frontDoor: frontDoor?.hostname ? frontDoor : undefined,
+    reverseProxy: reverseProxy?.hostname ? reverseProxy : undefined,
     machineOf: (host) => (ownHosts.includes(host) ? readDefaultGateway()?.join('.') : undefined),
     async addressesOf(host) {
       if (!isOn || RESERVED.test(host)) return [];

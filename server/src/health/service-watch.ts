@@ -13,12 +13,12 @@ import {
   type ServiceHealth,
 } from '../observability/service-health.ts';
 import {
-  askFrontDoor,
-  askPlainFrontDoor,
-  type FrontDoorAnswer,
+  askPlainReverseProxy,
+  askReverseProxy,
   type Place,
   placesOf,
-} from './ask-front-door.ts';
+  type ReverseProxyAnswer,
+} from './ask-reverse-proxy.ts';
 import type { NetworkView } from './network-view.ts';
 
 const CHECK_EVERY_MS = 15_000;
@@ -31,8 +31,8 @@ const SERVER_URL = /^(stun|turns?):\[?(.+?)\]?:(\d+)(?:\?transport=(\w+))?$/;
 
 type State = ServiceHealth['state'];
 type Verdict = Pick<ServiceHealth, 'state' | 'silent'>;
-type Door = Place & { readonly isPlain?: boolean };
-type Certificate = FrontDoorAnswer['certificate'];
+type ProxyAddress = Place & { readonly isPlain?: boolean };
+type Certificate = ReverseProxyAnswer['certificate'];
 type Settings = { readonly config: Pick<Config, 'publicOrigin' | 'stun' | 'stunUrls' | 'turn'> };
 
 export class ServiceWatch {
@@ -69,7 +69,7 @@ export class ServiceWatch {
     const secure = publicOrigin.startsWith('https:') ? [publicOrigin] : [];
     const mailboxes = this.#mailboxes();
     return [
-      ...of('front-door', this.#network.frontDoor ? [publicOrigin] : secure),
+      ...of('front-door', this.#network.reverseProxy ? [publicOrigin] : secure),
       ...of('certificate', secure),
       ...of('stun', stunUrls),
       ...of('relay', turn.urls),
@@ -101,20 +101,20 @@ export class ServiceWatch {
 
   async check(): Promise<void> {
     const checks = this.services.map(async ({ kind, url }) => {
-      if (kind === 'front-door') return this.#checkFrontDoor(url);
+      if (kind === 'front-door') return this.#checkReverseProxy(url);
       if (kind !== 'stun' && kind !== 'relay') return [];
       return [{ kind, url, ...(await this.#checkServer(url)) }];
     });
     this.#found = (await Promise.all(checks)).flat();
   }
 
-  async #checkFrontDoor(url: string): Promise<readonly ServiceHealth[]> {
+  async #checkReverseProxy(url: string): Promise<readonly ServiceHealth[]> {
     const { hostname } = new URL(url);
     const places = placesOf(url, await this.#network.addressesOf(hostname));
     const addresses = places.map(({ address }) => address);
     const [inner, answers] = await Promise.all([
-      this.#askInnerDoor(hostname),
-      Promise.all(places.map((place) => askFrontDoor(place))),
+      this.#askInnerProxy(hostname),
+      Promise.all(places.map((place) => askReverseProxy(place))),
     ]);
     // From inside, a router may show a page and a certificate of its own.
     const ofNodes = answers.flatMap((answer) => (answer?.clusterId ? [answer] : []));
@@ -126,7 +126,7 @@ export class ServiceWatch {
           answers.map((answer) => answer?.clusterId !== undefined),
         );
     const certificates = [inner, ...ofNodes].flatMap((answer) => answer?.certificate ?? []);
-    const door = inner?.state === 'up' ? inner.place : ofNodes[0]?.place;
+    const proxy = inner?.state === 'up' ? inner.place : ofNodes[0]?.place;
     return [
       {
         kind: 'front-door',
@@ -134,25 +134,26 @@ export class ServiceWatch {
         ...(outer.state === 'down' ? outer : { state: inner?.state ?? outer.state }),
       },
       { kind: 'certificate', url, ...judgeCertificates(certificates, Date.now()) },
-      ...(door && this.#mailboxes().length === 0 ? await checkMailbox(url, door) : []),
+      ...(proxy && this.#mailboxes().length === 0 ? await checkMailbox(url, proxy) : []),
     ];
   }
 
-  async #askInnerDoor(
+  async #askInnerProxy(
     hostname: string,
   ): Promise<
-    { readonly state: State; readonly place: Door; readonly certificate?: Certificate } | undefined
+    | { readonly state: State; readonly place: ProxyAddress; readonly certificate?: Certificate }
+    | undefined
   > {
-    const door = this.#network.frontDoor;
-    if (door === undefined) return undefined;
-    const isPlain = door.protocol === 'http:';
+    const proxy = this.#network.reverseProxy;
+    if (proxy === undefined) return undefined;
+    const isPlain = proxy.protocol === 'http:';
     const place = {
-      address: door.hostname,
-      port: Number(door.port || (isPlain ? 80 : 443)),
+      address: proxy.hostname,
+      port: Number(proxy.port || (isPlain ? 80 : 443)),
       hostname,
       isPlain,
     };
-    const answer = await (isPlain ? askPlainFrontDoor(place) : askFrontDoor(place));
+    const answer = await (isPlain ? askPlainReverseProxy(place) : askReverseProxy(place));
     const isUp = answer?.clusterId === this.#clusterId;
     return { ...answer, place, state: isUp ? 'up' : 'down' };
   }
@@ -190,8 +191,11 @@ export class ServiceWatch {
 }
 
 /** Nothing if there is none: nodes then answer in its place, with another status or a page. */
-async function checkMailbox(origin: string, door: Door): Promise<readonly ServiceHealth[]> {
-  const { address: host, port, hostname, isPlain } = door;
+async function checkMailbox(
+  origin: string,
+  proxy: ProxyAddress,
+): Promise<readonly ServiceHealth[]> {
+  const { address: host, port, hostname, isPlain } = proxy;
   const where = {
     host,
     port,

@@ -19,7 +19,6 @@ import { OperatorFailure } from '../operator-errors.ts';
 import { replaceFile } from '../replace-file.ts';
 import { Certificate } from './certificate.ts';
 import { freeTcpPort, LOOPBACK } from './free-ports.ts';
-import { type FrontDoor, MAILBOX_UPSTREAM, openFrontDoor } from './front-door.ts';
 import {
   isLauncherDirectory,
   type LauncherFile,
@@ -34,6 +33,7 @@ import type { MailboxLine, NodeLine } from './node-board.ts';
 import { NodeProcess } from './node-process.ts';
 import { phoneCertificate } from './phone-certificate.ts';
 import type { PhoneAccess } from './phone-lines.ts';
+import { MAILBOX_UPSTREAM, openReverseProxy, type ReverseProxy } from './reverse-proxy.ts';
 
 export interface LocalCluster {
   readonly nodes: readonly LocalNode[];
@@ -73,14 +73,14 @@ export async function startLocalCluster(options: LocalClusterOptions): Promise<L
   const certificate = certificateFor(options);
   const mailbox = former === undefined ? (options.mailbox ?? true) : (former.mailbox ?? false);
   const mailboxPort = (options.mailbox ?? mailbox) ? await otherPort(nodes) : undefined;
-  const door = await openPublicPort({ ...options, mailboxPort }, nodes, certificate);
+  const proxy = await openPublicPort({ ...options, mailboxPort }, nodes, certificate);
   try {
     await initialise(options, { version: 1, nodes, mailbox });
-    await certificate?.open((next) => door.useCertificate(next));
-    const phone = await openForPhones(options, door);
-    return new RunningLocalCluster({ ...options, mailboxPort }, nodes, door, certificate, phone);
+    await certificate?.open((next) => proxy.useCertificate(next));
+    const phone = await openForPhones(options, proxy);
+    return new RunningLocalCluster({ ...options, mailboxPort }, nodes, proxy, certificate, phone);
   } catch (error) {
-    await door.close();
+    await proxy.close();
     throw error;
   }
 }
@@ -130,7 +130,7 @@ class RunningLocalCluster implements LocalCluster {
   readonly dataDir: string;
   readonly #host: string | undefined;
   readonly #phoneAddress: string | undefined;
-  readonly #door: FrontDoor;
+  readonly #proxy: ReverseProxy;
   readonly #certificate: Certificate | undefined;
   readonly #processes: readonly NodeProcess[];
   readonly #mailbox: NodeProcess | undefined;
@@ -138,17 +138,17 @@ class RunningLocalCluster implements LocalCluster {
   constructor(
     options: PlacedOptions,
     nodes: readonly LocalNode[],
-    door: FrontDoor,
+    proxy: ReverseProxy,
     certificate: Certificate | undefined,
     phone: PhoneAccess | undefined,
   ) {
     this.nodes = nodes;
-    this.origin = door.origin;
+    this.origin = proxy.origin;
     this.dataDir = options.dataDir;
     this.phone = phone;
     this.#host = options.host;
     this.#phoneAddress = options.phoneAddress;
-    this.#door = door;
+    this.#proxy = proxy;
     this.#certificate = certificate;
     this.#processes = nodes.map((node) => {
       return new NodeProcess({
@@ -168,7 +168,7 @@ class RunningLocalCluster implements LocalCluster {
   }
 
   readyNodes(): number {
-    return this.nodes.filter(({ name }) => this.#door.ready(name)).length;
+    return this.nodes.filter(({ name }) => this.#proxy.ready(name)).length;
   }
 
   lines(): Promise<readonly NodeLine[]> {
@@ -185,13 +185,13 @@ class RunningLocalCluster implements LocalCluster {
   mailboxLine(): MailboxLine | undefined {
     if (this.#mailbox === undefined) return undefined;
     const { pid, lastEndReason } = this.#mailbox;
-    return { pid, lastEndReason, isReady: this.#door.ready(MAILBOX_UPSTREAM) };
+    return { pid, lastEndReason, isReady: this.#proxy.ready(MAILBOX_UPSTREAM) };
   }
 
   async stop(): Promise<void> {
     this.#certificate?.close();
     await Promise.all([...this.#processes, this.#mailbox].map((process) => process?.stop()));
-    await this.#door.close();
+    await this.#proxy.close();
   }
 
   #settingsOf(node: LocalNode, webDir: string): Readonly<Record<string, string>> {
@@ -216,7 +216,7 @@ class RunningLocalCluster implements LocalCluster {
       ROCKPOOL_METRICS_ADDRESS: LOOPBACK,
       ROCKPOOL_METRICS_PORT: String(node.metricsPort),
       ROCKPOOL_WEB_DIR: webDir,
-      HEALTH_FRONT_DOOR: this.#certificate ? `https://${LOOPBACK}:${this.#door.port}` : '',
+      HEALTH_FRONT_DOOR: this.#certificate ? `https://${LOOPBACK}:${this.#proxy.port}` : '',
     } satisfies Partial<Record<VariableName | 'HEALTH_FRONT_DOOR', string>>;
   }
 }
@@ -230,12 +230,12 @@ function certificateFor(options: LocalClusterOptions): Certificate | undefined {
 
 async function openForPhones(
   { phoneAddress, dataDir }: LocalClusterOptions,
-  door: FrontDoor,
+  proxy: ReverseProxy,
 ): Promise<PhoneAccess | undefined> {
   if (phoneAddress === undefined) return undefined;
   const certificate = await phoneCertificate(dataDir, phoneAddress, Date.now());
   try {
-    const origin = await door.openForPhones(phoneAddress, certificate);
+    const origin = await proxy.openForPhones(phoneAddress, certificate);
     const serverFingerprint = new X509Certificate(certificate.cert).fingerprint256;
     return { origin, fingerprint: certificate.authority.fingerprint256, serverFingerprint };
   } catch (error) {
@@ -244,7 +244,7 @@ async function openForPhones(
     throw new OperatorFailure(
       'LAUNCHER_PHONE_ADDRESS',
       code === 'EADDRINUSE'
-        ? `Port ${door.port} is in use at ${phoneAddress}. Choose another one with --port ${door.port + 1}.`
+        ? `Port ${proxy.port} is in use at ${phoneAddress}. Choose another one with --port ${proxy.port + 1}.`
         : `This machine does not have the address ${phoneAddress}. Start with --phone alone, which finds one.`,
     );
   }
@@ -254,10 +254,10 @@ async function openPublicPort(
   { port, host, changed, mailboxPort }: PlacedOptions,
   nodes: readonly LocalNode[],
   certificate: Certificate | undefined,
-): Promise<FrontDoor> {
+): Promise<ReverseProxy> {
   const upstreams = nodes.map(({ name, httpPort }) => ({ name, port: httpPort }));
   try {
-    return await openFrontDoor({
+    return await openReverseProxy({
       port,
       host,
       upstreams,

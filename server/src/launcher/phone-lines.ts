@@ -1,7 +1,7 @@
 // What `rockpool up` prints about phones.
 
 import { qrCode } from '@rockpool/cli';
-import { AUTHORITY_PATH } from './front-door-routes.ts';
+import { AUTHORITY_PATH } from './reverse-proxy-routes.ts';
 
 export interface PhoneAccess {
   readonly origin: string;

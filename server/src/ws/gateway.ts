@@ -159,7 +159,7 @@ export class Gateway {
   }
 
   /** Asks clients to connect to any ready node. */
-  sendToFrontDoor(): void {
+  sendToReverseProxy(): void {
     this.#sweeps.add(this.#forEach((session) => session.send({ type: 'drain', to: [] })));
   }
 

@@ -63,10 +63,10 @@ t.test('the doctor warns of versions that the key may not erase, and of a full d
   const { origin } = await testMailbox(t, { backup: (await stubBucket(t)).backup, freeMin });
   const name = [{ name: 'commonName', value: 'localhost' }];
   const { private: key, cert } = await generate(name, { keyType: 'ec', curve: 'P-256' });
-  const door = createHttpsServer({ key, cert }, ({ url }, response) =>
+  const proxy = createHttpsServer({ key, cert }, ({ url }, response) =>
     get(origin + url, (it) => it.pipe(response.writeHead(it.statusCode ?? 502, it.headers))),
   );
-  const place = { address: '127.0.0.1', port: await listen(t, door), hostname: 'localhost' };
+  const place = { address: '127.0.0.1', port: await listen(t, proxy), hostname: 'localhost' };
   const warning = await until('the doctor warns', async () => {
     const findings = await mailboxFindings([place], cert);
     return findings.find(({ words }) => words.includes('keeps versions')) ?? false;

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
-import { freeTcpPorts, openFrontDoor } from '@rockpool/server';
+import { freeTcpPorts, openReverseProxy } from '@rockpool/server';
 import { until } from '@rockpool/system/testing';
 import { COMMAND, TestNode } from '../../testing/index.ts';
 
@@ -9,7 +9,7 @@ import { COMMAND, TestNode } from '../../testing/index.ts';
 export async function startNodeWithMailbox(dir: string, ...mailboxOptions: readonly string[]) {
   const [port = 0, nodePort = 0, mailboxPort = 0] = await freeTcpPorts(3);
   const upstreams = [{ name: '1', port: nodePort }];
-  const door = await openFrontDoor({ port, upstreams, mailboxPort });
+  const proxy = await openReverseProxy({ port, upstreams, mailboxPort });
   const args = [
     ...[COMMAND, 'mailbox', `--data=${join(dir, 'mailbox')}`, `--port=${mailboxPort}`],
     ...[`--nodes=http://127.0.0.1:${nodePort}`, '--free-min=1', ...mailboxOptions],
@@ -18,16 +18,16 @@ export async function startNodeWithMailbox(dir: string, ...mailboxOptions: reado
   const ended = once(mailbox, 'exit');
   process.once('exit', () => mailbox.kill('SIGKILL'));
   const node = await TestNode.start(dir, {
-    ROCKPOOL_PUBLIC_ORIGIN: door.origin,
+    ROCKPOOL_PUBLIC_ORIGIN: proxy.origin,
     ROCKPOOL_HTTP_PORT: `${nodePort}`,
   });
   await until('the mailbox answers', async () => {
     if (mailbox.exitCode !== null) throw new Error(`the mailbox ended with ${mailbox.exitCode}`);
-    return (await fetch(`${door.origin}/mailbox`)).ok;
+    return (await fetch(`${proxy.origin}/mailbox`)).ok;
   });
   const stop = async () => {
     mailbox.kill('SIGTERM');
-    await Promise.all([ended, node.stop(), door.close()]);
+    await Promise.all([ended, node.stop(), proxy.close()]);
   };
   return { origin: node.origin, adminFragment: () => node.adminFragment(), stop };
 }

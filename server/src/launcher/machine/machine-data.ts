@@ -6,7 +6,7 @@ import { CLUSTER_VERSION } from '@rockpool/protocol';
 import { passkeysProblem } from '../../before-start.ts';
 import type { Config } from '../../config.ts';
 import { formerClusterSign } from '../../former-cluster.ts';
-import { askFrontDoor, placesOf } from '../../health/ask-front-door.ts';
+import { askReverseProxy, placesOf } from '../../health/ask-reverse-proxy.ts';
 import { networkView } from '../../health/network-view.ts';
 import { addressesByDns } from '../../neighbours/other-machines.ts';
 import { SINGLE_NODE } from '../../node-directory.ts';
@@ -37,7 +37,7 @@ export async function prepareData(
     return operatorMessage('CLI_INIT_NOT_NEW', `${sign}\nSee deploy/README.md, "Backup and loss".`);
   const { hostname } = new URL(config.publicOrigin);
   const places = placesOf(config.publicOrigin, await networkView(nodeEnv).addressesOf(hostname));
-  const answers = await Promise.all(places.map((place) => askFrontDoor(place)));
+  const answers = await Promise.all(places.map((place) => askReverseProxy(place)));
   if (answers.some((answer) => answer?.clusterId !== undefined)) {
     const words = `A cluster answers at ${hostname}, so no second one was created. To join it, see docs/operating/machines.md.`;
     return operatorMessage('CLI_INIT_NOT_FIRST', words);

@@ -99,11 +99,11 @@ export function readMachineSettings(env: Environment): MachineSettings {
   const host = read('ROCKPOOL_RELAY_HOST') ?? origin.hostname;
   const port = Number(read('ROCKPOOL_RELAY_PORT') ?? RELAY_PORT);
   const hasRelay = isOn('ROCKPOOL_RELAY') && !read('ROCKPOOL_TURN_URLS');
-  const door = `${origin.hostname}:${origin.port || 443}?transport=tcp`;
+  const proxy = `${origin.hostname}:${origin.port || 443}?transport=tcp`;
   const turnUrls =
     behindProxy || origin.protocol === 'http:'
       ? relayUrls(host, port)
-      : [`turn:${host}:${port}`, `turn:${door}`, `turns:${door}`];
+      : [`turn:${host}:${port}`, `turn:${proxy}`, `turns:${proxy}`];
   const stunPort = read('ROCKPOOL_STUN_PORT') ?? '3478';
   const machines = parseNodes(read('ROCKPOOL_CLUSTER_NODES') ?? '', 1);
   const count = machines instanceof Problem ? 0 : machines.length;

@@ -9,13 +9,13 @@ import { OperatorFailure } from '../../operator-errors.ts';
 import { replaceFile } from '../../replace-file.ts';
 import { relaySecretOf } from '../../turn/relay-access.ts';
 import { freeTcpPort, LOOPBACK } from '../free-ports.ts';
-import { MAILBOX_UPSTREAM } from '../front-door.ts';
 import { refuseDataInUse } from '../local-cluster.ts';
 import { NodeProcess, type NodeProcessOptions } from '../node-process.ts';
+import { MAILBOX_UPSTREAM } from '../reverse-proxy.ts';
 import { Relay } from '../run-relay.ts';
 import { buildWebClient } from '../web-build.ts';
 import { ownPeerAddress, prepareData } from './machine-data.ts';
-import { openMachineDoor, THIS_MACHINE } from './machine-door.ts';
+import { openMachineProxy, THIS_MACHINE } from './machine-proxy.ts';
 import { prepareMachine } from './machine-secret.ts';
 import { type MachineSettings, readMachineSettings } from './machine-settings.ts';
 
@@ -73,10 +73,14 @@ async function startParts(settings: MachineSettings, config: Config, closers: Cl
   const mailboxPort = settings.hasMailbox ? await freeTcpPort() : undefined;
   let announce = () => {};
   const deps = { mailboxPort, changed: () => announce(), say };
-  const { door, innerUrl, isOpen, keepCertificate } = await openMachineDoor(settings, config, deps);
-  closers.push(() => door.close());
+  const { proxy, innerUrl, isOpen, keepCertificate } = await openMachineProxy(
+    settings,
+    config,
+    deps,
+  );
+  closers.push(() => proxy.close());
   announce = () => {
-    if (!door.ready(THIS_MACHINE) || (mailboxPort && !door.ready(MAILBOX_UPSTREAM))) return;
+    if (!proxy.ready(THIS_MACHINE) || (mailboxPort && !proxy.ready(MAILBOX_UPSTREAM))) return;
     if (!isOpen()) return;
     announce = () => {};
     say(`Rockpool is ready at ${config.publicOrigin}`);

@@ -27,16 +27,16 @@ import {
   OpenRequests,
 } from '../neighbours/proxied-requests.ts';
 import type { KeyAndCertificate } from './certificate.ts';
+import { NO_NODE_PAGE } from './no-node-page.ts';
+import type { PhoneCertificate } from './phone-certificate.ts';
 import {
   AUTHORITY_PATH,
   bodyBytesMaxOf,
-  type FrontDoorRoute,
   hostName,
   isMailboxPath,
+  type ReverseProxyRoute,
   routeRequest,
-} from './front-door-routes.ts';
-import { NO_NODE_PAGE } from './no-node-page.ts';
-import type { PhoneCertificate } from './phone-certificate.ts';
+} from './reverse-proxy-routes.ts';
 import { redirectingPlainHttp, type SecurePort, securePort } from './secure-port.ts';
 
 const LOOPBACK_ADDRESSES = ['127.0.0.1', '::1'];
@@ -60,7 +60,7 @@ export interface Upstream {
   readonly port: number;
 }
 
-export interface FrontDoor {
+export interface ReverseProxy {
   readonly port: number;
   readonly origin: string;
   ready(name: string): boolean;
@@ -71,7 +71,7 @@ export interface FrontDoor {
   close(): Promise<void>;
 }
 
-export interface FrontDoorOptions {
+export interface ReverseProxyOptions {
   readonly port: number;
   readonly upstreams: readonly Upstream[];
   readonly mailboxPort?: number | undefined;
@@ -81,11 +81,11 @@ export interface FrontDoorOptions {
   readonly plain?: RequestListener | undefined;
   /** A node became ready or stopped being ready. */
   changed?(): void;
-  readonly machine?: MachineDoorOptions;
+  readonly machine?: MachineProxyOptions;
 }
 
 /** For a machine with one node, which stands in for the nodes of all other names. */
-interface MachineDoorOptions {
+interface MachineProxyOptions {
   readonly formerHosts: readonly string[];
   /** The only address to listen on. */
   readonly address: string | undefined;
@@ -100,15 +100,15 @@ interface MachineDoorOptions {
 }
 
 /** Rejects with the listen error when the port is taken. */
-export async function openFrontDoor(options: FrontDoorOptions): Promise<FrontDoor> {
-  const door = new NodeProxy(options);
-  await door.open();
-  return door;
+export async function openReverseProxy(options: ReverseProxyOptions): Promise<ReverseProxy> {
+  const proxy = new NodeProxy(options);
+  await proxy.open();
+  return proxy;
 }
 
-class NodeProxy implements FrontDoor {
+class NodeProxy implements ReverseProxy {
   port = 0;
-  readonly #options: FrontDoorOptions;
+  readonly #options: ReverseProxyOptions;
   readonly #servers: Server[] = [];
   readonly #securePorts: SecurePort[] = [];
   /** With a timeout, it closes idle connections before their server does, as that announces. */
@@ -121,7 +121,7 @@ class NodeProxy implements FrontDoor {
   #turn = 0;
   #probedMs = 0;
 
-  constructor(options: FrontDoorOptions) {
+  constructor(options: ReverseProxyOptions) {
     this.#options = options;
     // This header is about the inner connection, and HTTP/2 forbids it.
     this.#proxy.on('proxyRes', ({ headers }) => delete headers['keep-alive']);
@@ -216,7 +216,7 @@ class NodeProxy implements FrontDoor {
   }
 
   /** `served`: the name or address that the listener of this request serves. */
-  #route({ headers, url = '/' }: IncomingMessage, served: string | undefined): FrontDoorRoute {
+  #route({ headers, url = '/' }: IncomingMessage, served: string | undefined): ReverseProxyRoute {
     const { machine, upstreams } = this.#options;
     const host = headers[':authority']?.toString() ?? headers.host;
     const former = machine?.formerHosts.find((name) => name === hostName(host ?? ''));
@@ -237,7 +237,7 @@ class NodeProxy implements FrontDoor {
   /** A ready node of another machine, if this one cannot serve the request, which is then addressed to it. */
   async #elsewhere(
     request: IncomingMessage,
-    route: FrontDoorRoute,
+    route: ReverseProxyRoute,
   ): Promise<RemoteNode | undefined> {
     const { machine, upstreams } = this.#options;
     if (route.kind !== 'any' || upstreams.some(({ name }) => this.ready(name))) return undefined;
@@ -367,7 +367,7 @@ class NodeProxy implements FrontDoor {
   }
 
   /** The first candidate that accepts a connection. This is tested first, because a failed upgrade cannot be repeated with another node. */
-  async #reachable(route: FrontDoorRoute): Promise<Upstream | undefined> {
+  async #reachable(route: ReverseProxyRoute): Promise<Upstream | undefined> {
     if (route.kind !== 'node' && route.kind !== 'any') return undefined;
     const candidates = this.#candidates(route);
     this.#turn += 1;

@@ -1,4 +1,4 @@
-// Usage: namespace-door-main.ts PORT. Listens on the loopback address of its network namespace, and hands the listening socket
+// Usage: namespace-proxy-main.ts PORT. Listens on the loopback address of its network namespace, and hands the listening socket
 // to its parent, which is outside.
 import { createServer } from 'node:net';
 

@@ -7,8 +7,8 @@ import { OperatorFailure } from '../../operator-errors.ts';
 import { Certificate } from '../certificate.ts';
 import { writeCertificateStatus } from '../certificate-status.ts';
 import { LOOPBACK } from '../free-ports.ts';
-import { type FrontDoor, openFrontDoor } from '../front-door.ts';
 import { watchOwnCertificate } from '../own-certificate.ts';
+import { openReverseProxy, type ReverseProxy } from '../reverse-proxy.ts';
 import type { MachineSettings } from './machine-settings.ts';
 
 /** Under /n/THIS_MACHINE/ a front door serves its own node and mailbox, and passes nothing on. */
@@ -16,8 +16,8 @@ export const THIS_MACHINE = 'this-machine';
 /** A single machine has nowhere else to send visitors, so it need not know soon. */
 const PROBE_EVERY_MS = { single: 30_000, several: 1_000 };
 
-export interface MachineDoor {
-  readonly door: FrontDoor;
+export interface MachineProxy {
+  readonly proxy: ReverseProxy;
   /** Where the node checks it. */
   readonly innerUrl: string;
   /** False while browsers cannot connect for lack of a certificate. */
@@ -33,11 +33,11 @@ interface Deps {
 }
 
 /** Rejects with an OperatorFailure. */
-export async function openMachineDoor(
+export async function openMachineProxy(
   { behindProxy, relay, certificate, authority, dataDir }: MachineSettings,
   config: Config,
   { mailboxPort, changed, say }: Deps,
-): Promise<MachineDoor> {
+): Promise<MachineProxy> {
   const origin = new URL(config.publicOrigin);
   const [host = '', ...formerHosts] = config.origins.map((each) => new URL(each).hostname);
   const publicPort = Number(origin.port || (origin.protocol === 'https:' ? 443 : 80));
@@ -48,7 +48,7 @@ export async function openMachineDoor(
       ? new OtherMachines({ host, formerHosts, port: publicPort, nodes: [THIS_MACHINE] })
       : undefined;
   const acme = new Certificate({ host, formerHosts, authority, dataDir, say });
-  const door = await openFrontDoor({
+  const proxy = await openReverseProxy({
     ...{ host, port, mailboxPort, changed },
     upstreams: [{ name: THIS_MACHINE, port: config.http.port }],
     plain: hasTls ? servePlain(acme, others) : undefined,
@@ -69,9 +69,9 @@ export async function openMachineDoor(
       `Rockpool's reverse proxy cannot listen: ${message}. ${remedy}`,
     );
   });
-  const use = door.useCertificate.bind(door);
+  const use = proxy.useCertificate.bind(proxy);
   return {
-    door,
+    proxy,
     innerUrl: `${hasTls ? 'https' : 'http'}://${address}:${port}`,
     isOpen: () => !hasTls || Boolean(certificate) || acme.isInUse,
     keepCertificate() {

@@ -14,7 +14,7 @@ export interface Place {
   readonly hostname: string;
 }
 
-export interface FrontDoorAnswer {
+export interface ReverseProxyAnswer {
   readonly place: Place;
   /** `refusal`: why browsers refuse it. */
   readonly certificate: {
@@ -31,10 +31,10 @@ export interface FrontDoorAnswer {
 }
 
 /** Undefined if there is no HTTPS. `ca`: certificates of authorities, instead of those of this system. */
-export async function askFrontDoor(
+export async function askReverseProxy(
   place: Place,
   ca?: string,
-): Promise<FrontDoorAnswer | undefined> {
+): Promise<ReverseProxyAnswer | undefined> {
   const socket = await openTls(place, ca);
   if (socket === undefined) return undefined;
   const { valid_from: from, valid_to: to } = socket.getPeerCertificate();
@@ -52,11 +52,11 @@ export async function askFrontDoor(
 }
 
 /** For a front door behind another proxy, which has the certificate. */
-export async function askPlainFrontDoor({
+export async function askPlainReverseProxy({
   address,
   port,
   hostname,
-}: Place): Promise<Pick<FrontDoorAnswer, 'clusterId'>> {
+}: Place): Promise<Pick<ReverseProxyAnswer, 'clusterId'>> {
   const socket = createConnection(port, address);
   const { cluster = '' } = await getOrigins(socket, hostname);
   socket.destroy();

@@ -6,7 +6,7 @@ import { USUAL_BODY_BYTES_MAX } from '../http/short-body.ts';
 import { BODY_BYTES_MAX } from '../mailbox/requests.ts';
 import { ENDED_BYTES_MAX, ENDED_PATH } from '../node-messages/ended-backups.ts';
 
-export type FrontDoorRoute =
+export type ReverseProxyRoute =
   /** WebAuthn works with the name localhost only, so requests to an IP address are redirected to it. */
   | { readonly kind: 'redirect'; readonly location: string }
   /** Another name that resolves to this machine. */
@@ -24,7 +24,7 @@ export function routeRequest(
   url: string,
   publicPort: number,
   publicHost = 'localhost',
-): FrontDoorRoute {
+): ReverseProxyRoute {
   const name = hostName(host ?? 'localhost');
   // Exactly one slash at the start: "//evil.example" in a Location header would lead to another origin.
   const path = `/${url.replace(/^\/+/, '')}`;

@@ -6,25 +6,25 @@ import { request as secure } from 'node:https';
 const ANSWER_TIMEOUT_MS = 10_000;
 const BODY_BYTES_MAX = 1024 * 1024;
 
-export interface FrontDoorRequest {
+export interface ReverseProxyRequest {
   readonly path: string;
   readonly method?: 'POST';
   readonly scheme?: 'http' | 'https';
   readonly headers?: Readonly<Record<string, string>>;
 }
 
-export interface FrontDoorResponse {
+export interface ReverseProxyResponse {
   readonly status: number;
   readonly headers: IncomingHttpHeaders;
   readonly body: string;
 }
 
 /** Sends a request for `host` to loopback. With HTTPS, `authority` must have signed the certificate. */
-export async function askFrontDoor(
+export async function askReverseProxy(
   host: string,
   authority: string,
-  asked: FrontDoorRequest,
-): Promise<FrontDoorResponse> {
+  asked: ReverseProxyRequest,
+): Promise<ReverseProxyResponse> {
   const { path, method = 'GET', scheme = 'https', headers = {} } = asked;
   const options = {
     host: '127.0.0.1',
