@@ -102,7 +102,7 @@ t.test('a node that stopped after storing its new key finishes the renewal', asy
 t.test('a renewal that fails says why, and repeating it makes no further key', async (t) => {
   const { nodes, keyOf } = await setUp(t);
   const [key, dataDir] = [await keyOf(0), nodes.dataDirs[0]!];
-  const meta = { level: 2, node: () => ({ ...nodes.made.nodes[0]!, incarnation: '' }) };
+  const meta = { clusterVersion: 2, node: () => ({ ...nodes.made.nodes[0]!, incarnation: '' }) };
   let loops = 0;
   const repeatUntil = () =>
     new Promise<void>(() => {

@@ -37,7 +37,7 @@ export const MAILBOX_SERVER_MUTANTS = [
     ['an item loses its reader', 'item.reader && hex(item.reader)', 'undefined'],
   ]),
   ...mutantsOf(source('catalog/catalog'), test('authority'), [
-    ['a box that is off takes items', "if (box.switch?.on === 0) return 'off';", ''],
+    ['a box that is off takes items', "if (namespace.switch?.on === 0) return 'off';", ''],
     [
       'an item joins a stream of another reader',
       'row.reader !== (stream ?? same[0])?.reader',

@@ -28,13 +28,17 @@ export const MAILBOX_MUTANTS = [
   ]),
   ...mutantsOf(source('key-rules'), test('key-rules'), [
     ["a member's chain that is too new is ignored", 'members.isNewer ||', ''],
-    ["a pool's chain that is too new is ignored", "host.chains.isNewer('pool', room.ref) ||", ''],
+    [
+      "a pool's chain that is too new is ignored",
+      "deps.chains.isNewer('pool', openPool.ref) ||",
+      '',
+    ],
     [
       'a removal that only devices have shown is ignored',
-      '!ending && members.isRemoved(id)',
+      '!revocation && members.isRemoved(id)',
       'false',
     ],
-    ['a removal in the chain stops all sealing', '!ending && members', 'members'],
+    ['a removal in the chain stops all sealing', '!revocation && members', 'members'],
     ['an invite without history is ignored', 'wasTold || rules', 'rules'],
     ['a history that was opened stays hidden', ' && !rules.wasOpenedSince(seq)', ''],
     ['the rule that hides the history is ignored', ' || rules.hidesHistoryFrom(seq) === true', ''],
@@ -64,7 +68,7 @@ export const MAILBOX_MUTANTS = [
       'seq >= key.before || seq < before',
     ],
     ['the key of an unknown device seals', 'maker !== undefined &&', 'maker === undefined ||'],
-    ['the key of an ended device seals', 'maker.ending === undefined &&', ''],
+    ['the key of an ended device seals', 'maker.revocation === undefined &&', ''],
     ['the key of a former member seals', 'members.has(maker.user) &&', ''],
     [
       "a late member's key seals earlier messages",
@@ -93,10 +97,10 @@ export const MAILBOX_MUTANTS = [
     ['a late member gets a grant', ' && this.admits(user, key.before)', ''],
     [
       'a borrowed computer gets a grant',
-      "entry.capability === 'full' && (this.#room",
-      '(this.#room',
+      "entry.capability === 'full' && (this.#openPool",
+      '(this.#openPool',
     ],
-    ['an ended device gets a grant', 'this.#room.device(id) || awaited', 'true || awaited'],
+    ['an ended device gets a grant', 'this.#openPool.device(id) || awaited', 'true || awaited'],
   ]),
   ...mutantsOf(source('key-reader'), test('keys'), [
     [
@@ -109,7 +113,7 @@ export const MAILBOX_MUTANTS = [
     ["a borrowed computer's key counts", "maker.entry.capability === 'full'", 'true'],
     [
       'the signature is not verified',
-      'await host.platform.crypto.verifyP256(maker.sign, message, sig)',
+      'await deps.platform.crypto.verifyP256(maker.sign, message, sig)',
       'true',
     ],
     ['a key of an unknown device counts', 'it.sig && isAlive', 'isAlive'],
@@ -126,13 +130,13 @@ export const MAILBOX_MUTANTS = [
   ...mutantsOf(source('keys'), test('keys'), [
     [
       'a key is chosen before the device may seal',
-      '      this.#checkAllowed();\n      if (!this.#host.isF',
-      '      if (!this.#host.isF',
+      '      this.#checkAllowed();\n      if (!this.#deps.isF',
+      '      if (!this.#deps.isF',
     ],
     ['a device seals before it has read the chains', '!mayEncrypt() || ', ''],
-    ['a device seals in a forked pool', 'room.isSendingPaused || ', ''],
+    ['a device seals in a forked pool', 'openPool.isSendingPaused || ', ''],
     ['a device seals while it may miss a removal', ' || this.rules.mayMissRemoval', ''],
-    ['the chain of a resting pool is not read', '!this.#host.isFollowed()', 'false'],
+    ['the chain of a resting pool is not read', '!this.#deps.isFollowed()', 'false'],
     ["an ending in another's key is not looked up", '!this.#hasReadRevocations)', 'false)'],
     [
       'a new key does not make its endings looked up',
@@ -146,12 +150,12 @@ export const MAILBOX_MUTANTS = [
     ['a key for other members is chosen', 'this.rules.hasSameAudience(statement, before)', 'true'],
     [
       "a key is made without reading the pool's chain",
-      '    await this.chains.read([room.ref]);\n',
+      '    await this.chains.read([openPool.ref]);\n',
       '',
     ],
     [
       "a key is made without reading the members' chains",
-      'await this.chains.read([...room.members.all().values()].map(({ entry }) => entry.user));',
+      'await this.chains.read([...openPool.members.all().values()].map(({ entry }) => entry.user));',
       '',
     ],
     [
@@ -185,12 +189,12 @@ export const MAILBOX_MUTANTS = [
     ["another pool's status counts", 'equalBytes(status.pool, ref[1]) &&', ''],
     [
       'a status needs no signature',
-      '(await host.platform.crypto.verifyP256(',
+      '(await deps.platform.crypto.verifyP256(',
       '(await ((..._) => true)(',
     ],
     [
       'a status that does not verify counts as empty',
-      'if (sealed !== undefined && !isSigned) return undefined;',
+      'if (encrypted !== undefined && !isSigned) return undefined;',
       '',
     ],
     [
@@ -201,7 +205,7 @@ export const MAILBOX_MUTANTS = [
     ["a former member's status is a receipt", 'members.isRemoved(device) || ', ''],
     [
       "an ended device's status is a receipt",
-      ' || members.device(device)?.ending !== undefined',
+      ' || members.device(device)?.revocation !== undefined',
       '',
     ],
     [
@@ -214,62 +218,70 @@ export const MAILBOX_MUTANTS = [
     ["a removed owner's unconfirmed switch counts", 'it && toHex(it) === subject.user', 'it'],
     [
       "a lost device's unconfirmed switch counts",
-      'members.device(device)?.ending?.isShutOut',
+      'members.device(device)?.revocation?.isShutOut',
       'false',
     ],
   ]),
   ...mutantsOf(source('switch'), test('authority'), [
-    ["a member's setting counts", '!room.authors.citesOwnership(record)', 'false'],
-    ["a member's device sends the switch", ' || !this.#room.isOwner', ''],
-    ['an unconfirmed setting counts', 'this.#room.authors.isUnconfirmed(newest.position)', 'false'],
+    ["a member's setting counts", '!openPool.authors.citesOwnership(record)', 'false'],
+    ["a member's device sends the switch", ' || !this.#openPool.isOwner', ''],
+    [
+      'an unconfirmed setting counts',
+      'this.#openPool.authors.isUnconfirmed(newest.position)',
+      'false',
+    ],
   ]),
   ...mutantsOf('clients/core/src/features/mailbox/mailbox.ts', test('authority'), [
-    ['a member may choose', "if (!room.isOwner) return failed('POOL_OWNERS_ONLY');", ''],
+    ['a member may choose', "if (!openPool.isOwner) return failed('POOL_OWNERS_ONLY');", ''],
   ]),
   ...mutantsOf(source('service'), test('authority'), [
     ['a borrowed computer uses the mailbox', ' || isTemporaryDevice(this.engine)', ''],
   ]),
   ...mutantsOf(source('mail/writer'), test('authority'), [
-    ['a device seals before it has read the chains', ' && this.#parts.service.hasReadChains', ''],
-    ['records go while the switch is off', 'if (!this.#parts.switch.isOn) return false;', ''],
+    [
+      'a device seals before it has read the chains',
+      ' && this.#components.service.hasReadChains',
+      '',
+    ],
+    ['records go while the switch is off', 'if (!this.#components.switch.isOn) return false;', ''],
     [
       'files go while the switch is off',
-      'while (this.isReady && this.#parts.switch.isOn)',
+      'while (this.isReady && this.#components.switch.isOn)',
       'while (this.isReady)',
     ],
     [
       'a status is sealed while the switch is off',
-      'write(news, this.#parts.switch)',
-      'write(news, { isOn: true, lacksProof: false })',
+      'write(update, this.#components.switch)',
+      'write(update, { isOn: true, lacksProof: false })',
     ],
   ]),
   ...mutantsOf(source('drops'), test('authority'), [
     [
       'an owner drops for the acts of others',
-      'it.isOwn && this.#room.isOwner',
-      'this.#room.isOwner',
+      'it.isOwn && this.#openPool.isOwner',
+      'this.#openPool.isOwner',
     ],
-    ['a member drops the items of others', 'it.isOwn && this.#room.isOwner', 'it.isOwn'],
+    ['a member drops the items of others', 'it.isOwn && this.#openPool.isOwner', 'it.isOwn'],
   ]),
   ...mutantsOf(source('upload-records'), test('authority'), [
     [
       'records are sent without the last check',
-      'keys.checkEncryption(sealed.map(({ key }) => key));',
+      'keys.checkEncryption(encrypted.map(({ key }) => key));',
       '',
     ],
     ['earlier records are sealed for late members', '!keys.rules.hasLateMembers', 'true'],
     ['an edit is sealed for more than its message', ', keys.rules.beforeFor(edited.header)', ''],
-    ['a late member seals earlier records', ' && keys.rules.admits(room.userId, before)', ''],
+    ['a late member seals earlier records', ' && keys.rules.admits(openPool.userId, before)', ''],
     [
       "another's stream counts as the author's",
-      '!needs.isOwn(logKey) || toHex(stream.account) === room.userId',
+      '!needs.isOwn(logKey) || toHex(stream.account) === openPool.userId',
       'true',
     ],
   ]),
   ...mutantsOf(source('upload-files'), test('authority'), [
     [
       "another's blocks count as the author's",
-      '!entry.mine || toHex(stream.account) === room.userId',
+      '!entry.mine || toHex(stream.account) === openPool.userId',
       'true',
     ],
   ]),
@@ -281,10 +293,10 @@ export const MAILBOX_MUTANTS = [
     ],
     [
       'an earlier file is sealed for late members',
-      'keys.forSealing(before)',
-      'keys.forSealing(Infinity)',
+      'keys.forEncryption(before)',
+      'keys.forEncryption(Infinity)',
     ],
-    ['a late member seals an earlier file', ' || !keys.rules.admits(room.userId, before)', ''],
+    ['a late member seals an earlier file', ' || !keys.rules.admits(openPool.userId, before)', ''],
     ['a whispered file has no reader', '...(reader && { reader }),', ''],
   ]),
   ...mutantsOf(source('offers'), test('authority'), [
@@ -317,10 +329,10 @@ export const MAILBOX_MUTANTS = [
     [
       [
         'a message goes into a forked pool',
-        'if (room.isSendingPaused) return pausedFailure(room.view().alarm);',
+        'if (openPool.isSendingPaused) return pausedFailure(openPool.view().alarm);',
         '',
       ],
-      ['a message goes into a pool that was left', '!room?.isMember', '!room'],
+      ['a message goes into a pool that was left', '!openPool?.isMember', '!openPool'],
     ],
   ),
 ];

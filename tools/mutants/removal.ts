@@ -49,20 +49,20 @@ export const REMOVAL_MUTANTS = [
     ],
     [
       'a record needs no signature',
-      'if (!(await isSigned(host, signed.value))) return undefined;',
+      'if (!(await isSigned(deps, signed.value))) return undefined;',
       '',
     ],
-    ["a member's setting is listed as a rule", 'if (host.citesOwnership(record))', 'if (true)'],
+    ["a member's setting is listed as a rule", 'if (deps.citesOwnership(record))', 'if (true)'],
   ]),
   ...mutantsOf(source('review'), test('rulers'), [
     ['anybody is told of unconfirmed records', '.filter(([key]) => hasSay(peer.device, key))', ''],
     ['anybody gets unconfirmed records', 'hasSay(peer.device, logKey) && ', ''],
-    ['a ruler gets what is hidden from them', 'await sentTo(peer.device, held)', 'held'],
+    ['a ruler gets what is hidden from them', 'await sentTo(peer.device, stored)', 'stored'],
     ['anybody is asked', 'hasSay(device, logKey) && !logs', '!logs'],
     ['what was disowned is asked about again', ' && !logs.ends.isDisowned(logKey)', ''],
     [
       "a lost device's records are kept unasked",
-      ' || this.#host.isShutOut(deviceOf(logKey)))',
+      ' || this.#deps.isShutOut(deviceOf(logKey)))',
       ')',
     ],
     ['any kind is kept unasked', " && afterRemoval !== 'asked'", ''],
@@ -90,8 +90,8 @@ export const REMOVAL_MUTANTS = [
       'this.#endIn(ofUser?.logs, logKey) ?? this.#endIn(ofDevice?.logs, logKey)',
     ],
     ["a lost device's unnamed log goes on", 'ofDevice !== undefined || (', '('],
-    ["a former member's unnamed log goes on", '!this.#host.isMember(user)', 'false'],
-    ['the new log of somebody who has joined again ends', ' && !this.#host.isMember(user)', ''],
+    ["a former member's unnamed log goes on", '!this.#deps.isMember(user)', 'false'],
+    ['the new log of somebody who has joined again ends', ' && !this.#deps.isMember(user)', ''],
     [
       'owners rule on a lost device after a removal in version 1',
       'ofDevice && atSeq < (ofDevice.removedSeq ?? Infinity) ? device : user',
@@ -104,7 +104,7 @@ export const REMOVAL_MUTANTS = [
     ['a named ruling moves an end of the chain', ' && this.endOf(logKey)?.count === 0', ''],
   ]),
   ...mutantsOf('clients/core/src/records/logs/log-ends.ts', test('named-rulings'), [
-    ['a named ruling hides records', '(keeps && host.chainLeavesTo', '(host.chainLeavesTo'],
+    ['a named ruling hides records', '(keeps && deps.chainLeavesTo', '(deps.chainLeavesTo'],
     ['the ruling of a second try is ignored', ' && !isRepeated', ''],
   ]),
   ...mutantsOf(source('chain-ends'), test('replaced-ends'), [
@@ -124,7 +124,7 @@ export const REMOVAL_MUTANTS = [
   ]),
   ...mutantsOf(source('member-ends'), test('replaced-ends'), [
     ['a removal repeats a false count', 'log.length < count ?', 'false ?'],
-    ['a removal shortens an earlier one', 'room.chainEnds.lastingCount(log.key)', '0'],
+    ['a removal shortens an earlier one', 'openPool.chainEnds.lastingCount(log.key)', '0'],
   ]),
   ...mutantsOf(source('rulers'), test('replaced-ends'), [
     [
@@ -146,7 +146,7 @@ export const REMOVAL_MUTANTS = [
       'withFormerIds(deviceRevocations(chain), id)',
       'id',
     ],
-    ['a link counts although a node has sent its place', 'seq < chain.links.length', 'false'],
+    ['a link counts although a node has sent its place', 'seq < chain.entries.length', 'false'],
     ['an unknown device can sign', 'id, expiry: 0 }', 'id }'],
   ]),
   ...mutantsOf(source('suspensions'), test('suspensions'), [

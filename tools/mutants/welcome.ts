@@ -10,7 +10,7 @@ export const WELCOME_MUTANTS = [
     ['a welcome grows after a member was removed', ' || !equalBytes(end.author, end.user)', ''],
     [
       'a welcome grows after an ending of somebody who has left',
-      ', ...leaversSince(room, invite)',
+      '    ...leaversSince(openPool, invite),\n',
       '',
     ],
     [
@@ -20,10 +20,10 @@ export const WELCOME_MUTANTS = [
     ],
     ['a welcome has history that the rule hides', '!isHidden && ', ''],
     ['a welcome has history that its invite hides', ' && !hides', ''],
-    ['a private chat has a welcome', ' || room.authors.chatPeople !== undefined', ''],
+    ['a private chat has a welcome', ' || openPool.authors.chatPeople !== undefined', ''],
   ]),
   ...mutantsOf(source('upload'), TEST, [
-    ['a welcome outlasts the time limit', ', lifeOf(room, message.header.ms)', ''],
+    ['a welcome outlasts the time limit', ', lifeOf(openPool, message.header.ms)', ''],
   ]),
   ...mutantsOf(source('drops'), TEST, [
     ['a welcome keeps a deleted message', 'logs.showsRetraction(record)', 'false'],

@@ -6,7 +6,7 @@ import { documentNames } from './document-names.ts';
 import { durableWrites } from './durable-writes.ts';
 import { emptyCatches } from './empty-catches.ts';
 import { type ErrorTables, errorUse } from './error-table.ts';
-import { narrowRooms, shellFields } from './feature-borders.ts';
+import { narrowPools, shellFields } from './feature-borders.ts';
 import { featureJourneys } from './feature-journeys.ts';
 import { fileName } from './file-name.ts';
 import { hasSelectors } from './has-selectors.ts';
@@ -27,7 +27,7 @@ export function allRules(errors: ErrorTables): readonly Rule[] {
   return [
     importDirections,
     importFolders,
-    narrowRooms,
+    narrowPools,
     shellFields,
     pureFolders,
     durableWrites,

@@ -45,19 +45,19 @@ function addedFields({
   return [...declared.matchAll(FIELD)].map(([, field = '']) => [field, feature]);
 }
 
-const WHOLE_ROOM = /\/pool-room\.ts'|\bEngineContext\b/g;
+const LIFECYCLE = /\/pool-instance\.ts'|\bEngineContext\b/g;
 
-export const narrowRooms: Rule = {
-  name: 'features see no whole room',
+export const narrowPools: Rule = {
+  name: 'features cannot open or close a pool',
   check: (files) =>
     files
       .filter(({ path }) => CORE_FEATURE.test(path))
       .flatMap(({ path, text }) =>
-        [...text.matchAll(WHOLE_ROOM)].map((match) => ({
+        [...text.matchAll(LIFECYCLE)].map((match) => ({
           path,
           line: lineAt(text, match.index),
-          what: 'a feature can reach the lifecycle of a room',
-          remedy: 'use Room of pool/open-pool.ts, and FeatureContext of engine/context.ts',
+          what: 'a feature can reach the lifecycle of a pool',
+          remedy: 'use OpenPool of pool/open-pool.ts, and FeatureContext of engine/context.ts',
         })),
       ),
 };

@@ -9,7 +9,7 @@ import { documentNames } from '../rules/document-names.ts';
 import { durableWrites } from '../rules/durable-writes.ts';
 import { emptyCatches } from '../rules/empty-catches.ts';
 import { errorUse, renderErrorPage } from '../rules/error-table.ts';
-import { narrowRooms, shellFields } from '../rules/feature-borders.ts';
+import { narrowPools, shellFields } from '../rules/feature-borders.ts';
 import { featureJourneys } from '../rules/feature-journeys.ts';
 import { fileName } from '../rules/file-name.ts';
 import { hasSelectors } from '../rules/has-selectors.ts';
@@ -62,7 +62,12 @@ t.test('a feature without a journey in CI is found, and so is a name of no featu
 
 t.test('a comparison that a later level would break is found', async (t) => {
   const path = 'clients/core/src/a.ts';
-  const lines = ['peer.level === 2', 'peer.level < LEVEL', 'peer.level >= 2', 'level === 1'];
+  const lines = [
+    'peer.level === 2',
+    'peer.level < CLUSTER_VERSION',
+    'peer.level >= 2',
+    'level === 1',
+  ];
   t.same(findingsIn(clusterVersionComparisons, { [path]: lines.join(';\n') }), [
     `${path}:1`,
     `${path}:2`,
@@ -483,9 +488,10 @@ t.test('a field of a feature is found in the shell', async (t) => {
   t.same(findingsIn(shellFields, files), [`${path}:1`, `${path}:2`]);
 });
 
-t.test('a feature that takes the whole room is found', async (t) => {
+t.test('a feature that imports the pool’s instance is found', async (t) => {
   const path = 'clients/core/src/features/quiz/quiz.ts';
-  const text = "'../../pool/room.ts';\n'../../pool/pool-room.ts';\nlet engine: EngineContext;";
+  const text =
+    "'../../pool/open-pool.ts';\n'../../pool/pool-instance.ts';\nlet engine: EngineContext;";
   const files = { [path]: text, 'clients/core/src/engine/a.ts': text };
-  t.same(findingsIn(narrowRooms, files), [`${path}:2`, `${path}:3`]);
+  t.same(findingsIn(narrowPools, files), [`${path}:2`, `${path}:3`]);
 });

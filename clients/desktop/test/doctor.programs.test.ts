@@ -50,7 +50,7 @@ t.test('an unreachable device is reported once, and again when it can be reached
   const strict = { ...error, code: 'strictRouters' } as const;
   const report = new ErrorReport();
   const update = (path: string, reason?: object) => {
-    const devices = [{ deviceId: 'd2', kind: 'browser', isThis: false, path, trouble: reason }];
+    const devices = [{ deviceId: 'd2', kind: 'browser', isThis: false, path, error: reason }];
     const members = [{ userId: 'b2', name: 'Ben', devices }];
     const view = { pools: [{ id: 'p1', members }] } as unknown as ClientView;
     return report.update(view).map((update) => update.error?.code ?? 'reached');

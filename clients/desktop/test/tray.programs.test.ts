@@ -18,7 +18,7 @@ import { textsIn } from '../src/features/tray/texts.ts';
 
 const ENGLISH = textsIn('en-GB');
 const LOOK = { isOnline: true, isPaused: false, hasUpdates: false, sync: undefined };
-const MENU = { look: LOOK, count: '', lines: [], actions: [] };
+const MENU = { appearance: LOOK, count: '', lines: [], actions: [] };
 
 /** Ada writes, and Ben's agent notifies. */
 async function notified(t: Test) {
@@ -107,7 +107,7 @@ t.test('the menu says the state and the number of unread messages', async (t) =>
   t.hasStrict(menuOf({ ...facts, view: b.view }, ENGLISH), {
     lines: ['Connected'],
     count: '',
-    look: { hasUpdates: false },
+    appearance: { hasUpdates: false },
   });
   await afterSaying('one', 'two');
   const view = { ...b.view, server: { ...b.view.server, status: 'offline' as const } };
@@ -125,7 +125,7 @@ t.test('the menu says the state and the number of unread messages', async (t) =>
   });
   t.hasStrict(menuOf({ ...facts, view: b.view, sync: 'syncing' }, ENGLISH), {
     lines: ['Connected', 'Folders are syncing …'],
-    look: { sync: 'syncing' },
+    appearance: { sync: 'syncing' },
   });
 });
 

@@ -50,14 +50,14 @@ async function start(t: Test, store = new MemoryStore()) {
   };
   const connect = async (secret: string, headers: Record<string, string> = { origin }) => {
     const socket = new WebSocket(`ws://${host}/agent`, [WINDOW_SUBPROTOCOL, secret], { headers });
-    const guest = onDemandDeviceOn(socket);
+    const client = clientOn(socket);
     await once(socket, 'open');
-    return { socket, guest, welcome: (await guest.call('welcome', [])) as Welcome };
+    return { socket, client, welcome: (await client.call('welcome', [])) as Welcome };
   };
   return { server, clock, origin, port, hostname, token, get, connect };
 }
 
-function onDemandDeviceOn(socket: WebSocket): EngineClient {
+function clientOn(socket: WebSocket): EngineClient {
   const listen = (receive: (packet: never) => void) =>
     void socket.on('message', (data: Buffer) => receive(decodePacket(data) as never));
   const post = (packet: never) => socket.send(encodePacket(packet));
@@ -85,7 +85,7 @@ t.test('a token opens one window, whose key works for reloads', async (t) => {
   const first = await connect(secret);
   t.equal(hostname, '127.0.0.1');
   t.match(first.welcome, { origin: SERVERS, fragment: '/pools' });
-  t.strictSame(first.guest.view()?.pools, a.view.pools);
+  t.strictSame(first.client.view()?.pools, a.view.pools);
   await t.rejects(connect(secret), /403/);
   const again = await connect(first.welcome.key);
   t.strictSame(again.welcome, { ...first.welcome, fragment: undefined });
@@ -154,7 +154,7 @@ t.test('[ENC-3] a frame that is too large or no packet closes only its window', 
     socket.on('error', () => {}).send(frame);
     t.equal((await once(socket, 'close'))[0], code);
   }
-  await t.resolves(other.guest.call('welcome', []));
+  await t.resolves(other.client.call('welcome', []));
 });
 
 t.test('after an update, a window gets the files of the new build', async (t) => {
@@ -166,9 +166,9 @@ t.test('after an update, a window gets the files of the new build', async (t) =>
 
 t.test('a window cannot stop the engine, sign out or name a path', async (t) => {
   const { token, connect } = await start(t);
-  const { guest } = await connect(token());
+  const { client } = await connect(token());
   for (const name of ['stop', 'signOut', 'closeAccount', 'constructor']) {
-    await t.rejects(guest.call(name, []), /has no function/, name);
+    await t.rejects(client.call(name, []), /has no function/, name);
   }
   let offered: unknown;
   t.intercept(a.rockpool, 'offerFile', {
@@ -176,17 +176,19 @@ t.test('a window cannot stop the engine, sign out or name a path', async (t) => 
       offered = file;
     },
   });
-  await guest.call('offerFile', [a.pool.id, { name: 'x', original: { path: 'x' } }]);
+  await client.call('offerFile', [a.pool.id, { name: 'x', original: { path: 'x' } }]);
   t.strictSame(offered, { name: 'x' });
 });
 
 t.test('a file that a window has opened is served in ranges, never as a document', async (t) => {
   const { token, connect, get } = await start(t);
-  const { guest, socket } = await connect(token());
+  const { client, socket } = await connect(token());
   const file = fileOf('page.html', new TextEncoder().encode('<b>low water</b>'), 'text/html');
-  const offer = await settled<ActionResult<FileOffer>>(guest.call('offerFile', [a.pool.id, file]));
+  const offer = await settled<ActionResult<FileOffer>>(client.call('offerFile', [a.pool.id, file]));
   const entryId = offer.ok && offer.value.entryId;
-  const opened = await settled<{ value: FileSource }>(guest.call('openFile', [a.pool.id, entryId]));
+  const opened = await settled<{ value: FileSource }>(
+    client.call('openFile', [a.pool.id, entryId]),
+  );
   const path = `/files/${opened.value.blobName}`;
   t.has(await get(path), {
     body: '<b>low water</b>',
@@ -210,10 +212,10 @@ t.test(
   async (t) => {
     const store = new MemoryStore();
     const first = await start(t, store);
-    const { guest, socket } = await first.connect(first.token());
+    const { client, socket } = await first.connect(first.token());
     for (const change of [['draft', 'später'], ['gone', 'x'], ['gone']])
-      await guest.call('setValue', change);
-    await t.rejects(guest.call('setValue', ['large', 'x'.repeat(5_000_000)]), /too large/);
+      await client.call('setValue', change);
+    await t.rejects(client.call('setValue', ['large', 'x'.repeat(5_000_000)]), /too large/);
     const [[code]] = await Promise.all([once(socket, 'close'), first.server.close()]);
     t.equal(code, AGENT_STOPS);
     const next = await start(t, store);
@@ -223,7 +225,7 @@ t.test(
 
 t.test('a window gets the present values, and then the changes of other windows', async (t) => {
   const { connect, token } = await start(t);
-  const [one, other] = [(await connect(token())).guest, (await connect(token())).guest];
+  const [one, other] = [(await connect(token())).client, (await connect(token())).client];
   const got: unknown[] = [];
   const note = (...args: unknown[]) => void got.push(args);
   await other.call('setValue', ['early', 'x']);

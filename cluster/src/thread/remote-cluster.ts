@@ -147,7 +147,7 @@ export class RemoteCluster implements Cluster {
   }
 
   raiseClusterVersion(): Promise<void> {
-    return this.#calls.call('raiseLevel');
+    return this.#calls.call('raiseClusterVersion');
   }
 
   async backup(metaRow?: BackupRow): Promise<AsyncGenerator<Bytes>> {

@@ -404,7 +404,7 @@ await club.visit(eve, async (e) => {
   await e.succeeds(e.rockpool.addToFolder(club.poolId, folder, '', file));
 });
 const folderRows = new (await ofAgent('shared-folders/rows')).Rows(eve.store, 'folder');
-new (await ofAgent('shared-folders/parcels/owed')).Owed(folderRows).begin(1, ['batch']);
+new (await ofAgent('shared-folders/bundles/owed')).Owed(folderRows).begin(1, ['batch']);
 await folderRows.write(async () => {});
 later.guest = await eve.keep();
 
@@ -425,7 +425,7 @@ await club.visit(eve, async (e) => {
   await club.world.time.pass(10_000);
   for (const _ of [1, 2, 3]) e.engine.credibility.break('07'.repeat(32));
 });
-const { HEAD_ROWS } = await ofAgent('shared-folders/parcels/backup');
+const { HEAD_ROWS } = await ofAgent('shared-folders/bundles/backup');
 for (const [key, head] of await eve.store.list('folderBatch/')) {
   if (!key.includes('.heads/')) continue;
   folderRows.put(HEAD_ROWS + key.split('.heads/')[1], head);
@@ -439,7 +439,7 @@ for (const [key, head] of await eve.store.list('folderBatch/')) {
 await folderRows.write(async () => {});
 const { Ledger } = await ofAgent('shared-folders/ledger');
 const indexRows = new (await ofAgent('shared-folders/rows')).Rows(eve.store, 'indexed');
-const ledger = await Ledger.load(indexRows, { number: 1, noteChange: () => {} }, 0);
+const ledger = await Ledger.load(indexRows, { number: 1, trackChange: () => {} }, 0);
 ledger.addBatch(Uint8Array.of(1), rare.INDEXED_FILES, { madeMs: 1 });
 for (const file of rare.INDEXED_FILES.slice(1))
   ledger.hold(file.path, { ...file, stamp: 'stamp', hasExecuteBit: false });
@@ -533,7 +533,7 @@ for (const [line, env] of Object.entries({
 }
 
 fs.mkdirSync('store');
-(await load('clients/desktop/src/platform/adapters/store-mark')).advanceMark('store');
+(await load('clients/desktop/src/platform/adapters/store-marker')).advanceMarker('store');
 
 fs.mkdirSync('sent');
 fs.writeFileSync('sent/Grüße', rare.ORIGINAL);
@@ -553,7 +553,7 @@ const disk = new (await load('server/test/mailbox/sim/memory-disk')).MemoryDisk(
 const replica = await (await load('server/src/mailbox/standby/replica')).Replica.open(disk);
 replica.listener = () => {};
 await replica.begin(7);
-await replica.noteErasure(rare.ERASED_OBJECT, time.nowMs());
+await replica.trackErasure(rare.ERASED_OBJECT, time.nowMs());
 const { Drops } = await load('server/src/mailbox/drops');
 await disk.rows.write(
   new Drops().record(rare.DROPPED.pool, rare.DROPPED, rare.DROPPED.order, time.nowMs()),

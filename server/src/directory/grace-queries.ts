@@ -86,7 +86,7 @@ export async function overruledChainEntries(
   reader: GroupReader,
   group: number,
 ): Promise<{ readonly links: number; readonly chains: number }> {
-  const prefix = prefixOf('overruledLink');
+  const prefix = prefixOf('overruledChainEntry');
   const rows = await reader.scanGroup(group, { prefix, limit: OVERRULED_PER_SCAN_MAX });
   const chains = new Set(rows.map(({ key }) => toHex(key.slice(prefix.length, -HASH_BYTES))));
   return { links: rows.length, chains: chains.size };

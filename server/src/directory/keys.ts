@@ -69,9 +69,9 @@ const key = (kind: KeyPrefix, ...parts: readonly Bytes[]): Bytes =>
   concatBytes(prefixOf(kind), ...parts);
 
 export const userStateKey = (userId: Bytes): Bytes => key('userState', userId);
-export const userChainEntriesPrefix = (userId: Bytes): Bytes => key('userLink', userId);
+export const userChainEntriesPrefix = (userId: Bytes): Bytes => key('userChainEntry', userId);
 export const userChainEntryKey = (userId: Bytes, seq: number): Bytes =>
-  key('userLink', userId, uint32(seq));
+  key('userChainEntry', userId, uint32(seq));
 export const userHandleKey = (handle: Bytes): Bytes => key('userHandle', handle);
 export const paperKeyKey = (hash: Bytes): Bytes => key('paperKey', hash);
 export const userPoolsKey = (userId: Bytes): Bytes => key('userPools', userId);
@@ -82,9 +82,9 @@ export const endedPassesKey = (userId: Bytes, device: Bytes): Bytes =>
   key('endedPasses', userId, device);
 export const accountKey = (userId: Bytes): Bytes => key('account', userId);
 export const poolStateKey = (poolId: Bytes): Bytes => key('poolState', poolId);
-export const poolChainEntriesPrefix = (poolId: Bytes): Bytes => key('poolLink', poolId);
+export const poolChainEntriesPrefix = (poolId: Bytes): Bytes => key('poolChainEntry', poolId);
 export const poolChainEntryKey = (poolId: Bytes, seq: number): Bytes =>
-  key('poolLink', poolId, uint32(seq));
+  key('poolChainEntry', poolId, uint32(seq));
 export const memberEvidenceKey = (poolId: Bytes, userId: Bytes): Bytes =>
   key('memberEvidence', poolId, userId);
 export const branchEvidenceKey = (poolId: Bytes, userId: Bytes): Bytes =>
@@ -92,11 +92,11 @@ export const branchEvidenceKey = (poolId: Bytes, userId: Bytes): Bytes =>
 export const outboxKey = (id: Bytes): Bytes => key('outbox', id);
 export const branchesKey = (chainId: Bytes): Bytes => key('branches', chainId);
 export const branchChainEntryKey = (chainId: Bytes, hash: Bytes): Bytes =>
-  key('branchLink', chainId, hash);
+  key('branchChainEntry', chainId, hash);
 export const branchStateKey = (chainId: Bytes, hash: Bytes): Bytes =>
   key('branchState', chainId, hash);
 export const overruledChainEntryKey = (chainId: Bytes, hash: Bytes): Bytes =>
-  key('overruledLink', chainId, hash);
+  key('overruledChainEntry', chainId, hash);
 export const GRACE_KEY = prefixOf('grace');
 export const FIRST_ADMIN_KEY = prefixOf('firstAdmin');
 export const ADMINS_KEY = prefixOf('admins');

@@ -53,15 +53,8 @@ export interface RunningMailbox {
 
 /** Rejects with the error of the database, a port or a directory. */
 export async function startMailbox(options: MailboxOptions): Promise<RunningMailbox> {
-  const {
-    dataDir,
-    nodes,
-    peer,
-    diskBytes,
-    namespaceBytes,
-    accountBytes,
-    nowMs = Date.now,
-  } = options;
+  const { dataDir, nodes, peer, nowMs = Date.now } = options;
+  const { diskBytes, namespaceBytes, accountBytes } = options;
   const app = createApp({ ...options, origins: [], phoneOrigin: undefined }, options.logSink, {
     requestTimeout: REQUEST_TIMEOUT_MS,
     connectionTimeout: SILENCE_TIMEOUT_MS,
@@ -92,9 +85,7 @@ export async function startMailbox(options: MailboxOptions): Promise<RunningMail
     isErased: async (name) => peer !== undefined && keeper.replica.isErased(name, nowMs()),
   });
   countRequests(app, metrics);
-  const freeFileBytes = Math.floor(
-    FILE_SHARE_MAX * Math.min(diskBytes, namespaceBytes, accountBytes),
-  );
+  const shareBytes = Math.floor(FILE_SHARE_MAX * Math.min(diskBytes, namespaceBytes, accountBytes));
   const clientAddressOf = watchClientAddresses(app, options.machinesHost);
   const health = () => healthOf(keeper, backups, options.backup?.quotaBytes);
   if (peer && roleFile) role = makeRole(options, peer, { keeper, backups, log, health }, roleFile);
@@ -104,7 +95,7 @@ export async function startMailbox(options: MailboxOptions): Promise<RunningMail
     isReady: (withCopy) => role === undefined || (withCopy ? role.isSettled : role.hasRole),
     serve: (request) => (role ? role.serve(request) : request()),
     passOn: role && passOn(role, clientAddressOf),
-    ...{ keeper, backups, waits, fileBytesMax: Math.min(options.fileBytesMax, freeFileBytes) },
+    ...{ keeper, backups, waits, fileBytesMax: Math.min(options.fileBytesMax, shareBytes) },
     tickets,
     health,
     limits: new RateLimits(options.allowances),

@@ -137,7 +137,7 @@ class ActionRunner {
       .catch(fail)
       .then((result) => this.#finish(result as Result))
       .catch(fail);
-    if (action.order === 'inTurn') this.#last = done;
+    if (action.order === 'queued') this.#last = done;
     return done;
   }
 

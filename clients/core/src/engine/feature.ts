@@ -28,8 +28,8 @@ export interface ActionRules {
    * whole archive; a window cannot, so it does not offer the action. `own`: each tab has its own form of it.
    */
   readonly remote?: 'forwarded' | 'sent' | 'idempotent' | 'here' | 'own';
-  /** It waits for earlier actions with `inTurn`. Later ones wait for it too, unless it has `afterOthers`. */
-  readonly order?: 'inTurn' | 'afterOthers';
+  /** It waits for earlier actions with `queued`. Later ones wait for it too, unless it has `afterOthers`. */
+  readonly order?: 'queued' | 'afterOthers';
   /** It writes no record, so it also runs while a forked chain stops the pool. */
   readonly isLocal?: true;
   /** All pools are open while it runs. That takes a moment where they sleep, so it is for rare actions. */

@@ -16,7 +16,7 @@ import type { OpenPool } from './open-pool.ts';
 import type { Message } from './relations/aggregate-entry.ts';
 import { isTextOrFile } from './relations/aggregate-entry.ts';
 
-type Writing = 'write' | 'writeSecond' | 'privateMessages' | 'parts';
+type Writing = 'write' | 'writeSecond' | 'privateMessages' | 'plugins';
 export type PoolForSending = Pick<
   OpenPool,
   Writing | 'deps' | 'members' | 'userId' | 'isOwner' | 'isOwn' | 'rules' | 'message' | 'view'

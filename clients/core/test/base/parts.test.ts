@@ -160,7 +160,7 @@ t.test('the rarest block is requested first, and twice only near the end', (t) =
   source.fill();
   const inFlight = new Map<number, number>();
   const state = {
-    held: new Bitfield(6),
+    stored: new Bitfield(6),
     inFlight,
     sourcesOf: (block: number) => [3, 3, 2, 1, 3, 3][block] ?? 0,
     fullSources: 1,
@@ -171,7 +171,7 @@ t.test('the rarest block is requested first, and twice only near the end', (t) =
     for (let block = 0; block < 6; block++) inFlight.set(block, copies);
   };
   t.equal(pickBlock(state, source, none), 3);
-  state.held.set(3);
+  state.stored.set(3);
   t.equal(pickBlock(state, source, none), 2);
   t.equal(
     pickBlock(state, source, (block) => block === 2),

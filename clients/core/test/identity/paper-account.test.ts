@@ -399,7 +399,7 @@ t.test('[PER-6] a placeholder vouches for no opener', async (t) => {
     check: point,
     assertion,
   } as Opener;
-  t.notOk(await isVouchedFor(crypto, opener, chain));
+  t.notOk(await isVouchedFor(crypto, opener, { ...chain, entries: chain.links }));
   await stop(a, b);
 });
 

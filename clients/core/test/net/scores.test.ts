@@ -118,7 +118,7 @@ t.test('[MESH-12] of two sources, the more credible one is asked first', async (
     [0.6, 0.3],
   ]) {
     const asked: unknown[] = [];
-    const file = { size: 1, blocks: 1, held: new Bitfield(1) };
+    const file = { size: 1, blocks: 1, stored: new Bitfield(1) };
     const download = new Download(file as never, 0, {
       platform: { clock: new VirtualTime() } as never,
       request: (peer) => asked.push(peer.score?.credibility?.()),

@@ -75,7 +75,7 @@ function poolOf(count: number) {
   const chains = {
     user: ([, id]: Ref) => {
       const held = devices.get(toHex(id));
-      return held && ({ links: [], states: [{ devices: held }] } as unknown as UserChain);
+      return held && ({ entries: [], states: [{ devices: held }] } as unknown as UserChain);
     },
     isForked: (_: string, [, id]: Ref) => forked.has(toHex(id)),
     isNewer: () => false,

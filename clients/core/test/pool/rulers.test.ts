@@ -149,9 +149,9 @@ t.test("[BOX-20] no deletion, edit, rule or lost device's record is kept unasked
   const device = owner.openPool.members.device(logKeys[0].split('/')[0] ?? '') ?? {
     revocation: undefined,
   };
-  pretend(device, 'ending', { isShutOut: true });
+  pretend(device, 'revocation', { isShutOut: true });
   t.notOk(await keepsUnasked(), 'a lost device');
-  pretend(device, 'ending', undefined);
+  pretend(device, 'revocation', undefined);
   t.ok(await keepsUnasked(), 'a text');
   t.equal(owner.openPool.review.keptEnds().size, 1);
   pretend(owner.openPool.members, 'all', () => new Map());

@@ -48,7 +48,9 @@ function offlineDevice() {
     return (ref: Ref) => {
       const found = all.find((it) => toHex(it.ref[1]) === toHex(ref[1]));
       const replayed = found && replay(found);
-      return replayed?.ok ? { ref, links: found?.links, states: replayed.value.states } : undefined;
+      return replayed?.ok
+        ? { ref, entries: found?.links, states: replayed.value.states }
+        : undefined;
     };
   };
   const chains = {

@@ -71,7 +71,7 @@ export class Club {
   describe(device: Member): string {
     if (!device.isOn) return 'off';
     if (!device.isComputer)
-      return JSON.stringify(device.shown, ['isOnline', 'isBackedUp', 'backupTrouble', 'waiting']);
+      return JSON.stringify(device.shown, ['isOnline', 'isBackedUp', 'backupError', 'waiting']);
     if (device.folders.joined.size === 0) return 'not joined';
     const { folders, folder } = device;
     const { state, overall } = rowOf(device);

@@ -9,11 +9,11 @@ import type { PageState } from './page.tsx';
 
 /** Resolves to true if the page goes on to the agent's window, and to false if `rockpool open` has ended before. */
 export function startFirst(
-  { guest, closed }: { readonly guest: EngineClient; readonly closed: Promise<unknown> },
+  { client, closed }: { readonly client: EngineClient; readonly closed: Promise<unknown> },
   show: (state: PageState) => void,
 ): Promise<boolean> {
   const answer = (text: string) =>
-    void guest.call('answer', [text]).catch(logged('An answer did not arrive.'));
+    void client.call('answer', [text]).catch(logged('An answer did not arrive.'));
   return new Promise((resolve) => {
     const onStep = (step: FirstStartStep) => {
       const pairing = step.kind === 'pairing' && (
@@ -28,7 +28,7 @@ export function startFirst(
       resolve(true);
       location.replace(step.address);
     };
-    guest.call('watchStep', [onStep]).catch(logged('The first start did not begin.'));
+    client.call('watchStep', [onStep]).catch(logged('The first start did not begin.'));
     void closed.then(() => resolve(false));
   });
 }

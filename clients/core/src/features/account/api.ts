@@ -55,24 +55,24 @@ export const account = {
      */
     shutOutDevice: onDevice<
       (deviceId: Id, passkeyId?: Id, otherIds?: readonly Id[], paperKey?: string) => Acted
-    >({ remote: 'here', order: 'inTurn' }),
+    >({ remote: 'here', order: 'queued' }),
     /** Asks for a passkey, and shuts out what `Me.leftOpen` is about. */
-    completeRemovals: onDevice<(paperKey?: string) => Acted>({ remote: 'here', order: 'inTurn' }),
+    completeRemovals: onDevice<(paperKey?: string) => Acted>({ remote: 'here', order: 'queued' }),
     /** Makes a passkey in a place that has none of this account. If the person's things are saved, a second prompt lets it open them. */
-    createPasskey: onDevice<() => Acted<NewPasskey>>({ remote: 'here', order: 'inTurn' }),
+    createPasskey: onDevice<() => Acted<NewPasskey>>({ remote: 'here', order: 'queued' }),
     /** Asks for a passkey that the account has. Call it after a new click, because some browsers allow one prompt per click. */
     addPasskey: onDevice<(passkey: NewPasskey, paperKey?: string) => Acted>({
       remote: 'here',
-      order: 'inTurn',
+      order: 'queued',
     }),
     removePasskey: onDevice<(passkeyId: Id, paperKey?: string) => Acted>({
       remote: 'here',
-      order: 'inTurn',
+      order: 'queued',
     }),
     /** Leaves all pools and ends the account for good. What this person wrote stays with the others. Asks for a passkey. */
     closeAccount: onDevice<(paperKey?: string) => Acted>({
       remote: 'here',
-      order: 'inTurn',
+      order: 'queued',
       opensAllPools: true,
     }),
   },

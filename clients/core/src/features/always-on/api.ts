@@ -43,6 +43,6 @@ export const alwaysOn = {
     /** Whether an always-on device of whoever runs the servers offers to join pools now. Not if it is the person's own. */
     hasServerAnchor: atOnce<() => Promise<boolean>>({ otherwise: async () => false }),
     /** Makes that device a member, which can read everything. Resolves when it has joined; a failure is also a notice. */
-    addServerAnchor: inPool<(poolId: Id) => Acted>({ isNotForOwnPool: true, order: 'inTurn' }),
+    addServerAnchor: inPool<(poolId: Id) => Acted>({ isNotForOwnPool: true, order: 'queued' }),
   },
 } as const;

@@ -93,7 +93,7 @@ export const chats = {
     startChat: inPool<(poolId: Id, userId: Id) => Acted<{ readonly poolId: Id }>>({
       remote: 'idempotent',
       isNotForOwnPool: true,
-      order: 'inTurn',
+      order: 'queued',
     }),
     /**
      * For owners. Invites somebody from another pool or a chat, whose device then joins by itself. It also succeeds if they
@@ -101,7 +101,7 @@ export const chats = {
      */
     addMember: inPool<(poolId: Id, userId: Id) => Acted>({
       isNotForOwnPool: true,
-      order: 'inTurn',
+      order: 'queued',
     }),
     /** For owners. Asks people of the pool `formerId` to join this one. `unreached`: those to whom this person can write nowhere. */
     askToJoin: inPool<
@@ -110,12 +110,12 @@ export const chats = {
         formerId: Id,
         userIds: readonly Id[],
       ) => Acted<{ readonly unreached: readonly Id[] }>
-    >({ isNotForOwnPool: true, order: 'inTurn' }),
+    >({ isNotForOwnPool: true, order: 'queued' }),
     /** Joins the pool into which a whisper of this pool asks the person. */
     acceptPoolRequest: inPool<(poolId: Id, entryId: Id) => Acted<{ readonly poolId: Id }>>({
       isNotForOwnPool: true,
       isLocal: true,
-      order: 'inTurn',
+      order: 'queued',
     }),
   },
 } as const;

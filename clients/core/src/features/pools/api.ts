@@ -81,37 +81,37 @@ export const pools = {
   name: 'pools',
   errors: ERRORS,
   actions: {
-    createPool: onDevice<(name: string) => Acted<{ readonly poolId: Id }>>({ order: 'inTurn' }),
+    createPool: onDevice<(name: string) => Acted<{ readonly poolId: Id }>>({ order: 'queued' }),
     /** For owners. */
     renamePool: inPool<(poolId: Id, name: string) => Acted>({ isNotForOwnPool: true }),
     /** `uses`: how many people the link admits; 1 by default. `days`: 1 to 30; 7 by default. A private chat takes no invite. */
     invite: inPool<(poolId: Id, uses?: number, days?: number) => Acted<InviteView>>({
       isNotForOwnPool: true,
-      order: 'inTurn',
+      order: 'queued',
     }),
     withdrawInvite: inPool<(poolId: Id, inviteId: Id) => Acted>({
       isNotForOwnPool: true,
-      order: 'inTurn',
+      order: 'queued',
     }),
     /** Ends the membership of a user, or that of this person. What was written stays with the others. */
     endMembership: inPool<(poolId: Id, userId: Id) => Acted>({
       isNotForOwnPool: true,
-      order: 'inTurn',
+      order: 'queued',
       isLocal: true,
     }),
     /** For owners. Ends the membership of another user, and deletes their texts and files for everybody. It can be repeated. */
     removeWithMessages: inPool<(poolId: Id, userId: Id) => Acted>({
       isNotForOwnPool: true,
-      order: 'inTurn',
+      order: 'queued',
     }),
     /** For owners. A silenced member only reads, votes, and whispers to owners. */
     setSilenced: inPool<(poolId: Id, userId: Id, isSilenced: boolean) => Acted>({
       isNotForOwnPool: true,
-      order: 'inTurn',
+      order: 'queued',
     }),
     setRole: inPool<(poolId: Id, userId: Id, role: 'owner' | 'member') => Acted>({
       isNotForOwnPool: true,
-      order: 'inTurn',
+      order: 'queued',
     }),
     /** For owners. Changes the given rules. */
     setRules: inPool<(poolId: Id, rules: Partial<Omit<PoolRules, 'silenced'>>) => Acted>(),

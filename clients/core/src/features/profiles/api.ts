@@ -45,13 +45,13 @@ export const profiles = {
   errors: ERRORS,
   actions: {
     renameMe: onDevice<(name: string, hue: number) => Acted>({
-      order: 'inTurn',
+      order: 'queued',
       opensAllPools: true,
     }),
     /** Names this device. The members of its pools see the name. */
-    renameDevice: onDevice<(name: string) => Acted>({ order: 'inTurn', opensAllPools: true }),
+    renameDevice: onDevice<(name: string) => Acted>({ order: 'queued', opensAllPools: true }),
     /** A JPEG of at most PICTURE_BYTES_MAX; without one, the picture is removed. */
-    setPicture: onDevice<(image?: Uint8Array) => Acted>({ order: 'inTurn', opensAllPools: true }),
+    setPicture: onDevice<(image?: Uint8Array) => Acted>({ order: 'queued', opensAllPools: true }),
     /** Another name for this person in one pool; without one, the usual name counts. Members can still learn the usual name. */
     setAlias: inPool<(poolId: Id, name?: string) => Acted>(),
     /** Another picture for this person in one pool; without one, the usual picture counts. */

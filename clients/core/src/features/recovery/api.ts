@@ -45,7 +45,7 @@ export const recovery = {
      */
     createPaperAccount: onDevice<(text: string, name?: string, isRestorable?: boolean) => Acted>({
       remote: 'here',
-      order: 'inTurn',
+      order: 'queued',
     }),
     /**
      * Call it once the person has the text on paper: the former paper key is void then. Asks for a passkey, unless the text of the
@@ -53,9 +53,9 @@ export const recovery = {
      */
     addPaperKey: onDevice<(text: string, former?: string) => Acted>({
       remote: 'here',
-      order: 'inTurn',
+      order: 'queued',
     }),
-    removePaperKey: onDevice<() => Acted>({ remote: 'here', order: 'inTurn' }),
+    removePaperKey: onDevice<() => Acted>({ remote: 'here', order: 'queued' }),
     /**
      * Signs in on this device with what a person typed from their paper. With `makesPasskey`, the account also gets a new
      * passkey. After DEVICE_LIMIT it has that already, and `removedIds` names the devices to remove first.
@@ -64,7 +64,7 @@ export const recovery = {
       (typed: string, makesPasskey: boolean, removedIds?: readonly Id[]) => Acted
     >({
       remote: 'here',
-      order: 'inTurn',
+      order: 'queued',
     }),
     /** Finds what was added to the account with the paper key after this time, and after this device was added. */
     findPaperKeyUse: onDevice<(afterMs: number) => Acted<PaperKeyUse>>(),
@@ -74,7 +74,7 @@ export const recovery = {
      */
     undoPaperKeyUse: onDevice<(afterMs: number, text?: string, former?: string) => Acted>({
       remote: 'here',
-      order: 'inTurn',
+      order: 'queued',
     }),
   },
 } as const;

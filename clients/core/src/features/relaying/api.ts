@@ -8,10 +8,10 @@ export const relaying = {
   name: 'relaying',
   actions: {
     /** With `true`, others reach this device through a relay only. Reconnects to all devices. */
-    hideAddress: onDevice<(hides: boolean) => Acted>({ order: 'inTurn' }),
+    hideAddress: onDevice<(hides: boolean) => Acted>({ order: 'queued' }),
     /** What this device relays for other members, and its quota. */
     relaying: onDevice<() => Acted<Relaying>>(),
     /** How much this device may relay in a day. With 0, it relays nothing. */
-    setRelayQuota: onDevice<(bytesPerDay: number) => Acted>({ order: 'inTurn' }),
+    setRelayQuota: onDevice<(bytesPerDay: number) => Acted>({ order: 'queued' }),
   },
 } as const;

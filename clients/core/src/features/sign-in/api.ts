@@ -58,7 +58,7 @@ export const signIn = {
      */
     createAccount: onDevice<(name?: string, isRestorable?: boolean) => Acted>({
       remote: 'here',
-      order: 'inTurn',
+      order: 'queued',
     }),
     /**
      * Signs in on this device with an existing passkey. Also joins the pool if the page was opened with an
@@ -67,11 +67,11 @@ export const signIn = {
      */
     signIn: onDevice<(lifeMs?: number, removedIds?: readonly Id[]) => Acted>({
       remote: 'here',
-      order: 'inTurn',
+      order: 'queued',
     }),
     /** Joins a pool with this device's account: that of the link with which the page was opened, or with this fragment. */
     acceptInvite: onDevice<(fragment?: string) => Acted<{ readonly poolId: Id }>>({
-      order: 'inTurn',
+      order: 'queued',
     }),
     /** Discards the invite, first-admin or new-device link. */
     dismissArrival: atOnce<() => void>(),
@@ -89,6 +89,6 @@ export const signIn = {
     answerDigits: atOnce<(same: boolean) => void>(),
     cancelLinking: atOnce<() => void>(),
     /** The servers and other devices accept this device no more. The caller then deletes what is stored here. */
-    signOut: onDevice<() => Acted>({ remote: 'here', order: 'inTurn' }),
+    signOut: onDevice<() => Acted>({ remote: 'here', order: 'queued' }),
   },
 } as const;

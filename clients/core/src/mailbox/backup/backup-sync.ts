@@ -38,7 +38,7 @@ import { msSince, trackMoment } from './moments.ts';
 import { Rewriter } from './rewriter.ts';
 
 /** `own`: this device's records. `upkeep`: the switch, grants, deletions and the limit. `others`: other devices' records. `look`: the list of files. */
-type Work = 'read' | 'own' | 'upkeep' | 'others' | 'upload' | 'look' | 'download' | 'duplicates';
+type Work = 'read' | 'own' | 'upkeep' | 'others' | 'upload' | 'list' | 'download' | 'duplicates';
 
 export class BackupSync implements BackupRoute {
   /** How far the backup has been read since this device connected. From `listed` on, its own records may go. */
@@ -92,7 +92,7 @@ export class BackupSync implements BackupRoute {
     this.#laterFiles = new Task(components.openPool.scope, async () => {
       if (!components.setting.isOn || !this.files.awaitsUpload) return;
       this.#fileWaits += 1;
-      await this.tasks.look.run();
+      await this.tasks.list.run();
     });
     this.tasks = {
       read: this.#task('read', () => {
@@ -105,7 +105,7 @@ export class BackupSync implements BackupRoute {
       others: this.#task('others', () => this.#uploadOthers()),
       upload: this.#task('upload', () => this.#uploadFiles()),
       duplicates: this.#task('duplicates', () => dropDuplicates(components, this.#writes)),
-      list: this.#task('look', () => this.#listFiles()),
+      list: this.#task('list', () => this.#listFiles()),
       download: this.#task('download', () => this.#download()),
     };
   }
@@ -205,7 +205,7 @@ export class BackupSync implements BackupRoute {
   get isUnreadable(): boolean {
     const { error } = this;
     // One request without an answer is more likely a fault of this device's network.
-    const isSilent = (['read', 'look', 'download'] as const).some(
+    const isSilent = (['read', 'list', 'download'] as const).some(
       (it) => (this.#failures.get(it) ?? 0) > 1,
     );
     return (
@@ -215,14 +215,14 @@ export class BackupSync implements BackupRoute {
 
   uploadSoon(): void {
     if (!this.mayEncrypt) return;
-    const { look: list, upload } = this.tasks;
+    const { list, upload } = this.tasks;
     if (!upload.isPending) void upload.run();
     if (!this.files.isListed && this.stage === 'fetched' && !list.isPending) void list.run();
   }
 
   onPointer(): void {
     this.#fileWaits = 0;
-    void this.tasks.look.run();
+    void this.tasks.list.run();
   }
 
   /** A file has been offered, or blocks have come, so more are likely to follow. */
@@ -269,7 +269,7 @@ export class BackupSync implements BackupRoute {
       } finally {
         const hasSavedFiles = this.saving.delete(name) && name === 'upload';
         const isNew =
-          hasSavedFiles || name === 'read' || name === 'look' || this.#failures.has(name);
+          hasSavedFiles || name === 'read' || name === 'list' || this.#failures.has(name);
         if (setting.wasChosen) openPool.changed();
         if (setting.wasChosen && isNew) this.#mail.onBackupChanged(false);
       }

@@ -30,7 +30,7 @@ export class Reader {
   isFaulty = false;
   waitsForKey = false;
   /** Files have a task of their own, so that no message waits behind one. */
-  readonly tasks: Readonly<Record<'records' | 'files' | 'look' | 'wanted', Task>>;
+  readonly tasks: Readonly<Record<'records' | 'files' | 'list' | 'wanted', Task>>;
   readonly #components: Components;
   readonly #events: ReaderEvents;
   readonly #stored: StoredNamespace;
@@ -162,7 +162,7 @@ export class Reader {
   #checkForFaults(): void {
     const { recordFetcher, fileFetcher } = this.#components;
     const hasFaults = recordFetcher.failedLogs().length > 0 || fileFetcher.failedTags().length > 0;
-    if (hasFaults && !this.#hadFaults) this.tasks.look.runAfter(WAIT_PAUSE_MS);
+    if (hasFaults && !this.#hadFaults) this.tasks.list.runAfter(WAIT_PAUSE_MS);
     this.isFaulty = hasFaults && this.#hadFaults;
     this.#hadFaults = hasFaults;
   }

@@ -17,7 +17,7 @@ export class Writer {
   /** What has gone wrong a moment ago. */
   error: MailboxError | undefined;
   /** `own`: the switch and this device's records. `upkeep`: drops, grants, the status, and other devices' records. */
-  readonly tasks: Readonly<Record<'own' | 'upkeep' | 'files' | 'endTrouble', Task>>;
+  readonly tasks: Readonly<Record<'own' | 'upkeep' | 'files' | 'endError', Task>>;
   readonly #components: Components;
   readonly #reader: Reader;
   /** A drop waits for the records that are on their way, because the retracted body may be among them. */
@@ -177,7 +177,7 @@ export class Writer {
 
   #show(error: MailboxError | undefined): void {
     this.error = error;
-    if (error !== undefined) this.tasks.endTrouble.postpone(ERROR_SHOWN_MS);
+    if (error !== undefined) this.tasks.endError.postpone(ERROR_SHOWN_MS);
     this.#components.openPool.changed();
   }
 }

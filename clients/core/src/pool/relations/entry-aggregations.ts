@@ -24,7 +24,7 @@ import { type Relation, Relations, type RelationsDeps } from './relations.ts';
 
 export interface EntryAggregationsDeps
   extends RelationsDeps,
-    Omit<AggregationContext, 'markers' | 'notesAbout' | 'quote'> {
+    Omit<AggregationContext, 'aggregators' | 'relationsAbout' | 'quote'> {
   readonly window: {
     readonly timeline: Pick<Timeline, 'find'>;
     /** Resolves once no history is being read. */

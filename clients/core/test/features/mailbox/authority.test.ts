@@ -139,7 +139,7 @@ t.test('[BOX-7] nothing is sent if the device has paused since it chose the key'
     const namespace = new LocalNamespace();
     const parts = namespace.partsOf(a);
     const key = await parts.done(parts.keys.forEncryption(FOR_ALL));
-    pretend(parts.keys, 'forSealing', async () => key);
+    pretend(parts.keys, 'forEncryption', async () => key);
     parts.state.mayEncrypt = false;
     await t.rejects(parts.done<unknown>(step(parts)), LATER, kind);
     t.same(namespace.items, namespace.ofKind('key'), kind);
@@ -263,7 +263,7 @@ t.test('[BOX-9] somebody who has joined again seals nothing of their first time'
   pretend(rules, 'hasLateMembers', true);
   pretend(rules, 'beforeFor', () => 1);
   pretend(rules, 'admits', (user: string, before: number) => user !== userOf(b) || before > 1);
-  const chosen = t.capture(parts.keys, 'forSealing', parts.keys.forEncryption);
+  const chosen = t.capture(parts.keys, 'forEncryption', parts.keys.forEncryption);
   await upload(parts);
   t.same(new Set(chosen().map(({ args }) => args[0])), new Set([FOR_ALL]));
   t.same(namespace.ofKind('file'), []);

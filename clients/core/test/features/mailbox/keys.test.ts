@@ -271,7 +271,7 @@ t.test('[BOX-8] a grant is not sent if something has changed while it was sealed
   for (const change of ['a pause', 'an ending']) {
     const namespace = new LocalNamespace();
     const { keys, state, done } = namespace.partsOf(b);
-    t.capture(crypto, 'seal', (...args: Parameters<typeof encrypt>) => {
+    t.capture(crypto, 'encrypt', (...args: Parameters<typeof encrypt>) => {
       if (change === 'a pause') state.mayEncrypt = false;
       else pretend(b.openPool, 'device', () => undefined);
       return encrypt(...args);

@@ -30,7 +30,7 @@ async function withNamespaces(t: Test) {
     isMember: true,
     needsListing: false,
     cursor: undefined as Bytes | undefined,
-    async look() {
+    async list() {
       looked.push(at);
       this.cursor = (await service.ask(this.ref, 'look', { v: 1 })).cursor;
     },

@@ -24,7 +24,7 @@ export const MUTANTS: readonly Mutant[] = [
     edits: [
       [
         'features/account/shut-out.ts',
-        'devices.flatMap((id) => withFormerIds(endings, id))',
+        'devices.flatMap((id) => withFormerIds(revocations, id))',
         'devices',
       ],
       ['identity/chains/ended-devices.ts', 'withFormerIds({ formerOf }, toHex(id))', 'toHex(id)'],
@@ -85,8 +85,8 @@ export const MUTANTS: readonly Mutant[] = [
     edits: [
       [
         'features/files/transfer-history.ts',
-        'room.logs.isDeleted(record)',
-        'room.logs.showsRetraction(record)',
+        'openPool.logs.isDeleted(record)',
+        'openPool.logs.showsRetraction(record)',
       ],
     ],
     seed: 1,
@@ -126,7 +126,7 @@ export const MUTANTS: readonly Mutant[] = [
     id: 'open-chat',
     mistake: '"Add people" shows a private chat to a third person',
     edits: [
-      ['features/pools/create.ts', 'room.authors.chatPeople !== undefined', 'false'],
+      ['features/pools/create.ts', 'openPool.authors.chatPeople !== undefined', 'false'],
       NOTHING_PRIVATE,
     ],
     seed: 1,
@@ -147,7 +147,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     id: 'hasty-end',
     mistake: 'a device that is behind ends the logs of a lost one at once',
-    edits: [['engine/follow-up.ts', 'mayWait && mayLackRecords(room, id)', 'false']],
+    edits: [['engine/follow-up.ts', 'mayWait && mayLackRecords(openPool, id)', 'false']],
     seed: 1,
     steps:
       'a1 invite i0 2; b1 join i0; a1 send m1; a2 sign-in browser; meet; a2 go; a1 send m2; meet; a1 go; b1 go; a2 shut-out a1; meet; a2 go; b1 come; meet; b1 shows m2',
@@ -156,7 +156,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     id: 'unread-box',
     mistake: 'what waits in the mailbox is lost when its author leaves from a new phone',
-    edits: [['mailbox/mail/reader.ts', 'await this.#parts.removals.review();', '']],
+    edits: [['mailbox/mail/reader.ts', 'await this.#components.removals.review();', '']],
     seed: 1,
     steps:
       'use-mailbox apart; a1 invite i0 2; b1 join i0; a1 come; seconds 15; b1 send m1; seconds 15; b2 sign-in browser; seconds 15; b2 remove b; gather; a1 shows m1',
@@ -168,12 +168,12 @@ export const MUTANTS: readonly Mutant[] = [
     edits: [
       [
         'pool/pool-view-builder.ts',
-        '...this.#room.unread.view(),',
-        `...this.#room.unread.view(),
+        '...this.#openPool.unread.view(),',
+        `...this.#openPool.unread.view(),
         unreadRuns: newest
           .filter(({ mine, kind }) => !mine && (kind === 'text' || kind === 'file'))
           .reverse()
-          .slice(0, this.#room.unread.view().unread)
+          .slice(0, this.#openPool.unread.view().unread)
           .map(({ id }) => recordPlace(id))
           .reduce((runs, [log, seq]) => ({ ...runs, [log]: [[seq, seq + 1], ...(runs[log] ?? [])] }), {}),`,
       ],
@@ -201,7 +201,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     id: 'returning-deletion',
     mistake: 'a deletion that the remover lacked is undone without a ruling',
-    edits: [['records/logs/unconfirmed-records.ts', 'this.#host.ends.disowns(record) && ', '']],
+    edits: [['records/logs/unconfirmed-records.ts', 'this.#deps.ends.disowns(record) && ', '']],
     seed: 1,
     steps:
       'a1 invite i0 2; b1 join i0; c1 join i0; a1 role c owner; a1 send m1; meet; a1 go; c1 delete m1; meet; c1 go; b1 go; a1 remove c; b1 come; meet',
@@ -211,7 +211,7 @@ export const MUTANTS: readonly Mutant[] = [
     id: 'ungranted-whisper',
     mistake: 'a new device gets no key of a whisper whose other person has left',
     edits: [
-      ['features/whispers/wrapped-key-writer.ts', '? other : room.userId', '? other : other'],
+      ['features/whispers/wrapped-key-writer.ts', '? other : openPool.userId', '? other : other'],
     ],
     seed: 24,
     steps:
@@ -222,7 +222,7 @@ export const MUTANTS: readonly Mutant[] = [
     id: 'open-is-read',
     mistake: 'a pool on the screen counts as wholly read',
     edits: [
-      ['engine/signed-in.ts', 'isShown && !this.#screen.scrolled.includes(room.id)', 'isShown'],
+      ['engine/signed-in.ts', 'isShown && !this.#screen.scrolled.includes(openPool.id)', 'isShown'],
     ],
     seed: 1,
     steps: 'a1 invite i0 2; b1 join i0; a1 read all; b1 send m1; meet',
