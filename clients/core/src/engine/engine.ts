@@ -1,12 +1,12 @@
 // Creates the parts of the engine, and passes events between them and to the features: frames of nodes to chains and mesh,
 // and every change to the view.
 
-import type { Bytes } from '@rockpool/protocol';
-import { equalBytes, type Ref, type ServerFrame, toHex } from '@rockpool/protocol';
+import { type Ref, toHex } from '@rockpool/protocol';
 import { loadOnce } from '../base/load-once.ts';
 import { type Log, logOf, RecentFailures } from '../base/log.ts';
 import type { Capabilities, Platform } from '../base/ports.ts';
 import { OwnScope } from '../base/scope.ts';
+import { SerialQueue } from '../base/serial-queue.ts';
 import type { ChainName } from '../base/store/row-keys.ts';
 import { RowWriter } from '../base/store/row-writer.ts';
 import { type Text, worded } from '../base/text/wording.ts';
@@ -46,9 +46,11 @@ import { OwnNames } from './own-names.ts';
 import { Publisher } from './publisher.ts';
 import type { Tried } from './retries.ts';
 import { Retries } from './retries.ts';
+import { routeServerFrame } from './route-server-frame.ts';
 import type { SignedIn, SignedInDeps } from './signed-in.ts';
 import { say } from './texts.ts';
 import { WatchList } from './watch-list.ts';
+import { watchNetwork, watchVisibility } from './watch-platform.ts';
 
 /** A person reads the first page for longer than this, and then needs the code for an account. With a link they need it at once. */
 const ACCOUNT_CODE_DELAY_MS = 1_000;
@@ -92,7 +94,11 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
   /** Closes first when the engine stops. The parts that stop later use the platform's own clock. */
   readonly #scope: OwnScope;
   readonly #frames = new BufferedFrames(
-    (frame) => this.#scope.isClosed || this.#onServerFrame(frame),
+    (frame) =>
+      this.#scope.isClosed ||
+      routeServerFrame(this, frame, (changed) =>
+        this.#background(this.#follower.onChanged(changed)),
+      ),
   );
   readonly #expiry: DeviceExpiry;
   readonly names: OwnNames = new OwnNames(this);
@@ -106,7 +112,8 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
   #capabilities: Capabilities = INITIAL_VIEW.capabilities;
   #isSigningIn = false;
   #hasCaughtUp = false;
-  #queueTail: Promise<unknown> = Promise.resolve();
+  /** Signing in, signing out and stopping never overlap, because each starts or stops the same plugins. */
+  readonly #lifecycle = new SerialQueue();
   /** Resolves when the newest socket has sent its watch list. */
   #watching = Promise.resolve();
   #seesPeers: Promise<unknown> = this.#watching;
@@ -307,21 +314,10 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
     this.signedIn?.sleep.onStarted();
     const loadAfter = (delayMs: number, load: () => Promise<unknown>) =>
       this.#scope.after(delayMs, () => this.#log.spawn(load(), 'Code was not preloaded.'));
-    const unwatch = this.platform.network.watch(() => {
-      this.relayQuota.check();
-      // [HUB-6] A node refuses the signals of a new socket until that socket watches the pool.
-      const ready = this.session.networkChanged().then(() => this.#seesPeers);
-      void ready.then(() => this.mesh.networkChanged());
-    });
-    const unwatchVisibility = this.platform.visibility?.watch(() => {
-      this.session.onVisibilityChanged();
-      for (const openPool of this.openPools.values()) openPool.onVisibilityChanged();
-      if (this.platform.visibility?.isHidden()) this.signedIn?.mailbox.scheduler.hurry();
-      this.signedIn?.sleep.saveSummaries();
-      // A message that has just been confirmed gets no push, so the client must hear of it while the page still runs.
-      this.#publisher.publishNow();
-    });
-    this.#scope.own({ stop: unwatch }, { stop: () => unwatchVisibility?.() });
+    this.#scope.own(
+      watchNetwork(this, () => this.#seesPeers),
+      watchVisibility(this, this.#publisher),
+    );
     loadAfter(this.platform.arrivalFragment ? 0 : ACCOUNT_CODE_DELAY_MS, () =>
       this.prepareSignIn(),
     );
@@ -337,7 +333,7 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
   /** Starts all that needs an account, and opens `first` and the person's own pool. A borrowed computer has no own pool. */
   async #signIn(account: Account, first?: Id): Promise<PoolInstance | undefined> {
     const [{ SignedIn, createSwarm }] = await this.prepareSignIn();
-    await this.#enqueue(async () => {
+    await this.#lifecycle.run(async () => {
       if (this.#scope.isClosed) throw new Error('the engine was stopped');
       if (this.signedIn !== undefined) return;
       this.#swarm ??= createSwarm(this);
@@ -356,14 +352,6 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
     return own;
   }
 
-  /** Signing in, signing out and stopping never overlap, because each starts or stops the same parts. */
-  #enqueue(step: () => Promise<unknown>): Promise<unknown> {
-    const done = this.#queueTail.then(step);
-    // The caller gets the failure.
-    this.#queueTail = done.catch(() => {});
-    return done;
-  }
-
   isMemberOf(pool: Ref): boolean {
     return this.pools.get(toHex(pool[1]))?.isMember === true;
   }
@@ -375,10 +363,12 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
     this.mesh.stop();
     this.relayQuota.stop();
     this.credibility.stop();
-    await this.#enqueue(async () => {
-      await this.#swarm?.stop();
-      await Promise.all([this.features.stop(), this.signedIn?.close()]);
-    }).finally(() => this.writer.close());
+    await this.#lifecycle
+      .run(async () => {
+        await this.#swarm?.stop();
+        await Promise.all([this.features.stop(), this.signedIn?.close()]);
+      })
+      .finally(() => this.writer.close());
   }
 
   view(): ClientView {
@@ -446,7 +436,7 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
     this.mesh.restart();
     this.session.reconnect();
     const closed = Promise.all([this.features.signOut(), this.signedIn?.close()]);
-    this.#background(this.#enqueue(() => closed));
+    this.#background(this.#lifecycle.run(() => closed));
     this.signedIn = undefined;
     this.openPools.clear();
     this.pools.clear();
@@ -536,26 +526,6 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
     this.signedIn?.sleep.onChainsRead();
     // Without a connection no retry is needed: the next authentication runs all this again.
     return refused === 'offline' ? undefined : refused;
-  }
-
-  /** A node has sent a frame without a request. */
-  #onServerFrame(frame: ServerFrame): void {
-    for (const plugin of this.features.plugins()) plugin.onServerFrame?.(frame);
-    const { mesh } = this;
-    const isOpen = 'pool' in frame && this.connectedPool(frame.pool) !== undefined;
-    const isSelf = (device: Bytes) => this.#account && equalBytes(device, this.#account.device);
-    const online = ([user, device]: readonly [Ref, Bytes]) => ({ user, device });
-    if (frame.type === 'online' && isOpen)
-      mesh.onOnlineList(frame.pool, frame.devices.map(online), frame.more === 1);
-    else if (frame.type === 'onlineChanged' && isOpen)
-      mesh.onOnlineChanged(frame.pool, frame.up.map(online), frame.down);
-    else if (frame.type === 'signal' && isOpen && !isSelf(frame.from)) mesh.onSignal(frame);
-    else if (frame.type === 'changed') this.#background(this.#follower.onChanged(frame));
-    else if (frame.type === 'deleted') this.chains.setDeleted(frame.user, true);
-    else if (frame.type === 'meets' && isSelf(frame.device) === false)
-      this.notify('info', say('pairingElsewhere'));
-    else if (frame.type === 'met' || frame.type === 'passed' || frame.type === 'parted')
-      this.pairing.onFrame(frame);
   }
 
   #onChainChanged(name: ChainName, ref: Ref): void {

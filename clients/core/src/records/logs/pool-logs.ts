@@ -12,7 +12,6 @@ import {
   type Head,
   isOfSecondLog,
   type LogEnd,
-  MOVED_RECORDS_MAX,
   POOL_NAME_BYTES_MAX,
   type RecordBodies,
   type RecordKind,
@@ -44,6 +43,7 @@ import { MovedRecords, NO_LOG } from './moved-records.ts';
 import { PoolLog } from './pool-log.ts';
 import type { IsFromAuthor, PoolLogDeps, RecordSource, RecordsResult } from './pool-log-deps.ts';
 import { type RecordBatch, relation, storeInBatch } from './record-batch.ts';
+import { RecordMover } from './record-mover.ts';
 import { UnconfirmedRecords } from './unconfirmed-records.ts';
 import type { RecordContext } from './validate-record.ts';
 
@@ -100,6 +100,7 @@ export class PoolLogs {
   readonly #first: PoolLog;
   readonly #second: PoolLog;
   readonly #bodies: KeptBodies;
+  readonly #mover: RecordMover;
   readonly #moved = new MovedRecords((device) => this.idsOf(device));
   #applyingEnds: Promise<unknown> = Promise.resolve();
   readonly #deps: PoolLogsDeps;
@@ -147,6 +148,17 @@ export class PoolLogs {
         this.#readEnds(records);
       },
     });
+    this.#mover = new RecordMover({
+      ...deps,
+      moved: this.#moved,
+      bodies,
+      logs: [this.#first, this.#second],
+      log: (key) => this.log(key),
+      idsOf: (device) => this.idsOf(device),
+      isMoved: (logKey, id) => this.isMoved(logKey, id),
+      readAt: (positions) => this.reader.readAt(positions),
+      writeMoved: (body) => this.writeSecond('moved', body),
+    });
   }
 
   #createLog(which: PoolLogDeps['which'], clock: HybridClock): PoolLog {
@@ -183,11 +195,11 @@ export class PoolLogs {
         this.#cut(logKey, length);
       },
       onMoved: (records, { header: { incarnation, seq } }) =>
-        void this.#writeMoved(records, [incarnation, seq]).catch(deps.onWriteFailed),
+        void this.#mover.write(records, [incarnation, seq]).catch(deps.onWriteFailed),
       onDropped: (records) =>
-        void this.#writeMoved(records, [NO_LOG, records[0]?.header.seq ?? 0]).catch(
-          deps.onWriteFailed,
-        ),
+        void this.#mover
+          .write(records, [NO_LOG, records[0]?.header.seq ?? 0])
+          .catch(deps.onWriteFailed),
     });
   }
 
@@ -495,54 +507,6 @@ export class PoolLogs {
     );
   }
 
-  /** Writes the `moved` records by which replies to the former ids, and retractions of them, apply to the copies. */
-  async #writeMoved(
-    records: readonly StoredRecord[],
-    [log, first]: SecondBodies['moved']['to'],
-  ): Promise<void> {
-    const bodies: SecondBodies['moved'][] = [];
-    for (let at = 0; at < records.length; at += MOVED_RECORDS_MAX) {
-      const from = records.slice(at, at + MOVED_RECORDS_MAX).map(({ id }) => id);
-      bodies.push({ v: 1, from, to: [log, first + at] });
-    }
-    // The move counts before it is stored, because a peer may send the former records back meanwhile.
-    for (const body of bodies) this.#bodies.addMoved(this.#deps.self, body);
-    const written = await Promise.all(bodies.map((body) => this.writeSecond('moved', body)));
-    for (const { logKey } of written) this.#deps.onWritten(logKey);
-  }
-
-  /** [REC-11] After a restore, this device may have moved a record a second time. It then moves one copy onto the other. */
-  async #mergeDoubled(): Promise<void> {
-    const { self } = this.#deps;
-    const ownIds = this.idsOf(toHex(self));
-    for (const positions of this.#moved.doubled) {
-      const own = positions.filter(([logKey]) => ownIds.includes(deviceOf(logKey)));
-      const stored = own.length > 1 ? await this.reader.readAt(own) : [];
-      const copies = stored.filter(({ logKey, id }) => !this.isMoved(logKey, id));
-      const kept = copies.find(({ header }) => equalBytes(header.device, self));
-      const body = kept?.wire.body;
-      if (kept === undefined || body === undefined) continue;
-      for (const copy of copies) {
-        if (copy.logKey !== kept.logKey && copy.wire.body && equalBytes(copy.wire.body, body))
-          await this.#writeMoved([copy], [kept.header.incarnation, kept.header.seq]);
-      }
-    }
-  }
-
-  /** [REC-11] Removes moved records from the ends of logs, once their copies are here. */
-  async #dropMoved(): Promise<void> {
-    const isStored = ([key, seq]: Position) => seq < (this.log(key)?.length ?? 0);
-    const isHere = (copy: Position) => equalBytes(logIdOf(copy[0])[1], NO_LOG) || isStored(copy);
-    const isReplaced = ({ logKey, id }: StoredRecord) =>
-      this.#moved.copiesOf(logKey, id).some(isHere);
-    for (const log of [this.#first, this.#second]) {
-      for (const record of await log.dropNewest(isReplaced)) {
-        const copies = this.#moved.copiesOf(record.logKey, record.id);
-        this.#deps.onReplaced(positionOf(record), copies.filter(isStored));
-      }
-    }
-  }
-
   /** Resolves once everything that was begun before is stored. */
   async settled(): Promise<void> {
     await Promise.all([this.#first.settled(), this.#second.settled(), this.early.settled()]);
@@ -583,13 +547,13 @@ export class PoolLogs {
     const isFormer = closing !== undefined && this.#deps.isFormerSelf(closing.record.header.device);
     const reopened = isFormer ? await this.#second.reopen(closing.record) : undefined;
     const stored = [...first.stored, ...second.stored];
-    if (this.#moved.doubled.length > 0) await this.#mergeDoubled();
+    if (this.#moved.doubled.length > 0) await this.#mover.mergeDoubled();
     // The body of a `moved` may come after its header.
     const movedIds = this.#moved.takeNewIds();
     for (const log of movedIds.length > 0 ? [this.#first, this.#second] : [])
       rolledBack.push(...(await log.moveAllAfter(movedIds)));
     if (movedIds.length > 0 || stored.some(({ logKey }) => this.#moved.hasMoved(logKey)))
-      await this.#dropMoved();
+      await this.#mover.dropReplaced();
     return {
       stored,
       loose: [...first.loose, ...second.loose],

@@ -1,0 +1,42 @@
+// Tells the engine's components when the device changes its network, and when its page is hidden or shown.
+
+import type { Platform } from '../base/ports.ts';
+import type { Mesh } from '../net/mesh/mesh.ts';
+import type { RelayQuota } from '../net/paths/relay-quota.ts';
+import type { Session } from '../net/session/session.ts';
+import type { PoolInstance } from '../pool/pool-instance.ts';
+import type { Publisher } from './publisher.ts';
+import type { SignedIn } from './signed-in.ts';
+
+interface Components {
+  readonly platform: Platform;
+  readonly session: Session;
+  readonly mesh: Mesh;
+  readonly relayQuota: RelayQuota;
+  readonly openPools: ReadonlyMap<string, PoolInstance>;
+  readonly signedIn: SignedIn | undefined;
+}
+
+/** `seesPeers` resolves when the newest socket watches its pools and the relays are known. */
+export function watchNetwork(engine: Components, seesPeers: () => Promise<unknown>) {
+  const stop = engine.platform.network.watch(() => {
+    engine.relayQuota.check();
+    // [HUB-6] A node refuses the signals of a new socket until that socket watches the pool.
+    const ready = engine.session.networkChanged().then(seesPeers);
+    void ready.then(() => engine.mesh.networkChanged());
+  });
+  return { stop };
+}
+
+export function watchVisibility(engine: Components, publisher: Publisher) {
+  const { visibility } = engine.platform;
+  const unwatch = visibility?.watch(() => {
+    engine.session.onVisibilityChanged();
+    for (const openPool of engine.openPools.values()) openPool.onVisibilityChanged();
+    if (visibility.isHidden()) engine.signedIn?.mailbox.scheduler.hurry();
+    engine.signedIn?.sleep.saveSummaries();
+    // A message that has just been confirmed gets no push, so the client must hear of it while the page still runs.
+    publisher.publishNow();
+  });
+  return { stop: () => unwatch?.() };
+}
