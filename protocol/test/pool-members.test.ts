@@ -196,7 +196,7 @@ t.test('[POOL-4] an invite for a club admits as many members as it says', async 
   const pool = poolOf(olga);
   const invite = pool.invite(olga, { uses: 2 });
   const checked = validatePoolChainEntry(pool.state, invite.envelope, NOW, olga.state);
-  t.match(checked, { value: { level: 2 } });
+  t.match(checked, { value: { clusterVersion: 2 } });
   pool.append(invite.envelope, olga);
   for (const joiner of [person(), person()]) pool.append(pool.join(joiner, invite), joiner);
   const late = person();

@@ -138,7 +138,7 @@ t.test(
     owner.append(owner.change({ paper }));
     const add = owner.deviceAdd({ by: paper }).envelope;
     t.ok(counts(owner.state, add));
-    t.match(validateUserChainEntry(owner.state, add, NOW), { value: { level: 2 } });
+    t.match(validateUserChainEntry(owner.state, add, NOW), { value: { clusterVersion: 2 } });
     const forged = owner.deviceAdd({ by: createTestKey() }).envelope;
     t.equal(validate(owner.state, forged), 'CHAIN_AUTHORITY');
     const next = createTestKey();
@@ -201,7 +201,7 @@ t.test('[USR-14] devices that have expired or were shut out do not count', async
   const later = NOW + 91 * DAY;
   const add = owner.deviceAdd({ nowMs: later }).envelope;
   const checked = validateUserChainEntry(owner.state, add, later);
-  t.match(checked, { ok: true, value: { level: 2 } }, 'level 1 counts them');
+  t.match(checked, { ok: true, value: { clusterVersion: 2 } }, 'level 1 counts them');
   owner.append(owner.change({ devices: [owner.device.id] }));
   t.equal(validate(owner.state, owner.deviceAdd().envelope), 'accepted');
 });
