@@ -179,6 +179,19 @@ t.test('the engine measures the network and lists each online device once', asyn
   for (const client of [ada, ben]) await client.stop();
 });
 
+t.test('the engine’s report says why an online device cannot be reached', async (t) => {
+  const { world, a: ada, b: ben } = await twoInAPool();
+  t.teardown(() => Promise.all([ada.stop(), ben.stop()]));
+  world.peers.isBlocked = true;
+  world.peers.breakAllPaths();
+  const error = () =>
+    ada.pool.members.flatMap(({ devices }) => devices).find(({ isThis }) => !isThis)?.error;
+  await ada.until('the reason is known', () => error()?.code === 'noPath');
+  const checked = await ada.succeeds(ada.rockpool.checkConnection());
+  t.equal(checked.peers[0]?.words, error()?.reason);
+  t.equal(checked.peers[0]?.help, error()?.help);
+});
+
 t.test('without a relay, a strict network is told of that and not of a hotspot', async (t) => {
   for (const strict of [{ servers: silent }, { mapping: 'changing' }] as const) {
     const network = { ...ordinary, ...strict };

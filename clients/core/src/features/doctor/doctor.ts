@@ -97,7 +97,7 @@ function onlinePeers(engine: FeatureContext): readonly OnlinePeer[] {
           kind,
           person: { name, hue },
           path,
-          ...optional('trouble', error),
+          ...optional('error', error),
           ...optional('through', findMemberDevice(pool.members, throughDeviceId)),
           ...optional('roundTripMs', device.roundTripMs),
         };
