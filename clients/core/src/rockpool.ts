@@ -11,7 +11,7 @@ import { FEATURES } from './features.ts';
 
 type Api = (typeof FEATURES)[number]['api'];
 /** The members of a union, as one type that has the fields of all. */
-type Merged<Union> = (Union extends unknown ? (plugin: Union) => void : never) extends (
+type Merged<Union> = (Union extends unknown ? (part: Union) => void : never) extends (
   all: infer All,
 ) => void
   ? All

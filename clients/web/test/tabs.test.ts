@@ -246,7 +246,7 @@ t.test('an older tab waits for a newer one that is slow to start', async (t) => 
   channel.onmessage = () => questions++;
   const older = openTab(t, { isVisible: () => true });
   const engineTab = { term: 't', build: 'two', loadedMs: Number.MAX_VALUE, state: 'starting' };
-  channel.postMessage({ type: 'engine', protocol: TAB_PROTOCOL, ...engineTab });
+  channel.postMessage({ type: 'host', protocol: TAB_PROTOCOL, ...engineTab });
   await Promise.race([held, until(() => questions > 10 || older.states.length > 0)]);
   t.same(older.states, []);
   release.resolve();
@@ -259,7 +259,7 @@ t.test('a tab does not use a host of another protocol', async (t) => {
   const client = openTab(t);
   const channel = new BroadcastChannel(TAB_CHANNEL);
   const engineTab = { term: 't', build: 'two', loadedMs: Number.MAX_VALUE, state: 'open' };
-  channel.postMessage({ type: 'engine', protocol: 99, ...engineTab });
+  channel.postMessage({ type: 'host', protocol: 99, ...engineTab });
   await client.becomes('outdated');
   channel.close();
   release.resolve();

@@ -533,7 +533,7 @@ export class PoolInstance {
       this.files.setAutomatic(files, !ignored.isBlocked(user));
     }
     this.unread.dropBlocked();
-    this.unread.onAggregationsChanged();
+    this.unread.onReadMarkersChanged();
     this.topics.onMembersChanged();
     this.changed();
   }

@@ -112,7 +112,7 @@ export class PoolViewBuilder {
   #conversation(people: readonly MemberView[]): Partial<PoolView> {
     const { rules, keeping, peers } = this.#openPool;
     const from = [people, peers.met];
-    if (!this.#unheard?.from.every((plugin, at) => plugin === from[at])) {
+    if (!this.#unheard?.from.every((source, at) => source === from[at])) {
       this.#unheard = { from, ids: reuseIfEqual(this.#unheard?.ids, unheard(people, peers.met)) };
     }
     return {

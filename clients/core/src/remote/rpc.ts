@@ -96,22 +96,22 @@ export class Rpc {
   }
 
   #pack(value: unknown): unknown {
-    if (typeof value !== 'function') return mapParts(value, (plugin) => this.#pack(plugin));
+    if (typeof value !== 'function') return mapParts(value, (part) => this.#pack(part));
     this.#functions.set(++this.#lastNumber, value as Callable);
     return { [PASSED]: this.#lastNumber };
   }
 
   #unpack(value: unknown): unknown {
     const passed = isPlainObject(value) ? value[PASSED] : undefined;
-    if (typeof passed !== 'number') return mapParts(value, (plugin) => this.#unpack(plugin));
+    if (typeof passed !== 'number') return mapParts(value, (part) => this.#unpack(part));
     const call = (...args: unknown[]) => this.call(passed, ...args);
     this.#unused.register(call, passed);
     return call;
   }
 }
 
-function mapParts(value: unknown, change: (plugin: unknown) => unknown): unknown {
+function mapParts(value: unknown, change: (part: unknown) => unknown): unknown {
   if (Array.isArray(value)) return value.map(change);
   if (!isPlainObject(value)) return value;
-  return Object.fromEntries(Object.entries(value).map(([key, plugin]) => [key, change(plugin)]));
+  return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, change(part)]));
 }

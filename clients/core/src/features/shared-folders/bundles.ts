@@ -50,7 +50,7 @@ export class Bundles implements RecordReader {
   readonly #openPool: OpenPool;
   readonly #records: FolderRecords;
   readonly #changed: () => void;
-  isOnDemand = false;
+  isOnDemandDevice = false;
   /** [FOLD-26] Whether a computer (hex) gets a guest's parcel from the backup. */
   isCovered: (bundle: Bundle) => boolean = () => false;
   /** By the id (hex) of their record. A parcel is in `#ready` once its stored receipts are read. */
@@ -88,7 +88,7 @@ export class Bundles implements RecordReader {
     const { members, deviceId, authors, userId, deps } = this.#openPool;
     if (members.newestId(device) === deviceId) return true;
     // A sign-in after months gives a device an id that has no link to its former one. A guest has the file of no other guest's parcel.
-    const mayBeOwn = this.isOnDemand && to === undefined && authors.userOf(device) === userId;
+    const mayBeOwn = this.isOnDemandDevice && to === undefined && authors.userOf(device) === userId;
     return mayBeOwn && deps.swarm.file(fileId(root, size))?.complete === true;
   }
 

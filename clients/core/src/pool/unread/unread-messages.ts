@@ -83,7 +83,7 @@ export class UnreadMessages {
     this.#former = former;
     this.#hasFormerRows = former !== undefined;
     this.#view = undefined;
-    this.onAggregationsChanged();
+    this.onReadMarkersChanged();
   }
 
   get needsMigration(): boolean {
@@ -230,7 +230,7 @@ export class UnreadMessages {
   }
 
   /** Subtracts what the person has read on other devices. */
-  onAggregationsChanged(): void {
+  onReadMarkersChanged(): void {
     if (this.#markers.update()) this.#saveSoon();
     for (const [logKey, runs] of this.#byLog) {
       const read = within(runs, this.#markers.of(logKey));

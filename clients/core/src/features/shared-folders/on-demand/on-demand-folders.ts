@@ -87,7 +87,7 @@ export class OnDemandFolders implements Plugin {
     );
     this.#records = new FolderRecords(openPool, changed);
     this.#bundles = new Bundles(openPool, this.#records, changed);
-    this.#bundles.isOnDemand = true;
+    this.#bundles.isOnDemandDevice = true;
     this.#bundles.isCovered = (bundle) => this.#isCovered(bundle);
     this.#backup = new BackupBundles(openPool, this.#records, changed);
     this.#changed = changed;
