@@ -1,5 +1,5 @@
-// Two classes that browsers and Node both provide. They are declared here because this package compiles with the
-// language's own library only, not with that of a platform.
+// Declares two classes that browsers and Node both provide. This package compiles with the language's own library only,
+// without the types of a platform.
 
 declare class TextEncoder {
   encode(text: string): Uint8Array<ArrayBuffer>;

@@ -1,15 +1,16 @@
-// All errors that a node or client may report. Codes never change; texts may. docs/reference/errors.md is generated from this file.
+// Lists all errors that a node or client may report. Codes never change; texts may. docs/reference/errors.md is
+// generated from this file.
 
 export interface ErrorEntry {
-  /** HTTP status, if the error is sent over HTTP. */
+  /** The HTTP status, used if the error is sent over HTTP. */
   readonly http: number;
-  /** WebSocket close code; 0 if the error does not close the socket. */
+  /** The WebSocket close code, or 0 if the error does not close the socket. */
   readonly close: number;
-  /** Whether the same request may succeed: never, later at this node, or at another node. */
+  /** Says whether a retry of the same request may succeed: never, later at this node, or at another node. */
   readonly retry: 'never' | 'later' | 'elsewhere';
-  /** What happened, for a person. */
+  /** Tells a person what happened. */
   readonly message: string;
-  /** What to do about it. */
+  /** Tells a person what to do about the error. */
   readonly remedy: string;
 }
 

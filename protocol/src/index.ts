@@ -1,5 +1,5 @@
-// The formats of everything that is sent or stored, and their validation; shared by servers and clients. Pure: no
-// clock, no randomness, no I/O.
+// Exports the formats of everything that is sent or stored, and their validation, for both servers and clients. The
+// package is pure: it uses no clock, no randomness and no I/O.
 
 export { coseKeyFromAttestation, coseKeyFromAuthData } from './chain/attested-credential.ts';
 export {

@@ -1,22 +1,22 @@
-// What a node says about the installers of the desktop app. It names no address and no file: a client makes both from the system
-// and the version, so a hostile node cannot put anything else into a link.
+// Defines the list of desktop installers that a node serves. The list contains no URL and no file name: a client builds
+// both from the system and the version, so a hostile node cannot put anything else into a download link.
 
 import { decodeKnownFields } from './encoding/cbor.ts';
 import { array, map, textThat, uint } from './encoding/schema.ts';
 
 export const INSTALLERS_PATH = '/installers';
 
-/** macOS has no installer, and gets the npm package. */
+/** macOS has no installer, so its entry stands for the npm package. */
 export const INSTALLER_SYSTEMS = ['windows', 'linux', 'macos'] as const;
 
 export interface Installer {
   readonly system: (typeof INSTALLER_SYSTEMS)[number];
   readonly version: string;
-  /** Unknown if the file is at another address. */
+  /** The size is absent if the file is hosted at another address. */
   readonly size?: number;
 }
 
-/** How a client asks for the list. */
+/** A client requests the list of installers with these options. */
 export const INSTALLERS_REQUEST = {
   path: INSTALLERS_PATH,
   timeoutMs: 10_000,
@@ -38,7 +38,7 @@ const listSchema = map({
   ),
 });
 
-/** The name that a release gives the file. */
+/** Returns the file name that the installer has in a release. */
 export function installerName({ system, version }: Installer): string {
   return {
     windows: `rockpool-${version}-setup.exe`,
@@ -47,7 +47,7 @@ export function installerName({ system, version }: Installer): string {
   }[system];
 }
 
-/** Undefined if no release has a file of that name. */
+/** Parses an installer's file name. Returns undefined if no release would have a file of that name. */
 export function installerNamed(name: string): Installer | undefined {
   const version = name.split(/[-_]|\.tgz/)[1] ?? '';
   if (!VERSION.test(version)) return undefined;
@@ -59,7 +59,10 @@ export function isNewerVersion(version: string, than: string): boolean {
   return version.localeCompare(than, 'en', { numeric: true }) > 0;
 }
 
-/** At most one for each system that this release knows. Undefined if the answer is no such list; 404 means that there are none. */
+/**
+ * Returns at most one installer for each system that this release knows. Status 404 means that there are no installers;
+ * any other answer that is not a valid list gives undefined.
+ */
 export function readInstallers(
   answer: { readonly status: number; readonly body: Uint8Array } | undefined,
 ): readonly Installer[] | undefined {

@@ -1,312 +1,340 @@
-// Limits of all sent and stored messages. docs/reference/limits.md is generated from this file, comments included.
+// Defines the limits of all sent and stored messages. docs/reference/limits.md is generated from this file, comments
+// included.
 
-/** Number of slots that users and pools are divided into. The meta group assigns ranges of slots to Raft groups. */
+/** Users and pools are divided into this many slots. The meta group assigns ranges of slots to Raft groups. */
 export const SLOTS = 65_536;
 
 export const STATEMENT_BYTES_MAX = 4 * 1024;
-/** A certificate that a passkey signs. */
+/** Limits the certificate that a passkey signs to add a device. */
 export const ENROLMENT_BYTES_MAX = 1024;
-/** A statement with its signatures. */
+/** Limits a chain's statement together with its signatures. */
 export const ENVELOPE_BYTES_MAX = 8 * 1024;
 export const CHAIN_BYTES_MAX = 4 * 1024 * 1024;
-/** Highest sequence number in a chain. */
+/** No entry of a chain can have a higher sequence number. */
 export const CHAIN_ENTRIES_MAX = 4096;
 /**
- * The last links and bytes of a chain are reserved for links that take rights away, so that a full chain cannot keep
- * a thief's device in.
+ * The last entries and bytes of a chain are reserved for revocations, so that a stolen device can be revoked even if
+ * the chain is otherwise full.
  */
 export const CHAIN_RESERVED_ENTRIES = 256;
 export const CHAIN_RESERVED_BYTES = 512 * 1024;
-/** The stored state of one user or pool, which has at most one device entry per link. */
+/** Limits the stored state of one user or pool, which lists at most one device per chain entry. */
 export const STATE_ROW_BYTES_MAX = 2 * 1024 * 1024;
-/** Links of the signer's user chain that are sent with one pool command. More go ahead in pieces. */
+/**
+ * Limits the entries of the signer's user chain that are sent with one pool command. Further entries are sent ahead of
+ * the command, in pieces.
+ */
 export const EVIDENCE_BYTES_MAX = 64 * 1024;
 
-/** Devices of a user; those that have expired or were shut out do not count. */
+/** A user can have this many devices, not counting expired or revoked devices. */
 export const USER_DEVICES_MAX = 32;
 export const USER_PASSKEYS_MAX = 8;
-/** Pools and private chats of a user. */
+/** A user can be in this many pools and private chats in total. */
 export const USER_POOLS_MAX = 500;
-/** The same in the log entries and settings that releases up to 0.3.0 stored. */
+/** Limits a user's pools in the Raft entries and settings that releases up to 0.3.0 stored. */
 export const EARLY_POOLS_MAX = 64;
 export const POOL_MEMBERS_MAX = 500;
 export const POOL_INVITES_OPEN_MAX = 500;
-/** People whom one invite admits. */
+/** One invite can admit this many people. */
 export const INVITE_USES_MAX = 100;
-/** Device logs whose end one statement names. */
+/** One statement can name the ends of this many device logs. */
 export const LOG_ENDS_MAX = 39;
-/** The same in the statements that releases up to 0.5.0 signed. */
+/** Limits the log ends in the statements that releases up to 0.5.0 signed. */
 export const EARLY_LOG_ENDS_MAX = 64;
-/** Origins at which a passkey may be used. */
+/** A passkey can be registered for this many origins. */
 export const CREDENTIAL_ORIGINS_MAX = 8;
-/** A passkey's credential id (WebAuthn's own limit). */
+/** Limits a passkey's credential id, as WebAuthn itself does. */
 export const CREDENTIAL_ID_BYTES_MAX = 1023;
-/** A passkey's public key. One of RS256 with 4096 bits is about 530 bytes. */
+/** Limits a passkey's public key. An RS256 key of 4096 bits takes about 530 bytes. */
 export const COSE_KEY_BYTES_MAX = 1024;
 
-/** How long a device that is not temporary stays signed in, unless it extends its sign-in. */
+/** A device that is not temporary stays signed in this long, unless it extends its sign-in. */
 export const DEVICE_LIFE_MAX_MS = 90 * 24 * 3600 * 1000;
-/** How far ahead a device can extend its sign-in. */
+/** A device can extend its sign-in this far into the future. */
 export const DEVICE_EXTENSION_MAX_MS = 730 * 24 * 3600 * 1000;
 export const TEMPORARY_DEVICE_LIFE_MAX_MS = 24 * 3600 * 1000;
-/** A passkey's certificate for a new device. */
+/** A passkey's certificate for a new device is valid this long at most. */
 export const ENROLMENT_LIFE_MAX_MS = 10 * 60 * 1000;
-/** How long an invite link lasts unless its maker chooses otherwise. Below level 4, no invite lasts longer. */
+/** An invite link lasts this long unless its creator chooses otherwise. Below cluster level 4, no invite lasts longer. */
 export const INVITE_LIFE_DEFAULT_MS = 7 * 24 * 3600 * 1000;
-/** How long an invite can last that anybody with its link may use. */
+/** An invite that anybody with its link may use lasts this many days at most. */
 export const INVITE_DAYS_MAX = 30;
 export const INVITE_LIFE_MAX_MS = INVITE_DAYS_MAX * 24 * 3600 * 1000;
-/** An invite that names the people who may use it. */
+/** An invite that names the people who may use it lasts this long at most. */
 export const PERSONAL_INVITE_LIFE_MAX_MS = 365 * 24 * 3600 * 1000;
 /** Clients choose expiries this much below the maximum, since their clock may be ahead. */
 export const EXPIRY_MARGIN_MS = 60 * 1000;
-/** Tolerated difference between an author's clock and a node's. */
+/** A node tolerates this much difference between its own clock and that of a statement's author. */
 export const CLOCK_SKEW_MAX_MS = 10 * 60 * 1000;
-/** The proof that authenticates a socket. */
+/** The proof that authenticates a socket is valid this long at most. */
 export const SOCKET_PROOF_LIFE_MAX_MS = 2 * 60 * 1000;
-/** A new device's pairing code. The pairing itself may take as long again. */
+/** A new device's pairing code is valid this long. The pairing itself may take as long again. */
 export const PAIRING_LIFE_MS = 2 * 60 * 1000;
-/** One message between two devices that are being paired. */
+/** Limits one message between two devices that are being paired. */
 export const PAIRING_BODY_BYTES_MAX = 8 * 1024;
-/** Characters of a pairing code: the first identifies the node, the others are random. */
+/** A pairing code has this many characters: the first identifies the node, and the others are random. */
 export const PAIRING_CODE_CHARS = 8;
-/** Pairing codes that one user may try within PAIRING_TRIES_WINDOW_MS. */
+/** One user may try this many pairing codes within PAIRING_TRIES_WINDOW_MS. */
 export const PAIRING_TRIES_MAX = 5;
 export const PAIRING_TRIES_WINDOW_MS = 15 * 60 * 1000;
-/** URL fragment of a new device's link, which has about 210 characters. */
+/** Limits the URL fragment in a new device's QR code, which usually has about 210 characters. */
 export const PAIRING_LINK_CHARS_MAX = 512;
-/** URL fragment of an invite link, which has about 270 characters. */
+/** Limits the URL fragment of an invite link, which usually has about 270 characters. */
 export const INVITE_LINK_CHARS_MAX = 512;
 export const FIRST_ADMIN_LIFE_MS = 3600 * 1000;
 export const ADMIN_ACCOUNTS_PER_PAGE_MAX = 20;
-/** Problems that the administrators' page shows at once. */
+/** The administrators' page shows this many problems at once. */
 export const ADMIN_FINDINGS_MAX = 32;
 export const ADMIN_FINDING_BYTES_MAX = 600;
 export const OPERATOR_CONTACT_BYTES_MAX = 200;
 export const PRIVACY_NOTICE_BYTES_MAX = 16 * 1024;
 export const ACCOUNT_LABEL_BYTES_MAX = 100;
 
-/** How long, after a restore, clients may return lost links while chains accept no new ones. */
+/**
+ * The grace period after a restore, in which clients return lost chain entries and chains accept no new entries, lasts
+ * this long at most.
+ */
 export const GRACE_MAX_MS = 7 * 24 * 3600 * 1000;
-/** Lost links that a client returns in one frame. */
+/** A client returns this many lost chain entries in one frame. */
 export const OFFER_ENTRIES_MAX = 8;
-/** Links of the authors' own chains that are sent with lost links. EVIDENCE_BYTES_MAX limits their size. */
+/** Limits the entries of the authors' own chains that are sent with lost chain entries. EVIDENCE_BYTES_MAX limits their size. */
 export const OFFER_EVIDENCE_ENTRIES_MAX = 64;
-/** Returned links of one chain that are kept until one of its branches is chosen. */
+/** After a restore, nodes keep this many returned entries of one chain until a branch is chosen. */
 export const BRANCH_ENTRIES_MAX = 512;
-/** Returned links of one chain with the same signer. */
+/** Limits the returned entries of one chain that have the same signer. */
 export const BRANCH_SIGNER_ENTRIES_MAX = 256;
-/** Total size of the returned links of one chain, with the state at the end of each branch. */
+/** Limits the total size of the returned entries of one chain, including the state at the end of each branch. */
 export const BRANCH_BYTES_MAX = 8 * 1024 * 1024;
 
-/** A WebSocket frame from a client. A frame from a node may be twice as large. Longer chains are sent in pages. */
+/** Limits a WebSocket frame from a client. A frame from a node may be twice as large. Longer chains are sent in pages. */
 export const FRAME_BYTES_MAX = 128 * 1024;
-/** The encrypted body of one signaling message. An SDP with its signature has 2 to 4 KiB. */
+/** Limits the encrypted body of one signaling message. An SDP with its signature has 2 to 4 KiB. */
 export const SIGNAL_BODY_BYTES_MAX = 32 * 1024;
-/** A sealed signal between a device and somebody who has a link to one of its files. */
+/** Limits an encrypted signal between a device and the visitor of a file link. */
 export const ANONYMOUS_SESSION_BODY_BYTES_MAX = 8 * 1024;
-/** What the visitor of a link to a file asks for at once. */
+/** The visitor of a file link can ask for this much data in one request. */
 export const ANONYMOUS_SESSION_READ_BYTES_MAX = 1024 * 1024;
 export const CHAIN_PAGE_ENTRIES_MAX = 256;
 export const CHAIN_PAGE_BYTES_MAX = 96 * 1024;
-/** Chains that one `chains` request asks about. They always fit into FRAME_BYTES_MAX. */
+/** One `chains` request can ask about this many chains. Such a request always fits into FRAME_BYTES_MAX. */
 export const CHAINS_PER_REQUEST_MAX = 1500;
-/** All pools of a user, and the user's own pool. */
+/** A device can watch all pools of its user, plus the user's own pool. */
 export const WATCHED_POOLS_MAX = USER_POOLS_MAX + 1;
-/** Devices in one `online` or `onlineChanged` frame. They always fit into FRAME_BYTES_MAX. */
+/** One `online` or `onlineChanged` frame lists this many devices at most. Such a frame always fits into FRAME_BYTES_MAX. */
 export const ONLINE_DEVICES_PER_FRAME_MAX = 1200;
 
 export const SDP_BYTES_MAX = 16 * 1024;
 
-/** A frame on the control channel between two devices. */
+/** Limits a frame on the control channel between two devices. */
 export const CHANNEL_FRAME_BYTES_MAX = 64 * 1024;
-/** Devices that a `links` frame can list. */
+/** A `links` frame can list this many connected devices. */
 export const LINKS_MAX = 256;
-/** Connections that a signal may cross on its way through devices. */
+/** A signal that devices forward may cross this many connections. */
 export const SIGNAL_HOPS_MAX = 12;
-/** Files that a `locate` frame asks for. */
+/** A `locate` frame can ask for this many files. */
 export const LOCATED_FILES_MAX = 32;
-/** Relays that a `locate` frame names. */
+/** A `locate` frame can name this many relaying devices. */
 export const LOCATE_RELAYS_MAX = 3;
-/** Plain bytes in one piece of a circuit. A block frame fits. */
+/**
+ * Limits the plaintext in one piece of a circuit, which is a connection through another device. A block frame fits into
+ * one piece.
+ */
 export const CIRCUIT_PIECE_BYTES_MAX = 61 * 1024;
-/** Bytes of a circuit's control lane for which the relay has given no credit yet. */
+/** A device can send this much on a circuit's control lane before it needs new credit from the relaying device. */
 export const CIRCUIT_CONTROL_WINDOW_BYTES = 128 * 1024;
-/** The same for its bulk lane. */
+/** A device can send this much on a circuit's bulk lane before it needs new credit from the relaying device. */
 export const CIRCUIT_BULK_WINDOW_BYTES = 1024 * 1024;
-/** What a device announces to a pool about one topic, such as its broadcast. */
+/** Limits what a device announces to a pool about one topic, such as its broadcast. */
 export const ANNOUNCEMENT_BYTES_MAX = 4 * 1024;
-/** The longest time for which an announcement counts without being repeated. */
+/** An announcement stays valid this long at most unless it is repeated. */
 export const ANNOUNCEMENT_LIFE_MAX_MS = 5 * 60_000;
-/** The body of a `live` frame. */
+/** Limits the body of a `live` frame. */
 export const LIVE_FRAME_BYTES_MAX = 60 * 1024;
-/** The digits of the code with which a page takes something over from a member nearby. */
+/** The code with which a member hands a text or file to a page nearby has this many digits. */
 export const HAND_OVER_CODE_DIGITS = 6;
-/** A text that is handed over with such a code. */
+/** Limits a text that a member hands to a page nearby. */
 export const HANDED_TEXT_BYTES_MAX = 7_000;
-/** Devices in a call. Each sends a copy to every other one. */
+/** A call can have this many devices. Each device sends a copy of its media to every other device. */
 export const CALL_DEVICES_MAX = 6;
-/** The duration that the line of a call shows at most. */
+/** The conversation shows a call's duration up to this many seconds. */
 export const CALL_SECONDS_MAX = 7 * 24 * 3600;
-/** Devices to which one device sends a broadcast. */
+/** One device forwards a broadcast to this many devices at most. */
 export const BROADCAST_COPIES_MAX = 3;
-/** One encoded picture or piece of sound in a broadcast. */
+/** Limits one encoded video frame or audio chunk of a broadcast. */
 export const BROADCAST_CHUNK_BYTES_MAX = 1024 * 1024;
-/** Bytes of chunks in one packet. A larger one would look like silence on a slow link. */
+/** Limits the media data in one packet of a broadcast. A larger packet would look like silence on a slow connection. */
 export const BROADCAST_PACKET_BYTES_MAX = 16 * 1024;
-/** Devices with a free place that a broadcast's source names. */
+/** The source of a broadcast names up to this many devices that can serve another listener. */
 export const BROADCAST_PLACES_MAX = 8;
-/** The title of a broadcast. */
+/** Limits the title of a broadcast. */
 export const BROADCAST_TITLE_BYTES_MAX = 400;
-/** One stored change of a whiteboard. A larger change is split. */
+/** Limits one stored change of a whiteboard. A larger change is split. */
 export const BOARD_UPDATE_BYTES_MAX = 47 * 1024;
-/** What a device shows to others of a change that is not finished. */
+/** Limits the preview of an unfinished whiteboard change that a device shows to others. */
 export const BOARD_PREVIEW_BYTES_MAX = 24 * 1024;
-/** The distance from the middle of a whiteboard to its edges, in pixels at 100 %. */
+/** A whiteboard extends this far from its centre to each edge, in pixels at 100 %. */
 export const BOARD_DISTANCE_MAX = 1_000_000;
-/** Device logs of one pool that a vector frame can list. */
+/** A `vector` frame can list this many device logs of one pool. */
 export const VECTOR_ENTRIES_MAX = 1000;
-/** A record's header, which is about 300 bytes. */
+/** Limits a record's header, which usually has about 300 bytes. */
 export const RECORD_HEADER_BYTES_MAX = 512;
-/** A record's body: text, a file offer, a profile. */
+/** Limits a record's body, such as a text, a file offer or a profile. */
 export const RECORD_BODY_BYTES_MAX = 48 * 1024;
 export const RECORDS_PER_FRAME_MAX = 64;
 export const MESSAGE_TEXT_BYTES_MAX = 32 * 1024;
 export const DISPLAY_NAME_BYTES_MAX = 64;
 export const POOL_NAME_BYTES_MAX = 96;
-/** The name of a record's kind, in a device's second log. */
+/** Limits the name of a record's kind in a device's second log. */
 export const RECORD_KIND_BYTES_MAX = 32;
-/** A name that the first log has shortened. */
+/** Limits a full name, which a device's first log stores only in shortened form. */
 export const FULL_NAME_BYTES_MAX = 1024;
 export const REACTION_BYTES_MAX = 64;
-/** Logs that one `seen` record names. */
+/** One `seen` record can name this many logs. */
 export const SEEN_LOGS_MAX = 256;
-/** The abilities that a device names. */
+/** A device can list this many abilities of its program. */
 export const ABILITIES_MAX = 64;
-/** The version of a device's program, and the name of each ability. */
+/** Limits the version of a device's program, and the name of each ability. */
 export const PROGRAM_WORD_BYTES_MAX = 32;
 export const SETTING_KEY_BYTES_MAX = 32;
 export const SETTING_VALUE_BYTES_MAX = 4096;
-/** A person's picture, as JPEG. */
+/** Limits a person's picture, which is a JPEG. */
 export const PICTURE_BYTES_MAX = 16 * 1024;
-/** The small image that travels with the offer of a photo or video. */
+/** Limits the thumbnail that is sent with the offer of a photo or video. */
 export const PREVIEW_IMAGE_BYTES_MAX = 10 * 1024;
-/** The bars that show the loudness of a voice message. */
+/** The waveform of a voice message has this many bars at most. */
 export const WAVEFORM_BARS_MAX = 64;
-/** Photos and videos in one album. */
+/** One album can have this many photos and videos. */
 export const ALBUM_FILES_MAX = 100;
 export const MOVED_RECORDS_MAX = 1024;
 export const CLOSED_LOGS_MAX = 128;
-/** The logs that are named in one ruling on unconfirmed records. */
+/** One ruling on unconfirmed records can name this many logs. */
 export const RULING_LOGS_MAX = 256;
-/** A record that is further ahead of the local clock is shown when it arrives. */
+/** A record that is dated further than this ahead of the local clock is shown at the time when it arrives. */
 export const RECORD_FUTURE_MAX_MS = 10 * 60 * 1000;
-/** The counter of a record's hybrid logical clock. */
+/** Limits the counter of a record's hybrid logical clock. */
 export const LOGICAL_COUNTER_MAX = 65_535;
-/** Recipients for which devices pass on how much of a log they have. In larger pools nobody is told. */
+/** Devices report the delivery of messages for up to this many recipients. Larger pools have no delivery status. */
 export const DELIVERY_RECIPIENTS_MAX = 100;
-/** Logs in one `delivered` frame. */
+/** One `delivered` frame can list this many logs. */
 export const DELIVERY_LOGS_PER_FRAME_MAX = 32;
 
-/** A person's devices share values in named sections. The read marks of each pool, also of a former one, take one section. */
+/**
+ * A person's devices share values in up to this many named sections. The read markers of each current or former pool
+ * take one section.
+ */
 export const SHARED_SECTIONS_MAX = 1200;
 export const SHARED_SECTION_NAME_BYTES_MAX = 32;
-/** Values in one section. Above this, those with the lowest versions are dropped. */
+/** One section keeps this many shared values. Above this limit, the values with the lowest versions are dropped. */
 export const SHARED_SECTION_VALUES_MAX = 1000;
-/** Keys and values of one section together. Above this, those with the lowest versions are dropped. */
+/**
+ * Limits the total size of the keys and values in one section. Above this limit, the values with the lowest versions
+ * are dropped.
+ */
 export const SHARED_SECTION_BYTES_MAX = 256 * 1024;
 export const SHARED_KEY_BYTES_MAX = 160;
 export const SHARED_VALUE_BYTES_MAX = 48 * 1024;
-/** A version that is further ahead of the clock is refused, so that a higher one is always possible. */
+/**
+ * A shared value whose version is further than this ahead of the clock is refused, so that a higher version is always
+ * possible.
+ */
 export const SHARED_VERSION_AHEAD_MAX_MS = 100 * 365 * 24 * 3600 * 1000;
 
-/** Calls ring in pools of up to this size. */
+/** Calls ring in pools of up to this many members. */
 export const NOTIFY_ALL_MEMBERS_MAX = 8;
-/** A request to /notify. */
+/** Limits a request to /notify. */
 export const NOTIFY_REQUEST_BYTES_MAX = 160 * 1024;
 export const PUSHES_PER_REQUEST_MAX = 32;
-/** How long a node holds a push, which its sender may replace or cancel meanwhile. */
+/** A node delays a push this long at most, during which the sender may replace or cancel the push. */
 export const PUSH_HOLD_MAX_MS = 30_000;
-/** How long a node holds a push that waits for somebody to join. */
+/** A node keeps a push that waits for somebody to join this long at most. */
 export const JOIN_HOLD_MAX_MS = 30 * 24 * 3600 * 1000;
-/** What a browser decrypts. Every push is padded to this length. */
+/** The payload of every push, which the browser decrypts, is padded to this length. */
 export const PUSH_PAYLOAD_BYTES = 2048;
-/** The beginning of a message in a push. */
+/** A push contains this much of the beginning of a message. */
 export const PUSH_TEXT_BYTES_MAX = 512;
-/** Records in one push. No more would fit. */
+/** One push carries this many records at most. No more would fit. */
 export const PUSH_RECORDS_MAX = 8;
-/** The URL at which a push service takes messages for one browser. */
+/** Limits the URL at which a push service accepts messages for one browser. */
 export const PUSH_ENDPOINT_BYTES_MAX = 1024;
-/** One sealed part of a `push` record, which only nodes can open. */
+/** Limits one encrypted field of a `push` record, which only nodes can decrypt. */
 export const PUSH_ENCRYPTED_BYTES_MAX = 1280;
-/** Muted and blocked people in one pool whose pushes the nodes drop. */
+/** The nodes drop the pushes of up to this many people whom a member has muted or blocked in one pool. */
 export const PUSH_IGNORED_MAX = 64;
 
-/** How long a ticket for the mailbox lasts. A removed device can reach its box until then, but opens nothing new. */
+/**
+ * A ticket for the mailbox lasts this long. A removed device can reach the pool's namespace in the mailbox until its
+ * ticket expires, but can decrypt nothing new.
+ */
 export const MAILBOX_TICKET_LIFE_MS = 10 * 60 * 1000;
 export const MAILBOX_TICKET_BYTES_MAX = 320;
-/** Tickets in one frame, and boxes in one `wait`, unless one ticket stands for a list of boxes. */
+/** Limits the tickets in one frame, and the namespaces in one `wait` request unless one ticket covers a list of namespaces. */
 export const MAILBOX_TICKETS_MAX = 65;
-/** How long the mailbox keeps an item. */
+/** The mailbox keeps an item this long at most. */
 export const MAILBOX_ITEM_LIFE_MAX_MS = 30 * 24 * 3600 * 1000;
-/** How long the mailbox keeps grants. A key seals for 30 days, so its grants outlive its last item. */
+/**
+ * The mailbox keeps wrapped keys this long at most. A key is used to encrypt for 30 days, so its wrapped copies outlive
+ * the last item that it encrypted.
+ */
 export const MAILBOX_KEY_LIFE_MAX_MS = 61 * 24 * 3600 * 1000;
-/** One item in the mailbox. A sealed block with its proof fits. */
+/** Limits one item in the mailbox. An encrypted block with its proof fits. */
 export const MAILBOX_ITEM_BYTES_MAX = 320 * 1024;
-/** The positions in a stream that one item covers. */
+/** One item in the mailbox can cover this many positions of its stream. */
 export const MAILBOX_ITEM_SPAN_MAX = 256;
 export const MAILBOX_ITEMS_PER_PUT_MAX = 256;
-/** The items of one `put` together. The request may be 128 KiB longer. */
+/** Limits the total size of the items in one `put` request. The whole request may be 128 KiB longer. */
 export const MAILBOX_PUT_BYTES_MAX = 2 * 1024 * 1024;
-/** The items of one answer to `read` together. */
+/** Limits the total size of the items in one answer to `read`. */
 export const MAILBOX_READ_BYTES_MAX = 4 * 1024 * 1024;
-/** Any answer of the mailbox. */
+/** Limits every answer of the mailbox. */
 export const MAILBOX_ANSWER_BYTES_MAX = 8 * 1024 * 1024;
-/** The name of a stream in the mailbox. */
+/** Limits the name of a stream in the mailbox. */
 export const MAILBOX_NAME_BYTES_MAX = 160;
-/** Streams in one box. Above this the mailbox evicts, as for a full quota. */
+/**
+ * One pool can have this many streams in the mailbox. Above this limit the mailbox evicts streams, as it does when a
+ * quota is full.
+ */
 export const MAILBOX_STREAMS_MAX = 16_384;
-/** Ranges that the mailbox lists for one stream. It lists the last ones. */
+/** The mailbox lists this many ranges of one stream at most. If the stream has more, the mailbox lists the last ranges. */
 export const MAILBOX_RANGES_MAX = 256;
-/** Parts in one `read` or `drop`. */
+/** One `read` or `drop` request can name this many slices of streams. */
 export const MAILBOX_SLICES_MAX = 256;
-/** How long the mailbox holds a `wait`. Proxies end idle requests after 30 seconds or more. */
+/** The mailbox keeps a `wait` request open this long at most. Proxies end idle requests after 30 seconds or more. */
 export const MAILBOX_WAIT_MAX_MS = 25_000;
-/** How long a deletion in a backup can be undone. */
+/** A deletion in a pool backup can be undone for this long. */
 export const BACKUP_UNDO_MS = 7 * 24 * 3600 * 1000;
-/** Users in one request `people`. */
+/** One `people` request can ask about this many users. */
 export const BACKUP_PEOPLE_MAX = 500;
-/** The newest `person` streams of a user from which `people` answers. */
+/** The answer to `people` comes from this many of each user's newest `person` streams. */
 export const BACKUP_PERSON_STREAMS_MAX = 4;
-/** An item that `people` gives out. */
+/** Limits one item in the answer to `people`. */
 export const BACKUP_PERSON_BYTES_MAX = 1024;
-/** The files in the backup of one pool. No listing of a backup has more streams. */
+/** The backup of one pool can have this many files. No listing of a backup has more streams. */
 export const BACKUP_STREAMS_MAX = 250_000;
-/** The items in the backup of one pool. As blocks of files, they are a terabyte. */
+/** The backup of one pool can have this many items. That many file blocks make a terabyte. */
 export const BACKUP_ITEMS_MAX = 4_000_000;
-/** A page of a backup's listing takes no further stream once it has this many ranges. A stream that has gone counts as one. */
+/** A page of a backup's listing gets no further stream once it has this many ranges. A deleted stream counts as one range. */
 export const BACKUP_PAGE_RANGES = 4096;
 
 /** Files are hashed and transferred in blocks of this size. The last block may be shorter. */
 export const BLOCK_BYTES = 256 * 1024;
-/** Hashes of blocks in one frame. A power of two, so that they form a subtree. */
+/** One frame carries this many block hashes at most. The number is a power of two, so that the hashes form a subtree. */
 export const LEAVES_PER_FRAME_MAX = 1024;
-/** A file. The largest one has 4 Mi blocks and a bitfield of 512 KiB. */
+/** Limits the size of a file. The largest file has 2^22 blocks and a bitfield of 512 KiB. */
 export const FILE_BYTES_MAX = 2 ** 40;
 export const FILE_NAME_BYTES_MAX = 255;
 export const MEDIA_TYPE_BYTES_MAX = 127;
-/** The batches of a shared folder that one parcel carries. */
+/** One bundle carries this many batches of a shared folder's changes at most. */
 export const BUNDLE_BATCHES_MAX = 1024;
-/** The computers to which one parcel is addressed. */
+/** One bundle of a shared folder can be addressed to this many computers. */
 export const BUNDLE_RECIPIENTS_MAX = 256;
-/** Payload of one block frame. Five frames hold a block, and each stays below 64 KiB with its header. */
+/** Limits the payload of one block frame. A block takes five frames, and each frame stays below 64 KiB with its header. */
 export const BLOCK_FRAME_PAYLOAD_BYTES = 60 * 1024;
 
-/** The life of an app pass. */
+/** An app pass is valid this long at most. */
 export const APP_PASS_LIFE_MAX_MS = 30 * 24 * 3600 * 1000;
-/** The app passes that one device has ended and that have not expired yet. */
+/** One device can have this many app passes that it has ended and that have not expired yet. */
 export const APP_PASSES_ENDED_MAX = 256;
-/** The peers in one room of an app, including oneself. */
+/** One room of an app can have this many peers, including oneself. */
 export const ROOM_PEERS_MAX = 16;
-/** One message between the peers of a room. */
+/** Limits one message between the peers of an app's room. */
 export const ROOM_MESSAGE_BYTES_MAX = 16 * 1024 * 1024;

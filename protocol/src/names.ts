@@ -1,5 +1,5 @@
-// Default names, computed from an id, so that a new person or pool has the same name on every device before anybody has
-// chosen one.
+// Computes default names from ids, so that a new person or pool has the same name on every device before anybody has
+// chosen a name.
 
 import type { Bytes } from './encoding/bytes.ts';
 
@@ -32,7 +32,7 @@ const POOL_PLACES = words(`
 
 const HUES = 360;
 
-/** A user's default name, such as "Calm Otter", and colour (hue in degrees). */
+/** Returns a user's default name, such as "Calm Otter", and colour (hue in degrees). */
 export function friendlyName(id: Bytes): { readonly name: string; readonly hue: number } {
   return {
     name: `${pick(PERSON_ADJECTIVES, id, 0)} ${pick(ANIMALS, id, 4)}`,
@@ -40,13 +40,13 @@ export function friendlyName(id: Bytes): { readonly name: string; readonly hue: 
   };
 }
 
-/** Whether the name looks like a default name. If so, the person has probably not chosen it. */
+/** Returns true if the name looks like a default name, which the person has probably not chosen. */
 export function isFriendlyName(name: string): boolean {
   const [mood = '', animal = '', ...more] = name.split(' ');
   return more.length === 0 && PERSON_ADJECTIVES.includes(mood) && ANIMALS.includes(animal);
 }
 
-/** A pool's default name, such as "Quiet Lagoon". */
+/** Returns a pool's default name, such as "Quiet Lagoon". */
 export function friendlyPoolName(id: Bytes): string {
   return `${pick(POOL_ADJECTIVES, id, 0)} ${pick(POOL_PLACES, id, 4)}`;
 }

@@ -1,4 +1,5 @@
-// How a pass reaches its app: in the fragments of two addresses for a page, and as one line of text for a program.
+// Encodes the request for an app pass and the answer. A web page exchanges both in URL fragments; a program gets its
+// pass as one line of text.
 
 import { fromBase64url, toBase64url } from '../encoding/base64url.ts';
 import type { Bytes } from '../encoding/bytes.ts';
@@ -9,34 +10,34 @@ import { type AppResult, refuseApp } from './errors.ts';
 import { isAppOrigin } from './origin.ts';
 import { type AppGrant, appGrantSchema } from './pass.ts';
 
-/** An app opens `SERVER/#app=REQUEST`. */
+/** An app asks for a pass by opening `SERVER/#app=REQUEST`. */
 export const APP_REQUEST_PREFIX = 'app=';
-/** `GET PATH?origin=` answers `{isAllowed}`. */
+/** A GET request for this path with `?origin=` answers `{isAllowed}`: whether the servers allow apps from that origin. */
 export const APP_ORIGIN_PATH = '/app-origin';
 const ANSWER_PREFIX = 'rockpool-pass=';
 const REFUSED = 'refused';
 const PROGRAM_PREFIX = 'rockpool-pass-';
 const ADDRESS_BYTES_MAX = 4096;
 const TEXT_CHARS_MAX = 8192;
-/** The origin ends at the first slash after the host, so no other reader of the address can find another one. */
+/** The pattern requires a slash right after the host, so that no other URL parser can find a different origin in the address. */
 const ADDRESS = /^(https?:\/\/[^/]+)\/[!"$-~]*$/;
 
 const requestSchema = map({ v: oneOf(1), returnTo: text(ADDRESS_BYTES_MAX), key: bytes(65) });
 
 export interface AppRequest {
-  /** The app's address, without a fragment. */
+  /** The app's URL, without a fragment. The browser returns there with the answer. */
   readonly returnTo: string;
-  /** The origin of `returnTo`. The approval shows it, and the pass names it. */
+  /** The origin of `returnTo`. The approval page shows this origin, and the pass names it. */
   readonly origin: string;
   readonly key: Bytes;
 }
 
-/** Returns the fragment without its '#'. */
+/** Returns the URL fragment without its '#'. */
 export function encodeAppRequest({ returnTo, key }: Omit<AppRequest, 'origin'>): string {
   return encodeText(APP_REQUEST_PREFIX, { v: 1, returnTo, key });
 }
 
-/** [APP-3] Takes the fragment without its '#'. Never throws. */
+/** [APP-3] Decodes a URL fragment, given without its '#'. Never throws. */
 export function decodeAppRequest(fragment: string): Result<AppRequest> {
   const request = decodeText(APP_REQUEST_PREFIX, fragment, requestSchema);
   if (request === undefined) return refuse('PROTOCOL_MALFORMED', 'not the request of an app');
@@ -46,12 +47,12 @@ export function decodeAppRequest(fragment: string): Result<AppRequest> {
   return accept({ returnTo, origin, key });
 }
 
-/** The address to which the approval sends the browser. */
+/** Returns the URL to which the approval page sends the browser, with the answer in the fragment. */
 export function appAnswerAddress({ returnTo }: AppRequest, answer: AppGrant | 'refused'): string {
   return `${returnTo}#${answer === REFUSED ? ANSWER_PREFIX + REFUSED : encodeText(ANSWER_PREFIX, answer)}`;
 }
 
-/** Takes the fragment without its '#'. Undefined if it is not an answer. */
+/** Decodes a URL fragment, given without its '#'. Returns undefined if the fragment is not an answer to an app's request. */
 export function decodeAppAnswer(fragment: string): AppResult<AppGrant> | undefined {
   if (!fragment.startsWith(ANSWER_PREFIX)) return undefined;
   if (fragment === ANSWER_PREFIX + REFUSED) return refuseApp('APP_REFUSED', 'the member refused');

@@ -1,4 +1,5 @@
-// The errors of `rockpool/room`. They are apart from ERRORS, because apps need no others, and our own clients show none of them.
+// Defines the errors of `rockpool/room`. They are separate from ERRORS, because apps need no other errors, and
+// Rockpool's own clients never show an app's errors.
 
 const entry = (message: string, remedy: string) => ({ message, remedy });
 const APPROVE = 'Call join again. A program needs a new pass from rockpool pools app-pass.';

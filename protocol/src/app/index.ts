@@ -1,4 +1,4 @@
-// App passes and rooms (docs/internals/protocol/apps.md).
+// Exports the protocol of app passes and rooms (docs/internals/protocol/apps.md).
 
 export {
   APP_ORIGIN_PATH,

@@ -1,5 +1,5 @@
-// An app pass: a device's word that the holder of a key may enter the rooms of one origin in one pool
-// (docs/internals/protocol/apps.md).
+// Defines and validates app passes. With a pass, a device certifies that the holder of a key may enter the rooms of one
+// origin in one pool (docs/internals/protocol/apps.md).
 
 import { findMember } from '../chain/pool-members.ts';
 import { equalRefs, findDevice, isDeviceActive } from '../chain/position.ts';
@@ -23,7 +23,7 @@ import { APP_PASS_LIFE_MAX_MS, CLOCK_SKEW_MAX_MS, DISPLAY_NAME_BYTES_MAX } from 
 import { type AppResult, refuseApp } from './errors.ts';
 import { isAppOrigin } from './origin.ts';
 
-/** The origin of programs that meet no pages. No page can have it, and every node allows it. */
+/** The origin for programs that share no rooms with web pages. No page can have this origin, and every node allows it. */
 export const PROGRAM_ORIGIN = 'rockpool:program';
 export const NAME_SALT_BYTES = 16;
 
@@ -31,14 +31,14 @@ export const appPassSchema = map({
   v: oneOf(1),
   realm: bytes(32),
   pool: refSchema,
-  /** The newest link of the pool's chain that the signing device knew. */
+  /** The newest entry of the pool's chain that the signing device knew. */
   head: headSchema,
   user: refSchema,
   device: bytes(32),
   origin: textThat((it) => it === PROGRAM_ORIGIN || isAppOrigin(it), 'must be an origin'),
-  /** The app's ECDSA P-256 point. */
+  /** The app's public key, an ECDSA P-256 point. */
   key: bytes(65),
-  /** Nodes read passes, and must not learn names. */
+  /** The pass has only a hash of the member's name, because nodes read passes and must not learn names. */
   nameHash: bytes(32),
   expiry: uint(),
   sig: bytes(64),
@@ -53,14 +53,14 @@ export const memberNameSchema = map({
 export type MemberName = SchemaType<typeof memberNameSchema>;
 
 export const appGrantSchema = map({ pass: appPassSchema, member: memberNameSchema });
-/** What an approval gives to the app. */
+/** The pass and member name that an app receives when it is approved. */
 export type AppGrant = SchemaType<typeof appGrantSchema>;
 
 export function hashMemberName({ name, salt }: MemberName): Bytes {
   return taggedHash('appname', salt, utf8(name));
 }
 
-/** What the device signs. */
+/** Returns the bytes that the device signs to issue a pass. */
 export function appPassSignInput(pass: Omit<AppPass, 'sig'>): Bytes {
   return signInput('apppass', encodeCbor({ ...pass, sig: undefined }));
 }
@@ -85,7 +85,7 @@ export interface PassChains {
   readonly user: UserState;
 }
 
-/** [APP-2] The pass is valid only if the returned signature is. */
+/** [APP-2] Checks everything but the signature. The pass is valid only if the caller also verifies the returned `check`. */
 export function validateAppPass(
   pass: AppPass,
   { realm, pool, user }: PassChains,

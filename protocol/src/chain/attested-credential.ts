@@ -8,14 +8,14 @@ import { COSE_KEY_BYTES_MAX, CREDENTIAL_ID_BYTES_MAX } from '../limits.ts';
 
 const FLAGS_OFFSET = 32;
 const FLAG_ATTESTED = 0x40;
-/** rpIdHash 32, flags 1, counter 4, AAGUID 16. */
+/** The length of the credential id follows the rpIdHash (32 bytes), flags (1), counter (4) and AAGUID (16). */
 const ID_LENGTH_OFFSET = 53;
-/** Limit of the COSE key and the extension data, which follow the credential id. */
+/** Limits the combined size of the COSE key and the extension data, which follow the credential id. */
 const TAIL_BYTES_MAX = 2 * COSE_KEY_BYTES_MAX;
 
 /**
- * The key of a new credential from its attestation object (WebAuthn section 6.5), which need not be deterministic
- * CBOR. Never throws.
+ * Returns the key of a new credential from its attestation object (WebAuthn section 6.5), which need not be
+ * deterministic CBOR. Never throws.
  */
 export function coseKeyFromAttestation(attestation: Bytes): Result<Bytes> {
   let authData: unknown;
@@ -28,7 +28,7 @@ export function coseKeyFromAttestation(attestation: Bytes): Result<Bytes> {
   return refuse('PROTOCOL_MALFORMED', 'the attestation object has no authenticator data');
 }
 
-/** The COSE_Key bytes of a new credential, exactly as the authenticator wrote them. Never throws. */
+/** Returns the COSE_Key bytes of a new credential, exactly as the authenticator wrote them. Never throws. */
 export function coseKeyFromAuthData(authData: Bytes): Result<Bytes> {
   const flags = authData[FLAGS_OFFSET] ?? 0;
   const idLength = ((authData[ID_LENGTH_OFFSET] ?? 0) << 8) | (authData[ID_LENGTH_OFFSET + 1] ?? 0);

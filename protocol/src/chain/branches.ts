@@ -1,23 +1,26 @@
-// Chooses between branches of one chain. Branches arise when nodes lose the newest links in a restore and clients
-// send them again. A branch that revokes a signer of another branch wins; otherwise the longer branch wins; branches
-// of equal length wait for a person to choose. Revocation comes before length because a removed signer can extend the
-// state before the removal with a branch of any length.
+// Chooses between branches of one chain. Branches arise when nodes lose the newest chain entries in a restore and
+// clients send them again. A branch that revokes a signer of another branch wins; otherwise the longer branch wins;
+// branches of equal length wait for a person to choose. Revocation comes before length because a revoked signer can
+// extend the state before the revocation with a branch of any length.
 
 import { type Bytes, toHex } from '../encoding/bytes.ts';
 import type { OpenPoolEnvelope, OpenUserEnvelope } from './envelope.ts';
 import type { PoolStatement, UserStatement } from './statements.ts';
 
-/** The parts of a link that the choice depends on. */
+/** The fields of a chain entry that the choice between branches depends on. */
 export interface BranchChainEntry {
   readonly hash: Bytes;
   readonly prev: Bytes;
-  /** Ids of the devices, passkeys, users and invites that authorise the link. */
+  /** The ids of the devices, passkeys, users and invites that authorise the chain entry. */
   readonly signers: readonly Bytes[];
-  /** Ids of the signers whose authority the link ends. */
+  /** The ids of the signers that the chain entry revokes. */
   readonly revokes: readonly Bytes[];
 }
 
-/** The newest link of the winning branch, or of each branch that a person has to choose between. */
+/**
+ * A tip is the hash of a branch's newest entry. `taken` names the winning branch; `open` lists the branches that a
+ * person has to choose between.
+ */
 export type BranchChoice =
   | { readonly kind: 'taken'; readonly tip: Bytes }
   | { readonly kind: 'open'; readonly tips: readonly Bytes[] };
@@ -30,7 +33,7 @@ interface Branch {
   readonly revokes: ReadonlySet<string>;
 }
 
-/** Chooses among the branches that begin after `root`; undefined if no link follows it. */
+/** Chooses among the branches that begin after `root`. Returns undefined if no chain entry follows `root`. */
 export function chooseBranch(
   root: Bytes,
   chainEntries: readonly BranchChainEntry[],
@@ -47,7 +50,7 @@ export function chooseBranch(
   return others.length === 0 ? { kind: 'taken', tip } : { kind: 'open', tips: tips.sort(byBytes) };
 }
 
-/** The branches after `from` that no other branch outranks. */
+/** Returns the branches after `from` that no other branch outranks. */
 function unbeatenBranches(
   from: Bytes,
   following: ReadonlyMap<string, BranchChainEntry[]>,
@@ -75,7 +78,7 @@ function unbeatenSides(sides: readonly (readonly Branch[])[]): readonly Branch[]
     const others = sides.filter((other) => other !== side).flat();
     return side.filter((branch) => !others.some((other) => outranks(other, branch)));
   });
-  // No branch is left when they outrank each other in a cycle; then all of them remain.
+  // If the branches outrank each other in a cycle, none is unbeaten, so all are kept as candidates.
   return unbeaten.length === 0 ? sides.flat() : unbeaten;
 }
 
@@ -92,7 +95,7 @@ function revokesSignerOf(a: Branch, b: Branch): boolean {
 
 const EMPTY_BRANCH = { length: 0, signers: new Set<string>(), revokes: new Set<string>() };
 
-/** The branch with the links of `stem` in front of it. */
+/** Returns the branch with the chain entries of `stem` prepended. */
 function withStem(
   stem: readonly BranchChainEntry[],
   { tip, length, signers, revokes }: Branch,
@@ -113,8 +116,8 @@ function byBytes(a: Bytes, b: Bytes): number {
 }
 
 /**
- * Ids of the devices and passkeys that authorise the link. The id of the user stands for the paper key. A new paper key
- * signs second, and authorises nothing by that.
+ * Returns the ids of the devices and passkeys that authorise the chain entry. The user's id stands for the paper key.
+ * The second signature of a `user.change` is by the new paper key and authorises nothing.
  */
 export function userChainEntrySigners({
   envelope,
@@ -130,8 +133,8 @@ export function userChainEntrySigners({
 }
 
 /**
- * Ids of the author's device, the author, and the invite if one was used. From level 2 on, the id of the pool stands for
- * all invites together, because the end of an owner ends them all.
+ * Returns the ids of the author's device, the author, and the invite if one was used. From cluster version 2 on, the
+ * pool's id stands for all invites together, because revoking an owner revokes all invites.
  */
 export function poolChainEntrySigners(
   { author, statement, pool }: OpenPoolEnvelope,
@@ -142,7 +145,10 @@ export function poolChainEntrySigners(
   return [...signers, statement.invite, ...(clusterVersion > 1 ? [pool[1]] : [])];
 }
 
-/** Ids of the signers whose authority the statement ends, as the two functions above name them. */
+/**
+ * Returns the ids of the signers that the statement revokes, in the form that userChainEntrySigners and
+ * poolChainEntrySigners use.
+ */
 export function revokedBy(statement: UserStatement | PoolStatement): readonly Bytes[] {
   switch (statement.kind) {
     case 'user.genesis':

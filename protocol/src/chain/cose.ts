@@ -1,6 +1,6 @@
-// COSE_Key (RFC 9052 section 7, RFC 9053, RFC 8230) of the three algorithms that passkeys may use.
-// Authenticators write CTAP2 canonical CBOR, so each key has exactly one form. The parser
-// refuses every other form, so that two readers never decode different keys from the same bytes.
+// Parses COSE keys (RFC 9052 section 7, RFC 9053, RFC 8230) of the three algorithms that passkeys may use.
+// Authenticators write CTAP2 canonical CBOR, so each key has exactly one form. The parser refuses every other form, so
+// that two readers never decode different keys from the same bytes.
 
 import { type Bytes, concatBytes, equalBytes, fromHex, toHex } from '../encoding/bytes.ts';
 import { accept, type Result, refuse } from '../encoding/result.ts';
@@ -12,14 +12,14 @@ export type CoseKey =
   | { readonly alg: -8; readonly x: Bytes }
   | { readonly alg: -257; readonly n: Bytes; readonly e: Bytes };
 
-/** The bytes before x in {1: 2 (EC2), 3: -7, -1: 1 (P-256), -2: x, -3: y}. */
+/** An ES256 key is the map {1: 2 (EC2), 3: -7, -1: 1 (P-256), -2: x, -3: y}. These bytes precede x. */
 const ES256_HEAD = hex('a5010203262001215820');
 const ES256_MIDDLE = hex('225820');
-/** The bytes before x in {1: 1 (OKP), 3: -8, -1: 6 (Ed25519), -2: x}. */
+/** An EdDSA key is the map {1: 1 (OKP), 3: -8, -1: 6 (Ed25519), -2: x}. These bytes precede x. */
 const EDDSA_HEAD = hex('a4010103272006215820');
-/** The bytes before the length of n in {1: 3 (RSA), 3: -257, -1: n, -2: e}. */
+/** An RS256 key is the map {1: 3 (RSA), 3: -257, -1: n, -2: e}. These bytes precede the length of n. */
 const RS256_HEAD = hex('a40103033901002059');
-/** e = 65537, the only exponent that is accepted. */
+/** These bytes encode e = 65537, the only exponent that is accepted. */
 const RS256_TAIL = hex('2143010001');
 const RSA_MODULUS_BYTES_MIN = 256;
 const RSA_MODULUS_BYTES_MAX = 512;
@@ -66,7 +66,7 @@ function parseRs256(key: Bytes): Result<CoseKey> {
 
 const ED25519_P = 2n ** 255n - 19n;
 const ED25519_ORDER_8_Y = 0x05fc536d880238b13933c6d305acdfd5f098eff289f4c345b027b2c28f95e826n;
-/** y of the eight points of small order (curve of RFC 8032), without the sign bit of x. */
+/** The y coordinates of the eight Ed25519 points of small order (RFC 8032), without the sign bit of x. */
 const ED25519_SMALL_Y: readonly bigint[] = [
   0n,
   1n,
@@ -85,8 +85,9 @@ function isStrictEd25519Point(x: Bytes): boolean {
 const ED25519_ORDER = 2n ** 252n + 27742317777372353535851937790883648493n;
 
 /**
- * Converts a signature to the form that SignatureCheck holds; undefined if it is malformed. ES256 is converted
- * from strict DER to r||s. EdDSA needs S below the group order (RFC 8032 section 5.1.7), RS256 the modulus' length.
+ * Converts a signature to the form that SignatureCheck needs, or returns undefined if it is malformed. An ES256
+ * signature is converted from strict DER to r||s. An EdDSA signature must have S below the group order (RFC 8032
+ * section 5.1.7). An RS256 signature must be as long as the modulus.
  */
 export function passkeySignature(key: CoseKey, signature: Bytes): Bytes | undefined {
   switch (key.alg) {
@@ -101,7 +102,7 @@ export function passkeySignature(key: CoseKey, signature: Bytes): Bytes | undefi
   }
 }
 
-/** SEQUENCE of two minimal positive INTEGERs of at most 32 bytes (X.690 section 8.3), nothing else. */
+/** Accepts only a SEQUENCE of two minimally encoded positive INTEGERs of at most 32 bytes (X.690 section 8.3). */
 function rawFromDer(der: Bytes): Bytes | undefined {
   if (der[0] !== 0x30 || der[1] !== der.length - 2 || der.length > 72) return undefined;
   const r = derInteger(der, 2);

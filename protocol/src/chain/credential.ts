@@ -1,5 +1,5 @@
-// Checks a passkey's record before it enters a chain. Readers verify every later assertion against this record
-// alone, so only its canonical form is accepted.
+// Checks a passkey's credential before it is added to a chain. Readers verify every later assertion against that
+// credential alone, so only its canonical form is accepted.
 
 import { CREDENTIAL_ORIGINS_MAX } from '../limits.ts';
 import { parseCoseKey } from './cose.ts';
@@ -11,7 +11,7 @@ const RP_ID = new RegExp(`^${HOST}$`);
 const ORIGIN = new RegExp(`^(https?)://(${HOST})(?::([1-9][0-9]{0,4}))?$`);
 const PORT_MAX = 65_535;
 
-/** Whether WebAuthn works on this origin (https, or http on localhost) and it is written as browsers write it. */
+/** Returns true if WebAuthn works on the origin (https, or http on localhost) and the origin is serialised as browsers do it. */
 export function isPasskeyOrigin(origin: string): boolean {
   const [, scheme, host, port] = ORIGIN.exec(origin) ?? [];
   if (scheme === undefined || host === undefined) return false;
@@ -20,7 +20,7 @@ export function isPasskeyOrigin(origin: string): boolean {
   return !portIsDefault && Number(port ?? 0) <= PORT_MAX;
 }
 
-/** Why the record may not enter a chain; undefined if it may. */
+/** Returns the reason why the credential may not be added to a chain, or undefined if it may. */
 export function credentialProblem(credential: Credential): string | undefined {
   const { origins, rpId } = credential;
   if (!RP_ID.test(rpId)) return 'rpId is not a domain';
@@ -34,8 +34,9 @@ export function credentialProblem(credential: Credential): string | undefined {
 }
 
 /**
- * Whether browsers let a page of this origin use the passkeys of `rpId` only if whoever runs https://RPID agrees
- * (WebAuthn section 5.11, related origins). Subdomains and other ports need no such consent, so they do not count.
+ * Returns true if browsers let a page of this origin use the passkeys of `rpId` only with the consent of whoever runs
+ * https://RPID (WebAuthn section 5.11, related origins). Subdomains and other ports need no such consent, so they do
+ * not count.
  */
 export function isRelatedOrigin(origin: string, rpId: string): boolean {
   if (origin === `https://${rpId}`) return true;

@@ -21,15 +21,15 @@ import {
 export interface OpenEnvelope<Statement> {
   readonly statement: Statement;
   readonly envelope: Envelope;
-  /** 0 for a genesis, else the statement's own seq. */
+  /** The statement's seq, or 0 for a genesis. */
   readonly seq: number;
   readonly hash: Bytes;
-  /** Size of the encoded envelope. */
+  /** The size of the encoded envelope. */
   readonly bytes: number;
 }
 
 export interface OpenUserEnvelope extends OpenEnvelope<UserStatement> {
-  /** The chain that the link belongs to; a genesis begins it. */
+  /** The user whose chain the entry belongs to. For a genesis, the reference is derived from the entry itself. */
   readonly user: Ref;
 }
 
@@ -51,8 +51,8 @@ export const peekPoolStatement: (envelopeBytes: Bytes) => Result<OpenPoolEnvelop
   decodeOnce(decodePoolEnvelope);
 
 /**
- * Several checks of a link decode it again, and decoding takes longer than most checks. So the result is kept as long as
- * the bytes, which never change.
+ * Caches the decoded result for as long as the input bytes live; the bytes never change. Several checks decode the same
+ * chain entry, and decoding takes longer than most checks.
  */
 function decodeOnce<T>(decode: (bytes: Bytes) => T): (bytes: Bytes) => T {
   const decoded = new WeakMap<Bytes, T>();

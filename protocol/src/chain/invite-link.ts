@@ -1,4 +1,5 @@
-// The contents of an invite link. They are in the URL fragment, which browsers never send to a server.
+// Encodes and decodes the contents of an invite link. The contents are in the URL fragment, which browsers never send
+// to a server.
 
 import { fromBase64url, toBase64url } from '../encoding/base64url.ts';
 import { decodeCbor, encodeCbor } from '../encoding/cbor.ts';
@@ -10,7 +11,7 @@ export function encodeInviteLink(link: InviteLink): string {
   return toBase64url(encodeCbor(link));
 }
 
-/** Decodes the fragment without its '#'. Never throws. */
+/** Decodes a URL fragment, given without its '#'. Never throws. */
 export function decodeInviteLink(fragment: string): Result<InviteLink> {
   if (fragment.length > INVITE_LINK_CHARS_MAX) {
     return refuse('PROTOCOL_TOO_LARGE', `${fragment.length} characters`);

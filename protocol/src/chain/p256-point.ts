@@ -6,7 +6,10 @@ import type { Bytes } from '../encoding/bytes.ts';
 const P = 0xffffffff00000001000000000000000000000000ffffffffffffffffffffffffn;
 const B = 0x5ac635d8aa3a93e7b3ebbd55769886bc651d06b0cc53b0f63bce3c3e27d2604bn;
 
-/** 65 bytes, 0x04, both coordinates below the prime, on the curve y^2 = x^3 - 3x + b. */
+/**
+ * A valid point has 65 bytes, begins with 0x04, has both coordinates below the prime, and lies on the curve y^2 = x^3 -
+ * 3x + b.
+ */
 export function isP256Point(point: Bytes): boolean {
   if (point.length !== 65 || point[0] !== 4) return false;
   const x = coordinateAt(point, 1);
@@ -15,7 +18,7 @@ export function isP256Point(point: Bytes): boolean {
   return (y * y - (x * x * x - 3n * x + B)) % P === 0n;
 }
 
-/** Reads six bytes at a time, which fit into a number: parsing a hex string takes several times as long. */
+/** Reads six bytes at a time, which fit into a number. Parsing a hex string instead takes several times as long. */
 function coordinateAt(point: Bytes, from: number): bigint {
   let value = 0n;
   let part = 0;

@@ -1,9 +1,9 @@
-// Pairing: how a person adds a new device to their account. The two devices find each other by a code and compute six
-// digits, which the person compares. Their messages pass through a node that may be malicious. The new device
-// therefore commits to its keys before it learns the other device's identity, and the digits are a hash of all messages,
-// so a node in the middle succeeds with a chance of one in a million (a short authentication string, as in ZRTP,
-// RFC 6189 section 4.3). A link scanned from the new device's screen also contains a secret. By it the other device
-// proves that it has seen that screen.
+// Defines pairing, by which a person adds a new device to their account. The two devices find each other by a code and
+// compute six digits, which the person compares. Their messages pass through a node that may be malicious. The new
+// device therefore commits to its keys before it learns the other device's identity, and the digits are a hash of all
+// messages, so a node in the middle succeeds with a chance of one in a million (a short authentication string, as in
+// ZRTP, RFC 6189 section 4.3). The QR code on the new device's screen also contains a secret, with which the other
+// device proves that it has seen that screen.
 
 import { fromBase64url, toBase64url } from '../encoding/base64url.ts';
 import type { Bytes } from '../encoding/bytes.ts';
@@ -41,26 +41,29 @@ const introductionSchema = map({
   device: bytes(32),
   nonce: bytes(32),
 });
-/** The existing device introduces itself: account, newest link of its chain, device id, and a random number. */
+/**
+ * The existing device introduces itself with its account, the head of the account's chain, its device id, and a random
+ * number.
+ */
 export type Introduction = SchemaType<typeof introductionSchema>;
 
 const pairingBodySchema = union('step', {
-  /** New device, first message: the commitment to its announcement. */
+  /** The new device begins by sending the commitment to its announcement. */
   commit: map({ v, step: oneOf('commit'), commit: bytes(32) }),
-  /** Existing device. `mac` is present exactly if the new device's link was scanned. */
+  /** The existing device sends its introduction. `mac` is present if and only if the new device's QR code was scanned. */
   introduce: map(
     { v, step: oneOf('introduce'), introduction: introductionSchema },
     { mac: bytes(32) },
   ),
-  /** New device: the announcement that it committed to. */
+  /** The new device reveals the announcement that it committed to. */
   announce: map({ v, step: oneOf('announce'), announcement: announcementSchema }),
-  /** Existing device, after the person confirmed the digits there: the device.add statement. */
+  /** The existing device sends the device.add statement after the person has confirmed the digits on that device. */
   statement: map({ v, step: oneOf('statement'), link: bytesUpTo(STATEMENT_BYTES_MAX, 1) }),
-  /** New device, after the person confirmed the digits there: its own signature over the statement. */
+  /** The new device sends its own signature over the statement after the person has confirmed the digits on that device. */
   own: map({ v, step: oneOf('own'), sig: bytes(64) }),
-  /** Existing device: the link is in the chain. */
+  /** The existing device reports that the statement has been added to the chain. */
   added: map({ v, step: oneOf('added') }),
-  /** Either device: the person said that the digits differ. */
+  /** Either device reports that the person said that the digits differ. */
   differ: map({ v, step: oneOf('differ') }),
 });
 export type PairingBody = SchemaType<typeof pairingBodySchema>;
@@ -71,7 +74,7 @@ export function encodePairingBody(body: Unversioned<PairingBody>): Bytes {
   return encodeCbor({ v: 1, ...body });
 }
 
-/** Never throws. */
+/** Returns a refusal for a malformed message, and never throws. */
 export function decodePairingBody(body: Bytes): Result<PairingBody> {
   return decodeCbor(body, pairingBodySchema, PAIRING_BODY_BYTES_MAX);
 }
@@ -80,14 +83,17 @@ export function pairingCommit(announcement: Announcement): Bytes {
   return taggedHash('meetcommit', encodeCbor(announcement));
 }
 
-/** What both devices know of the pairing after the introduction. */
+/** The values that both devices know after the `introduce` step. */
 export interface PairingTranscript {
   readonly realm: Bytes;
   readonly commit: Bytes;
   readonly introduction: Introduction;
 }
 
-/** Six digits that depend on all messages. They use 48 bits of the hash, which keeps the modulo bias below 10^-8. */
+/**
+ * Returns six digits that depend on all pairing messages. The digits come from 48 bits of the hash, which keeps the
+ * modulo bias below 10^-8.
+ */
 export function pairingDigits(begun: PairingTranscript, announcement: Announcement): string {
   const { realm, commit, introduction } = begun;
   const seen = encodeCbor({ realm, commit, introduction, announcement });
@@ -97,7 +103,7 @@ export function pairingDigits(begun: PairingTranscript, announcement: Announceme
   return (number % 1_000_000).toString().padStart(6, '0');
 }
 
-/** Proves that the device that introduces itself knows the secret of the new device's link. */
+/** Returns the MAC with which the existing device proves that it knows the secret in the new device's QR code. */
 export function pairingMac(
   secret: Bytes,
   { realm, commit, introduction }: PairingTranscript,
@@ -112,7 +118,7 @@ const pairingLinkSchema = map({
   commit: bytes(32),
   secret: bytes(32),
 });
-/** The contents of the link in a new device's QR code; they are in the URL fragment. */
+/** The contents of the URL fragment in a new device's QR code. */
 export type PairingLink = SchemaType<typeof pairingLinkSchema>;
 
 export function encodePairingLink(link: PairingLink): string {

@@ -1,5 +1,6 @@
-// The paper key: a way back into an account whose passkeys are lost. It is a P-256 key made from 16 random bytes, which
-// people write down as seven groups of four characters. The chain holds only a hash of its public key.
+// Checks signatures by a paper key, which recovers an account whose passkeys are lost. A paper key is a P-256 key
+// derived from 16 random bytes, which people write down as seven groups of four characters. The chain stores only a
+// hash of the public key.
 
 import { type Bytes, equalBytes } from '../encoding/bytes.ts';
 import { signInput, taggedHash } from '../encoding/hash.ts';
@@ -7,15 +8,18 @@ import { accept, type Result, refuse } from '../encoding/result.ts';
 import type { Envelope, Signature } from './statements.ts';
 import type { SignatureCheck } from './validated-chain-entry.ts';
 
-/** In `user.change`: the account has no paper key any more. */
+/** As the `recovery` field of a `user.change`, this value removes the account's paper key. */
 export const NO_PAPER_KEY: Bytes = new Uint8Array(32);
 
-/** What a chain holds of the paper key. */
+/** Returns the hash of the paper key's public key, which is all that a chain stores of the key. */
 export function paperKeyHash(point: Bytes): Bytes {
   return taggedHash('recovery', point);
 }
 
-/** The paper key's signature over a link, if the state holds the hash of that key. */
+/**
+ * Returns the paper key's signature over a chain entry for the caller to verify. Refuses a key whose hash is not
+ * `state.recovery`.
+ */
 export function paperSignature(
   state: { readonly recovery?: Bytes },
   { link: chainEntry }: Pick<Envelope, 'link'>,

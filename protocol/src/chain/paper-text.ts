@@ -1,5 +1,5 @@
-// The paper key as people write it down: 16 random bytes in seven groups of four characters, from which the private key is
-// made. Apart from paper-key.ts, so that pages load it only when somebody uses it.
+// Converts a paper key's secret, 16 random bytes, to and from seven groups of four characters, and derives the private
+// key. This file is separate from paper-key.ts so that pages load it only when somebody uses a paper key.
 
 import { hkdf } from '@noble/hashes/hkdf.js';
 import { sha256 } from '@noble/hashes/sha2.js';
@@ -8,22 +8,28 @@ import { accept, type Result, refuse } from '../encoding/result.ts';
 
 export const PAPER_SECRET_BYTES = 16;
 
-/** Order of the group of P-256. */
+/** The order of the P-256 group. */
 const ORDER = 0xffffffff00000000ffffffffffffffffbce6faada7179e84f3b9cac2fc632551n;
-/** Crockford's base32: without I, L, O and U. */
+/** The alphabet is Crockford's base32, which omits I, L, O and U. */
 const LETTERS = '0123456789ABCDEFGHJKMNPQRSTVWXYZ';
 const TEXT_CHARS = 28;
 const GROUP_CHARS = 4;
 const CHECKSUM_BITS = 12n;
 
-/** The private key (32 bytes, big-endian): HKDF-SHA-256 (RFC 5869) without salt, 48 bytes, mod (n - 1) + 1. */
+/**
+ * Derives the private key (32 bytes, big-endian): 48 bytes of HKDF-SHA-256 (RFC 5869) without salt, reduced mod (n -
+ * 1), plus 1.
+ */
 export function paperPrivateKey(secret: Bytes): Bytes {
   const wide = hkdf(sha256, secret, undefined, utf8('rockpool/paper/v1'), 48);
   const scalar = (BigInt(`0x${toHex(wide)}`) % (ORDER - 1n)) + 1n;
   return bytesOfInteger(scalar, 32);
 }
 
-/** The secret and a checksum of 12 bits, as people write it down: `XXXX-XXXX-XXXX-XXXX-XXXX-XXXX-XXXX`. */
+/**
+ * Returns the text that people write down, `XXXX-XXXX-XXXX-XXXX-XXXX-XXXX-XXXX`, which encodes the secret and a 12-bit
+ * checksum.
+ */
 export function paperText(secret: Bytes): string {
   let value = (BigInt(`0x${toHex(secret)}`) << CHECKSUM_BITS) | checksumOf(secret);
   let text = '';
@@ -34,7 +40,10 @@ export function paperText(secret: Bytes): string {
   return (text.match(new RegExp(`.{${GROUP_CHARS}}`, 'g')) ?? []).join('-');
 }
 
-/** Reads what somebody typed: in any case, with any blanks and punctuation, O for 0, and I or L for 1. Never throws. */
+/**
+ * Parses a typed paper key. Accepts upper and lower case, any blanks and punctuation, O for 0, and I or L for 1. Never
+ * throws.
+ */
 export function readPaperText(typed: string): Result<Bytes> {
   const text = typed
     .slice(0, 4 * TEXT_CHARS)
@@ -58,8 +67,8 @@ export function readPaperText(typed: string): Result<Bytes> {
 }
 
 /**
- * CRC-12 (x^12 + x^11 + x^3 + x^2 + x + 1), inverted. It notices every wrong character and every pair of neighbours in
- * the wrong order.
+ * Computes an inverted CRC-12 (x^12 + x^11 + x^3 + x^2 + x + 1), which detects any single wrong character and any swap
+ * of two adjacent characters.
  */
 function checksumOf(secret: Bytes): bigint {
   let rest = 0;

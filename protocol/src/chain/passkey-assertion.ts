@@ -1,5 +1,5 @@
-// Verifies a passkey's assertion in a chain (W3C WebAuthn section 7.2). Its challenge is the hash of an enrolment
-// certificate. It is checked against the credential record in the chain, never against values that a server sends.
+// Verifies a passkey's assertion in a chain (W3C WebAuthn section 7.2). The challenge is the hash of an enrolment
+// certificate. The assertion is checked against the credential in the chain, never against values that a server sends.
 // docs/internals/protocol.md lists the rules that every reader applies.
 
 import { toBase64url } from '../encoding/base64url.ts';
@@ -27,12 +27,12 @@ const FLAG_ED = 0x80;
 const AUTH_DATA_BYTES = 37;
 const UTF8 = new TextDecoder('utf-8', { fatal: true });
 
-/** Challenge of navigator.credentials.get(): the hash of the certificate that the client built. */
+/** Returns the challenge for navigator.credentials.get(): the hash of the certificate that the client built. */
 export function enrolmentChallenge(certificate: Bytes): Bytes {
   return taggedHash('enrol', certificate);
 }
 
-/** Challenge of navigator.credentials.create(): a hash of the socket's nonce and the new user's handle. */
+/** Returns the challenge for navigator.credentials.create(): a hash of the socket's nonce and the new user's handle. */
 export function registrationChallenge(nonce: Bytes, handle: Bytes): Bytes {
   return taggedHash('register', nonce, handle);
 }
@@ -60,7 +60,10 @@ export function validateAssertion(
   return accept({ kind: 'cose', key: credential.key, message, signature });
 }
 
-/** For links of a chain: a related origin counts like a listed one, so that passkeys outlive a host name (ADR 0030). */
+/**
+ * Validates an assertion in a chain entry. A WebAuthn related origin is accepted like a listed origin, so that passkeys
+ * survive a change of host name (ADR 0030).
+ */
 export function validateChainAssertion(
   credential: Credential,
   challenge: Bytes,
@@ -71,7 +74,7 @@ export function validateChainAssertion(
   return validateAssertion({ ...credential, origins }, challenge, assertion);
 }
 
-/** The origin of the page that asked for an assertion; empty if it names none. */
+/** Returns the origin of the page that asked for the assertion, or an empty string if the client data names no origin. */
 export function assertionOrigin({ clientData }: Assertion): string {
   const origin = parseClientData(clientData)?.get('origin');
   return typeof origin === 'string' ? origin : '';

@@ -1,5 +1,5 @@
-// Validates the links of a pool's chain, which define its members. Each link cites the head of its author's user chain,
-// and the caller provides the author's state at exactly that head.
+// Validates the entries of a pool's chain, which define the pool's members. Each entry cites the head of its author's
+// user chain, and the caller provides the author's state at exactly that head.
 
 import { type Bytes, equalBytes, toHex } from '../encoding/bytes.ts';
 import { signInput } from '../encoding/hash.ts';
@@ -44,7 +44,7 @@ import type { SignatureCheck, ValidatedChainEntry } from './validated-chain-entr
 export type ValidatedPoolChainEntry = ValidatedChainEntry<PoolState, PoolStatement>;
 
 /**
- * Decides whether this envelope may be the next link of the pool's chain, or its first link if `state` is undefined.
+ * Decides whether this envelope may be the next entry of the pool's chain, or the first entry if `state` is undefined.
  * `author` is the author's state at exactly the head that the statement cites. Never throws.
  */
 export function validatePoolChainEntry(
@@ -86,7 +86,7 @@ export function validatePoolChainEntry(
   });
 }
 
-/** The state after the change. Its position and the author's head are new already. */
+/** Applies the statement to `state`, in which the caller has already updated the position and the author's head. */
 function changeOf(
   state: PoolState,
   opened: OpenPoolEnvelope,
@@ -123,7 +123,7 @@ function clusterVersionOf(statement: PoolStatement, nowMs: number): number {
 
 interface Change {
   readonly state: PoolState;
-  /** The invite key that must sign as well as the device. */
+  /** The public key of the invite, which must sign in addition to the device. */
   readonly inviteKey?: Bytes;
 }
 
@@ -150,8 +150,8 @@ function checkAuthor(opened: OpenPoolEnvelope, author: UserState): Refusal | und
 }
 
 /**
- * The state at the new position, without expired invites and with the author's newest head. A member must not cite an
- * older head than before, because a device that was revoked since then could sign again.
+ * Returns the state at the new position, without expired invites and with the author's newest head. A member must not
+ * cite an older head than before, because a device that was revoked since that head could then sign again.
  */
 function updateAuthorHead(
   state: PoolState,
@@ -205,7 +205,7 @@ function addInvite(
     return refuse('CHAIN_QUOTA', 'too many open invites');
   const invite = { hash: opened.hash, key, role, usesLeft: uses, expiry };
   const invites: InviteEntry[] = [...state.invites, named ? { ...invite, for: named } : invite];
-  // The state must fit into its row.
+  // The number of people named in invites is limited so that the pool's state fits into its database row.
   if (invites.reduce((sum, it) => sum + (it.for?.length ?? 0), 0) > POOL_INVITES_MAX)
     return refuse('CHAIN_QUOTA', 'the open invites name too many people');
   return accept({ state: { ...state, invites } });
@@ -228,7 +228,10 @@ function addMember(state: PoolState, statement: PoolJoin): Result<Change> {
   return accept({ state: next, inviteKey: invite.key });
 }
 
-/** A used-up invite stays for a while, because its key still opens the welcome. It must not take its room for a year. */
+/**
+ * A used-up invite is kept for a while, because its key still decrypts the pool's welcome. Its expiry is shortened so
+ * that it does not occupy space in the state for a year.
+ */
 function afterUse(invite: InviteEntry, [, userId]: Ref, nowMs: number): InviteEntry {
   const usesLeft = invite.usesLeft - 1;
   const endMs = usesLeft > 0 ? Infinity : nowMs + INVITE_LIFE_DEFAULT_MS;
@@ -240,7 +243,10 @@ function afterUse(invite: InviteEntry, [, userId]: Ref, nowMs: number): InviteEn
   };
 }
 
-/** Requires the signature of the invite key if an invite is used, then that of the author's full device. */
+/**
+ * Requires the invite key's signature if an invite is used, followed by the signature of the author's device, which
+ * must have full capability.
+ */
 function requiredSignatures(
   opened: OpenPoolEnvelope,
   author: UserState,
@@ -272,7 +278,7 @@ function requiredSignatures(
   return accept(checks);
 }
 
-/** The invite with this link hash or key, if this user can still use it at `nowMs`. */
+/** Returns the invite with this chain entry hash or public key, if the user can still use it at `nowMs`. */
 export function findUsableInvite(
   state: PoolState,
   hashOrKey: Bytes,

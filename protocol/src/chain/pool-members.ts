@@ -1,5 +1,5 @@
-// The changes of `pool.end`, `pool.role` and `pool.withdraw`: who may end a membership, change a role or take back an
-// invite, and what the pool's state is afterwards.
+// Applies `pool.end`, `pool.role` and `pool.withdraw`: checks who may end a membership, change a role or withdraw an
+// invite, and computes the pool's next state.
 
 import { equalBytes } from '../encoding/bytes.ts';
 import { accept, type Refusal, type Result, refuse } from '../encoding/result.ts';
@@ -12,12 +12,12 @@ export function findMember(state: PoolState, user: Ref): MemberEntry | undefined
   return state.members.find((member) => equalRefs(member.user, user));
 }
 
-/** The newest membership of this user that has ended. */
+/** Returns the user's most recent membership that has ended. */
 export function findFormerMember(state: PoolState, user: Ref): FormerMember | undefined {
   return state.former?.findLast((member) => equalRefs(member.user, user));
 }
 
-/** Ends a membership. For a former member the state stays the same: the link only corrects where the logs end. */
+/** Ends a membership. For a former member the state stays the same: the statement only corrects where that member's logs end. */
 export function endMember(
   state: PoolState,
   statement: PoolEnd,
@@ -27,7 +27,8 @@ export function endMember(
   if (ending === undefined) return refuse('CHAIN_AUTHORITY', 'the author is no member');
   const isOwn = equalRefs(statement.user, ending.user);
   if (statement.device !== undefined) {
-    // Otherwise a thief with one device could end the logs of its owner's other devices.
+    // The device must already be revoked in its user's chain. Otherwise a thief with one device could end the logs of
+    // the same user's other devices.
     const isShutOut = findDevice(author, statement.device)?.ended !== undefined;
     if (!isOwn || !isShutOut) {
       return refuse('CHAIN_AUTHORITY', 'only a device that its own user has shut out can be ended');
@@ -87,12 +88,15 @@ export function withdrawInvite(
   return accept({ ...state, invites: state.invites.filter((invite) => invite !== withdrawn) });
 }
 
-/** An owner may have made any of the invites, or know them. The state does not say which, so all are dropped. */
+/**
+ * Drops all invites if the member is an owner. An owner may have created or seen any invite, and the state does not say
+ * which.
+ */
 function withoutInvitesOf(state: PoolState, member: MemberEntry): PoolState {
   return member.role === 'owner' ? { ...state, invites: [] } : state;
 }
 
-/** An owner may end or lower members, and owners who became so later. */
+/** An owner may remove ordinary members, and may remove or demote anybody who became an owner later. */
 export function mayOverrule(author: MemberEntry, other: MemberEntry): boolean {
   return (
     author.role === 'owner' && (other.role === 'member' || ownerSince(author) < ownerSince(other))

@@ -1,5 +1,5 @@
-// Rules for links of user chains and pool chains alike: position in the chain, log time, expiry, and which device
-// may sign.
+// Checks the rules that user chains and pool chains share: an entry's position in the chain, log time, expiry, and
+// which device may sign.
 
 import { type Bytes, equalBytes } from '../encoding/bytes.ts';
 import { accept, type Refusal, type Result, refuse } from '../encoding/result.ts';
@@ -9,7 +9,7 @@ import type { OpenEnvelope } from './envelope.ts';
 import type { DeviceEntry, UserState } from './state-rows.ts';
 import type { Signature } from './statements.ts';
 
-/** The newest link of a chain, its time, and the chain's size. */
+/** Describes a chain by its newest entry, that entry's time, and the chain's total size. */
 export interface Position {
   readonly ref: Ref;
   readonly seq: number;
@@ -18,7 +18,7 @@ export interface Position {
   readonly chainBytes: number;
 }
 
-/** Position after the genesis. */
+/** Returns the position of a chain that has only its genesis. */
 export function firstPosition(
   ref: Ref,
   opened: OpenEnvelope<unknown>,
@@ -27,7 +27,7 @@ export function firstPosition(
   return { ref, seq: 0, head: opened.hash, timeMs: logTimeMs, chainBytes: opened.bytes };
 }
 
-/** The position after one more link, or a refusal if the link does not continue the chain. */
+/** Returns the position after one more entry, or a refusal if the entry does not continue the chain. */
 export function nextPosition(
   state: Position,
   opened: OpenEnvelope<unknown>,
@@ -44,7 +44,7 @@ export function nextPosition(
   if (chainEntry.seq > CHAIN_ENTRIES_MAX || chainBytes > CHAIN_BYTES_MAX) {
     return refuse('CHAIN_QUOTA', 'the chain is full');
   }
-  // Log time never decreases along a chain, even if a server stores smaller times with its links.
+  // Log time never decreases along a chain, even if a server stores an earlier time with a later entry.
   const timeMs = Math.max(state.timeMs, logTimeMs);
   return accept({ ref: state.ref, seq: chainEntry.seq, head: opened.hash, timeMs, chainBytes });
 }
@@ -62,7 +62,7 @@ export function checkExpiry(
   return undefined;
 }
 
-/** Whether the signatures are by exactly these kinds of signer, in this order. */
+/** Returns true if the signatures are by exactly these kinds of signer, in this order. */
 export function hasSigners(sigs: readonly Signature[], ...by: readonly Signature['by'][]): boolean {
   return sigs.length === by.length && sigs.every((signature, i) => signature.by === by[i]);
 }
@@ -71,12 +71,15 @@ export function findDevice(state: UserState, device: Bytes): DeviceEntry | undef
   return state.devices.find((entry) => equalBytes(entry.id, device));
 }
 
-/** A device that has expired or was shut out may not sign anything new; what it signed before stays valid. */
+/** A device that has expired or was revoked may not sign anything new; what it signed before stays valid. */
 export function isDeviceActive(device: DeviceEntry, nowMs: number): boolean {
   return device.expiry > nowMs && device.ended === undefined;
 }
 
-/** The device, if it may sign links: it is in the chain, has full capability and has not expired. */
+/**
+ * Returns the device if it may sign chain entries: it must be in the chain, have full capability, and be neither
+ * expired nor revoked.
+ */
 export function requireSigningDevice(
   state: UserState,
   device: Bytes,

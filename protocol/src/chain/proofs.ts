@@ -1,5 +1,6 @@
-// The bytes that short-lived signatures cover: authentication of a socket, proof of an invite key, admission of an
-// account. Their tags or fields differ, so that a signature made for one purpose is invalid for the others.
+// Builds the bytes that short-lived signatures cover: authentication of a socket, proof of an invite key, admission of
+// an account. The inputs differ in their tags or fields, so that a signature made for one purpose is invalid for the
+// others.
 
 import type { Bytes } from '../encoding/bytes.ts';
 import { encodeCbor } from '../encoding/cbor.ts';
@@ -7,27 +8,27 @@ import { signInput } from '../encoding/hash.ts';
 import type { InviteProof, PaperProof, SocketProof } from '../wire/client-frames.ts';
 import type { Enrolment } from './statements.ts';
 
-/** What a device signs to authenticate one socket. */
+/** Returns the bytes that a device signs to authenticate one socket. */
 export function socketProofBytes(proof: SocketProof): Bytes {
   return signInput('ws', encodeCbor(proof));
 }
 
-/** What an invite's key signs to get the pool's chain. */
+/** Returns the bytes that an invite's key signs to fetch the pool's chain. */
 export function inviteProofBytes(proof: InviteProof): Bytes {
   return signInput('ws', encodeCbor(proof));
 }
 
-/** What a paper key signs to get the chain of its account. */
+/** Returns the bytes that a paper key signs to fetch the chain of its account. */
 export function paperProofBytes(proof: PaperProof): Bytes {
   return signInput('ws', encodeCbor(proof));
 }
 
-/** What an invite's key signs to admit a new account to the realm. */
+/** Returns the bytes that an invite's key signs to admit a new account to the realm. */
 export function admitInput(realm: Bytes, handle: Bytes): Bytes {
   return signInput('admit', realm, handle);
 }
 
-/** The certificate whose hash (enrolmentChallenge) a passkey signs. */
+/** Encodes the certificate whose hash (enrolmentChallenge) a passkey signs. */
 export function encodeEnrolment(enrolment: Enrolment): Bytes {
   return encodeCbor(enrolment);
 }

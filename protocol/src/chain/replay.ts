@@ -7,17 +7,20 @@ import type { UserState } from './state-rows.ts';
 import { validateUserChainEntry } from './user-chain.ts';
 import type { SignatureCheck } from './validated-chain-entry.ts';
 
-/** The result of validating a whole chain. It is valid only if all signatures in `checks` are. */
+/** The result of validating a whole chain. The chain is valid only if all signatures in `checks` verify. */
 export interface Replay<State> {
   readonly state: State;
   readonly checks: readonly SignatureCheck[];
-  /** Head after each link, in order. */
+  /** The chain's head after each entry, in order. */
   readonly heads: readonly Head[];
-  /** State after each link, in order. A pool link is validated against its author's state at the head that it cites. */
+  /**
+   * The state after each chain entry, in order. An entry of a pool's chain is validated against its author's state at
+   * the head that the entry cites.
+   */
   readonly states: readonly State[];
 }
 
-/** `links` begin with the genesis, or with the link after the state `from`. */
+/** `chainEntries` must begin with the genesis, or with the entry that follows the state `from`. */
 export function replayUser(
   chainEntries: readonly StoredChainEntry[],
   from?: UserState,

@@ -1,5 +1,5 @@
-// The end of a chain is reserved for links that take something back. Nodes keep this rule when they append a link; a
-// reader accepts every link within the chain's own limits.
+// Reserves the last part of a chain's capacity for entries that revoke access. Nodes enforce this rule when they append
+// an entry; a reader accepts every entry within the chain's full limits.
 
 import { type Refusal, refuse } from '../encoding/result.ts';
 import {
@@ -12,7 +12,7 @@ import type { Position } from './position.ts';
 import type { PoolStatement, UserStatement } from './statements.ts';
 import type { ValidatedChainEntry } from './validated-chain-entry.ts';
 
-/** Why a node may not append this link, although it is valid; undefined if it may. */
+/** Returns a refusal if a valid chain entry would use the reserved space without revoking access, and undefined otherwise. */
 export function checkReservedSpace({
   state,
   statement,
@@ -25,7 +25,7 @@ export function checkReservedSpace({
     : refuse('CHAIN_QUOTA', 'the rest of the chain is reserved for links that take something back');
 }
 
-/** Whether the statement shuts out, ends, lowers or withdraws. */
+/** Returns true if the statement revokes a device or passkey, ends a membership, demotes an owner or withdraws an invite. */
 export function revokesAccess(statement: UserStatement | PoolStatement): boolean {
   switch (statement.kind) {
     case 'user.change':

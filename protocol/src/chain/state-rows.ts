@@ -1,5 +1,5 @@
-// The state of a user or pool after the newest link of its chain, and its encoding in the databases of servers and
-// clients. A row is deterministic CBOR with a version; a row of an unknown version is refused.
+// Defines the state of a user or pool after the newest entry of its chain, and the state's encoding in the databases of
+// servers and clients. A row is deterministic CBOR with a version; a row of an unknown version is refused.
 
 import type { Bytes } from '../encoding/bytes.ts';
 import { decodeCbor, encodeCbor } from '../encoding/cbor.ts';
@@ -24,18 +24,21 @@ import {
 } from '../limits.ts';
 import { capabilitySchema, credentialSchema, deviceSchema, poolRoleSchema } from './statements.ts';
 
-/** Invites in a pool's state: open ones, and used ones for up to a week. They also name at most this many people. */
+/**
+ * Limits the invites in a pool's state, which keeps open invites, and used invites for up to a week. The same limit
+ * applies to the total number of people that the invites name.
+ */
 export const POOL_INVITES_MAX = POOL_INVITES_OPEN_MAX + POOL_MEMBERS_MAX;
 
 const position = {
   ref: refSchema,
-  /** Seq of the newest link; the genesis has 0. */
+  /** The seq of the newest chain entry; the genesis has seq 0. */
   seq: uint(CHAIN_ENTRIES_MAX),
-  /** Link hash of the newest link. */
+  /** The hash of the newest chain entry. */
   head: bytes(32),
-  /** Latest log time in the chain. Expiry is compared with it. */
+  /** The latest log time in the chain. Expiry times are compared with this time. */
   timeMs: uint(),
-  /** Total size of all envelopes. */
+  /** The total size of the chain's envelopes. */
   chainBytes: uint(),
 };
 
@@ -48,26 +51,30 @@ export const deviceEntrySchema = map(
     addedSeq: uint(),
   },
   /**
-   * The link that shut the device out, and who signed it. Records of a device that signed itself out remain valid; those
-   * of a device that was shut out by a passkey or paper key end where `pool.end` says.
+   * `ended` names the chain entry that revoked the device, and who signed that entry. If the device signed itself out,
+   * its records remain valid. If a passkey or paper key revoked it, its records are valid up to the point that
+   * `pool.end` gives.
    */
   { ended: map({ seq: uint(), by: oneOf('device', 'passkey', 'recovery') }) },
 );
-/** A device of a user. Former devices stay in the list, because links that they signed before remain valid. */
+/** A device of a user. Former devices stay in the user's list, because the chain entries that they signed remain valid. */
 export type DeviceEntry = SchemaType<typeof deviceEntrySchema>;
 
 const userStateFields = {
   ...position,
   handle: bytes(32),
   policy: oneOf(0, 1),
-  /** Empty only in a closed account. */
+  /** The list of passkeys is empty only in a closed account. */
   credentials: array(credentialSchema, USER_PASSKEYS_MAX),
   devices: array(deviceEntrySchema, CHAIN_ENTRIES_MAX + 1, 1),
 };
 const userStateOptional = {
-  /** Hash of the paper key. */
+  /** The hash of the paper key's public key. */
   recovery: bytes(32),
-  /** Seq of the link that set the paper key, and that this key has signed. Absent if the genesis named it. */
+  /**
+   * The seq of the chain entry that set the paper key, which that key has signed. The field is absent if the genesis
+   * set the key.
+   */
   recoverySeq: uint(CHAIN_ENTRIES_MAX),
 };
 const userStateSchema = map(userStateFields, userStateOptional);
@@ -76,18 +83,18 @@ export type UserState = SchemaType<typeof userStateSchema>;
 const membership = {
   user: refSchema,
   joinedSeq: uint(),
-  /** Newest head of the member's own chain that a link of this pool cites. */
+  /** The newest head of the member's own chain that an entry of the pool's chain cites. */
   userHead: headSchema,
 };
 export const memberEntrySchema = map(
   { ...membership, role: poolRoleSchema },
-  /** Seq of the link that made the member an owner, if that was not the one with which the member joined. */
+  /** The seq of the chain entry that made the member an owner. The field is absent if the member joined as an owner. */
   { ownerSeq: uint() },
 );
 export type MemberEntry = SchemaType<typeof memberEntrySchema>;
 
 export const formerMemberSchema = map({ ...membership, endedSeq: uint() });
-/** A membership that has ended. Who joins again has several. */
+/** A membership that has ended. A user who has rejoined the pool may have several ended memberships. */
 export type FormerMember = SchemaType<typeof formerMemberSchema>;
 
 export const inviteEntrySchema = map(
@@ -98,19 +105,22 @@ export const inviteEntrySchema = map(
     usesLeft: uint(INVITE_USES_MAX),
     expiry: uint(),
   },
-  /** The ids of those whom the invite names and who have not used it. */
+  /** The ids of the users whom the invite names and who have not used it yet. */
   { for: array(bytes(32), INVITE_USES_MAX) },
 );
-/** An invite that had not expired when the newest link was added. Used invites stay in the list for up to a week. */
+/** An invite that had not expired when the newest chain entry was added. Used invites stay in the list for up to a week. */
 export type InviteEntry = SchemaType<typeof inviteEntrySchema>;
 
 const poolStateFields = {
   ...position,
-  /** Empty once the last member has left. */
+  /** The list is empty once the last member has left. */
   members: array(memberEntrySchema, POOL_MEMBERS_MAX),
   invites: array(inviteEntrySchema, POOL_INVITES_MAX),
 };
-/** Absent as long as nobody has left, as in the rows that 0.1.0 stored, whose entries must replay alike. */
+/**
+ * `former` is absent until somebody leaves the pool. Rows stored by 0.1.0 lack the field, and replaying that version's
+ * entries must produce the same rows.
+ */
 const poolStateOptional = { former: array(formerMemberSchema, CHAIN_ENTRIES_MAX, 1) };
 const poolStateSchema = map(poolStateFields, poolStateOptional);
 export type PoolState = SchemaType<typeof poolStateSchema>;

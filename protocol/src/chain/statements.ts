@@ -1,4 +1,4 @@
-// The fields of every statement in a chain. A statement is encoded as deterministic CBOR; its link hash is its id
+// Defines the fields of every statement in a chain. A statement is encoded as deterministic CBOR; its hash is its id
 // and the `prev` of the next statement. Readers accept exactly these fields and kinds. A reader stops at an unknown
 // kind, because that statement may have revoked a right.
 
@@ -33,11 +33,11 @@ import {
 } from '../limits.ts';
 
 const v = oneOf(1);
-/** P-256 point, 65 bytes uncompressed. */
+/** A public key is an uncompressed P-256 point. */
 const point = bytes(65);
 const successorFields = { seq: uint(), prev: bytes(32), time: uint() };
 
-/** A device: its signing key, its key agreement key, and its kind. Chains hold no device names. */
+/** A chain stores a device's signing key, key agreement key and kind, but never its name. */
 export const deviceSchema = map({
   sign: point,
   ecdh: point,
@@ -49,7 +49,10 @@ export type DeviceKind = DeviceKeys['kind'];
 export const capabilitySchema = oneOf('full', 'temporary');
 export type Capability = SchemaType<typeof capabilitySchema>;
 
-/** The author of a pool link: the user, the newest link of the user's chain that the device knew, and the device. */
+/**
+ * Identifies the author of an entry in a pool's chain: the user, the newest head of the user's chain that the device
+ * knew, and the device.
+ */
 export const authorSchema = map({
   user: refSchema,
   head: headSchema,
@@ -59,10 +62,10 @@ export type Author = SchemaType<typeof authorSchema>;
 
 export const credentialSchema = map({
   id: bytesUpTo(CREDENTIAL_ID_BYTES_MAX, 1),
-  /** COSE_Key bytes. */
+  /** The passkey's public key, as COSE_Key bytes. */
   key: bytesUpTo(COSE_KEY_BYTES_MAX, 1),
   rpId: text(255),
-  /** Sorted; includes the origin of the page that registered the passkey. */
+  /** The list is sorted, and includes the origin of the page that registered the passkey. */
   origins: array(text(255), CREDENTIAL_ORIGINS_MAX, 1),
 });
 export type Credential = SchemaType<typeof credentialSchema>;
@@ -87,7 +90,7 @@ export const deviceAddSchema = map(
     capability: capabilitySchema,
     expiry: uint(),
   },
-  /** Hash (tag enrol) of the enrolment certificate; present exactly if a passkey signs. */
+  /** The hash (tag `enrol`) of the enrolment certificate. The field is present if and only if a passkey signs. */
   { enrol: bytes(32) },
 );
 export type DeviceAdd = SchemaType<typeof deviceAddSchema>;
@@ -101,13 +104,13 @@ export const userStatementSchema = union('kind', {
       credential: credentialSchema,
       device: deviceSchema,
       expiry: uint(),
-      /** Who must sign to add a device. 0: a passkey or a full device. 1: both. */
+      /** The policy says who must sign to add a device: with 0, a passkey or a full device; with 1, both. */
       policy: oneOf(0, 1),
     },
     { recovery: bytes(32) },
   ),
   'device.add': deviceAddSchema,
-  /** Level 4. Gives the device that signs it a later expiry. */
+  /** Postpones the expiry of the device that signs the statement. Needs cluster version 4. */
   'device.extend': map({
     v,
     kind: oneOf('device.extend'),
@@ -116,16 +119,19 @@ export const userStatementSchema = union('kind', {
     device: bytes(32),
     expiry: uint(),
   }),
-  /** Level 2. Adds a passkey, removes passkeys, shuts out devices, or replaces the paper key. At least one of these. */
+  /**
+   * Adds a passkey, removes passkeys, revokes devices, or replaces the paper key. The statement must make at least one
+   * of these changes, and needs cluster version 2.
+   */
   'user.change': map(
     { v, kind: oneOf('user.change'), user: refSchema, ...successorFields },
     {
       add: credentialSchema,
-      /** Credential ids of the removed passkeys. */
+      /** The credential ids of the removed passkeys. */
       passkeys: array(bytesUpTo(CREDENTIAL_ID_BYTES_MAX, 1), USER_PASSKEYS_MAX, 1),
-      /** Ids of the devices that are shut out. */
+      /** The ids of the revoked devices. */
       devices: array(bytes(32), USER_DEVICES_MAX, 1),
-      /** Hash (tag recovery) of the new paper key's public key; 32 zero bytes remove the paper key. */
+      /** The hash (tag `recovery`) of the new paper key's public key; 32 zero bytes remove the paper key. */
       recovery: bytes(32),
     },
   ),
@@ -138,11 +144,14 @@ export type UserChange = Extract<UserStatement, { kind: 'user.change' }>;
 export const poolRoleSchema = oneOf('owner', 'member');
 export type PoolRole = SchemaType<typeof poolRoleSchema>;
 
-/** [incarnation, number of records that count, id of the last of them]. With 0 records, the id is 32 zero bytes. */
+/**
+ * Says where a log ends: [incarnation, number of valid records, id of the last valid record]. With 0 records, the id is
+ * 32 zero bytes.
+ */
 export const logEndSchema = tuple(bytes(16), uint(), bytes(32));
 export type LogEnd = SchemaType<typeof logEndSchema>;
 
-/** [device, incarnation, number of records that count, id of the last of them] */
+/** Says where a device's log ends: [device, incarnation, number of valid records, id of the last valid record]. */
 export const deviceLogEndSchema = tuple(bytes(32), bytes(16), uint(), bytes(32));
 export type DeviceLogEnd = SchemaType<typeof deviceLogEndSchema>;
 
@@ -168,19 +177,19 @@ export const poolStatementSchema = union('kind', {
       pool: refSchema,
       ...successorFields,
       author: authorSchema,
-      /** Public key of the invite. The private key is only in the fragment of the invite link. */
+      /** The invite's public key. The private key is only in the fragment of the invite link. */
       key: point,
       role: poolRoleSchema,
-      /** How many people it admits. More than one only from level 2 on. */
+      /** The number of people that the invite admits. More than one use needs cluster version 2. */
       uses: uint(INVITE_USES_MAX),
       expiry: uint(),
-      /** 1 is refused: no kind of statement can approve a join yet. */
+      /** Validation refuses the value 1, because no kind of statement can approve a join yet. */
       approval: oneOf(0, 1),
     },
     {
-      /** Level 4. The pool hides its history from whoever joins with this invite. */
+      /** The pool hides its history from whoever joins with this invite. The field needs cluster version 4. */
       hides: oneOf(1),
-      /** Level 4. The ids of the only users who may join, one for each use. */
+      /** The ids of the only users who may join, one for each use. The field needs cluster version 4. */
       for: array(bytes(32), INVITE_USES_MAX, 1),
     },
   ),
@@ -190,12 +199,12 @@ export const poolStatementSchema = union('kind', {
     pool: refSchema,
     ...successorFields,
     author: authorSchema,
-    /** Link hash of the invite. */
+    /** The hash of the invite's chain entry. */
     invite: bytes(32),
   }),
   /**
-   * Ends the membership of `user`, or only that of one device that the user's chain has shut out. `logs` says where their logs
-   * end. Version 1 belongs to level 2, and version 2 to level 4.
+   * Ends the membership of `user`, or only that of one device that the user's chain has revoked. `logs` says where the
+   * affected logs end. Version 1 of the statement needs cluster version 2, and version 2 needs cluster version 4.
    */
   'pool.end': twoVersions(
     map({ v, ...endFields, logs: array(logEndSchema, EARLY_LOG_ENDS_MAX) }, { device: bytes(32) }),
@@ -203,12 +212,12 @@ export const poolStatementSchema = union('kind', {
       { v: oneOf(2), ...endFields, logs: array(deviceLogEndSchema, LOG_ENDS_MAX) },
       {
         device: bytes(32),
-        /** Ids of the rulings that list the logs for which `logs` has no room. */
+        /** The ids of the rulings that list the log ends that do not fit into `logs`. */
         rulings: array(bytes(32), LOG_ENDS_MAX, 1),
       },
     ),
   ),
-  /** Level 2. Makes a member an owner, or an owner a member. */
+  /** Makes a member an owner, or an owner a member. Needs cluster version 2. */
   'pool.role': map({
     v,
     kind: oneOf('pool.role'),
@@ -218,14 +227,14 @@ export const poolStatementSchema = union('kind', {
     user: refSchema,
     role: poolRoleSchema,
   }),
-  /** Level 2. Nobody can use the invite any more. */
+  /** Withdraws an invite, so that nobody can use it any more. Needs cluster version 2. */
   'pool.withdraw': map({
     v,
     kind: oneOf('pool.withdraw'),
     pool: refSchema,
     ...successorFields,
     author: authorSchema,
-    /** Link hash of the invite. */
+    /** The hash of the invite's chain entry. */
     invite: bytes(32),
   }),
 });
@@ -258,7 +267,7 @@ export type PasskeySignature = Extract<Signature, { by: 'passkey' }>;
 
 export const envelopeSchema = map(
   { v, link: bytesUpTo(STATEMENT_BYTES_MAX, 1), sigs: array(signatureSchema, 2, 1) },
-  /** The new device's own signature over the link, if the link adds a device. */
+  /** The new device's own signature over the statement, if the statement adds a device. */
   { own: bytes(64) },
 );
 export type Envelope = SchemaType<typeof envelopeSchema>;
@@ -266,7 +275,7 @@ export type Envelope = SchemaType<typeof envelopeSchema>;
 /** The contents of an invite link's fragment, which is the base64url of this map's CBOR. */
 export const inviteLinkSchema = map(
   { v: oneOf(1, 2), realm: bytes(32), pool: refSchema, priv: bytes(32), pub: point },
-  /** Only with v 2: what the sender calls the pool and themselves. Nobody has checked these names. */
+  /** The sender's names for the pool and for themselves, allowed only if `v` is 2. Nobody has verified these names. */
   { name: text(POOL_NAME_BYTES_MAX), by: text(DISPLAY_NAME_BYTES_MAX) },
 );
 export type InviteLink = SchemaType<typeof inviteLinkSchema>;

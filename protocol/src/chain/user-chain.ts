@@ -1,5 +1,5 @@
-// Validates the links of a user's chain, which define the user's devices and passkeys. Pure: the same state, bytes
-// and log time give the same result on every node and in every client.
+// Validates the entries of a user's chain, which define the user's devices and passkeys. Validation is pure: the same
+// state, bytes and log time give the same result on every node and in every client.
 
 import { type Bytes, equalBytes } from '../encoding/bytes.ts';
 import { decodeCbor, encodeCbor } from '../encoding/cbor.ts';
@@ -48,8 +48,8 @@ import type { SignatureCheck, ValidatedChainEntry } from './validated-chain-entr
 export type ValidatedUserChainEntry = ValidatedChainEntry<UserState, UserStatement>;
 
 /**
- * Decides whether this envelope may be the next link of the user's chain, or its first link if `state` is undefined.
- * The returned state is valid only if all returned signatures are. Never throws.
+ * Decides whether this envelope may be the next entry of the user's chain, or the first entry if `state` is undefined.
+ * The returned state is valid only if all returned signatures verify. Never throws.
  */
 export function validateUserChainEntry(
   state: UserState | undefined,
@@ -133,7 +133,10 @@ function validateDeviceAdd(
   return accept({ state: next, statement, seq, hash: opened.hash, checks, clusterVersion });
 }
 
-/** Only the device itself signs, and only while it is active, so keys that have expired or ended never come back. */
+/**
+ * Only the device itself may sign its extension, and only while it is active, so expired or revoked keys never become
+ * valid again.
+ */
 function validateDeviceExtend(
   state: UserState,
   opened: OpenUserEnvelope,
@@ -184,7 +187,10 @@ function checkNewDevice(
   return checkExpiry('device', statement.expiry, nowMs, lifeMaxMs);
 }
 
-/** The rules for the links that 0.1.0 stored count expired full devices too, and know neither the paper key nor related origins. */
+/**
+ * Returns 2 if release 0.1.0 would refuse the chain entry, and 1 otherwise. That release counts expired full devices
+ * towards the limit, and knows neither the paper key nor related origins.
+ */
 function clusterVersionOfDeviceAdd(
   state: UserState,
   { envelope }: OpenUserEnvelope,
@@ -199,15 +205,15 @@ function clusterVersionOfDeviceAdd(
   return counted.length >= USER_DEVICES_MAX || isNewSigner ? 2 : 1;
 }
 
-/** Whether a passkey signed on a page that its record lists, as the rules of 0.1.0 demand. */
+/** Returns true if the passkey signed on an origin that its credential lists, as the rules of 0.1.0 demand. */
 export function isOriginListed({ credentials }: UserState, signature: PasskeySignature): boolean {
   const credential = credentials.find(({ id }) => equalBytes(id, signature.credential));
   return credential?.origins.includes(assertionOrigin(signature)) === true;
 }
 
 /**
- * Requires the signature of a passkey or a full device. Policy 1 requires both, the passkey's first. The paper key
- * suffices always.
+ * Requires the signature of a passkey or a full device. Policy 1 requires both, with the passkey's signature first. The
+ * paper key alone always suffices.
  */
 function requiredSignatures(
   state: UserState,
@@ -244,7 +250,7 @@ function requiredSignatures(
   return accept(checks);
 }
 
-/** The passkey must have signed a certificate for exactly the device that the link adds. */
+/** The passkey must have signed a certificate for exactly the device that the statement adds. */
 function validateEnrolment(
   state: UserState,
   statement: DeviceAdd,

@@ -1,6 +1,6 @@
-// Validates `user.change`: a user adds a passkey, removes passkeys, shuts out devices, or replaces the paper key.
-// A passkey or the paper key signs, and a new paper key too. A device alone may only sign itself out, so that a stolen device cannot take the
-// account over.
+// Validates `user.change`, with which a user adds a passkey, removes passkeys, revokes devices, or replaces the paper
+// key. A passkey or the paper key signs the statement, and a new paper key must sign as well. A device alone may only
+// sign itself out, so that a stolen device cannot take over the account.
 
 import { type Bytes, equalBytes } from '../encoding/bytes.ts';
 import { signInput } from '../encoding/hash.ts';
@@ -50,7 +50,10 @@ export function validateUserChange(
   return accept({ state: next, statement, seq, hash: opened.hash, checks, clusterVersion: 2 });
 }
 
-/** The first signature: of a passkey, whose challenge is the link's hash, of the paper key, or of a device that leaves. */
+/**
+ * Checks the first signature, which must be by a passkey (with the chain entry's hash as challenge), by the paper key,
+ * or by a device that signs itself out.
+ */
 function requiredSignature(
   state: UserState,
   { envelope, hash }: OpenUserEnvelope,
@@ -106,8 +109,8 @@ function setsPaperKey(
 }
 
 /**
- * The hash of a paper key can be read in its owner's chain. A new paper key signs too, so that nobody can name that of
- * another person, who would then come back into a foreign account.
+ * A new paper key must sign the statement too. Otherwise somebody could copy a paper key's hash from another person's
+ * chain, and that person's paper key would then recover the wrong account.
  */
 function newPaperKeySignature(
   { envelope }: OpenUserEnvelope,
@@ -139,8 +142,8 @@ function signedBy(
 }
 
 /**
- * A device that signed itself out can still be shut out: otherwise a thief could make the records of a stolen device
- * count for ever.
+ * A device that signed itself out can still be revoked by a passkey or the paper key. Otherwise a thief could sign a
+ * stolen device out to keep its records valid for ever.
  */
 function shutOut(
   state: UserState,
@@ -180,7 +183,7 @@ function changedPasskeys(
   return accept([...credentials, add]);
 }
 
-/** The last passkey goes only together with everything else that can sign. The account is closed then. */
+/** The last passkey may only be removed together with all active devices and the paper key, which closes the account. */
 function refuseHalfClosed({
   credentials,
   devices,

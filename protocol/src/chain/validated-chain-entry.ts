@@ -1,6 +1,7 @@
-// A link is verified in two steps. The first is pure and synchronous: from the state, the envelope and the log time it
-// computes a refusal, or the next state and the signatures still to be verified. The caller verifies those in the second
-// step, with WebCrypto in browsers and with node:crypto elsewhere. The next state is valid only if all of them verify.
+// A chain entry is verified in two steps. The first step is pure and synchronous: from the state, the envelope and the
+// log time it computes a refusal, or the next state and the signatures still to be verified. In the second step the
+// caller verifies those signatures, with WebCrypto in browsers and with node:crypto elsewhere. The next state is valid
+// only if all signatures verify.
 
 import type { Bytes } from '../encoding/bytes.ts';
 
@@ -10,7 +11,7 @@ import type { Bytes } from '../encoding/bytes.ts';
  */
 export type SignatureCheck =
   | {
-      /** ECDSA over P-256 with SHA-256: uncompressed point (65 bytes), signature r||s (64 bytes). */
+      /** The signature is ECDSA over P-256 with SHA-256, as r||s (64 bytes). The point is uncompressed (65 bytes). */
       readonly kind: 'p256';
       readonly point: Bytes;
       readonly message: Bytes;
@@ -18,8 +19,8 @@ export type SignatureCheck =
     }
   | {
       /**
-       * A passkey's signature: `key` holds COSE_Key bytes that parseCoseKey accepts. ES256 signatures
-       * are already r||s (64 bytes), EdDSA 64 bytes, RS256 as long as the modulus.
+       * A passkey made the signature, and `key` contains COSE_Key bytes that parseCoseKey accepts. An ES256 signature
+       * is already r||s (64 bytes), an EdDSA signature has 64 bytes, and an RS256 signature is as long as the modulus.
        */
       readonly kind: 'cose';
       readonly key: Bytes;
@@ -27,14 +28,17 @@ export type SignatureCheck =
       readonly signature: Bytes;
     };
 
-/** A link that may be appended if the signatures in `checks` are valid. */
+/** A chain entry that may be appended if the signatures in `checks` are valid. */
 export interface ValidatedChainEntry<State, Statement> {
   readonly state: State;
   readonly statement: Statement;
   readonly seq: number;
-  /** Link hash: the statement's id. */
+  /** The chain entry's hash, which is the statement's id. */
   readonly hash: Bytes;
   readonly checks: readonly SignatureCheck[];
-  /** Lowest level whose rules accept the link. Nodes append it only if the cluster has that level. */
+  /**
+   * The lowest cluster version whose rules accept the chain entry. Nodes append the entry only if the cluster has
+   * reached that version.
+   */
   readonly clusterVersion: number;
 }

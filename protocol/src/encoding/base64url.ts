@@ -1,6 +1,6 @@
-// base64url without padding (RFC 4648 section 5), for the fragment of invite links and for ids in
-// WebAuthn's JSON. Strict: refuses padding, whitespace, and non-zero trailing bits, so that every
-// byte string has exactly one encoding.
+// Implements base64url without padding (RFC 4648 section 5), for the fragment of invite links and for ids in WebAuthn's
+// JSON. The decoder refuses padding, whitespace and non-zero trailing bits, so that every byte string has exactly one
+// encoding.
 
 import type { Bytes } from './bytes.ts';
 
@@ -24,7 +24,7 @@ export function toBase64url(bytes: Bytes): string {
   return text;
 }
 
-/** Undefined if the text is not exactly what `toBase64url` returns for some bytes. */
+/** Returns undefined if the text is not exactly what `toBase64url` returns for some bytes. */
 export function fromBase64url(text: string): Bytes | undefined {
   if (text.length % 4 === 1) return undefined;
   const bytes = new Uint8Array(Math.floor((text.length * 6) / 8));

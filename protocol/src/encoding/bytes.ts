@@ -1,4 +1,5 @@
-// Byte helpers that the platform lacks. Pure; no Buffer, so that browsers and Node share them.
+// Provides byte helpers that the platform lacks. The helpers are pure and avoid Buffer, so that browsers and Node can
+// share them.
 
 export type Bytes = Uint8Array;
 
@@ -14,7 +15,7 @@ export function concatBytes(...parts: readonly Bytes[]): Bytes {
   return joined;
 }
 
-/** Equality of public bytes. Not constant time: never for secrets. */
+/** The comparison is not constant-time, so it must never be used for secrets. */
 export function equalBytes(a: Bytes, b: Bytes): boolean {
   if (a.length !== b.length) return false;
   for (let i = 0; i < a.length; i++) if (a[i] !== b[i]) return false;
@@ -22,12 +23,12 @@ export function equalBytes(a: Bytes, b: Bytes): boolean {
 }
 
 const HEX_DIGITS = Array.from('0123456789abcdef', (digit) => digit.charCodeAt(0));
-/** Keeps String.fromCharCode far below the engine's limit of arguments for one call. */
+/** The chunk size keeps String.fromCharCode far below the JavaScript engine's limit on arguments in one call. */
 const HEX_CHUNK_BYTES = 1024;
 
 /**
- * Builds the string in one call instead of appending to it. An engine keeps 32 bytes for every part that was
- * appended, and these strings are kept by the thousand as keys of maps.
+ * Builds the string in one call instead of appending digit by digit. A JavaScript engine keeps 32 bytes for every
+ * appended piece, and thousands of hex strings stay in memory as map keys.
  */
 export function toHex(bytes: Bytes): string {
   let text = '';
@@ -44,7 +45,7 @@ export function toHex(bytes: Bytes): string {
   return text;
 }
 
-/** Undefined unless the text is an even number of lower-case hex digits. */
+/** Returns undefined unless the text is an even number of lower-case hex digits. */
 export function fromHex(text: string): Bytes | undefined {
   if (text.length % 2 !== 0 || !/^[0-9a-f]*$/.test(text)) return undefined;
   const bytes = new Uint8Array(text.length / 2);

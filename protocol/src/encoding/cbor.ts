@@ -1,6 +1,6 @@
-// Deterministic CBOR (RFC 8949 section 4.2.1), the encoding of everything that is signed, hashed or sent. The decoder
-// refuses every other form: integers that are longer than necessary, unsorted or repeated keys, floats, tags,
-// indefinite lengths, invalid UTF-8.
+// Implements deterministic CBOR (RFC 8949 section 4.2.1), the encoding of everything that is signed, hashed or sent.
+// The decoder refuses every other form: integers that are longer than necessary, unsorted or repeated keys, floats,
+// tags, indefinite lengths, invalid UTF-8.
 
 import { encode } from 'cborg';
 import type { Bytes } from './bytes.ts';
@@ -13,29 +13,29 @@ import { ValueBuilder } from './value-builder.ts';
 /** The values that this protocol encodes. Maps have text keys. */
 export type Cbor = number | string | Bytes | readonly Cbor[] | { readonly [key: string]: Cbor };
 
-/** Nesting allowed in any message (statements need 4, the envelope around them 2 more). */
+/** The maximum nesting depth of any message. Statements need 4 levels, and their envelope needs 2 more. */
 export const CBOR_DEPTH_MAX = 8;
 
 /**
- * By default the library sorts keys by length first. For text keys that is the deterministic order, and takes half the time
- * of its sorter for keys of every kind.
+ * Uses the library's default key order, shortest first, which for text keys is the deterministic order. The default
+ * takes half the time of the library's sorter for keys of any type.
  */
 export function encodeCbor(value: Cbor | object): Bytes {
   return encode(value, { ignoreUndefinedProperties: true });
 }
 
 /**
- * Decodes exactly one value of the given shape from all of `bytes`. Never throws.
- * The size limit is checked before anything is parsed, and little is built for which the shape has no room.
+ * Decodes all of `bytes` as exactly one value that matches the schema. Never throws. The size limit is checked before
+ * anything is parsed, and little memory is spent on items that the schema does not allow.
  */
 export function decodeCbor<T>(bytes: Bytes, schema: Schema<T>, bytesMax: number): Result<T> {
   return decode(bytes, schema, bytesMax);
 }
 
 /**
- * Like decodeCbor, but drops unknown fields, which a newer version may have added. Not for signed bytes: a reader that
- * ignored a signed field could miss a restriction. `containersMax` limits all arrays and maps together, for a shape whose own
- * limits multiply.
+ * Works like decodeCbor, but drops unknown fields, which a newer version may have added. Never use this function for
+ * signed bytes: a reader that ignored a signed field could miss a restriction. `containersMax` limits the total number
+ * of arrays and maps, for schemas whose nested limits multiply.
  */
 export function decodeKnownFields<T>(
   bytes: Bytes,

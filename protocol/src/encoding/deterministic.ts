@@ -15,7 +15,7 @@ export function isDeterministic(bytes: Bytes, depthMax: number): boolean {
   return itemEnd(bytes, 0, depthMax) === bytes.length;
 }
 
-/** The end of the item that begins at `at`; undefined if it is truncated or not deterministic. */
+/** Returns the end offset of the item that begins at `at`, or undefined if the item is truncated or not deterministic. */
 export function itemEnd(bytes: Bytes, at: number, depth: number): number | undefined {
   const major = (bytes[at] ?? 0xff) >> 5;
   const info = (bytes[at] ?? 0xff) & 31;
@@ -56,7 +56,7 @@ function mapEnd(bytes: Bytes, start: number, fields: number, depth: number): num
   return at;
 }
 
-/** Compares two encoded keys bytewise. Neither is a prefix of the other, since each begins with its length. */
+/** Compares two encoded keys bytewise. Neither key is a prefix of the other, since every key begins with its length. */
 function isBelow(bytes: Bytes, a: number, aEnd: number, b: number): boolean {
   for (let i = 0; a + i < aEnd; i++) {
     const difference = (bytes[a + i] ?? 0) - (bytes[b + i] ?? 0);

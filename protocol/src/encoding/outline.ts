@@ -1,11 +1,11 @@
-// An outline is what a decoder must know of a shape before it has built a value: which types may stand at a place, and how long
-// arrays may be. It allows all that the shape allows, and may allow more.
+// An outline is the summary of a schema that a decoder needs before it builds a value: which types may occur at each
+// position, and how long arrays may be. An outline allows everything that its schema allows, and may allow more.
 
 /** The major types of CBOR that this protocol uses. */
 export const MAJOR = { integer: 0, bytes: 2, text: 3, array: 4, map: 5 } as const;
 
 export interface Outline {
-  /** A bit for each major type. */
+  /** A bit mask of the allowed CBOR major types. */
   readonly majors: number;
   readonly lengthMax?: number;
   readonly item?: Outline;
@@ -13,14 +13,14 @@ export interface Outline {
 }
 
 export const NOTHING: Outline = { majors: 0 };
-/** Only the size of the message limits it. */
+/** This outline allows any value, so only the size of the message limits the value. */
 export const ANYTHING: Outline = { majors: ~0 };
 
 export function outlineOf(major: keyof typeof MAJOR, inside?: Omit<Outline, 'majors'>): Outline {
   return { majors: 1 << MAJOR[major], ...inside };
 }
 
-/** Allows what either allows. */
+/** Returns an outline that allows every value that `a` or `b` allows. */
 export function either(a: Outline = NOTHING, b: Outline = NOTHING): Outline {
   if (a === NOTHING || b === ANYTHING) return b;
   if (b === NOTHING || a === ANYTHING) return a;

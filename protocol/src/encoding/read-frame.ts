@@ -1,5 +1,5 @@
-// Reads frames that may come from a newer version. Frames are not signed, so what this version does not know can be
-// ignored: it changes nothing about the rest.
+// Reads frames that may come from a newer version. Frames are not signed, so unknown fields and frame types can be
+// ignored without changing the meaning of the rest.
 
 import type { Bytes } from './bytes.ts';
 import { decodeKnownFields } from './cbor.ts';
@@ -7,8 +7,8 @@ import { type Result, refuse } from './result.ts';
 import { map, type Schema, text } from './schema.ts';
 
 /**
- * Drops unknown fields, and refuses a frame of an unknown type with PROTOCOL_UNKNOWN_FRAME, so that the reader can ignore
- * it. `shape` is a union by `type`.
+ * Drops unknown fields, and refuses a frame of an unknown type with PROTOCOL_UNKNOWN_FRAME, so that the caller can
+ * ignore that frame. `schema` must be a union over the field `type`.
  */
 export function readFrame<T>(frame: Bytes, schema: Schema<T>, bytesMax: number): Result<T> {
   const decoded = decodeKnownFields(frame, schema, bytesMax);

@@ -1,13 +1,14 @@
-// The result of decoding and validating. Bad input is expected, so a refusal is a value and not an exception.
+// Defines the result type of decoding and validation. Bad input is expected, so a refusal is a value and not an
+// exception.
 
 import type { ErrorCode } from '../errors.ts';
 
 export interface Refusal {
   readonly ok: false;
   readonly code: ErrorCode;
-  /** Which field or rule failed, for developers and logs. Contains no secrets. */
+  /** Says which field or rule failed, for developers and logs. The text contains no secrets. */
   readonly detail: string;
-  /** A decoder has met what looks like data of a newer version, so the remedy is an update. */
+  /** The input looks like data from a newer version, so the remedy is an update. */
   readonly isNewer?: true;
 }
 

@@ -1,6 +1,7 @@
-// A shape checks the structure of a decoded CBOR value. It returns undefined if the value matches, else a short
-// description of the first mismatch. Maps must have exactly the named fields. Unknown fields are refused because a
-// reader that ignored a signed field could miss a restriction; `known` removes them from what nobody signed.
+// A schema is a function that checks the structure of a decoded CBOR value. It returns undefined if the value matches,
+// else a short description of the first mismatch. Maps must have exactly the named fields. Unknown fields are refused
+// because a reader that ignored a signed field could miss a restriction; `known` removes unknown fields from unsigned
+// data.
 
 import { SLOTS } from '../limits.ts';
 import { ANYTHING, either, NOTHING, type Outline, outlineOf } from './outline.ts';
@@ -10,14 +11,14 @@ import { type TextRule, textProblem } from './text.ts';
 export interface Schema<T> {
   (value: unknown): string | undefined;
   readonly type?: T;
-  /** Copies a value without the unknown fields of its maps. Shapes without a map omit it. */
+  /** Copies a value without the unknown fields of its maps. Schemas that contain no map omit this function. */
   readonly known?: (value: unknown) => unknown;
   /**
-   * Whether a value looks like that of a newer version, and not like damage: it has a higher number or another word in
-   * an enumeration, a further field, or a longer tuple. Shapes that cannot grow omit it.
+   * Returns true if a value looks as if it came from a newer version, rather than damaged: it has a higher number or an
+   * unknown word in an enumeration, an extra field, or a longer tuple. Schemas that cannot grow omit this function.
    */
   readonly isNewer?: (value: unknown) => boolean;
-  /** Limits what a decoder builds. Without it, only the size of a message does. */
+  /** The outline limits what a decoder builds. Without an outline, the only limit is the size of the message. */
   readonly outline?: Outline;
 }
 
@@ -36,7 +37,7 @@ function outlineOfAny(schemas: readonly Schema<unknown>[]): Outline {
   return schemas.reduce((all, { outline = ANYTHING }) => either(all, outline), NOTHING);
 }
 
-/** A text with a rule of its own. */
+/** Matches text that passes a custom check. */
 export function textThat(isValid: (text: string) => boolean, problem: string): Schema<string> {
   return scalar('text', (value) =>
     typeof value === 'string' && isValid(value) ? undefined : problem,
@@ -67,7 +68,7 @@ export function uint(max: number = Number.MAX_SAFE_INTEGER): Schema<number> {
   );
 }
 
-/** One line of text: NFC, without control, bidirectional or invisible characters. The limit is in UTF-8 bytes. */
+/** Matches one line of text in NFC, without control, bidirectional or invisible characters. The limit is in UTF-8 bytes. */
 export function text(bytesMax: number, isRequired?: 'required'): Schema<string> {
   return scalar('text', (value) =>
     value === '' && isRequired !== undefined
@@ -76,14 +77,14 @@ export function text(bytesMax: number, isRequired?: 'required'): Schema<string> 
   );
 }
 
-/** Like `text`, but line breaks and tabs are allowed (message bodies). */
+/** Works like `text`, but allows line breaks and tabs, as message bodies need. */
 export function lines(bytesMax: number): Schema<string> {
   return scalar('text', (value) => textValueProblem(value, bytesMax, 'lines'));
 }
 
 function textValueProblem(value: unknown, bytesMax: number, rule: TextRule): string | undefined {
   if (typeof value !== 'string') return 'must be text';
-  // A UTF-16 code unit takes at most three bytes in UTF-8, so most texts need not be encoded.
+  // A UTF-16 code unit takes at most three bytes in UTF-8, so most texts need not be encoded to check their size.
   const mayBeTooLong = 3 * value.length > bytesMax;
   if (
     value.length > bytesMax ||
@@ -183,7 +184,7 @@ export function map<R extends Fields, O extends Fields = Record<never, never>>(
   };
   const isNewer = (value: unknown) => {
     if (!isMap(value)) return false;
-    // Only a later version of the whole map may lack a field.
+    // A map that lacks a required field counts as newer only if its version `v` is higher.
     if (required['v']?.isNewer?.(value['v'])) return true;
     if (!names.every((name) => Object.hasOwn(value, name))) return false;
     return Object.entries(value).some(([name, field]) => {
@@ -199,7 +200,7 @@ function isMap(value: unknown): value is Record<string, unknown> {
   return isObject && !Array.isArray(value) && !(value instanceof Uint8Array);
 }
 
-/** The text field `tag` selects the shape. Unknown values of `tag` are refused. */
+/** The text field named by `tag` selects the schema. Unknown values of that field are refused. */
 export function union<const M extends Readonly<Record<string, Schema<unknown>>>>(
   tag: string,
   members: M,
@@ -223,7 +224,7 @@ export function union<const M extends Readonly<Record<string, Schema<unknown>>>>
   return Object.assign(check, { known, isNewer, outline: outlineOfAny(Object.values(members)) });
 }
 
-/** A map whose field `v` is 1 has the first shape, and any other value the second. */
+/** Checks a map whose field `v` is 1 with the first schema, and any other value with the second. */
 export function twoVersions<A, B>(first: Schema<A>, second: Schema<B>): Schema<A | B> {
   const schemaOf = (value: unknown) => (isMap(value) && value['v'] === 1 ? first : second);
   return Object.assign((value: unknown) => schemaOf(value)(value), {
@@ -233,10 +234,10 @@ export function twoVersions<A, B>(first: Schema<A>, second: Schema<B>): Schema<A
   });
 }
 
-/** [slot, id]: every reference to a user or a pool carries its slot. */
+/** A reference to a user or a pool is the pair [slot, id]. */
 export const refSchema = tuple(uint(SLOTS - 1), bytes(32));
 export type Ref = SchemaType<typeof refSchema>;
 
-/** [seq, link hash] of a chain's newest link. */
+/** A head is the pair [seq, hash] of a chain's newest entry. */
 export const headSchema = tuple(uint(), bytes(32));
 export type Head = SchemaType<typeof headSchema>;

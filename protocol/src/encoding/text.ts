@@ -7,7 +7,7 @@ const FORBIDDEN_IN_LINES = /(?![\n\t])[\p{Cc}\u202a-\u202e\u2066-\u2069]/gu;
 
 export type TextRule = 'line' | 'lines';
 
-/** Why a decoder would refuse the text; undefined if it is allowed. */
+/** Returns the reason why a decoder would refuse the text, or undefined if the text is allowed. */
 export function textProblem(text: string, rule: TextRule): string | undefined {
   if (text.search(forbidden(rule)) >= 0) return 'has a control or bidirectional character';
   return text.normalize('NFC') === text ? undefined : 'is not in Unicode NFC';
@@ -25,8 +25,8 @@ function collapse(text: string): string {
 }
 
 /**
- * Cleans text of several lines, such as a message: converts it to NFC, ends lines in "\n", removes control
- * characters. A byte order mark at its start is removed too, because the CBOR decoder drops it and then refuses the encoding.
+ * Cleans text of several lines, such as a message: converts it to NFC, ends lines in "\n", removes control characters.
+ * A leading byte order mark is removed too, because the CBOR decoder refuses text that begins with that mark.
  */
 export function toCleanLines(text: string): string {
   const unixLines = text.toWellFormed().replace(/\r\n?/g, '\n');

@@ -1,13 +1,14 @@
-// [ENC-3] Builds the value of deterministic CBOR, as far as an outline has room for it. An item of one byte can take two hundred
-// in memory, so the size of a message is no sufficient limit. Libraries build all of a value before anybody can check it.
+// [ENC-3] Builds a value from deterministic CBOR, as far as the schema's outline allows. A one-byte item can take two
+// hundred bytes in memory, so limiting the size of a message is not enough. CBOR libraries build the whole value before
+// anybody can check it.
 
 import type { Bytes } from './bytes.ts';
 import { itemEnd } from './deterministic.ts';
 import { ANYTHING, MAJOR, NOTHING, type Outline } from './outline.ts';
 
 /**
- * Items without room in the outline are built up to this number, so that shapes can tell what is wrong or newer. It is more than
- * a statement can have.
+ * The builder builds up to this many items that the outline does not allow, so that a schema can report what is wrong
+ * or newer. The number is higher than the number of items in any statement.
  */
 export const SURPLUS_ITEMS_MAX = 4096;
 /** A loop decodes ASCII up to this length faster than a TextDecoder. */
@@ -23,17 +24,21 @@ export class ValueBuilder {
   /** The bytes must have passed `isDeterministic`. */
   constructor(bytes: Bytes, containersMax = Infinity) {
     this.#remainingContainers = containersMax;
-    // The `slice` of a Buffer would not copy. Other arrays get no new view, because reading `buffer` moves a short one off the heap.
+    // A Buffer is wrapped in a plain Uint8Array, because a Buffer's `slice` does not copy. A plain array is used
+    // directly, because reading its `buffer` would move a short array off the heap.
     const isPlain = bytes.constructor === Uint8Array;
     this.#bytes = isPlain ? bytes : new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length);
   }
 
-  /** Whether something was left out. That is an unknown field, or stands as null, which no shape with an outline allows. */
+  /**
+   * Returns true if the builder omitted items. An omitted unknown field is missing from the value; any other omitted
+   * item becomes null, which no schema with an outline allows.
+   */
   get isCut(): boolean {
     return this.#surplus > SURPLUS_ITEMS_MAX;
   }
 
-  /** Whether it has stopped at the limit of arrays and maps. The value is then of no use. */
+  /** Returns true if the builder stopped at the limit on arrays and maps. The built value is then unusable. */
   get isTooLarge(): boolean {
     return this.#remainingContainers < 0;
   }
@@ -75,7 +80,7 @@ export class ValueBuilder {
         continue;
       }
       const value = this.build(field ?? NOTHING);
-      // Assigning this name would change the object's prototype.
+      // Assigning to `__proto__` would change the object's prototype.
       if (name === '__proto__') {
         const ordinary = { configurable: true, enumerable: true, writable: true };
         Object.defineProperty(map, name, { value, ...ordinary });
@@ -102,7 +107,10 @@ export class ValueBuilder {
     return argument;
   }
 
-  /** Prefers the outline's own string, because a new one must be built, hashed and interned before it can name a property. */
+  /**
+   * Reuses the outline's string for a known field name, because a new string must be built, hashed and interned before
+   * it can name a property.
+   */
   #name(length: number, { fields }: Outline): string {
     if (fields === undefined) return this.#text(length);
     for (const name of fields.keys()) {

@@ -1,7 +1,7 @@
-// The Merkle tree of a file's blocks, shaped as RFC 9162 section 2.1.1: no padding, the left
-// subtree is the largest power of two smaller than the number of leaves. The tree is built level by level (a
-// last node without a sibling moves up unchanged), which gives the same shape and every proof in
-// logarithmic time. Only inner nodes are hashed here; the platform hashes the leaves, since blocks are large.
+// Builds the Merkle tree of a file's blocks as in RFC 9162 section 2.1.1: there is no padding, and the left subtree's
+// size is the largest power of two below the number of leaves. The tree is built level by level (a last node without a
+// sibling moves up unchanged), which gives the same tree and every proof in logarithmic time. Only inner nodes are
+// hashed here; the platform hashes the leaves, since blocks are large.
 
 import { type Bytes, concatBytes, equalBytes } from '../encoding/bytes.ts';
 import { sha256Bytes } from '../encoding/hash.ts';
@@ -11,13 +11,13 @@ const LEAF = Uint8Array.of(0);
 const NODE = Uint8Array.of(1);
 const HASH_BYTES = 32;
 
-/** Hashes in the longest proof: the largest file has 4 Mi blocks. */
+/** The largest file has 2^22 blocks, so the longest proof has 22 hashes. */
 export const PROOF_HASHES_MAX = 22;
 
 export interface MerkleTree {
   /** The root of an empty file is the SHA-256 of the empty string. */
   readonly root: Bytes;
-  /** Sibling hashes from leaf `index` up to the root (RFC 9162 section 2.1.3.1). */
+  /** Returns the sibling hashes from leaf `index` up to the root (RFC 9162 section 2.1.3.1). */
   proof(index: number): readonly Bytes[];
 }
 
@@ -25,12 +25,12 @@ export function blockCount(size: number): number {
   return Math.ceil(size / BLOCK_BYTES);
 }
 
-/** Bytes of block `index` of a file of `size` bytes. */
+/** Returns the length in bytes of block `index` in a file of `size` bytes. */
 export function blockLength(size: number, index: number): number {
   return Math.min(BLOCK_BYTES, size - index * BLOCK_BYTES);
 }
 
-/** The bytes whose SHA-256 is the block's leaf. */
+/** Returns the bytes whose SHA-256 is the block's leaf hash. */
 export function leafInput(block: Bytes): Bytes {
   return concatBytes(LEAF, block);
 }
@@ -39,7 +39,7 @@ export function nodeHash(left: Bytes, right: Bytes): Bytes {
   return sha256Bytes(concatBytes(NODE, left, right));
 }
 
-/** Build the tree once per file: each proof then reads one hash per level. */
+/** Callers should build the tree once per file: each proof then reads only one hash per level. */
 export function merkleTree(leaves: readonly Bytes[]): MerkleTree {
   let top: Bytes = new Uint8Array(leaves.length * HASH_BYTES);
   for (const [i, leaf] of leaves.entries()) top.set(leaf.subarray(0, HASH_BYTES), i * HASH_BYTES);
@@ -63,12 +63,14 @@ export function merkleTree(leaves: readonly Bytes[]): MerkleTree {
   };
 }
 
-/** Root over the leaves in order. */
 export function merkleRoot(leaves: readonly Bytes[]): Bytes {
   return merkleTree(leaves).root;
 }
 
-/** Whether `leaf` is at `index` in a tree of `count` leaves with this root. Never throws. `hashOf` must equal `nodeHash`. */
+/**
+ * Returns true if `leaf` is at `index` in a tree of `count` leaves with this root. Never throws. `hashOf` must give the
+ * same results as `nodeHash`.
+ */
 export function verifyMerkleProof(
   leaf: Bytes,
   index: number,
@@ -108,7 +110,7 @@ function levelAbove(level: Bytes): Bytes {
   return above;
 }
 
-/** Empty if `index` is past the end of the level. */
+/** Returns an empty array if `index` is past the end of the level. */
 function hashAt(level: Bytes, index: number): Bytes {
   return level.slice(index * HASH_BYTES, (index + 1) * HASH_BYTES);
 }

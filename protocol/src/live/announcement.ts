@@ -1,4 +1,5 @@
-// An announcement tells a whole pool what a device does now. It is never stored.
+// Defines the signed announcement with which a device tells a whole pool what it is doing at the moment. Announcements
+// are never stored.
 
 import type { Bytes } from '../encoding/bytes.ts';
 import { encodeCbor } from '../encoding/cbor.ts';

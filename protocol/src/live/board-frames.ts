@@ -1,4 +1,4 @@
-// The frame with which the viewers of a whiteboard show each other their pointers and unfinished changes.
+// Defines the frame with which the viewers of a whiteboard show each other their pointers and unfinished changes.
 
 import type { Bytes } from '../encoding/bytes.ts';
 import { readFrame } from '../encoding/read-frame.ts';
@@ -6,11 +6,11 @@ import type { Result } from '../encoding/result.ts';
 import { bytesUpTo, map, oneOf, type SchemaType, tuple, uint, union } from '../encoding/schema.ts';
 import { BOARD_DISTANCE_MAX, BOARD_PREVIEW_BYTES_MAX, LIVE_FRAME_BYTES_MAX } from '../limits.ts';
 
-/** From the left or upper edge of the board. */
+/** A coordinate is measured from the left or top edge of the board. */
 const coordinate = uint(2 * BOARD_DISTANCE_MAX);
 
 export const frameSchema = union('type', {
-  /** Replaces the sender's frame before. */
+  /** Each `show` frame replaces the sender's previous frame. */
   show: map(
     { type: oneOf('show') },
     { pointer: tuple(coordinate, coordinate), preview: bytesUpTo(BOARD_PREVIEW_BYTES_MAX, 1) },

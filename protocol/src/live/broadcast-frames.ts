@@ -1,4 +1,4 @@
-// The announcement of a broadcast, and the frames with which its devices form a tree and pass packets on.
+// Defines the announcement of a broadcast, and the frames with which its devices form a tree and forward packets.
 
 import type { Bytes } from '../encoding/bytes.ts';
 import { decodeKnownFields } from '../encoding/cbor.ts';
@@ -27,7 +27,7 @@ import {
 } from '../limits.ts';
 
 export const PIECES_PER_PACKET_MAX = 64;
-/** `first` and `last` say which pieces begin and end a chunk. */
+/** `first` and `last` mark the pieces that begin and end a chunk of encoded media. */
 export const CHUNK_FLAGS = { video: 1, key: 2, first: 4, last: 8 } as const;
 export const BROADCAST_DEPTH_MAX = 32;
 export const LISTENERS_MAX = 100_000;
@@ -37,10 +37,10 @@ const sig = bytes(64);
 const slots = uint(BROADCAST_COPIES_MAX);
 const depth = uint(BROADCAST_DEPTH_MAX);
 const codec = text(64, 'required');
-/** What WebCodecs calls the description of a decoder's configuration. */
+/** This field is the `description` of a WebCodecs decoder configuration. */
 const description = { description: bytesUpTo(1024) };
 
-/** [device, rank]: a device that takes another listener. The lower the rank, the better. */
+/** A place is [device, rank] and names a device that can serve another listener. A lower rank is better. */
 const placeSchema = tuple(bytes(32), uint(2 * BROADCAST_DEPTH_MAX));
 export type Place = SchemaType<typeof placeSchema>;
 const places = array(placeSchema, BROADCAST_PLACES_MAX);
@@ -51,7 +51,7 @@ const broadcastSchema = map(
     title: text(BROADCAST_TITLE_BYTES_MAX),
     relays: oneOf('members', 'owners', 'nobody'),
     recorded: oneOf(0, 1),
-    /** Listeners need a ticket. */
+    /** In a closed broadcast, each listener needs a ticket from the source. */
     closed: oneOf(0, 1),
     listeners: uint(LISTENERS_MAX),
     places,
@@ -59,32 +59,35 @@ const broadcastSchema = map(
   {
     audio: map({ codec, sampleRate: uint(192_000), channels: uint(8) }, description),
     video: map({ codec, width: uint(4096), height: uint(4096) }, description),
-    /** Nobody answers a film, so listeners may wait longer before they play it. */
+    /** A film is not interactive, so listeners may buffer longer before they play it. */
     film: uint(1),
   },
 );
 export type AnnouncedBroadcast = SchemaType<typeof broadcastSchema>;
 
-/** [flags, timestamp in microseconds, data] */
+/** A piece is [flags, timestamp in microseconds, data]. */
 const pieceSchema = tuple(uint(255), uint(), bytesUpTo(BROADCAST_PACKET_BYTES_MAX));
 export type Piece = SchemaType<typeof pieceSchema>;
 
 const packetSchema = map(
   {
     seq: uint(),
-    /** By the source's clock. */
+    /** The time is by the clock of the broadcast's source. */
     time: uint(),
     pieces: array(pieceSchema, PIECES_PER_PACKET_MAX),
   },
-  /** The packet's number in its lane. It has one of the two. */
+  /** Audio and video packets are numbered separately. A packet has exactly one of these two numbers. */
   { sound: uint(), picture: uint() },
 );
 export type Packet = SchemaType<typeof packetSchema>;
 
 export const frameSchema = union('type', {
-  /** Asks whether the other side could be this side's parent. `slots`: how many children this side can serve. */
+  /**
+   * Asks whether the receiver could be the sender's parent in the tree. `slots` is the number of children that the
+   * sender can serve.
+   */
   seek: map({ type: oneOf('seek'), id, slots }),
-  /** The answer to `seek`. `seq` and `time` are those of this side's newest packet, and `loss` is in percent. */
+  /** Answers `seek`. `seq` and `time` are those of the sender's newest packet, and `loss` is in percent. */
   offer: map({
     type: oneOf('offer'),
     id,
@@ -95,11 +98,17 @@ export const frameSchema = union('type', {
     time: uint(),
     loss: uint(100),
   }),
-  /** Asks for the sound after the seq `after`, and the pictures after the number `picture`. Both are 0 at first. */
+  /**
+   * Asks for the audio packets after the seq `after`, and the video packets after the number `picture`. A new listener
+   * sends 0 for both.
+   */
   join: map({ type: oneOf('join'), id, slots, after: uint(), picture: uint() }, { ticket: sig }),
-  /** From a parent or a child. `instead` has taken the child's place, and can be its parent. */
+  /**
+   * A parent or a child ends their relation. `instead` names the device that has taken the child's place, which the
+   * child can ask to be its parent.
+   */
   leave: map({ type: oneOf('leave'), id }, { instead: bytes(32) }),
-  /** `body` is a Packet. `depth`, `delay` (ms) and `loss` (percent) describe the way from the source to the sender. */
+  /** `body` is a Packet. `depth`, `delay` (ms) and `loss` (percent) describe the path from the source to the sender. */
   packet: map(
     {
       type: oneOf('packet'),
@@ -111,9 +120,9 @@ export const frameSchema = union('type', {
     },
     { loss: uint(100) },
   ),
-  /** The child has this packet, and so all that its parent has sent before it. */
+  /** A child confirms this packet, and thereby all packets that its parent sent earlier. */
   got: map({ type: oneOf('got'), id, seq: uint() }),
-  /** The child's newest packet, and what it knows of itself and the devices below it. */
+  /** A child reports its newest packet, and figures about itself and the devices below it in the tree. */
   ack: map(
     { type: oneOf('ack'), id, seq: uint(), slots, listeners: uint(LISTENERS_MAX), places },
     {
@@ -123,7 +132,7 @@ export const frameSchema = union('type', {
     },
   ),
   askTicket: map({ type: oneOf('askTicket'), id }),
-  /** A refusal has no signature. */
+  /** The source refuses a ticket by omitting `sig`. */
   ticket: map({ type: oneOf('ticket'), id }, { sig }),
 });
 export type BroadcastFrame = SchemaType<typeof frameSchema>;

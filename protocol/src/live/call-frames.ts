@@ -1,4 +1,5 @@
-// The announcement of a device that is in a call, and the signals with which two such devices set up their own connection.
+// Defines the announcement of a device that is in a call, and the signals with which two such devices set up their own
+// connection.
 
 import type { Bytes } from '../encoding/bytes.ts';
 import { decodeKnownFields } from '../encoding/cbor.ts';
@@ -7,11 +8,11 @@ import type { Result } from '../encoding/result.ts';
 import { bytes, bytesUpTo, map, oneOf, type SchemaType, uint, union } from '../encoding/schema.ts';
 import { ANNOUNCEMENT_BYTES_MAX, LIVE_FRAME_BYTES_MAX, SIGNAL_BODY_BYTES_MAX } from '../limits.ts';
 
-/** Random, and new each time that a device joins. */
+/** A device picks a new random session id each time that it joins a call. */
 const session = bytes(16);
 const flag = oneOf(0, 1);
 
-/** `beat` counts up while the device is there.  */
+/** `beat` is a heartbeat counter that grows while the device is in the call. */
 const callerSchema = map({
   session,
   since: uint(),
@@ -23,7 +24,7 @@ const callerSchema = map({
 export type AnnouncedCaller = SchemaType<typeof callerSchema>;
 
 export const frameSchema = union('type', {
-  /** `round` grows with each offer. `text` is UTF-8: a description or a candidate. */
+  /** `round` grows with each offer. `text` is a session description or an ICE candidate, in UTF-8. */
   signal: map({
     type: oneOf('signal'),
     from: session,
@@ -32,7 +33,10 @@ export const frameSchema = union('type', {
     round: uint(),
     text: bytesUpTo(SIGNAL_BODY_BYTES_MAX),
   }),
-  /** Needs no signature, so a page can still send it while it closes. With `away`, its person has not hung up. */
+  /**
+   * The `left` frame needs no signature, so a page can still send it while closing. `away` means that the person has
+   * not hung up.
+   */
   left: map({ type: oneOf('left'), from: session }, { away: oneOf(1) }),
 });
 export type CallFrame = SchemaType<typeof frameSchema>;

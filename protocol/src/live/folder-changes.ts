@@ -1,4 +1,4 @@
-// The signed changes of a shared folder.
+// Defines the signed batches of changes to a shared folder.
 
 import { type Bytes, fromHex, toHex, utf8 } from '../encoding/bytes.ts';
 import { decodeCbor, encodeCbor } from '../encoding/cbor.ts';
@@ -17,7 +17,10 @@ import {
   uint,
 } from '../encoding/schema.ts';
 
-/** The directory in which a device keeps its marker, bin and unfinished files. No path may contain this name. */
+/**
+ * A device keeps the folder's marker file, bin and unfinished files in a directory of this name. No shared path may
+ * contain the name.
+ */
 export const FOLDER_OWN_NAME = '.rockpool';
 export const FOLDER_BATCH_BYTES_MAX = 128 * 1024;
 export const FOLDER_BATCH_CHANGES_MAX = 256;
@@ -29,16 +32,16 @@ const NAME_BYTES_MAX = 255;
 const LINK_BYTES_MAX = 4096;
 const HASH_BYTES = 32;
 
-/** Pairs of a writer's number and a counter, by rising writer. */
+/** A version vector lists pairs of a writer's number and a counter, in ascending order of writers. */
 export type VersionVector = readonly (readonly [writer: number, counter: number])[];
 
 export interface FolderContent {
   readonly kind: 'deleted' | 'folder' | 'link' | 'file';
   readonly size: number;
-  /** In hex: the hash of a file, or the target of a link. */
+  /** The hash of a file, or the target of a symbolic link, in hex. */
   readonly data: string;
   readonly isExecutable: boolean;
-  /** Is given to the file, and decides nothing. */
+  /** The modification time is set on the file, but no decision depends on it. */
   readonly modifiedMs: number;
 }
 
@@ -47,7 +50,10 @@ export interface FolderChange extends FolderContent {
   readonly vector: VersionVector;
 }
 
-/** [FOLD-3] Decoders drop U+FEFF at the start, and put U+FFFD for bytes that are not UTF-8: neither would name the same file. */
+/**
+ * [FOLD-3] Paths with a leading U+FEFF or with U+FFFD are refused. Decoders drop the first and substitute the second
+ * for invalid UTF-8, so the decoded path would name another file.
+ */
 export function isFolderPath(path: string): boolean {
   if (!path.isWellFormed() || /^\ufeff|[\0\ufffd]/.test(path)) return false;
   const names = path.split('/');
@@ -78,7 +84,7 @@ type Row = SchemaType<typeof rowSchema>;
 
 const changeSchema: Schema<Row> = Object.assign(
   (value: unknown) => rowSchema(value) ?? rowProblem(value as Row),
-  // This copies `isNewer` and `outline`.
+  // The spread copies `isNewer` and `outline` from the row's schema.
   { ...rowSchema },
 );
 

@@ -1,4 +1,5 @@
-// What the devices of shared folders announce, and the frames with which they exchange changes and content.
+// Defines what devices announce about their shared folders, and the frames with which they exchange changes and
+// content.
 
 import type { Bytes } from '../encoding/bytes.ts';
 import { decodeCbor, encodeCbor } from '../encoding/cbor.ts';
@@ -21,13 +22,13 @@ import { definitionSchema } from '../records/kinds/folders.ts';
 export const FOLDERS_PER_POOL_MAX = 32;
 export const FOLDER_IDS_PER_FRAME_MAX = 1024;
 const FOLDER_CHUNKS_PER_FRAME_MAX = 256;
-/** What a request names: a batch, the hashes of a file's blocks, or from `firstBlock` on one of these blocks. */
+/** A request names a chunk by number: 0 is a batch, 1 is the hashes of a file's blocks, and `firstBlock` + n is block n. */
 export const FOLDER_CHUNK = { batch: 0, hashes: 1, firstBlock: 2 } as const;
 
 const id = bytes(32);
 export type FolderDefinition = SchemaType<typeof definitionSchema>;
 
-/** [FOLD-1] The id covers the writers, so no device can name others for the same folder. */
+/** [FOLD-1] The id covers the list of writers, so no device can claim other writers for the same folder. */
 export function folderIdOf(pool: Bytes, definition: FolderDefinition): Bytes {
   return taggedHash('folder', pool, encodeCbor(definition));
 }
@@ -36,7 +37,7 @@ export function readAnnouncedFolders(body: Bytes): Result<readonly FolderDefinit
   return decodeCbor(body, array(definitionSchema, FOLDERS_PER_POOL_MAX), ANNOUNCEMENT_BYTES_MAX);
 }
 
-/** Like readAnnouncedFolders, but a definition that cannot be read does not hide the others. */
+/** Works like readAnnouncedFolders, but skips unreadable definitions instead of refusing the whole list. */
 export function readKnownFolders(body: Bytes): {
   readonly known: readonly FolderDefinition[];
   readonly hasNewer: boolean;
@@ -80,7 +81,7 @@ export const frameSchema = union('type', {
     answer: uint(),
   }),
   recall: map({ type: oneOf('recall'), folder: id }),
-  /** Each is the id of a replaced batch, when it was made and when it was replaced. */
+  /** Each item of `batches` is [id of a replaced batch, time when it was made, time when it was replaced]. */
   recalled: map({
     type: oneOf('recalled'),
     folder: id,
@@ -88,7 +89,7 @@ export const frameSchema = union('type', {
     batches: array(tuple(id, uint(), uint()), FOLDER_IDS_PER_FRAME_MAX),
     hasMore: flag,
   }),
-  /** Each is the number of the request, the folder, a hash and a FOLDER_CHUNK. */
+  /** Each item of `parts` is [request number, folder, hash, FOLDER_CHUNK number]. */
   get: map({
     type: oneOf('get'),
     parts: array(tuple(uint(2 ** 32 - 1), id, id, uint()), FOLDER_CHUNKS_PER_FRAME_MAX),
@@ -101,20 +102,23 @@ export function readFolderFrame(body: Bytes): Result<FolderFrame> {
   return readFrame(body, frameSchema, LIVE_FRAME_BYTES_MAX);
 }
 
-/** Begins a frame of pieces on a bulk channel. As the start of a block frame, it would reach past every block. */
+/**
+ * These bytes begin a frame of folder pieces on a bulk channel. No block frame can begin with them, because its offset
+ * would lie beyond the end of a block.
+ */
 export const FOLDER_PIECES_MARK: Bytes = Uint8Array.of(255, 255, 255, 254, 255, 255, 255, 254);
-/** Four times u32, big-endian: request, size of the whole part, offset, length. */
+/** The header has four big-endian u32 fields: request number, size of the whole chunk, offset and length. */
 export const FOLDER_PIECE_HEADER_BYTES = 16;
 
 export interface FolderPiece {
   readonly request: number;
-  /** 0 if the sender lacks the part. */
+  /** The size of the whole chunk, or 0 if the sender lacks the chunk. */
   readonly size: number;
   readonly offset: number;
   readonly data: Bytes;
 }
 
-/** Returns where the piece ends in `frame`. */
+/** Returns the offset in `frame` at which the piece ends. */
 export function writeFolderPiece(frame: Bytes, at: number, piece: FolderPiece): number {
   const view = new DataView(frame.buffer, frame.byteOffset + at, FOLDER_PIECE_HEADER_BYTES);
   view.setUint32(0, piece.request);
@@ -125,7 +129,7 @@ export function writeFolderPiece(frame: Bytes, at: number, piece: FolderPiece): 
   return at + FOLDER_PIECE_HEADER_BYTES + piece.data.length;
 }
 
-/** Undefined for any other frame. The pieces share the memory of `frame`. */
+/** Returns undefined unless `frame` is a valid frame of folder pieces. The pieces share the memory of `frame`. */
 export function readFolderPieces(frame: Bytes): readonly FolderPiece[] | undefined {
   if (FOLDER_PIECES_MARK.some((byte, at) => frame[at] !== byte)) return undefined;
   const view = new DataView(frame.buffer, frame.byteOffset, frame.length);

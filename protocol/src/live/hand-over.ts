@@ -1,5 +1,5 @@
-// The messages with which a member's page hands a text or a link to a file to a page without an account. They pass through
-// nodes, so both people compare a check number. docs/internals/protocol/nearby.md has the rules.
+// Defines the messages with which a member's page hands a text or a file link to a page without an account. The
+// messages pass through nodes, so both people compare a check number. docs/internals/protocol/nearby.md has the rules.
 
 import type { Bytes } from '../encoding/bytes.ts';
 import { decodeCbor, encodeCbor } from '../encoding/cbor.ts';
@@ -9,9 +9,9 @@ import { bytes, bytesUpTo, map, oneOf, type SchemaType, union } from '../encodin
 import { HANDED_TEXT_BYTES_MAX, PAIRING_BODY_BYTES_MAX } from '../limits.ts';
 
 const stepSchema = union('step', {
-  /** From the sender, like `reveal` and `sealed`. */
+  /** The page that hands over the content sends `commit`, `reveal` and `sealed`. */
   commit: map({ step: oneOf('commit'), commit: bytes(32) }),
-  /** `key` is a new one for HPKE. */
+  /** The receiving page sends a fresh HPKE public key. */
   key: map({ step: oneOf('key'), key: bytes(65) }),
   reveal: map({ step: oneOf('reveal'), contentHash: bytes(32) }),
   yes: map({ step: oneOf('yes') }),
@@ -21,7 +21,7 @@ const stepSchema = union('step', {
 });
 export type HandOverStep = SchemaType<typeof stepSchema>;
 
-/** `value` is UTF-8: the text, or the fragment of the link. The salt keeps the hash from revealing it. */
+/** `value` is the text or the link's fragment, in UTF-8. The salt keeps the content's hash from revealing the value. */
 const contentSchema = map({
   salt: bytes(32),
   kind: oneOf('text', 'link'),
@@ -45,7 +45,10 @@ export function handOverCommit(contentHash: Bytes): Bytes {
   return taggedHash('handcommit', contentHash);
 }
 
-/** Four digits, so that nobody takes them for the code. A code works once, so somebody in between has one try. */
+/**
+ * The check number has four digits, so that nobody mistakes it for the six-digit code. A code works only once, so a man
+ * in the middle has one try.
+ */
 export function handOverCheck(contentHash: Bytes, key: Bytes): string {
   const hash = taggedHash('handcheck', contentHash, key);
   const number = new DataView(hash.buffer, hash.byteOffset).getUint32(0);

@@ -1,4 +1,5 @@
-// The formats of what happens live in a pool.
+// Exports the formats of a pool's live features: announcements, whiteboards, broadcasts, calls, shared folders and
+// hand-overs.
 
 export { FOLDER_WRITERS_MAX } from '../records/kinds/folders.ts';
 export { announcementSignInput, type LiveAnnouncement } from './announcement.ts';

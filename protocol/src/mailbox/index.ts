@@ -1,4 +1,5 @@
-// What devices, nodes and mailboxes share. It is an entry of its own, so that a page loads it only with the feature.
+// Exports the mailbox protocol, which devices, nodes and mailboxes share. This is a separate entry point, so that a
+// page loads it only with the mailbox feature.
 
 export { taggedMac } from '../encoding/hash.ts';
 export { NamespaceLists } from './namespace-lists.ts';

@@ -1,4 +1,5 @@
-// The lists of boxes that a mailbox remembers, so that a device with many pools need not send them with each `wait`.
+// Remembers each device's list of namespaces in a mailbox, so that a device with many pools need not send the list with
+// each `wait`.
 
 import { type Bytes, equalBytes, toHex } from '../encoding/bytes.ts';
 import type { MailboxRequest } from './requests.ts';
@@ -6,15 +7,18 @@ import { hashOfPools, type MailboxTicket } from './ticket.ts';
 
 type List = NonNullable<MailboxRequest<'wait'>['list']>;
 
-/** Of all lists together. A device whose list was dropped sends it again. */
+/** Limits the namespaces in all lists together. A device whose list was dropped sends the list again. */
 const NAMESPACES_MAX = 200_000;
 
 export class NamespaceLists {
-  /** By device (hex), the oldest first. */
+  /** The map's keys are device ids in hex, with the oldest list first. */
   readonly #lists = new Map<string, { ticket: MailboxTicket; boxes: NonNullable<List['boxes']> }>();
   #namespaces = 0;
 
-  /** The boxes to wait for, each as if it had a ticket of its own. Undefined if the list of this valid ticket is not known. */
+  /**
+   * Returns the namespaces to wait for, each as if it had its own ticket, or undefined if the ticket's list is not
+   * known. The caller must have validated the ticket.
+   */
   resolve(ticket: MailboxTicket, { boxes: namespaces, moved, skipped }: List) {
     const device = toHex(ticket.device);
     if (

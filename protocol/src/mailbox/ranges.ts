@@ -1,9 +1,10 @@
-// Sets of numbers as ranges. The mailbox lists what a stream has in this form, and devices compute with it.
+// Represents sets of numbers as ranges. The mailbox lists a stream's positions in this form, and devices compute with
+// the ranges.
 
-/** The numbers from `from` up to, but without, `to`. */
+/** A range includes `from` and excludes `to`. */
 export type Range = readonly [from: number, to: number];
 
-/** The same numbers as ascending ranges that neither touch nor overlap. */
+/** Returns the same numbers as ascending ranges that neither touch nor overlap. */
 export function mergeRanges(ranges: Iterable<Range>): readonly Range[] {
   const merged: [number, number][] = [];
   for (const [from, to] of [...ranges].sort(([a], [b]) => a - b)) {
@@ -15,7 +16,7 @@ export function mergeRanges(ranges: Iterable<Range>): readonly Range[] {
   return merged;
 }
 
-/** The parts of a range that none of `ranges` has, in ascending order. */
+/** Returns the parts of the first range that `ranges` do not cover, in ascending order. */
 export function rangesWithout([from, to]: Range, ranges: Iterable<Range>): readonly Range[] {
   const rest: Range[] = [];
   let next = from;

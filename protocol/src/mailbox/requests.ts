@@ -1,4 +1,5 @@
-// What a device asks a mailbox, and what it gets back (docs/internals/protocol/mailbox.md). The mailbox reads no name and no item.
+// Defines a device's requests to a mailbox, and the answers (docs/internals/protocol/mailbox.md). Stream names and
+// items are opaque to the mailbox.
 
 import {
   array,
@@ -37,22 +38,22 @@ const named = {
   kind: oneOf('key', 'status', 'records', 'file'),
   name: bytesUpTo(MAILBOX_NAME_BYTES_MAX, 1),
 };
-/** The numbers from `from` up to, but without, `to`. */
+/** A range includes `from` and excludes `to`. */
 const range = { from: uint(), to: uint() };
 /** [BOX-5] `setting` is the CBOR of a signed record, which the mailbox does not read. */
 const switched = { on: flag, setting: bytesUpTo(1024, 1) };
 
 export const mailboxInfoSchema = map(
   { v, fileBytesMax: uint(), usedPercent: uint(100) },
-  /** Only from a mailbox that keeps backups. */
+  /** Only a mailbox that keeps pool backups sends this field. */
   { backup: map({ usedPercent: uint(100), up: flag }) },
 );
 export type MailboxInfo = SchemaType<typeof mailboxInfoSchema>;
 
 const listed = {
-  /** Ascending, and neither touching nor overlapping. */
+  /** The ranges are ascending, and neither touch nor overlap. */
   ranges: array(tuple(uint(), uint()), MAILBOX_RANGES_MAX, 1),
-  /** Differs after each change of the stream. */
+  /** The version changes with each change of the stream. */
   version: uint(),
 };
 const streamSchema = map({ account, ...named, ...listed });
@@ -65,23 +66,23 @@ const parts = array(partSchema, MAILBOX_SLICES_MAX, 1);
 const itemSchema = map({ ...named, ...range, lifeMs: uint(), data }, { reader: account });
 export type MailboxItem = SchemaType<typeof itemSchema>;
 
-/** The boxes of a list ticket. A cursor without bytes is none. */
+/** Describes the namespaces that a list ticket covers. An empty byte string means that there is no cursor. */
 const listSchema = map(
   {
-    /** [place, cursor] for each box whose cursor is no longer that in `boxes`. */
+    /** Lists [index, cursor] for each namespace whose cursor has changed from that in `boxes`. */
     moved: array(tuple(uint(), bytesUpTo(32)), WATCHED_POOLS_MAX),
-    /** The places of boxes that do not matter this time. */
+    /** Lists the indexes of the namespaces that this request does not wait for. */
     skipped: array(uint(), WATCHED_POOLS_MAX),
   },
-  /** [pool, cursor]. The mailbox remembers them with the ticket. */
+  /** Lists [pool, cursor] for each namespace. The mailbox remembers the list with the ticket. */
   { boxes: array(tuple(bytes(32), bytesUpTo(32)), WATCHED_POOLS_MAX) },
 );
 
-/** By the last part of their path. */
+/** Each key is the last segment of the request's URL path. */
 export const MAILBOX_REQUESTS = {
   look: {
     request: map({ v }, { cursor }),
-    /** With `whole: 0`, the streams that are not listed are as they were at the cursor. */
+    /** With `whole: 0`, the answer lists only the streams that have changed since the cursor. */
     answer: map(
       { v, cursor, whole: flag, streams: array(streamSchema, MAILBOX_STREAMS_MAX) },
       { switch: map(switched) },
@@ -89,7 +90,7 @@ export const MAILBOX_REQUESTS = {
   },
   read: {
     request: map({ v, parts }),
-    /** Each item is [the place of its part, from, to, data]. With `more: 1`, further items did not fit. */
+    /** Each item is [index of its slice in `parts`, from, to, data]. With `more: 1`, further items did not fit. */
     answer: map({
       v,
       items: array(tuple(uint(), uint(), uint(), data), MAILBOX_STREAMS_MAX),
@@ -116,8 +117,9 @@ export const MAILBOX_REQUESTS = {
       { list: listSchema },
     ),
     /**
-     * The places of the boxes that have changed since their cursor, or whose ticket is not valid. A box without a cursor
-     * counts as changed if it has a stream or a switch. `listed` answers a `list`: 0 asks for its `boxes`.
+     * `changed` has the indexes of the namespaces that have changed since their cursor, or whose ticket is not valid. A
+     * namespace without a cursor counts as changed if it has a stream or a switch. `listed` answers a request with
+     * `list`: 0 asks the device to send `boxes` again.
      */
     answer: map({ v, changed: array(uint(), WATCHED_POOLS_MAX) }, { listed: flag }),
   },
@@ -134,16 +136,19 @@ export const BACKUP_PATH = `${MAILBOX_PATH}/backup`;
 const backupKind = oneOf('key', 'records', 'file', 'person', 'values');
 const backupNamed = { ...named, kind: backupKind };
 const backupParts = array(map({ account, ...backupNamed, ...range }), MAILBOX_SLICES_MAX, 1);
-/** [BKP-4] Of an item: when its oldest message was written. Of a stream: the latest such time. */
+/**
+ * [BKP-4] For an item, `writtenMs` is the time when its oldest message was written. For a stream, it is the latest such
+ * time among the items.
+ */
 const written = { writtenMs: uint() };
 const timeLimit = { keptMs: uint(), beforeMs: uint() };
 const done = map({ v });
-/** [BKP-13] A mailbox of 0.5.0 lists in pages only if this is set. Later ones always do. */
+/** [BKP-13] A mailbox of release 0.5.0 lists in pages only if `paged` is set. Later releases always list in pages. */
 const paged = { paged: oneOf(1) };
-/** In the answer to a `look`, a stream without ranges has gone. */
+/** In the answer to a `look` request, a stream without ranges has been deleted. */
 const backupListed = { ...listed, ranges: array(tuple(uint(), uint()), MAILBOX_RANGES_MAX) };
 
-/** The requests of docs/internals/protocol/backup.md, by the last part of their path. */
+/** Defines the requests of docs/internals/protocol/backup.md. Each key is the last segment of the request's URL path. */
 export const BACKUP_REQUESTS = {
   look: {
     request: map({ v, kinds: array(backupKind, 5, 1) }, { cursor, ...paged }),
@@ -160,9 +165,15 @@ export const BACKUP_REQUESTS = {
         limit: map(timeLimit),
         /** A further page follows at the cursor. */
         more: oneOf(1),
-        /** [BKP-14] The mailbox has read its index anew since the cursor, and may have lost what was put after that. */
+        /**
+         * [BKP-14] The mailbox has reloaded its index since it issued the cursor, and may have lost what was uploaded
+         * after the cursor.
+         */
         reloaded: oneOf(1),
-        /** [BKP-19] The bytes that the asker's shared folders may still add. Only for a `look` at files. */
+        /**
+         * [BKP-19] The number of bytes that the requester's shared folders may still add. Only the answer to a `look`
+         * request for files has this field.
+         */
         room: uint(),
       },
     ),
@@ -188,7 +199,7 @@ export const BACKUP_REQUESTS = {
   undo: { request: map({ v }), answer: done },
   people: {
     request: map({ v, users: array(account, BACKUP_PEOPLE_MAX, 1) }),
-    /** Each is [user, data]. Of one user, the newest comes first. */
+    /** Each item of `people` is [user, data]. A user's newest item comes first. */
     answer: map({
       v,
       people: array(

@@ -1,4 +1,5 @@
-// [BOX-1] A node's word that a device belongs to a pool. The mailbox has no directory of its own.
+// [BOX-1] Encodes mailbox tickets. With a ticket, a node certifies that a device belongs to a pool, because the mailbox
+// has no directory of its own.
 
 import { type Bytes, concatBytes } from '../encoding/bytes.ts';
 import { decodeCbor, encodeCbor } from '../encoding/cbor.ts';
@@ -6,7 +7,7 @@ import { signInput, taggedHash } from '../encoding/hash.ts';
 import { bytes, map, oneOf, type SchemaType, uint } from '../encoding/schema.ts';
 import { MAILBOX_TICKET_BYTES_MAX } from '../limits.ts';
 
-/** Where a node gives out the public key of its tickets. */
+/** At this path a node serves the public key that verifies its tickets. */
 export const MAILBOX_KEY_PATH = '/mailbox-key';
 export const mailboxKeySchema = map({ v: oneOf(1), key: bytes(65) });
 
@@ -21,7 +22,7 @@ const ticketSchema = map(
     owner: oneOf(0, 1),
     expiry: uint(),
   },
-  /** The ticket is only for `wait`, and `pool` is the hash of a list of pools. */
+  /** With `list`, the ticket is valid only for `wait` requests, and `pool` is the hash of a list of pools. */
   { list: oneOf(1) },
 );
 export type MailboxTicket = SchemaType<typeof ticketSchema>;
@@ -30,7 +31,7 @@ export function hashOfPools(ids: readonly Bytes[]): Bytes {
   return taggedHash('mailboxlist', ...ids);
 }
 
-/** `sign` makes an ES256 signature of 64 bytes. */
+/** `sign` must return an ES256 signature of 64 bytes. */
 export function encodeMailboxTicket(ticket: MailboxTicket, sign: (message: Bytes) => Bytes): Bytes {
   const encoded = encodeCbor(ticket);
   return concatBytes(encoded, sign(signInput('mailboxticket', encoded)));

@@ -1,5 +1,5 @@
-// One frame of a block on a bulk channel: transfer number u32, offset in the block u32, both
-// big-endian, then the payload. The transfer number is that of the request and of the proof.
+// Encodes the frames that carry a block on a bulk channel: the transfer number and the offset in the block, both
+// big-endian u32, then the payload. The transfer number is the same as in the block's `request` and `proof` frames.
 
 import type { Bytes } from '../encoding/bytes.ts';
 import { accept, type Result, refuse } from '../encoding/result.ts';

@@ -1,5 +1,6 @@
-// Frames on the control channel of a peer connection, which is ordered and reliable. Each frame is a deterministic
-// CBOR map of at most 64 KiB. File blocks are sent on bulk channels, in the binary frames of block-frame.ts.
+// Defines the frames on the control channel of a peer connection, which is ordered and reliable. Each frame is a
+// deterministic CBOR map of at most 64 KiB. File blocks are sent on bulk channels, in the binary frames of
+// block-frame.ts.
 
 import type { Bytes } from '../encoding/bytes.ts';
 import { decodeCbor, encodeCbor } from '../encoding/cbor.ts';
@@ -58,7 +59,7 @@ const blockIndex = uint(FILE_BYTES_MAX / BLOCK_BYTES);
 /** The leaf hashes of consecutive blocks, concatenated. */
 const leaves = bytesUpTo(LEAVES_PER_FRAME_MAX * 32);
 
-/** [device, incarnation, next seq]: the first record of one device's log that this side is missing. */
+/** A vector entry is [device, incarnation, next seq], and names the first record of one device's log that the sender lacks. */
 export const vectorEntrySchema = tuple(bytes(32), bytes(16), uint());
 export type VectorEntry = SchemaType<typeof vectorEntrySchema>;
 
@@ -68,7 +69,7 @@ export const wireRecordSchema = map(
 );
 export type WireRecord = SchemaType<typeof wireRecordSchema>;
 
-/** [device, incarnation, [recipient, length]]: how much of a log each recipient has. */
+/** Says how many records of a log each recipient has, as [device, incarnation, list of [recipient, length]]. */
 export const deliveredLogSchema = tuple(
   bytes(32),
   bytes(16),
@@ -77,7 +78,7 @@ export const deliveredLogSchema = tuple(
 export type DeliveredLog = SchemaType<typeof deliveredLogSchema>;
 
 const section = text(SHARED_SECTION_NAME_BYTES_MAX);
-/** [key, version, value] */
+/** A shared value is [key, version, value]. */
 export const sharedValueSchema = tuple(
   text(SHARED_KEY_BYTES_MAX),
   uint(),
@@ -86,134 +87,155 @@ export const sharedValueSchema = tuple(
 export type SharedValue = SchemaType<typeof sharedValueSchema>;
 
 export const channelFrameSchema = union('type', {
-  /** First frame of each side. Proves which device owns the connection, and names the pool chain's head that it knows. */
+  /** Each side sends `hello` first, to prove which device it is and to name the newest head of the pool's chain that it knows. */
   hello: map({
     type: oneOf('hello'),
     version: uint(),
     device: bytes(32),
-    /** Signature over bindingSignInput. */
+    /** The signature covers bindingSignInput. */
     sig: bytes(64),
     poolHead: headSchema,
   }),
-  /** The next record that this side needs of each device's log. Sent after hello and again on request. */
+  /**
+   * Names the next record that the sender needs from each device's log. The frame is sent after `hello`, and again on
+   * request.
+   */
   vector: map({
     type: oneOf('vector'),
     entries: array(vectorEntrySchema, VECTOR_ENTRIES_MAX),
   }),
-  /** Records, those of one log in order. */
+  /** Carries records. Records of the same log are in the order of that log. */
   records: map({
     type: oneOf('records'),
     records: array(wireRecordSchema, RECORDS_PER_FRAME_MAX, 1),
   }),
-  /** Asks for the records of these logs that this side lacks, as far as they were not sent to it yet. */
+  /** Asks for those records of the listed logs that the sender lacks and has not been sent yet. */
   want: map({
     type: oneOf('want'),
     logs: array(tuple(bytes(32), bytes(16)), VECTOR_ENTRIES_MAX, 1),
   }),
-  /** Asks for records whose bodies this side lacks. The answer is a `records` frame (CLI-21). */
+  /** Asks for records whose bodies the sender lacks. The answer is a `records` frame (CLI-21). */
   bodies: map({ type: oneOf('bodies'), ids: array(bytes(32), RECORDS_PER_FRAME_MAX, 1) }),
-  /** Asks for one page of a log: its newest records, or those before a seq. */
+  /** Asks for one page of a log: the newest records, or the records before the seq `before`. */
   page: map({ type: oneOf('page'), device: bytes(32), incarnation: bytes(16) }, { before: uint() }),
-  /** The answer to `page`: consecutive records, which need not continue what the other side has. */
+  /** Answers `page` with consecutive records, which need not continue the part of the log that the receiver has. */
   early: map({
     type: oneOf('early'),
     records: array(wireRecordSchema, RECORDS_PER_FRAME_MAX, 1),
   }),
-  /** Records that this side holds beyond a gap, and the other's vector lacks. */
+  /** Carries records that the sender stores beyond a gap in their log, and that the receiver's vector lacks. */
   loose: map({
     type: oneOf('loose'),
     records: array(wireRecordSchema, RECORDS_PER_FRAME_MAX, 1),
   }),
-  /** For each log in which this side awaits bodies, the seq of the first such record. Replaces the frame before. */
+  /**
+   * For each log in which the sender still awaits record bodies, gives the seq of the first such record. Each `awaited`
+   * frame replaces the previous frame.
+   */
   awaited: map({ type: oneOf('awaited'), logs: array(vectorEntrySchema, VECTOR_ENTRIES_MAX) }),
-  /** What this side knows of who has these logs. */
+  /** Reports what the sender knows about which recipients have these logs. */
   delivered: map({
     type: oneOf('delivered'),
     logs: array(deliveredLogSchema, DELIVERY_LOGS_PER_FRAME_MAX, 1),
   }),
-  /** A link that ends a membership or a device, for a side that may have no node to read it from. */
+  /**
+   * Carries a chain entry that ends a membership or revokes a device, because the receiver may be unable to read the
+   * entry from a node.
+   */
   removal: map({ type: oneOf('removal'), envelope: bytesUpTo(ENVELOPE_BYTES_MAX, 1) }),
-  /** How much this side holds of logs that a removal has ended earlier. The other side may rule on them. */
+  /**
+   * Reports how many records the sender stores of logs that a removal has ended at an earlier record. The receiver may
+   * rule on the unconfirmed records beyond that end.
+   */
   unconfirmed: map({
     type: oneOf('unconfirmed'),
     logs: array(vectorEntrySchema, RULING_LOGS_MAX, 1),
   }),
-  /** Asks for the records of such a log from this seq on. */
+  /** Asks for the unconfirmed records of one log, from the given seq on. */
   askUnconfirmed: map({ type: oneOf('askUnconfirmed'), log: vectorEntrySchema }),
-  /** The answer to `askUnconfirmed`: one page, or none. */
+  /** Answers `askUnconfirmed` with one page of records, which may be empty. */
   unconfirmedRecords: map({
     type: oneOf('unconfirmedRecords'),
     records: array(wireRecordSchema, RECORDS_PER_FRAME_MAX),
   }),
-  /** Unconfirmed settings that hide or keep more. */
+  /** Carries unconfirmed pool settings that hide the history or keep messages longer. */
   unconfirmedRules: map({
     type: oneOf('unconfirmedRules'),
     records: array(wireRecordSchema, RECORDS_PER_FRAME_MAX, 1),
   }),
-  /** In a user's own pool: a hash of each section of the shared values that this side has. */
+  /** Carries a hash of each section of shared values that the sender has. Only a user's own pool uses this frame. */
   digests: map({
     type: oneOf('digests'),
     sections: array(tuple(section, bytes(16)), SHARED_SECTIONS_MAX),
   }),
-  /** In a user's own pool: shared values that the other side may lack. */
+  /** Carries shared values that the receiver may lack. Only a user's own pool uses this frame. */
   values: map({
     type: oneOf('values'),
     section,
     values: array(sharedValueSchema, SHARED_SECTION_VALUES_MAX, 1),
   }),
-  /** In a user's own pool: the answer to `digests` is complete. */
+  /** Marks the end of the answer to `digests`. Only a user's own pool uses this frame. */
   valuesSent: map({ type: oneOf('valuesSent') }),
-  /** The blocks of a file that this side has: their number, and one page of the bitfield. */
+  /** Says which blocks of a file the sender has: their number, and one page of the bitfield. */
   have: map(
     { type: oneOf('have'), root, blocks: uint(), from: blockIndex, bits: bytesUpTo(32 * 1024) },
-    /** 1 if this side serves the file here only because of a whisper, 0 if it serves the whole pool. */
+    /**
+     * `whispered` is 1 if the sender serves the file to this peer only because of a whisper, and 0 if it serves the
+     * whole pool.
+     */
     { whispered: oneOf(0, 1) },
   ),
-  /** Asks which blocks of these files the other side has. */
+  /** Asks which blocks of these files the receiver has. */
   seek: map(
     { type: oneOf('seek'), roots: array(root, 256, 1) },
-    /** The other side also answers for the files that it lacks. */
+    /** With `all`, the receiver also answers for the files that it lacks. */
     { all: oneOf(1) },
   ),
-  /** Asks for one block. The other side sends it on a bulk channel with this transfer number. */
+  /** Asks for one block. The receiver sends the block on a bulk channel with this transfer number. */
   request: map(
     { type: oneOf('request'), transfer: uint(2 ** 32 - 1), root, block: blockIndex },
-    /** The other side may name another block instead. */
+    /** With `any`, the receiver may choose another block instead. */
     { any: oneOf(1) },
   ),
-  /** The Merkle proof of a block that follows on a bulk channel. Without `hashes`, the block will not be sent. */
+  /** Carries the Merkle proof of a block that follows on a bulk channel. Without `hashes`, the block will not be sent. */
   proof: map(
     { type: oneOf('proof'), transfer: uint(2 ** 32 - 1) },
     { hashes: array(bytes(32), PROOF_HASHES_MAX), instead: blockIndex },
   ),
   cancel: map({ type: oneOf('cancel'), transfer: uint(2 ** 32 - 1) }),
-  /** This side has too little free space to download the file. */
+  /** The sender has too little free space to download the file. */
   noRoom: map({ type: oneOf('noRoom'), root }),
-  /** Asks for the leaves of a file from block `from` on, a multiple of LEAVES_PER_FRAME_MAX. */
+  /** Asks for a file's leaf hashes from block `from` on, which must be a multiple of LEAVES_PER_FRAME_MAX. */
   askLeaves: map({ type: oneOf('askLeaves'), transfer: uint(2 ** 32 - 1), root, from: blockIndex }),
-  /** The answer to `askLeaves`, with the proof of the first leaf. A refusal has no leaves. */
+  /** Answers `askLeaves` with the leaf hashes and the proof of the first leaf. A refusal has no leaves. */
   leaves: map({
     type: oneOf('leaves'),
     transfer: uint(2 ** 32 - 1),
     leaves,
     hashes: array(bytes(32), PROOF_HASHES_MAX),
   }),
-  /** This side is hashing a file, and serves its first `blocks` to requests that name `id` as the root. */
+  /**
+   * Offers a prefetch: the sender is still hashing a file, and already serves its first `blocks` blocks to requests
+   * that name `id` as the root.
+   */
   draft: map(
     { type: oneOf('draft'), id: root, blocks: blockIndex },
-    /** A stream has no size. The leaves are those of the blocks that are new since the last `draft`. */
+    /**
+     * `size` is absent if the file is a stream. `leaves` has the hashes of the blocks that are new since the last
+     * `draft` frame.
+     */
     { size: uint(FILE_BYTES_MAX), leaves },
   ),
-  /** The draft is served no more. With `file`, the offer of that file follows. */
+  /** Ends the prefetch. If `file` is present, the offer of that file follows. */
   draftEnd: map(
     { type: oneOf('draftEnd'), id: root },
     { file: map({ root, size: uint(FILE_BYTES_MAX) }) },
   ),
-  /** Signals for extra connections, see extra-frames.ts. */
+  /** Carries signals for extra connections; see extra-frames.ts. */
   extra: map({ type: oneOf('extra'), signals: array(bytesUpTo(SIGNAL_BODY_BYTES_MAX), 32, 1) }),
   /**
-   * The neighbours with which this side is connected directly, whether it relays for others now, and whether it
-   * has chosen the other side as a neighbour.
+   * Lists the devices to which the sender is directly connected. `relays` says whether the sender currently relays for
+   * others, and `wants` whether it has chosen the receiver as a neighbour.
    */
   links: map({
     type: oneOf('links'),
@@ -221,14 +243,17 @@ export const channelFrameSchema = union('type', {
     relays: flag,
     wants: flag,
   }),
-  /** A sealed signal on its way from the first device of `passed` to the last one of `ahead`. */
+  /** Forwards an encrypted signal from the first device in `passed` to the last device in `ahead`. */
   signal: map({
     type: oneOf('signal'),
     passed: array(device, SIGNAL_HOPS_MAX, 1),
     ahead: array(device, SIGNAL_HOPS_MAX, 1),
     body: bytesUpTo(SIGNAL_BODY_BYTES_MAX, 1),
   }),
-  /** Asks those who have one of these files to connect to `from`, which the `relays` reach. It crosses `hops` connections. */
+  /**
+   * Asks devices that have one of these files to connect to `from`, which can be reached through `relays`. The frame
+   * crosses up to `hops` connections.
+   */
   locate: map({
     type: oneOf('locate'),
     id: bytes(16),
@@ -237,7 +262,7 @@ export const channelFrameSchema = union('type', {
     relays: array(device, LOCATE_RELAYS_MAX),
     hops: uint(SIGNAL_HOPS_MAX),
   }),
-  /** Opens a circuit, see circuit.ts. The relay `via` passes it on unchanged. */
+  /** Opens a circuit (see circuit.ts). The relaying device `via` forwards the offer unchanged. */
   circuitOffer: map({
     type: oneOf('circuitOffer'),
     circuit,
@@ -256,13 +281,13 @@ export const channelFrameSchema = union('type', {
     poolHead: headSchema,
     sig: bytes(64),
   }),
-  /** A piece of the circuit's control lane. */
+  /** Carries one piece of a circuit's control lane. */
   circuitData: map({
     type: oneOf('circuitData'),
     circuit,
     piece: bytesUpTo(CHANNEL_FRAME_BYTES_MAX, 1),
   }),
-  /** The relay has passed on this many bytes of a lane, and accepts as many more. */
+  /** The relaying device has forwarded this many bytes of a lane, and accepts as many more. */
   circuitCredit: map({
     type: oneOf('circuitCredit'),
     circuit,
@@ -270,7 +295,7 @@ export const channelFrameSchema = union('type', {
     bytes: uint(),
   }),
   circuitEnd: map({ type: oneOf('circuitEnd'), circuit }),
-  /** What `from` does now, for the whole pool; see live/announcement.ts. An empty body withdraws it. */
+  /** Tells the whole pool what the device `from` is doing; see live/announcement.ts. An empty body withdraws the announcement. */
   announcement: map({
     type: oneOf('announcement'),
     from: device,
@@ -280,9 +305,9 @@ export const channelFrameSchema = union('type', {
     body: bytesUpTo(ANNOUNCEMENT_BYTES_MAX),
     sig: bytes(64),
   }),
-  /** A frame of a call, a broadcast or a whiteboard, which the files in live/ read. */
+  /** Wraps a frame of a call, a broadcast or a whiteboard. The files in live/ decode the body. */
   live: map({ type: oneOf('live'), topic, body: bytesUpTo(LIVE_FRAME_BYTES_MAX) }),
-  /** Inside a circuit, with the number of `bulk` frames that this side has sent so far. */
+  /** Inside a circuit, `bulk` gives the number of bulk frames that the sender has sent so far. */
   ping: map({ type: oneOf('ping'), time: uint() }, { bulk: uint() }),
   pong: map({ type: oneOf('pong'), time: uint() }),
 });
@@ -292,13 +317,13 @@ export function decodeChannelFrame(frame: Bytes): Result<ChannelFrame> {
   return decodeCbor(frame, channelFrameSchema, CHANNEL_FRAME_BYTES_MAX);
 }
 
-/** Like decodeChannelFrame, for a frame that may come from a newer version. */
+/** Works like decodeChannelFrame, but tolerates a frame from a newer version. */
 export function readChannelFrame(frame: Bytes): Result<ChannelFrame> {
   return readFrame(frame, channelFrameSchema, CHANNEL_FRAME_BYTES_MAX);
 }
 
 /**
- * What each side signs once the channel is open: it binds the connection to both devices and both session
+ * Each side signs these fields once the channel is open, which binds the connection to both devices and both session
  * descriptions.
  */
 export interface Binding {
@@ -306,7 +331,7 @@ export interface Binding {
   readonly from: Bytes;
   readonly to: Bytes;
   readonly connection: Bytes;
-  /** SHA-256 of the SDP bytes of offer and answer. */
+  /** `offer` and `answer` are SHA-256 hashes of the SDP bytes. */
   readonly offer: Bytes;
   readonly answer: Bytes;
   readonly poolHead: readonly [number, Bytes];

@@ -1,6 +1,6 @@
-// A circuit connects two devices through a third one, the relay, which can neither read nor change what it passes on. This
-// file has what the two ends sign, how they derive their keys, and the frame of the bulk lane. The other frames are in
-// channel-frames.ts.
+// A circuit connects two devices through a third device, the relay, which can neither read nor change what it forwards.
+// This file defines what the two ends sign, how they derive their keys, and the frame of the bulk lane. The other
+// frames are in channel-frames.ts.
 
 import { hkdf } from '@noble/hashes/hkdf.js';
 import { sha256 } from '@noble/hashes/sha2.js';
@@ -21,7 +21,7 @@ export const WINDOW_BYTES: Readonly<Record<Lane, number>> = {
   bulk: CIRCUIT_BULK_WINDOW_BYTES,
 };
 
-/** Bits of a piece's first byte, which is not encrypted but authenticated. */
+/** These flags form a piece's first byte, which is authenticated but not encrypted. */
 export const PIECE_FLAGS = { more: 1, nextKey: 2 } as const;
 
 export function offerSignInput(pool: Bytes, offer: Omit<CircuitOffer, 'type' | 'sig'>): Bytes {
@@ -29,7 +29,10 @@ export function offerSignInput(pool: Bytes, offer: Omit<CircuitOffer, 'type' | '
   return signInput('circuit', encodeCbor({ pool, circuit, from, to, via, key, time, poolHead }));
 }
 
-/** Covers the whole offer. It is also the transcript from which the keys are derived. */
+/**
+ * The answer's signature also covers the whole offer. The same bytes are the transcript from which the circuit's keys
+ * are derived.
+ */
 export function answerSignInput(
   pool: Bytes,
   offer: CircuitOffer,
@@ -39,7 +42,7 @@ export function answerSignInput(
   return signInput('circuit', encodeCbor({ offer: hash, key, poolHead }));
 }
 
-/** The first secret for what one end sends on one lane. `shared` is the x coordinate that ECDH yields. */
+/** Derives the first secret for the data that one end sends on one lane. `shared` is the x coordinate that ECDH yields. */
 export function laneSecret(
   shared: Bytes,
   transcript: Bytes,
@@ -49,7 +52,7 @@ export function laneSecret(
   return derive(shared, sha256(transcript), `${sender} ${lane}`);
 }
 
-/** The AES-256-GCM key of a secret, and the secret that follows it. */
+/** Derives an AES-256-GCM key and the next secret from a lane's current secret. */
 export function keyAndNextSecret(secret: Bytes): readonly [key: Bytes, next: Bytes] {
   return [derive(secret, undefined, 'key'), derive(secret, undefined, 'next')];
 }
@@ -58,14 +61,17 @@ function derive(input: Bytes, salt: Bytes | undefined, purpose: string): Bytes {
   return hkdf(sha256, input, salt, utf8(`rockpool/circuit/v1 ${purpose}`), 32);
 }
 
-/** `count`: the number of earlier pieces with this key. */
+/** `count` is the number of pieces that were already encrypted with the same key. */
 export function pieceNonce(count: number): Bytes {
   const nonce = new Uint8Array(12);
   new DataView(nonce.buffer).setBigUint64(4, BigInt(count));
   return nonce;
 }
 
-/** Where a block frame has its transfer number and offset. No block has this offset. */
+/**
+ * These bytes take the place of a block frame's transfer number and offset. No block has such an offset, so the two
+ * kinds of frame cannot be confused.
+ */
 const MARK = new Uint8Array(8).fill(0xff);
 const HEADER_BYTES = MARK.length + 16;
 
@@ -73,7 +79,7 @@ export function encodeBulkPiece(circuit: Bytes, piece: Bytes): Bytes {
   return concatBytes(MARK, circuit, piece);
 }
 
-/** Undefined for a block frame. The result shares the memory of `frame`. */
+/** Returns undefined for a block frame. The result shares the memory of `frame`. */
 export function readBulkPiece(frame: Bytes): { circuit: Bytes; piece: Bytes } | undefined {
   if (frame.length <= HEADER_BYTES || MARK.some((byte, at) => frame[at] !== byte)) return undefined;
   return {

@@ -1,5 +1,6 @@
-// `@rockpool/protocol/extra`. Extra connections are the TLS sockets to which two programs move their connection, or further
-// WebRTC connections for files. The signals that open them are in `extra` frames on the control channel.
+// Defines the signals that open extra connections, as the entry point `@rockpool/protocol/extra`. Extra connections are
+// the TLS sockets to which two programs move their connection, or further WebRTC connections for files. The signals
+// travel in `extra` frames on the control channel.
 
 import { type Bytes, concatBytes } from '../encoding/bytes.ts';
 import { signInput } from '../encoding/hash.ts';
@@ -21,11 +22,14 @@ export const DIRECT_KEY_BYTES = 32;
 const number = uint(2 ** 32 - 1);
 
 const extraSignalSchema = union('type', {
-  /** This side wants a direct connection. With `port` and `key`, it listens there for TLS with this pre-shared key. */
+  /**
+   * The sender wants a direct connection. If `port` and `key` are present, the sender listens on that port for TLS with
+   * that pre-shared key.
+   */
   direct: map({ type: oneOf('direct') }, { port: uint(65_535), key: bytes(DIRECT_KEY_BYTES) }),
-  /** The same for further sockets, once the connection has moved. */
+  /** Works like `direct`, but asks for further sockets after the connection has moved to TLS. */
   sockets: map({ type: oneOf('sockets') }, { port: uint(65_535), key: bytes(DIRECT_KEY_BYTES) }),
-  /** Asks the device that began the first connection to offer further ones. */
+  /** Asks the device that began the first connection to offer further connections. */
   more: map({ type: oneOf('more') }),
   description: map(
     {
@@ -44,7 +48,7 @@ export function readExtraSignal(body: Bytes): Result<ExtraSignal> {
   return readFrame(body, extraSignalSchema, SIGNAL_BODY_BYTES_MAX);
 }
 
-/** What the device `from` signs on a direct connection. All byte strings have 32 bytes. */
+/** The device `from` signs these fields on a direct connection. All byte strings have 32 bytes. */
 export interface DirectBinding {
   /** The TLS exporter value, which only the two ends of one TLS connection share. */
   readonly exporter: Bytes;

@@ -1,4 +1,5 @@
-// A link by which somebody without an account, a visitor, gets one file from a device (docs/internals/protocol/file-links.md).
+// Defines file links, with which a visitor without an account downloads one file from a device
+// (docs/internals/protocol/file-links.md).
 
 import { fromBase64url, toBase64url } from '../encoding/base64url.ts';
 import type { Bytes } from '../encoding/bytes.ts';
@@ -26,18 +27,21 @@ import {
 
 export { ANONYMOUS_SESSION_READ_BYTES_MAX };
 
-/** The pool of the signals between visitors and devices. No chain has this hash, so nobody can watch it. */
+/**
+ * Signals between visitors and devices use this reserved pool reference. No chain has this hash, so nobody can watch
+ * the pool.
+ */
 export const ANONYMOUS_SESSION_POOL: Ref = [0, new Uint8Array(32).fill(1)];
 
 const PREFIX = 'file=';
-/** Other programs may put punctuation after a link. */
+/** The pattern ignores trailing characters, because other programs may put punctuation after a link. */
 const FRAGMENT = /^file=([\w-]{1,200})/;
 const MESSAGE_BYTES_MAX = 1024;
 
 const linkSchema = map({ v: oneOf(1), user: refSchema, key: bytes(32) });
 export type FileLink = SchemaType<typeof linkSchema>;
 
-/** Without the `#`. */
+/** Returns the URL fragment without its `#`. */
 export function encodeFileLink(link: FileLink): string {
   return PREFIX + toBase64url(encodeCbor(link));
 }
@@ -48,16 +52,16 @@ export function decodeFileLink(fragment: string): Result<FileLink> {
   return decodeCbor(encoded, linkSchema, encoded.length);
 }
 
-/** Random for each connection, so that a node cannot pass an answer to another visitor. */
+/** Each connection has a random id, so that a node cannot pass an answer to another visitor. */
 const connection = bytes(16);
 const sdp = bytesUpTo(ANONYMOUS_SESSION_BODY_BYTES_MAX);
 
 const signalSchema = union('type', {
-  /** `visitor` is random, and the same when the visitor connects again. */
+  /** `visitor` is a random id that stays the same when the visitor reconnects. */
   offer: map({ type: oneOf('offer'), connection, sdp, visitor: bytes(16) }),
   answer: map({ type: oneOf('answer'), connection, sdp }),
   candidate: map({ type: oneOf('candidate'), connection, candidate: text(1024), mid: text(32) }),
-  /** `gone`: the device has the file no more. `busy`: it serves other visitors. */
+  /** `gone` means that the device no longer has the file, and `busy` that it is serving other visitors. */
   refusal: map({ type: oneOf('refusal'), connection, reason: oneOf('gone', 'busy') }),
 });
 export type AnonymousSessionSignal = SchemaType<typeof signalSchema>;
@@ -66,7 +70,10 @@ export function decodeAnonymousSessionSignal(plain: Bytes): Result<AnonymousSess
   return decodeKnownFields(plain, signalSchema, ANONYMOUS_SESSION_BODY_BYTES_MAX);
 }
 
-/** The device's first message on the channel. All later ones are the bytes of the reads, in order. */
+/**
+ * The header is the device's first message on the channel. All later messages are the bytes that the visitor has
+ * requested, in order.
+ */
 const headerSchema = map({
   name: text(FILE_NAME_BYTES_MAX),
   size: uint(FILE_BYTES_MAX),

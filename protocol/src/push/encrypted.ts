@@ -1,4 +1,5 @@
-// What a `push` record seals for the nodes, so that the members of the pool do not learn it (docs/internals/protocol/push.md).
+// Defines the fields of a `push` record that are encrypted for the nodes, so that the pool's members cannot read them
+// (docs/internals/protocol/push.md).
 
 import { type Bytes, concatBytes, utf8 } from '../encoding/bytes.ts';
 import { decodeCbor, encodeCbor } from '../encoding/cbor.ts';
@@ -7,17 +8,17 @@ import { array, bytes, map, type Schema, type SchemaType, text } from '../encodi
 import { PUSH_ENDPOINT_BYTES_MAX, PUSH_IGNORED_MAX } from '../limits.ts';
 import { quietHoursSchema } from './wishes.ts';
 
-/** Of a user's id, in the list of ignored people. */
+/** The list of ignored people stores only this many bytes of each user id. */
 export const IGNORED_ID_BYTES = 8;
 
-/** Where a browser is woken, and its time zone. */
+/** A push address is a browser's Web Push endpoint and its time zone. */
 export const pushAddressSchema = map({
   endpoint: text(PUSH_ENDPOINT_BYTES_MAX, 'required'),
   zone: text(64, 'required'),
 });
 export type PushAddress = SchemaType<typeof pushAddressSchema>;
 
-/** When and by whom a person does not want to be woken. */
+/** The rules say when and by whom a person does not want to be notified. */
 export const pushRulesSchema = map(
   { ignored: array(bytes(IGNORED_ID_BYTES), PUSH_IGNORED_MAX) },
   { quiet: quietHoursSchema },
@@ -27,12 +28,15 @@ export type PushRules = SchemaType<typeof pushRulesSchema>;
 const PADDED_BYTES = { address: 1152, rules: 640 } as const;
 type Part = keyof typeof PADDED_BYTES;
 
-/** The HPKE info. `owner` is the device of an address, or the user of rules: a copy opens nowhere else. */
+/**
+ * Returns the HPKE info. `owner` is the device for an address, and the user for rules, so a ciphertext that is copied
+ * to another pool or owner does not decrypt.
+ */
 export function pushEncryptionInfo(part: Part, pool: Bytes, owner: Bytes): Bytes {
   return concatBytes(utf8(`rockpool/push-${part}/v1\0`), pool, owner);
 }
 
-/** Has one length for each part, which would else tell the browser's maker or the number of ignored people. */
+/** Pads the value to a fixed length, because its length would reveal the browser's vendor or the number of ignored people. */
 export function encodePushPart(part: Part, value: PushAddress | PushRules): Bytes {
   const padded = new Uint8Array(PADDED_BYTES[part]);
   const encoded = encodeCbor(value);

@@ -1,4 +1,4 @@
-// Web Push: the entry point `@rockpool/protocol/push`.
+// Exports the Web Push formats as the entry point `@rockpool/protocol/push`.
 
 export {
   JOIN_HOLD_MAX_MS,

@@ -1,4 +1,4 @@
-// What is sent to /notify (docs/internals/protocol/push.md).
+// Defines the requests to /notify and their answers (docs/internals/protocol/push.md).
 
 import type { Bytes } from '../encoding/bytes.ts';
 import { encodeCbor } from '../encoding/cbor.ts';
@@ -31,8 +31,8 @@ const ciphertext = bytesUpTo(PUSH_ENCRYPTED_BYTES_MAX, 1);
 const encrypted = bytes(86 + PUSH_PAYLOAD_BYTES + 16);
 
 /**
- * The answer to GET. Browsers subscribe with `vapid`; devices seal to `seal`; `holder` is the name of the answering node. A
- * cluster that sends no pushes gives none of them.
+ * A node answers GET /notify with these keys. Browsers subscribe with `vapid`, devices encrypt to `seal`, and `holder`
+ * is the name of the answering node. A cluster that sends no pushes omits all three fields.
  */
 export const notifyKeysSchema = map({ v }, { vapid: point, seal: point, holder: text(16) });
 
@@ -48,7 +48,7 @@ const pushSchema = map(
 );
 export type Push = SchemaType<typeof pushSchema>;
 
-/** A device asks a node to wake others of one pool. */
+/** A device asks a node to send pushes to other devices of one pool. */
 export const notifyRequestSchema = map(
   {
     v,
@@ -60,9 +60,9 @@ export const notifyRequestSchema = map(
     sig: bytes(64),
   },
   {
-    /** The devices whose held pushes from this sender are dropped. */
+    /** The node drops this sender's delayed pushes to these devices. */
     cancels: array(bytes(32), PUSHES_PER_REQUEST_MAX, 1),
-    /** The sender's own subscription, about which it asks. */
+    /** The sender asks whether this endpoint, its own subscription, still works. */
     endpoint: text(PUSH_ENDPOINT_BYTES_MAX, 'required'),
   },
 );
@@ -72,13 +72,16 @@ export function notifySignInput(realm: Bytes, request: Omit<NotifyRequest, 'sig'
   return signInput('notify', realm, encodeCbor({ ...request, sig: undefined }));
 }
 
-/** `gone`: the places in `pushes` of addresses that will never work again. `hasEnded`: nor will `endpoint`. */
+/**
+ * `gone` has the indexes in `pushes` of addresses that will never work again. `hasEnded` says the same of the request's
+ * `endpoint`.
+ */
 export const notifyAnswerSchema = map(
   { v, gone: array(uint(), PUSHES_PER_REQUEST_MAX) },
   { hasEnded: oneOf(1) },
 );
 
-/** A node asks `rockpool notify` to sign and forward. */
+/** A node asks `rockpool notify` to sign a push and forward it to the push service. */
 export const forwardRequestSchema = map({
   v,
   endpoint: text(PUSH_ENDPOINT_BYTES_MAX, 'required'),

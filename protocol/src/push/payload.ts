@@ -1,4 +1,4 @@
-// What a push says of a message.
+// Defines the fields with which a push describes a message.
 
 import type { Bytes } from '../encoding/bytes.ts';
 import {
@@ -18,12 +18,12 @@ import {
   PUSH_TEXT_BYTES_MAX,
 } from '../limits.ts';
 
-/** Ids become parts of an address, where other characters could open a dialog. */
+/** Ids must match a strict pattern because they become part of a URL, where other characters could open a dialog. */
 function id(pattern: RegExp): Schema<string> {
   return textThat((text) => pattern.test(text), 'is no id');
 }
 
-/** The newest of `count` messages. For a file, `text` is its name. */
+/** The fields describe the newest of `count` messages. For a file, `text` is the file's name. */
 export const payloadFields = {
   pool: id(/^[0-9a-f]{64}$/),
   entry: id(/^[0-9a-f]{64}-[0-9a-f]{32}-\d{1,16}$/),
@@ -39,8 +39,8 @@ export type PushPayload = SchemaType<typeof payloadSchema>;
 const storedSchema = map({ v: oneOf(1), ...payloadFields });
 
 /**
- * Reads the JSON of version 1, which release 0.5.0 stored in prepared pushes [PER-14]. Any member can send any bytes. Never
- * throws.
+ * Reads the JSON of version 1, which release 0.5.0 stored in prepared pushes [PER-14]. Never throws, because any member
+ * can send arbitrary bytes.
  */
 export function decodeStoredJsonPush(bytes: Bytes): PushPayload | undefined {
   if (bytes.length > PUSH_PAYLOAD_BYTES) return undefined;

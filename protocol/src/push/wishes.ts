@@ -1,4 +1,4 @@
-// Whether a person wants to be told of a message. Senders, nodes and open pages decide by the same functions.
+// Decides whether a person wants to be notified of a message. Senders, nodes and open pages all use these functions.
 
 import { map, type SchemaType, uint } from '../encoding/schema.ts';
 import type { notifyLevelSchema } from '../records/kinds/notifications.ts';
@@ -6,11 +6,11 @@ import type { notifyLevelSchema } from '../records/kinds/notifications.ts';
 export type NotifyLevel = SchemaType<typeof notifyLevelSchema>;
 
 const minute = uint(24 * 60 - 1);
-/** Minutes since midnight. `to` is the first minute that is not quiet, and may lie on the next day. */
+/** Both times are minutes since midnight. `to` is the first minute that is not quiet, and may lie on the next day. */
 export const quietHoursSchema = map({ from: minute, to: minute });
 export type QuietHours = SchemaType<typeof quietHoursSchema>;
 
-/** For a person who has chosen no level. */
+/** Returns the notification level of a person who has not chosen any. */
 export function defaultNotifyLevel(): 'all' | 'mentions' {
   return 'all';
 }
@@ -19,7 +19,7 @@ export function isWanted(level: NotifyLevel, isMentioned: boolean): boolean {
   return level === 'all' || (level === 'mentions' && isMentioned);
 }
 
-/** `zone` is an IANA time zone. One that this program does not know counts as UTC. */
+/** `zone` is an IANA time zone. An unknown zone counts as UTC. */
 export function isQuiet({ from, to }: QuietHours, zone: string, nowMs: number): boolean {
   const now = minuteOfDay(zone, nowMs) ?? minuteOfDay('UTC', nowMs) ?? 0;
   return from <= to ? from <= now && now < to : from <= now || now < to;

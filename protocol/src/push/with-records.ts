@@ -1,4 +1,5 @@
-// [PUSH-5] [PUSH-10] The form of a push, which may carry signed records. It is CBOR, because as text a quarter less would fit.
+// [PUSH-5] [PUSH-10] Encodes and decodes a push, which may carry signed records. The format is CBOR, because a text
+// format would fit a quarter less into a push.
 
 import type { Bytes } from '../encoding/bytes.ts';
 import { decodeCbor, decodeKnownFields, encodeCbor } from '../encoding/cbor.ts';
@@ -9,7 +10,7 @@ import { decodeRecordBody } from '../records/bodies.ts';
 import { MESSAGES_KINDS } from '../records/kinds/messages.ts';
 import { decodeStoredJsonPush, type PushPayload, payloadFields } from './payload.ts';
 
-/** [RING-4] What a call is for the recipient, and until when it rings by the servers' clock. */
+/** [RING-4] Gives the state of a call for the recipient, and the time until which the call rings, by the servers' clock. */
 const callSchema = map({ state: oneOf('ringing', 'missed', 'answered'), until: uint() });
 export type PushedCall = SchemaType<typeof callSchema>;
 
@@ -17,7 +18,7 @@ const subjectSchema = map({
   is: oneOf('photos', 'videos', 'voice', 'join', 'test', 'deleted', 'added'),
   count: uint(ALBUM_FILES_MAX),
 });
-/** [PUSH-14] What the recipient's browser names in its own language. */
+/** [PUSH-14] Says what a push is about, so that the recipient's browser can describe it in the recipient's language. */
 export type PushSubject = SchemaType<typeof subjectSchema>;
 
 const { text, ...fields } = payloadFields;
@@ -27,12 +28,12 @@ const schema = map(
 );
 
 export interface PushWithRecords {
-  /** Without `text`, the first record has it: the message, or its newest edit. */
+  /** If `text` is absent, the text comes from the first record, which is the message or its newest edit. */
   readonly message: Omit<PushPayload, 'text'> & { readonly text?: string };
   readonly records: readonly WireRecord[];
   readonly call?: PushedCall | undefined;
   readonly subject?: PushSubject | undefined;
-  /** [PUSH-17] Names the sentence that `text` has in English. A service worker that has no translation shows `text`. */
+  /** [PUSH-17] The translation key of the English sentence in `text`. A service worker that has no translation shows `text`. */
   readonly says?: string | undefined;
 }
 
@@ -40,12 +41,12 @@ interface ReadPush extends PushWithRecords {
   readonly message: PushPayload;
 }
 
-/** A push without records, which always fits. */
+/** Encodes a push without records, which always fits. */
 export function encodePush(push: Omit<ReadPush, 'records'>): Bytes {
   return encode({ ...push, records: [] });
 }
 
-/** Undefined if it does not fit into a push, whose padding takes at least one byte. */
+/** Returns undefined if the result does not fit into a push, whose padding takes at least one byte. */
 export function encodePushWithRecords(push: PushWithRecords): Bytes | undefined {
   const bytes = encode(push);
   const fits = bytes.length < PUSH_PAYLOAD_BYTES && push.records.length <= PUSH_RECORDS_MAX;
@@ -63,7 +64,7 @@ function encode({ message, records, call, subject, says }: PushWithRecords): Byt
   });
 }
 
-/** Verifies nothing. Any member can send any bytes. Never throws. */
+/** Decodes a push without verifying its records. Never throws, because any member can send arbitrary bytes. */
 export function decodePush(bytes: Bytes): ReadPush | undefined {
   const message = decodeStoredJsonPush(bytes);
   if (message !== undefined) return { message, records: [] };

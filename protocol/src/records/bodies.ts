@@ -1,4 +1,4 @@
-// The body of each kind of record: a deterministic CBOR map with its own version.
+// Defines the body of each kind of record in a first log. A body is a deterministic CBOR map with its own version.
 
 import type { Bytes } from '../encoding/bytes.ts';
 import { decodeCbor } from '../encoding/cbor.ts';
@@ -19,7 +19,7 @@ const v = oneOf(1);
 
 export const bodySchemas = {
   text: map({ v, text: lines(MESSAGE_TEXT_BYTES_MAX) }),
-  /** A shared file: its properties, and the Merkle root that every block is verified against. */
+  /** Offers a file with its properties, and the Merkle root that every block is verified against. */
   file: map({
     v,
     hash: oneOf('sha256'),
@@ -28,9 +28,9 @@ export const bodySchemas = {
     type: text(MEDIA_TYPE_BYTES_MAX),
     name: text(FILE_NAME_BYTES_MAX),
   }),
-  /** A person's display name and colour (hue in degrees). */
+  /** Sets a person's display name and colour (hue in degrees). */
   profile: map({ v, name: text(DISPLAY_NAME_BYTES_MAX), hue: uint(359) }),
-  /** The pool's name. */
+  /** Sets the pool's name. */
   pool: map({ v, name: text(POOL_NAME_BYTES_MAX) }),
 } as const;
 

@@ -1,4 +1,4 @@
-// `@rockpool/protocol/conversation`: what only the conversation of an open pool needs.
+// Exports what only the conversation of an open pool needs, as the entry point `@rockpool/protocol/conversation`.
 
 export {
   ALBUM_FILES_MAX,

@@ -1,6 +1,7 @@
-// Every device keeps two append-only logs of records per pool. A record's header has its position in the log and a hash of its
-// salt and body; the signature covers the header. Salt and body can therefore be deleted while the log can still be verified.
-// The first log has the kinds that 0.1.0 signed; the second log has all later kinds.
+// Encodes and decodes records. Every device keeps two append-only logs of records per pool. A record's header has its
+// position in the log and a hash of its salt and body; the signature covers the header. Salt and body can therefore be
+// deleted while the log can still be verified. The first log has the kinds that 0.1.0 signed; the second log has all
+// later kinds.
 
 import { type Bytes, concatBytes } from '../encoding/bytes.ts';
 import { decodeCbor, encodeCbor } from '../encoding/cbor.ts';
@@ -22,7 +23,7 @@ export type RecordKind = (typeof RECORD_KINDS)[number];
 
 const SIGNATURE_BYTES = 64;
 export const SALT_BYTES = 32;
-/** `previous` of the first record of a log. */
+/** The first record of a log has this value as `previous`. */
 export const NO_RECORD: Bytes = new Uint8Array(32);
 
 const position = [
@@ -45,41 +46,50 @@ const secondHeaderSchema = tuple(
   uint(),
 );
 type HeaderTuple = SchemaType<typeof headerSchema> | SchemaType<typeof secondHeaderSchema>;
-/** First byte of a header in a second log: a CBOR array of 13 items. */
+/** A header in a second log begins with this byte, which starts a CBOR array of 13 items. */
 const SECOND_HEADER_START = 0x8d;
 
-/** Bit of `flags`: a reader that does not know the kind tells the person that something is missing. */
+/** If this bit of `flags` is set, a reader that does not know the record's kind tells the person that something is missing. */
 export const FLAG_SHOWN = 1;
-/** On a retraction: it only ends something that has done its work, so the mailbox may keep that until it expires. */
+/**
+ * Marks a retraction that only cleans up a record which has served its purpose, so the mailbox may keep that record
+ * until it expires.
+ */
 export const FLAG_ROUTINE = 2;
-/** On a retraction: one action may write thousands, so the mailbox may keep some of their records until they expire. */
+/**
+ * Marks a retraction of which one action may write thousands, so the mailbox may keep some of the retracted records
+ * until they expire.
+ */
 export const FLAG_BULK = 4;
 
 interface HeaderFields {
   readonly pool: Bytes;
   readonly device: Bytes;
-  /** Random id of the log. A device whose database has lost records begins a new log. */
+  /** The log's random id. A device whose database has lost records begins a new log. */
   readonly incarnation: Bytes;
   readonly seq: number;
-  /** Hash (tag recordlink) of the previous header without its signature. */
+  /** The hash (tag `recordlink`) of the previous record's header, without its signature. */
   readonly previous: Bytes;
-  /** Hybrid logical clock: milliseconds and a counter. */
+  /** `ms` and `counter` form a hybrid logical clock. */
   readonly ms: number;
   readonly counter: number;
-  /** The newest link of the pool's chain that the author knew. The author's role is the one at this link. */
+  /**
+   * `poolSeq` and `poolHead` name the newest entry of the pool's chain that the author knew. The author's role at that
+   * entry applies to the record.
+   */
   readonly poolSeq: number;
   readonly poolHead: Bytes;
-  /** Hash (tag body) of salt and body. */
+  /** The hash (tag `body`) of the record's salt and body. */
   readonly content: Bytes;
 }
 
-/** Header of a record in a first log. */
+/** The header of a record in a first log. */
 export interface RecordHeader extends HeaderFields {
   readonly kind: RecordKind;
   readonly flags?: undefined;
 }
 
-/** Header of a record in a second log. */
+/** The header of a record in a second log. */
 export interface SecondHeader extends HeaderFields {
   readonly kind: string;
   readonly flags: number;
@@ -110,7 +120,7 @@ export function recordSignInput(header: Bytes): Bytes {
   return signInput('record', header);
 }
 
-/** Id of a record, and `previous` of the next one. */
+/** Returns a record's id, which is also the `previous` of the next record. */
 export function recordHash(header: Bytes): Bytes {
   return taggedHash('recordlink', header);
 }
@@ -138,7 +148,7 @@ export function decodeRecord(signed: Bytes): Result<SignedRecord> {
   return decodeSigned(signed, headerSchema, (f) => ({ ...fieldsOf(f), kind: f[10] }));
 }
 
-/** Like decodeRecord, for a record of either log. */
+/** Works like decodeRecord, but accepts a record of either log. */
 export function decodeAnyRecord(signed: Bytes): Result<SignedRecord<AnyHeader>> {
   if (!isOfSecondLog(signed)) return decodeRecord(signed);
   return decodeSigned(signed, secondHeaderSchema, (f) => {

@@ -1,4 +1,4 @@
-// The bodies of the records in second logs. Each feature declares its kinds in a file of ./kinds.
+// Collects and decodes the bodies of the records in second logs. Each feature declares its kinds in a file of ./kinds.
 
 import type { Bytes } from '../encoding/bytes.ts';
 import { decodeCbor, decodeKnownFields } from '../encoding/cbor.ts';

@@ -1,4 +1,4 @@
-// What a whisper contains, and where each device finds the key. Whispers look alike whoever they are for: all slots are
+// Defines a whisper's content, and the key slot of each device. Whispers look alike whoever they are for: all slots are
 // filled, and the content has one of four lengths.
 
 import { fromBase64url, toBase64url } from '../encoding/base64url.ts';
@@ -21,27 +21,30 @@ import { bodySchemas } from './bodies.ts';
 import { type Preview, previewSchema } from './kinds/previews.ts';
 
 export const WHISPER_KEY_BYTES = 32;
-/** HPKE's encapsulated key, the content key, and the tag. */
+/** A slot contains HPKE's encapsulated key, the wrapped content key, and the authentication tag. */
 export const WHISPER_SLOT_BYTES = 65 + WHISPER_KEY_BYTES + 16;
-/** One half is for the author's devices, the other for the recipient's. */
+/** Half of the slots are for the author's devices, and half for the recipient's. */
 export const WHISPER_SLOTS = 2 * USER_DEVICES_MAX;
 
 const LONGEST_BYTES = MESSAGE_TEXT_BYTES_MAX + 1024;
 const PADDED_BYTES = [1024, 4096, 16_384];
 const END_OF_CONTENT = 0x80;
 
-/** Has either `text` or `file`. */
+/** A whisper has either `text` or `file`. */
 const contentSchema = map(
   { v: oneOf(1), to: bytes(32) },
   { text: lines(MESSAGE_TEXT_BYTES_MAX), file: bodySchemas.file, replyTo: bytes(32) },
 );
 export type WhisperContent = SchemaType<typeof contentSchema> & { readonly preview?: Preview };
 
-/** They fill the longest size of a whisper. */
+/** This many keys fill a whisper of the largest padded size. */
 export const WRAPPED_KEYS_MAX = 512;
 const TAG_BYTES = 16;
 
-/** The keys of earlier whispers between the author and `to`, each by its tag. `seq` is the newest known link of the chain of `to`. */
+/**
+ * Lists the keys of earlier whispers between the author and the user `to`, each with the whisper's tag. `seq` is the
+ * newest entry of that user's chain that the author knew.
+ */
 const wrappedKeySchema = map({
   v: oneOf(1),
   to: bytes(32),
@@ -50,24 +53,27 @@ const wrappedKeySchema = map({
 });
 export type WrappedKeyContent = SchemaType<typeof wrappedKeySchema>;
 
-/** Random bytes of its first slot. Unlike the id of its record, they stay when a whisper is written again in another log. */
+/**
+ * Returns a whisper's tag, which is random bytes from its first slot. Unlike the record's id, the tag stays the same
+ * when the whisper is rewritten in another log.
+ */
 export function whisperTag(slots: Bytes): Bytes {
   return slots.slice(1, 1 + TAG_BYTES);
 }
 
-/** `place`: the index of the device among all that its user's chain has ever listed. */
+/** `place` is the device's index among all devices that its user's chain has ever listed. */
 export function whisperSlot(side: 'author' | 'recipient', place: number): number {
   return (side === 'author' ? 0 : USER_DEVICES_MAX) + (place % USER_DEVICES_MAX);
 }
 
-/** Binds keys and content to the author's device, so that nobody can repeat a whisper as their own. */
+/** The context binds a whisper's keys and content to the author's device, so that nobody can replay a whisper as their own. */
 export function whisperContext(pool: Bytes, device: Bytes): Bytes {
   return concatBytes(utf8('rockpool/whisper/v1'), pool, device);
 }
 
 /**
- * Padded as in ISO/IEC 7816-4: the byte 0x80, then zeros. A preview stands between the two. It is written in base64url, because
- * the last 0x80 is the end of the content.
+ * Pads the content as in ISO/IEC 7816-4: the byte 0x80, then zeros. A preview goes between the 0x80 and the zeros. The
+ * preview is in base64url, because the last 0x80 must mark the end of the content.
  */
 export function encodeWhisperContent(whole: WhisperContent | WrappedKeyContent): Bytes {
   const { preview, ...content }: { readonly v: 1; readonly preview?: Preview } = whole;
@@ -87,7 +93,7 @@ export function decodeWhisperContent(padded: Bytes): Result<WhisperContent> {
   return content.ok && preview ? accept({ ...content.value, preview }) : content;
 }
 
-/** A preview that is damaged or newer is left out, because the file is complete without it. */
+/** A damaged or newer preview is ignored, because the file is complete without its preview. */
 function previewIn(padded: Bytes): Preview | undefined {
   const rest = padded.subarray(padded.lastIndexOf(END_OF_CONTENT) + 1);
   const letters = rest.subarray(0, rest.includes(0) ? rest.indexOf(0) : rest.length);

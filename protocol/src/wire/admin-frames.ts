@@ -1,4 +1,4 @@
-// What administrators ask a node, and what they are told.
+// Defines the requests that administrators send to a node, and the answers.
 
 import {
   array,
@@ -21,7 +21,7 @@ import {
 } from '../limits.ts';
 
 const bit = oneOf(0, 1);
-/** As accountId() makes it. */
+/** An account is named by the 16 hex digits that accountId() returns. */
 const account = text(16);
 const settings = {
   register: oneOf('admin', 'invited', 'everybody'),
@@ -29,34 +29,37 @@ const settings = {
   pools: uint(USER_POOLS_MAX),
 };
 
-/** What everybody may read about whoever runs the servers. An empty text stands for none. */
+/** The operator's contact and privacy notice are public. An empty text means that the field is not set. */
 export const operatorFields = {
   contact: text(OPERATOR_CONTACT_BYTES_MAX),
   notice: lines(PRIVACY_NOTICE_BYTES_MAX),
 };
 
-/** Why no relay has helped two devices: there is none, the device got no address from it, or both got one and nothing passed. */
+/**
+ * Says why the relay did not help two devices connect: there is no relay (`none`), the device got no address from it
+ * (`unreached`), or both got an address but no data passed (`closed`).
+ */
 export const relayFaultSchema = oneOf('none', 'unreached', 'closed');
 export type RelayFault = SchemaType<typeof relayFaultSchema>;
 
 export const adminRequestSchema = union('op', {
   overview: map({ op: oneOf('overview') }),
-  /** The accounts whose id begins with `prefix`, from the id `from` on. */
+  /** Lists the accounts whose id begins with `prefix`, from the id `from` on. */
   accounts: map({ op: oneOf('accounts'), prefix: account }, { from: account }),
   suspend: map({ op: oneOf('suspend'), account }),
   resume: map({ op: oneOf('resume'), account }),
-  /** Changes the settings that it names. */
+  /** Changes only the settings that the request contains. */
   settings: map({ op: oneOf('settings') }, settings),
   delete: map({ op: oneOf('delete'), account }),
   promote: map({ op: oneOf('promote'), account }),
-  /** Makes a link for one new account, and voids the one before. */
+  /** Creates a link for one new account, and invalidates the previous link. */
   invite: map({ op: oneOf('invite') }),
   operator: map({ op: oneOf('operator'), ...operatorFields }),
 });
 export type AdminRequest = SchemaType<typeof adminRequestSchema>;
 
 const words = text(ADMIN_FINDING_BYTES_MAX);
-/** fair: it could be safer, or is not known. They name no secret, account or pool. */
+/** The tone `fair` means that something could be safer, or is not known. Findings name no secret, account or pool. */
 export const findingsSchema = array(
   map({ tone: oneOf('fair', 'bad'), words, remedy: words }),
   ADMIN_FINDINGS_MAX,
@@ -64,15 +67,21 @@ export const findingsSchema = array(
 
 const backupKey = text(90);
 
-/** What only a node itself knows. `backupMs`: time of its newest backup, 0 if none; missing if it makes none. */
+/**
+ * Each node reports these figures about itself. `backupMs` is the time of the node's newest backup, 0 if it has none
+ * yet, and absent if it makes no backups.
+ */
 export const nodeFiguresSchema = map(
   { version: text(64), sockets: uint() },
   {
     backupMs: uint(),
-    /** The public key of its settings, or else the one that it took from another node. */
+    /**
+     * `backupKey` is the public key from the node's own settings. Without that setting, `learnedBackupKey` is the key
+     * that the node got from another node.
+     */
     backupKey,
     learnedBackupKey: backupKey,
-    /** Equal on nodes whose relays have the same secret. */
+    /** The digest is equal on nodes whose relays have the same secret. */
     relayDigest: text(8),
   },
 );
@@ -80,12 +89,15 @@ export const nodeFiguresSchema = map(
 const nodeSchema = map(
   {
     name: text(16),
-    /** silent: connected, but it sent no figures in time. */
+    /** A `silent` node is connected, but has not sent its figures in time. */
     state: oneOf('ready', 'waiting', 'away', 'silent'),
-    /** Groups that it leads. */
+    /** The number of Raft groups that the node leads. */
     leads: uint(),
   },
-  /** `lag`: committed entries that it has not applied. `machine`: where it runs, if it was told or there are several. */
+  /**
+   * `lag` is the number of committed Raft entries that the node has not applied. `machine` says where the node runs, if
+   * that was configured or the cluster has several machines.
+   */
   { figures: nodeFiguresSchema, lag: uint(), machine: text(255) },
 );
 
@@ -95,14 +107,14 @@ export const overviewSchema = map(
     level: uint(),
     groups: uint(),
     nodes: array(nodeSchema, 32),
-    /** The most urgent one first. */
+    /** The most urgent finding comes first. */
     findings: findingsSchema,
     settings: map(settings),
   },
   {
-    /** Not everything is known to work, even if no finding is bad. */
+    /** `unsure` says that not everything is known to work, even if no finding is bad. */
     unsure: oneOf(1),
-    /** A finding says that people fail to connect. */
+    /** `unconnected` says that one of the findings is about people who fail to connect. */
     unconnected: oneOf(1),
     operator: map(operatorFields),
   },
@@ -114,13 +126,13 @@ const accountSchema = map({
   devices: uint(),
   pools: uint(),
   createdMs: uint(),
-  /** A day: 2026-12-24. */
+  /** The day of the last use, such as 2026-12-24. */
   lastUse: text(10),
   state: oneOf('active', 'suspended', 'closed'),
   admin: bit,
 });
 
-/** `next`: the first id of the next page. */
+/** `next` is the first account id of the next page. */
 export const accountPageSchema = map(
   { accounts: array(accountSchema, ADMIN_ACCOUNTS_PER_PAGE_MAX) },
   { next: account },

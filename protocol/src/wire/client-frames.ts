@@ -1,6 +1,6 @@
-// Frames that a client sends to a node over its WebSocket, each a deterministic CBOR map. `re` is the number of a
-// request; the node's answer (ok, chain or error) has the same number. Before `auth` a client may send only frames
-// that need no signed-in device, such as enrol, register, prove and ping.
+// Defines the frames that a client sends to a node over its WebSocket, each a deterministic CBOR map. `re` is the
+// number of a request; the node's answer (ok, chain or error) has the same number. Before `auth` a client may send only
+// frames that need no signed-in device, such as enrol, register, prove and ping.
 
 import type { Bytes } from '../encoding/bytes.ts';
 import { decodeCbor } from '../encoding/cbor.ts';
@@ -38,7 +38,10 @@ import {
 import { adminRequestSchema, relayFaultSchema } from './admin-frames.ts';
 import { storedChainEntrySchema } from './server-frames.ts';
 
-/** The pool in which always-on devices offer themselves. No chain has this hash, so nobody can watch it. */
+/**
+ * Invites to always-on devices are signalled under this reserved pool reference. No chain has this hash, so nobody can
+ * watch the pool.
+ */
 export const ANCHOR_POOL: Ref = [0, new Uint8Array(32)];
 const ANCHOR_INVITE_BYTES_MAX = 1024;
 
@@ -48,7 +51,7 @@ const anonymousSessionBody = bytesUpTo(ANONYMOUS_SESSION_BODY_BYTES_MAX, 1);
 const chainName = oneOf('user', 'pool');
 
 export const clientFrameSchema = union('type', {
-  /** Authenticates the device: signature over socketProofBytes. */
+  /** Authenticates the device with a signature over socketProofBytes. */
   auth: map({
     type: oneOf('auth'),
     re,
@@ -58,8 +61,8 @@ export const clientFrameSchema = union('type', {
     sig: bytes(64),
   }),
   /**
-   * Sign-in on another device: a passkey assertion over an enrolment certificate. The answer is the chain of the user
-   * whose handle the passkey returned.
+   * Signs in on another device with a passkey assertion over an enrolment certificate. The answer is the chain of the
+   * user whose handle the passkey returned.
    */
   enrol: map({
     type: oneOf('enrol'),
@@ -71,7 +74,10 @@ export const clientFrameSchema = union('type', {
     sig: bytesUpTo(1024),
     handle: bytes(32),
   }),
-  /** A new account: its genesis, the passkey's registration, and a token or an invite's signature that admits it. */
+  /**
+   * Creates an account from its genesis, the passkey's registration, and a token or an invite's signature that admits
+   * the account.
+   */
   register: map(
     {
       type: oneOf('register'),
@@ -83,11 +89,11 @@ export const clientFrameSchema = union('type', {
     {
       /** The first administrator's one-time token, from the link that the operator was shown. */
       token: bytes(32),
-      /** Admission by an invite: signature (tag admit) over realm and userHandle. */
+      /** An invite admits the account with its signature (tag `admit`) over the realm and the userHandle. */
       admission: map({ pool: refSchema, key: bytes(65), sig: bytes(64) }),
     },
   ),
-  /** Proves the possession of an invite key: signature over inviteProofBytes. The answer is the pool's chain. */
+  /** Proves possession of an invite key with a signature over inviteProofBytes. The answer is the pool's chain. */
   prove: map({
     type: oneOf('prove'),
     re,
@@ -96,14 +102,11 @@ export const clientFrameSchema = union('type', {
     expiry: uint(),
     sig: bytes(64),
   }),
-  /**
-   * Proves the possession of a paper key: signature over paperProofBytes. The answer is the chain of the user
-   * whose paper key it is.
-   */
+  /** Proves possession of a paper key with a signature over paperProofBytes. The answer is the chain of the key's account. */
   recover: map({ type: oneOf('recover'), re, key: bytes(65), expiry: uint(), sig: bytes(64) }),
   /**
-   * A new link for a user's or pool's chain. The node adds the links of the author's chain that are needed to verify
-   * it.
+   * Appends an entry to a user's or pool's chain. The node attaches the entries of the author's chain that are needed
+   * to verify the new entry.
    */
   statement: map({
     type: oneOf('statement'),
@@ -113,9 +116,9 @@ export const clientFrameSchema = union('type', {
     envelope,
   }),
   /**
-   * Links that a restored cluster has lost. They follow the link `parent`, or begin with the genesis if it is absent.
-   * `evidence` has links of the authors' own chains, which may be lost too. `pool` is the pool whose join admits a
-   * lost account.
+   * Returns chain entries that a restored cluster has lost. The entries follow the entry `parent`, or begin with the
+   * genesis if `parent` is absent. `evidence` has entries of the authors' own chains, which may be lost too. `pool` is
+   * the pool whose join admits a lost account.
    */
   offer: map(
     {
@@ -128,7 +131,7 @@ export const clientFrameSchema = union('type', {
     },
     { parent: bytes(32), pool: refSchema },
   ),
-  /** Asks for the links of a chain, beginning with seq `from`. `fresh` = 1 asks for a linearizable read. */
+  /** Asks for the entries of a chain, beginning with seq `from`. `fresh` = 1 asks for a linearizable read. */
   fetch: map({
     type: oneOf('fetch'),
     re,
@@ -137,7 +140,10 @@ export const clientFrameSchema = union('type', {
     from: uint(),
     fresh: oneOf(0, 1),
   }),
-  /** Asks which of these chains differ. Each has the client's head, or none if the client lacks the chain. */
+  /**
+   * Asks in which of these chains the client differs from the node. Each item has the client's head, or no head if the
+   * client lacks the chain.
+   */
   chains: map({
     type: oneOf('chains'),
     re,
@@ -145,11 +151,11 @@ export const clientFrameSchema = union('type', {
   }),
   /** Asks for the pools that the socket's user is in. */
   pools: map({ type: oneOf('pools'), re }),
-  /** Asks for the TURN servers and credentials for them. Only for authenticated devices. */
+  /** Asks for the TURN servers and their credentials. Only authenticated devices may send this frame. */
   relays: map({ type: oneOf('relays'), re }),
-  /** Asks for the mailbox's tickets for these pools. Only for full devices. */
+  /** Asks for mailbox tickets for these pools. Only full devices may send this frame. */
   tickets: map({ type: oneOf('tickets'), re, pools: array(refSchema, MAILBOX_TICKETS_MAX, 1) }),
-  /** Asks for one ticket with which the device waits for news in the boxes of all these pools. */
+  /** Asks for a single ticket with which the device waits for changes in the mailbox namespaces of all these pools. */
   listTicket: map({ type: oneOf('listTicket'), re, pools: array(refSchema, WATCHED_POOLS_MAX, 1) }),
   /** Subscribes to presence and chain changes of these pools. Replaces the previous list. */
   watch: map({
@@ -157,7 +163,7 @@ export const clientFrameSchema = union('type', {
     re,
     pools: array(refSchema, WATCHED_POOLS_MAX),
   }),
-  /** A message to one device in a pool that both devices are in. The body is encrypted for that device. */
+  /** Sends a message to another device in a pool that both devices are in. The body is encrypted for that device. */
   signal: map({
     type: oneOf('signal'),
     re,
@@ -171,32 +177,35 @@ export const clientFrameSchema = union('type', {
   meet: map({ type: oneOf('meet'), re, code: text(PAIRING_CODE_CHARS) }),
   /** A member asks for a code with which a page nearby can connect to this socket. The answer is `rendezvous`. */
   handOver: map({ type: oneOf('handOver'), re }),
-  /** Connects this socket, which needs no account, to the one that has this code. */
+  /** Connects this socket, which needs no account, to the socket that has this hand-over code. */
   takeOver: map({ type: oneOf('takeOver'), re, code: text(HAND_OVER_CODE_DIGITS) }),
-  /** A message to the other device of this socket's pairing. */
+  /** Sends a message to the other device of this socket's pairing. */
   pass: map({ type: oneOf('pass'), re, body: bytesUpTo(PAIRING_BODY_BYTES_MAX, 1) }),
-  /** Ends this socket's pairing, or its wait for one. */
+  /** Ends this socket's pairing, or stops waiting for the other device. */
   part: map({ type: oneOf('part'), re }),
-  /** Only for full devices of administrators. */
+  /** Only full devices of administrators may send this frame. */
   admin: map({ type: oneOf('admin'), re, request: adminRequestSchema }),
-  /** This always-on device of an administrator joins anybody's pool, as long as this socket is open. */
+  /** An administrator's always-on device offers to join anybody's pool, for as long as this socket is open. */
   anchorOffer: map({ type: oneOf('anchorOffer'), re }),
-  /** Asks for a device that offers that. */
+  /** Asks for an always-on device that has offered to join anybody's pool. */
   anchor: map({ type: oneOf('anchor'), re }),
-  /** An invite that is sealed to such a device, which gets it as a `signal` in ANCHOR_POOL. */
+  /** Sends an encrypted invite to an always-on device, which receives it as a `signal` in ANCHOR_POOL. */
   anchorInvite: map({
     type: oneOf('anchorInvite'),
     re,
     to: bytes(32),
     body: bytesUpTo(ANCHOR_INVITE_BYTES_MAX, 1),
   }),
-  /** A signal from somebody with a link to a file. The user's devices get it as a `signal` in ANONYMOUS_SESSION_POOL. */
+  /** Sends a signal from the visitor of a file link. The user's devices receive it as a `signal` in ANONYMOUS_SESSION_POOL. */
   visit: map({ type: oneOf('visit'), re, user: refSchema, body: anonymousSessionBody }),
-  /** A signal to the visitor with this address, who gets it in the same way. */
+  /** Sends a signal to the visitor with the address `to`, who receives it as a `signal` in ANONYMOUS_SESSION_POOL. */
   visitAnswer: map({ type: oneOf('visitAnswer'), re, to: bytes(32), body: anonymousSessionBody }),
-  /** This device has failed to connect to another one that was awake. */
+  /** Reports that this device has failed to connect to another device that was awake. */
   unconnected: map({ type: oneOf('unconnected'), re, relay: relayFaultSchema }),
-  /** Ends an app pass that this device has signed. `pass` is its id, and `expiry` its date. The answer is `ok`. */
+  /**
+   * Ends an app pass that this device has signed. `pass` is the id of the pass, and `expiry` its expiry time. The
+   * answer is `ok`.
+   */
   endAppPass: map({ type: oneOf('endAppPass'), re, pass: bytes(32), expiry: uint() }),
   ping: map({ type: oneOf('ping'), re }),
 });
@@ -207,10 +216,10 @@ export function decodeClientFrame(frame: Bytes): Result<ClientFrame> {
   return decodeCbor(frame, clientFrameSchema, FRAME_BYTES_MAX);
 }
 
-/** The longest origin in a proof. */
+/** Limits the length of the origin in a signed proof. */
 export const ORIGIN_BYTES_MAX = 255;
 
-/** What a device signs (tag ws) to authenticate one socket. */
+/** A device signs these fields (tag `ws`) to authenticate one socket. */
 export const socketProofSchema = map({
   realm: bytes(32),
   node: bytes(16),
@@ -221,7 +230,7 @@ export const socketProofSchema = map({
 });
 export type SocketProof = SchemaType<typeof socketProofSchema>;
 
-/** What an invite key signs (tag ws) to get the pool's chain. */
+/** An invite key signs these fields (tag `ws`) to fetch the pool's chain. */
 export const inviteProofSchema = map({
   realm: bytes(32),
   node: bytes(16),
@@ -232,7 +241,7 @@ export const inviteProofSchema = map({
 });
 export type InviteProof = SchemaType<typeof inviteProofSchema>;
 
-/** What a paper key signs (tag ws) to get the chain of its account. */
+/** A paper key signs these fields (tag `ws`) to fetch the chain of its account. */
 export const paperProofSchema = map({
   realm: bytes(32),
   node: bytes(16),

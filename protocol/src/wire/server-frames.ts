@@ -1,4 +1,4 @@
-// Frames that a node sends to a client over its WebSocket. An answer has the `re` of its request; frames
+// Defines the frames that a node sends to a client over its WebSocket. An answer has the `re` of its request; frames
 // without `re` are sent without a request.
 
 import type { Bytes } from '../encoding/bytes.ts';
@@ -38,14 +38,14 @@ import { accountPageSchema, operatorFields, overviewSchema } from './admin-frame
 const re = uint(2 ** 32 - 1);
 const chainName = oneOf('user', 'pool');
 
-/** A link as it is stored and sent: the envelope's bytes and the time of its log entry. */
+/** A chain entry is stored and sent as its envelope's bytes and the time of its Raft entry. */
 export const storedChainEntrySchema = map({
   envelope: bytesUpTo(ENVELOPE_BYTES_MAX),
   time: uint(),
 });
 export type StoredChainEntry = SchemaType<typeof storedChainEntrySchema>;
 
-/** [user, device] of a device that is online in a pool. */
+/** A device that is online in a pool is listed as [user, device]. */
 const onlineEntry = tuple(refSchema, bytes(32));
 
 export const nodeStateSchema = map({
@@ -56,7 +56,10 @@ export const nodeStateSchema = map({
 export type NodeState = SchemaType<typeof nodeStateSchema>;
 
 export const serverFrameSchema = union('type', {
-  /** First frame on every socket. Every release reads `version`, so it and the other required fields must stay. Each socket has its own nonce. */
+  /**
+   * `hello` is the first frame on every socket. Every release reads `version`, so `version` and the other required
+   * fields must stay. Each socket has its own nonce.
+   */
   hello: map(
     {
       type: oneOf('hello'),
@@ -68,37 +71,43 @@ export const serverFrameSchema = union('type', {
       nonce: bytes(32),
       time: uint(),
       nodes: array(nodeStateSchema, 32),
-      /** STUN addresses of the cluster, as `stun:host:port`. */
+      /** The cluster's STUN addresses, as `stun:host:port`. */
       stun: array(text(300), 16),
-      /** Relying party id of this installation's passkeys. */
+      /** The relying party id of this installation's passkeys. */
       rpId: text(255),
-      /** 1 until the first administrator has registered. */
+      /** The value is 1 until the first administrator has registered. */
       unclaimed: oneOf(0, 1),
     },
     {
-      /** The cluster was restored from an older state. Until this time it accepts lost links from clients. */
+      /**
+       * `grace` is present if the cluster was restored from an older state. Until this time the cluster accepts lost
+       * chain entries from clients.
+       */
       grace: uint(),
-      /** Who may create an account, if not everybody with an invite: 'admin' or 'everybody'. */
+      /** Says who may create an account: 'admin' or 'everybody'. Without the field, everybody with an invite may. */
       register: text(16),
-      /** The cluster's public origin, if the socket came from a former one. */
+      /** The cluster's public origin, sent if the socket came from a former origin. */
       moved: text(300),
       /** The origin for phones on the local network, if the cluster has one. */
       phone: text(300),
-      /** How to reach whoever runs the servers. */
+      /** Tells users how to reach the operator of the servers. */
       contact: operatorFields.contact,
       /** The origin that has a privacy notice at /privacy.html. */
       noticeAt: text(300),
-      /** Pages do not offer an account with only a paper key. */
+      /** Tells pages not to offer creating an account that has only a paper key. */
       noPaperOffer: oneOf(1),
     },
   ),
-  /** Success. For a statement: the chain's new head and the time of the log entry. For `auth`: whether the device may send `admin`. */
+  /**
+   * Reports success. The answer to `statement` has the chain's new head and the time of the Raft entry. The answer to
+   * `auth` has `admin` if the device may send `admin` frames.
+   */
   ok: map({ type: oneOf('ok'), re }, { head: headSchema, time: uint(), admin: oneOf(1) }),
   error: map(
     { type: oneOf('error'), re, code: text(64) },
     { detail: text(200), retryAfterMs: uint() },
   ),
-  /** A page of a chain. `more` = 1: more links follow, which the client fetches from the next seq on. */
+  /** Carries one page of a chain. With `more` = 1, more entries follow, which the client fetches from the next seq on. */
   chain: map(
     {
       type: oneOf('chain'),
@@ -110,15 +119,16 @@ export const serverFrameSchema = union('type', {
       more: oneOf(0, 1),
     },
     {
-      /** This node's head of the chain. Sent only if `from` is beyond it. */
+      /** The node sends its own head of the chain only if `from` is beyond that head. */
       head: headSchema,
-      /** The chain is that of a deleted account. */
+      /** The chain belongs to a deleted account. */
       deleted: oneOf(1),
     },
   ),
   /**
-   * Answers for the first `count` chains of the request. Each that differs has its place, and the `links` and `more` of a page
-   * from the client's head on. Without links, only `fetch` tells more.
+   * Answers for the first `count` chains of the request. Each item of `differing` is [index in the request, chain
+   * entries after the client's head, more]. If an item has no entries, the client must send `fetch` to learn how the
+   * chain differs.
    */
   chains: map(
     {
@@ -130,7 +140,7 @@ export const serverFrameSchema = union('type', {
         CHAINS_PER_REQUEST_MAX,
       ),
     },
-    /** The places of deleted accounts. */
+    /** The indexes in the request of the accounts that were deleted. */
     { deleted: array(uint(), CHAINS_PER_REQUEST_MAX) },
   ),
   pools: map({
@@ -138,7 +148,7 @@ export const serverFrameSchema = union('type', {
     re,
     pools: array(refSchema, USER_POOLS_MAX),
   }),
-  /** The TURN servers; `urls` is empty if there is no relay. The credentials expire at `expiry` (node's clock). */
+  /** Lists the TURN servers; `urls` is empty if there is no relay. The credentials expire at `expiry`, by the node's clock. */
   relays: map(
     {
       type: oneOf('relays'),
@@ -149,20 +159,26 @@ export const serverFrameSchema = union('type', {
     },
     { expiry: uint() },
   ),
-  /** A ticket for each pool of the request, in its order. It has no bytes for a pool of which the user is no member. */
+  /**
+   * Carries one ticket for each pool of the request, in the same order. The ticket is empty for a pool of which the
+   * user is not a member.
+   */
   tickets: map({
     type: oneOf('tickets'),
     re,
     tickets: array(bytesUpTo(MAILBOX_TICKET_BYTES_MAX), MAILBOX_TICKETS_MAX),
   }),
-  /** The ticket leaves out the pools at the places `without`, of which the user is no member. */
+  /** `without` has the indexes of the requested pools that the ticket omits because the user is not a member. */
   listTicket: map({
     type: oneOf('listTicket'),
     re,
     ticket: bytesUpTo(MAILBOX_TICKET_BYTES_MAX),
     without: array(uint(), WATCHED_POOLS_MAX),
   }),
-  /** A page of all devices that are online in a pool. Sent after watch. `more` = 1: another page follows. */
+  /**
+   * Carries one page of the devices that are online in a pool, and is sent after `watch`. With `more` = 1, another page
+   * follows.
+   */
   online: map(
     {
       type: oneOf('online'),
@@ -170,17 +186,17 @@ export const serverFrameSchema = union('type', {
       devices: array(onlineEntry, ONLINE_DEVICES_PER_FRAME_MAX),
       more: oneOf(0, 1),
     },
-    /** Further pools in which exactly these devices are online. */
+    /** `also` lists further pools in which exactly the same devices are online. */
     { also: array(refSchema, WATCHED_POOLS_MAX) },
   ),
-  /** Devices that came online in a pool or went offline since the last frame. */
+  /** Lists the devices that came online or went offline in a pool since the last frame. */
   onlineChanged: map({
     type: oneOf('onlineChanged'),
     pool: refSchema,
     up: array(onlineEntry, ONLINE_DEVICES_PER_FRAME_MAX),
     down: array(bytes(32), ONLINE_DEVICES_PER_FRAME_MAX),
   }),
-  /** A link was added to a watched pool, or to a chain of one of its members. */
+  /** An entry was added to the chain of a watched pool, or to the chain of one of its members. */
   changed: map(
     {
       type: oneOf('changed'),
@@ -188,7 +204,7 @@ export const serverFrameSchema = union('type', {
       ref: refSchema,
       head: headSchema,
     },
-    /** The link, and the chain of the user if the link made that user a member. */
+    /** `link` is the new chain entry. If that entry made a user a member, `evidence` is that user's chain. */
     {
       link: storedChainEntrySchema,
       evidence: array(storedChainEntrySchema, CHAIN_PAGE_ENTRIES_MAX),
@@ -203,32 +219,32 @@ export const serverFrameSchema = union('type', {
     from: bytes(32),
     body: bytesUpTo(SIGNAL_BODY_BYTES_MAX, 1),
   }),
-  /** The pairing code for a device without an account, and when it expires (node's clock). */
+  /** Gives a device without an account its pairing code, and the code's expiry by the node's clock. */
   rendezvous: map({
     type: oneOf('rendezvous'),
     re,
     code: text(PAIRING_CODE_CHARS),
     expiry: uint(),
   }),
-  /** Pairing, to the existing device: the new device's IP address. `nearby` = 1 if both devices have the same address. */
+  /** Tells the existing device of a pairing the new device's IP address. `nearby` is 1 if both devices have the same address. */
   meeting: map({ type: oneOf('meeting'), re, address: text(64), nearby: oneOf(0, 1) }),
-  /** Pairing, to the new device: an existing device has connected to it. */
+  /** Tells the new device of a pairing that an existing device has connected to it. */
   met: map({ type: oneOf('met') }),
-  /** Pairing: a message from the other device. */
+  /** Carries a message from the other device of a pairing. */
   passed: map({ type: oneOf('passed'), body: bytesUpTo(PAIRING_BODY_BYTES_MAX, 1) }),
-  /** The pairing has ended: the other device left, or the time is over. */
+  /** The pairing has ended, because the other device left or the time ran out. */
   parted: map({ type: oneOf('parted') }),
-  /** To every device of a user: this device of theirs is being paired with a new device. */
+  /** Tells every device of a user that the user's device `device` is being paired with a new device. */
   meets: map({ type: oneOf('meets'), device: bytes(32) }),
-  /** Which nodes are up. Sent after every change. */
+  /** Says which nodes are up. The frame is sent after every change. */
   nodes: map({ type: oneOf('nodes'), nodes: array(nodeStateSchema, 32) }),
   /** This node is shutting down. `to` has the names of other nodes to connect to. */
   drain: map({ type: oneOf('drain'), to: array(text(16), 32) }),
-  /** Answers to `admin`. */
+  /** `overview`, `accounts` and `accountInvite` answer `admin` requests. */
   overview: map({ type: oneOf('overview'), re, overview: overviewSchema }),
   accounts: map({ type: oneOf('accounts'), re, page: accountPageSchema }),
   accountInvite: map({ type: oneOf('accountInvite'), re, link: text(512), expiry: uint() }),
-  /** An always-on device that joins anybody's pool, with its ECDH point. Without `offer` there is none. */
+  /** Names an always-on device that joins anybody's pool, with its ECDH point. Without `offer`, there is no such device. */
   anchor: map(
     { type: oneOf('anchor'), re },
     { offer: map({ user: refSchema, device: bytes(32), ecdh: bytes(65) }) },
@@ -243,7 +259,7 @@ export function decodeServerFrame(frame: Bytes): Result<ServerFrame> {
   return decodeCbor(frame, serverFrameSchema, FRAME_BYTES_MAX * 2);
 }
 
-/** Like decodeServerFrame, for a frame that may come from a newer version. */
+/** Works like decodeServerFrame, but tolerates a frame from a newer version. */
 export function readServerFrame(frame: Bytes): Result<ServerFrame> {
   return readFrame(frame, serverFrameSchema, FRAME_BYTES_MAX * 2);
 }

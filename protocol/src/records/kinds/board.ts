@@ -1,4 +1,4 @@
-// The whiteboard.
+// Declares the record kind of the whiteboard.
 
 import { bytesUpTo, map } from '../../encoding/schema.ts';
 import { BOARD_UPDATE_BYTES_MAX } from '../../limits.ts';
@@ -6,7 +6,7 @@ import { v } from './kind.ts';
 import { CHANGE } from './meaning.ts';
 
 export const BOARD_KINDS = {
-  /** A change of the whiteboard, which only programs that show it read. */
+  /** Carries one change of the whiteboard. Only programs that show the whiteboard decode `update`. */
   board: {
     ...CHANGE,
     counted: 'always',

@@ -1,20 +1,21 @@
-// Events. An event is a poll whose question has its title and time. These notes say the rest.
+// Declares the record kinds of events. An event is a poll whose question has the event's title and time; these
+// relations carry the other details.
 
 import { lines, map, oneOf, text, textThat } from '../../encoding/schema.ts';
 import { id, on, v } from './kind.ts';
 import { CHANGE, RESPONSE } from './meaning.ts';
 
-/** Beyond what clients offer, so that they can offer more without a new version of the body. */
+/** This limit is higher than clients allow, so that clients can allow more without a new version of the body. */
 const TEXT_BYTES_MAX = 8_192;
 
 const day = textThat((it) => /^\d{4}-\d\d-\d\d$/.test(it), 'is no day');
-/** What the clocks of the event's zone show. A day alone means all day. */
+/** A time is the local time in the event's zone. A date without a time means all day. */
 const clock = textThat((it) => /^\d{4}-\d\d-\d\d(T\d\d:\d\d)?$/.test(it), 'is no time');
 const line = text(TEXT_BYTES_MAX);
 const PART = { ...CHANGE, isRelation: true, isContent: true, isState: true } as const;
 
 export const EVENTS_KINDS = {
-  /** All fields of the event `of`. By its author or an owner. */
+  /** Sets all fields of the event `of`. Only the event's author or an owner may write this record. */
   event: {
     ...PART,
     body: map(
@@ -29,12 +30,12 @@ export const EVENTS_KINDS = {
       },
     ),
   },
-  /** Moves or cancels one date of a series. By its author or an owner. */
+  /** Moves or cancels one date of a series. Only the event's author or an owner may write this record. */
   eventDate: {
     ...PART,
     body: map({ v, of: id, date: day, cancelled: on }, { start: clock, end: clock }),
   },
-  /** The answer for a later date of a series. A note without one takes it back. */
+  /** Gives a person's answer for a later date of a series. A record without `answer` withdraws the answer. */
   eventAnswer: {
     ...RESPONSE,
     body: map({ v, of: id, date: day }, { answer: oneOf('yes', 'maybe', 'no') }),

@@ -1,4 +1,5 @@
-// Shared folders: which computers have them, and the parcels in which changes wait for a computer or stay in the backup.
+// Declares the record kinds of shared folders: which computers have a folder, and the bundles in which changes wait for
+// a computer or stay in the pool backup.
 
 import { array, bytes, map, oneOf, text, uint } from '../../encoding/schema.ts';
 import { BUNDLE_BATCHES_MAX, BUNDLE_RECIPIENTS_MAX, FILE_BYTES_MAX } from '../../limits.ts';
@@ -8,7 +9,10 @@ import { BOOKKEEPING, CHANGE } from './meaning.ts';
 const FOLDER_NAME_BYTES_MAX = 100;
 export const FOLDER_WRITERS_MAX = 32;
 
-/** Without `writers`, which are users, all members may write. Folders from 0.5.0 and earlier have no `starter` and no `gitignore`. */
+/**
+ * `writers` lists user ids; without it, all members may write. Folders from 0.5.0 and earlier have no `starter` and no
+ * `gitignore`.
+ */
 export const definitionSchema = map(
   { name: text(FOLDER_NAME_BYTES_MAX, 'required'), nonce: bytes(16) },
   { writers: array(id, FOLDER_WRITERS_MAX, 1), starter: id, gitignore: oneOf(1) },
@@ -16,12 +20,12 @@ export const definitionSchema = map(
 
 export const FOLDERS_KINDS = {
   /**
-   * The device keeps a copy of the folder, with this random number and since this time. Without `copy`, it has left. `backedUp` says
-   * that the backup has all of that copy.
+   * Says that the device keeps a copy of the folder; `copy` has the copy's random number and the time when the device
+   * joined. Without `copy`, the device has left the folder. `backedUp` says that the pool backup has all of that copy.
    */
   folder: {
     ...BOOKKEEPING,
-    // It may be the record by which a person shares the folder.
+    // This record may be the one with which a person shares the folder, so it is not ignored like other bookkeeping.
     afterRemoval: 'asked',
     body: map(
       { v, definition: definitionSchema },
@@ -29,11 +33,12 @@ export const FOLDERS_KINDS = {
     ),
     isState: true,
   },
-  /** Whether always-on devices keep the folder. */
+  /** Says whether always-on devices keep the folder. */
   folderKept: { ...CHANGE, body: map({ v, folder: id, on }), isState: true },
   /**
-   * Offers a file with these batches and their content. `to` has the numbers of copies, and is empty in a parcel for guests. A guest's
-   * parcel has none, and is for any copy that writes. With `thin`, it leaves out content that they should have.
+   * Offers a bundle, a file with these batches and their content. `to` has the numbers of the copies that the bundle is
+   * for, and is empty in a bundle for on-demand devices. A bundle from an on-demand device has no `to`, and is for any
+   * copy that writes. A `thin` bundle omits content that the recipients should already have.
    */
   parcel: {
     ...CHANGE,
@@ -49,15 +54,15 @@ export const FOLDERS_KINDS = {
       { to: array(uint(), BUNDLE_RECIPIENTS_MAX), thin: on },
     ),
   },
-  /** Whether the pool's backup keeps the folder, which then needs no computer. */
+  /** Says whether the pool backup keeps the folder. A folder in the backup needs no computer. */
   folderBackup: {
     ...CHANGE,
     body: map({ v, definition: definitionSchema, on }),
     isState: true,
   },
   /**
-   * Names a parcel that its author has put into the backup, as the stream `name` and sealed with `secret`. Its first `head` bytes have
-   * the manifest, and the SHA-256 `hash`.
+   * Names a bundle that the record's author has uploaded to the pool backup, as the stream `name` and encrypted with
+   * `secret`. The bundle's first `head` bytes contain the manifest, and `hash` is their SHA-256.
    */
   backupParcel: {
     ...CHANGE,
@@ -68,7 +73,10 @@ export const FOLDERS_KINDS = {
       size: uint(FILE_BYTES_MAX),
     }),
   },
-  /** This copy needs the parcel `of` no more. `files` and `bytes` are what it lacks of its index, and `misses` says that the parcel names some of that. */
+  /**
+   * Says that the copy `copy` no longer needs the bundle `of`. `files` and `bytes` count the content of its index that
+   * the copy still lacks, and `misses` says that the bundle names some of that content.
+   */
   parcelTaken: {
     ...BOOKKEEPING,
     body: map({ v, of: id, copy: uint(), files: uint(), bytes: uint(), misses: on }),

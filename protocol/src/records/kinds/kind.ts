@@ -1,23 +1,29 @@
-// How a kind of record in second logs is declared.
+// Defines how a kind of record in second logs is declared.
 
 import { bytes, oneOf, type Schema } from '../../encoding/schema.ts';
 import type { Meaning } from './meaning.ts';
 
 export interface SecondKindRules extends Meaning {
   readonly body: Schema<object>;
-  /** It says something about the message that its `of` names, and expires with that message. */
+  /** A record of this kind is about the message that its `of` names, and expires with that message. */
   readonly isRelation?: true;
-  /** It is a note about the day in its `date`. Such notes pile up, so they are read by the month, and not with their message. */
+  /**
+   * A record of this kind is a relation about the day in its `date`. Such relations pile up, so they are read by the
+   * month and not with their message.
+   */
   readonly isDated?: true;
-  /** It has words, files or drawings of a person. It expires, and a pool may hide it from newcomers. */
+  /**
+   * A record of this kind contains a person's words, files or drawings. Such a record expires, and a pool may hide it
+   * from newcomers.
+   */
   readonly isContent?: true;
   /** Records of this kind stay in force however old they are, so a device reads them at each start. */
   readonly isState?: true;
 }
 
-/** The version of a body. */
+/** Every body has its version in the field `v`. */
 export const v = oneOf(1);
 /** The id of a record, a user or a device. */
 export const id = bytes(32);
-/** 0 takes back an earlier 1. */
+/** A record with `on: 0` undoes an earlier record with `on: 1`. */
 export const on = oneOf(0, 1);

@@ -1,4 +1,4 @@
-// What an author says about a message, and its deletion.
+// Declares the record kinds that add details to a message, edit it or delete it.
 
 import { array, lines, map } from '../../encoding/schema.ts';
 import { MESSAGE_TEXT_BYTES_MAX, POOL_MEMBERS_MAX } from '../../limits.ts';
@@ -6,9 +6,9 @@ import { id, v } from './kind.ts';
 import { DETAIL, REVISION } from './meaning.ts';
 
 export const MESSAGES_KINDS = {
-  /** The record `of` answers the record `to`. */
+  /** The message `of` is a reply to the message `to`. */
   reply: { ...DETAIL, body: map({ v, of: id, to: id }), isRelation: true },
-  /** A new text. Counts if it comes from the author of `of`. */
+  /** Replaces the text of the message `of`. The edit is valid only if it comes from that message's author. */
   edit: {
     ...REVISION,
     hasReceipts: true,
@@ -16,15 +16,15 @@ export const MESSAGES_KINDS = {
     isRelation: true,
     isContent: true,
   },
-  /** Users who are notified of `of`, whatever names its text has. */
+  /** Lists the users who are notified of the message `of`, whichever names its text contains. */
   mention: {
     ...DETAIL,
     body: map({ v, of: id, users: array(id, POOL_MEMBERS_MAX) }),
     isRelation: true,
   },
-  /** The author of `of` passes on what somebody else has sent. */
+  /** Marks the message `of` as forwarded from somebody else. */
   forwarded: { ...DETAIL, body: map({ v, of: id }), isRelation: true },
-  /** Deletes the body of `of` on every device. By its author or an owner. */
+  /** Deletes the body of the record `of` on every device. Only that record's author or an owner may retract it. */
   retract: {
     ...REVISION,
     isLasting: true,

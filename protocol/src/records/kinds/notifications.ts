@@ -1,4 +1,4 @@
-// What members need to wake each other.
+// Declares the record kinds that members need to send each other pushes.
 
 import { bytes, bytesUpTo, map, oneOf, uint } from '../../encoding/schema.ts';
 import { PUSH_ENCRYPTED_BYTES_MAX } from '../../limits.ts';
@@ -10,8 +10,8 @@ export const notifyLevelSchema = oneOf('all', 'mentions', 'none');
 
 export const NOTIFICATIONS_KINDS = {
   /**
-   * What the person wants to be told of, as of `version`, and where the device that writes it can be woken. `service`
-   * is the beginning of the hash of the key to which `rules` and `address` are sealed.
+   * Gives the person's notification settings as of `version`, and the push address of the device that writes the
+   * record. `service` is a prefix of the hash of the key to which `rules` and `address` are encrypted.
    */
   push: {
     ...BOOKKEEPING,
@@ -25,6 +25,6 @@ export const NOTIFICATIONS_KINDS = {
     ),
     isState: true,
   },
-  /** Reads the record that browsers up to release 0.5.0 stored after their `push`. It has no effect. */
+  /** Browsers up to release 0.5.0 wrote this record after their `push` record. The kind is still decoded, but has no effect. */
   pushRecords: { ...BOOKKEEPING, standingRank: 8, body: map({ v, push: id }), isState: true },
 } as const;

@@ -1,4 +1,4 @@
-// What owners say about a message.
+// Declares the record kinds with which owners pin a message, mark it as important, or ask for confirmation.
 
 import { map } from '../../encoding/schema.ts';
 import { id, on, v } from './kind.ts';

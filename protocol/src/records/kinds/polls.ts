@@ -1,21 +1,22 @@
-// Polls. The question and its options are a text, so that they are shown, searched, hidden and deleted like any other.
+// Declares the record kinds of polls. A poll's question and options are a text message, so that they are shown,
+// searched, hidden and deleted like any other message.
 
 import { array, map, uint } from '../../encoding/schema.ts';
 import { id, on, v } from './kind.ts';
 import { CHANGE, DETAIL, RESPONSE } from './meaning.ts';
 
-/** Beyond what clients offer, so that they can offer more without a new version of the body. */
+/** This limit is higher than clients allow, so that clients can allow more without a new version of the body. */
 const CHOICES_MAX = 64;
 
 export const POLLS_KINDS = {
-  /** The text `of` is a poll: a question in its first line, and an option in each further one. */
+  /** Marks the text `of` as a poll. The text's first line is the question, and each further line is an option. */
   poll: { ...DETAIL, body: map({ v, of: id, multiple: on }), isRelation: true, tag: 'poll' },
-  /** The options that the person chooses, from 0. None takes the vote back. */
+  /** Lists the zero-based indexes of the options that the person chooses. An empty list withdraws the vote. */
   vote: {
     ...RESPONSE,
     body: map({ v, of: id, choices: array(uint(CHOICES_MAX - 1), CHOICES_MAX) }),
     isRelation: true,
   },
-  /** Later votes do not count. By the author of the poll or an owner. */
+  /** Ends the poll, so that later votes do not count. Only the poll's author or an owner may write this record. */
   pollEnd: { ...CHANGE, body: map({ v, of: id }), isRelation: true },
 } as const;

@@ -1,4 +1,4 @@
-// The rules of a pool, and the records that say how other records are read.
+// Declares the record kinds for a pool's settings, and the kinds that decide how other records are read.
 
 import { deviceLogEndSchema, logEndSchema } from '../../chain/statements.ts';
 import { array, bytes, bytesUpTo, lines, map, text, tuple, uint } from '../../encoding/schema.ts';
@@ -14,7 +14,7 @@ import { id, on, v } from './kind.ts';
 import { BOOKKEEPING, CHANGE, LOG_STRUCTURE } from './meaning.ts';
 
 export const POOL_KINDS = {
-  /** What the pool allows, by owners. */
+  /** Changes one of the pool's settings. Only owners may write this record. */
   setting: {
     ...CHANGE,
     counted: 'never',
@@ -29,15 +29,18 @@ export const POOL_KINDS = {
     isState: true,
   },
   /**
-   * The device wrote the records with the ids `from` again, as consecutive records of its log `to`: [incarnation, seq
-   * of the first].
+   * Says that the device rewrote the records with the ids `from` as consecutive records of another log. `to` is
+   * [incarnation of that log, seq of the first rewritten record].
    */
   moved: {
     ...LOG_STRUCTURE,
     body: map({ v, from: array(id, MOVED_RECORDS_MAX, 1), to: tuple(bytes(16), uint()) }),
     isState: true,
   },
-  /** Signed headers that prove a fault of the device `signer`: two for one place, or one that names another author. */
+  /**
+   * Carries signed headers that prove misbehaviour by the device `signer`: two headers for the same log position, or
+   * one header that names another author.
+   */
   report: {
     ...BOOKKEEPING,
     // An owner must not be able to delete a report against themselves.
@@ -46,8 +49,8 @@ export const POOL_KINDS = {
     isState: true,
   },
   /**
-   * What becomes of records beyond the ends that a removal gave these logs, each [device, incarnation, count, last]. They
-   * count up to there, or with `keeps: 0` are hidden as a thief's.
+   * Decides about records beyond the log ends that a removal has set. Each item of `logs` is [device, incarnation,
+   * count, last]. The records up to that point become valid, or with `keeps: 0` are hidden as written by a thief.
    */
   ruling: {
     ...LOG_STRUCTURE,
@@ -55,7 +58,10 @@ export const POOL_KINDS = {
     body: map({ v, keeps: on, logs: array(deviceLogEndSchema, RULING_LOGS_MAX, 1) }),
     isState: true,
   },
-  /** The last record of a device. Its other logs end as named here; those that are not named do not count. */
+  /**
+   * A device writes `closed` as its last record. The device's other logs end where `logs` says, and logs that are not
+   * listed are invalid.
+   */
   closed: {
     ...LOG_STRUCTURE,
     afterRemoval: 'ignored',

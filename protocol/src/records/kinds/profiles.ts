@@ -1,4 +1,4 @@
-// Names and pictures.
+// Declares the record kinds for names, pictures and program versions.
 
 import { array, bytesUpTo, map, oneOf, text } from '../../encoding/schema.ts';
 import {
@@ -13,21 +13,21 @@ import { BOOKKEEPING, INTRODUCTION } from './meaning.ts';
 const word = text(PROGRAM_WORD_BYTES_MAX, 'required');
 
 export const PROFILES_KINDS = {
-  /** Another name of the person in this pool. An empty one removes it. */
+  /** Sets the person's name for this pool only. An empty name removes the alias. */
   alias: {
     ...INTRODUCTION,
     standingRank: 3,
     body: map({ v, name: text(FULL_NAME_BYTES_MAX) }),
     isState: true,
   },
-  /** The full name where `of`, a record of the same device, has a shortened one. */
+  /** Gives the full name for the record `of`, in which the same device wrote a shortened name. */
   name: {
     ...INTRODUCTION,
     standingRank: 5,
     body: map({ v, of: id, name: text(FULL_NAME_BYTES_MAX, 'required') }),
     isState: true,
   },
-  /** The name of the device that writes it. */
+  /** Gives the name of the device that writes the record. */
   device: {
     ...BOOKKEEPING,
     standingRank: 9,
@@ -35,8 +35,8 @@ export const PROFILES_KINDS = {
     isState: true,
   },
   /**
-   * What the device that writes it runs. Readers ignore the abilities that they do not know. With `anew`, the device has begun a new
-   * log, and withdraws the copies of files and records that it has confirmed before.
+   * Gives the version and abilities of the writing device's program. Readers ignore unknown abilities. With `anew`, the
+   * device has begun a new log, and withdraws its earlier confirmations that it has copies of files and records.
    */
   program: {
     ...BOOKKEEPING,
@@ -45,12 +45,12 @@ export const PROFILES_KINDS = {
     isState: true,
   },
   /**
-   * The picture of the person who writes it, as JPEG. An empty one removes it. With `of`, it is the person's picture in
-   * this pool only, or the pool's.
+   * Sets the author's picture, as JPEG; an empty image removes the picture. With `of: 'alias'` the picture applies to
+   * this pool only, and with `of: 'pool'` it is the pool's picture.
    */
   picture: {
     ...INTRODUCTION,
-    // The pool's picture is an owner's act.
+    // The record may set the pool's picture, which is an act of an owner, so it is not kept without asking.
     afterRemoval: 'asked',
     standingRank: 10,
     body: map({ v, image: bytesUpTo(PICTURE_BYTES_MAX) }, { of: oneOf('alias', 'pool') }),

@@ -1,4 +1,4 @@
-// Reactions to messages.
+// Declares the record kind for reactions to messages.
 
 import { map, text } from '../../encoding/schema.ts';
 import { REACTION_BYTES_MAX } from '../../limits.ts';
@@ -6,7 +6,7 @@ import { id, on, v } from './kind.ts';
 import { RESPONSE } from './meaning.ts';
 
 export const REACTIONS_KINDS = {
-  /** One per person and emoji. */
+  /** A message has at most one reaction per person and emoji. */
   reaction: {
     ...RESPONSE,
     counted: 'always',

@@ -1,4 +1,5 @@
-// Calls that ring. Each is stored as a text message, so it is delivered, counted, hidden and deleted like any message.
+// Declares the record kinds for calls that ring. Such a call is stored as a text message, so it is delivered, counted,
+// hidden and deleted like any message.
 
 import { map, oneOf, uint } from '../../encoding/schema.ts';
 import { CALL_SECONDS_MAX } from '../../limits.ts';
@@ -6,14 +7,14 @@ import { id, v } from './kind.ts';
 import { RESPONSE } from './meaning.ts';
 
 export const RINGING_KINDS = {
-  /** What a person has done about the call that the text `of` stands for. */
+  /** Says what a person has done about the call that the text `of` stands for. */
   ring: {
     ...RESPONSE,
     counted: 'never',
     body: map({ v, of: id, step: oneOf('started', 'ended', 'accepted', 'declined') }),
     isRelation: true,
   },
-  /** For how long the writer's device was in that call with somebody else. */
+  /** Says for how long the writing device was in the call `of` with somebody else. */
   ringTime: {
     ...RESPONSE,
     counted: 'never',

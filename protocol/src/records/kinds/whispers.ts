@@ -1,4 +1,4 @@
-// Messages for one member. Their content is in ../whisper.ts.
+// Declares the record kinds for whispers, which are messages for one member. ../whisper.ts defines their content.
 
 import { bytes, bytesUpTo, map } from '../../encoding/schema.ts';
 import { RECORD_BODY_BYTES_MAX } from '../../limits.ts';
@@ -13,9 +13,9 @@ const forOneMember = map({
 });
 
 export const WHISPERS_KINDS = {
-  /** A text or file for one member. */
+  /** Carries a text or file that is encrypted for one member. */
   whisper: { ...MESSAGE, tag: 'file', body: forOneMember, isContent: true },
-  /** The keys of earlier whispers, for devices that one member has added since. */
+  /** Carries the wrapped keys of earlier whispers, for devices that one member has added since. */
   grant: {
     ...BOOKKEEPING,
     isNeededForWhispers: true,
@@ -23,7 +23,7 @@ export const WHISPERS_KINDS = {
     body: forOneMember,
     isContent: true,
   },
-  /** The key of one whisper, for the person's key of its recipient. */
+  /** Carries the key of one whisper, wrapped for the recipient's person key. */
   personGrant: {
     ...BOOKKEEPING,
     tag: 'file',
