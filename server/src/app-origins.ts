@@ -1,10 +1,11 @@
-// ROCKPOOL_APP_ORIGINS. These origins stay out of `config.origins`, whose pages may use the members' passkeys.
+// Reads and checks ROCKPOOL_APP_ORIGINS. These origins are kept out of `config.origins`, whose pages may use the
+// members' passkeys.
 
 import type { Environment } from '@rockpool/cli';
 import { isAppOrigin, isLocalOrigin, PROGRAM_ORIGIN } from '@rockpool/protocol/app';
 import { Problem, splitList } from './setting-values.ts';
 
-/** Stands for every port of the visitor's own computer. */
+/** In the setting, this word allows every port of the client's own computer. */
 export const LOCALHOST = 'localhost';
 
 export function parseAppOrigins(text: string): readonly string[] | Problem {
@@ -24,7 +25,10 @@ export function appOriginsOfCompose(env: Environment): readonly string[] | Probl
   return parseAppOrigins(env['APP_ORIGINS'] ?? '');
 }
 
-/** A mistake in .env must not stop the nodes. The service `settings` reports it. */
+/**
+ * Invalid origins from the compose file are ignored, because a mistake in .env must not stop the nodes. The `settings`
+ * service reports the mistake.
+ */
 export function readAppOrigins(own: readonly string[] | undefined, env: Environment) {
   const passed = appOriginsOfCompose(env);
   const appOrigins = [...(own ?? []), ...(passed instanceof Problem ? [] : passed)];

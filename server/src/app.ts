@@ -1,5 +1,5 @@
-// Assembles a node: cluster, directory, gateway, signaling, HTTP, STUN, metrics, control socket. This is the only file that knows all
-// parts. They start in this order and stop in reverse.
+// Assembles a node: cluster, directory, gateway, signaling, HTTP, STUN, metrics, control socket. This is the only file
+// that knows all components. The components start in this order and stop in reverse.
 
 import type { AddressInfo } from 'node:net';
 import { resolve } from 'node:path';
@@ -64,14 +64,14 @@ import { websocketRoute } from './ws/websocket-route.ts';
 
 export interface NodeOptions {
   readonly config: Config;
-  /** What `config` was loaded from; a reload and the checks of other services need it. */
+  /** The environment from which `config` was loaded. Reloading the settings and checking other services need the environment. */
   readonly env?: Environment;
   readonly timing?: Partial<ClusterTiming>;
-  /** Rate limits that replace the default ones. */
+  /** These rate limits replace the defaults. */
   readonly allowances?: Partial<Allowances>;
-  /** For tests of a lower level: the cluster's level rises only at `rockpool upgrade finish`. */
+  /** Tests of older cluster versions set this option, so that the cluster version rises only on `rockpool upgrade finish`. */
   readonly keepsClusterVersion?: boolean;
-  /** Where log lines go; standard output when left out. */
+  /** Log lines go to this sink, or to standard output by default. */
   readonly logSink?: LogSink;
   /** Called when the node stops by itself: after a failed write, on damaged data, or when its peers refuse it. */
   readonly onFatal?: (error: NodeError) => void;
@@ -81,11 +81,11 @@ export interface NodeOptions {
 
 export interface RunningNode {
   readonly httpPort: number;
-  /** 0 if metrics are off. */
+  /** The port is 0 if metrics are off. */
   readonly metricsPort: number;
   readonly stunPort: number;
   status(): Promise<NodeStatus>;
-  /** Sends clients to the other nodes, closes their sockets and stops all parts. */
+  /** Sends clients to the other nodes, closes their sockets and stops all components. */
   stop(): Promise<void>;
 }
 
@@ -155,7 +155,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     () => cluster.stop(),
     deps.clock.start(greetAnew),
     addresses.start(cluster, network.addressesOf),
-    // Devices ask for the keys once for each connection.
+    // Devices ask for the push keys only once per connection, so they are greeted again when the keys change.
     deps.pushSecret.start(greetAnew),
     new CutOffWatch(cluster, () => {
       deps.gateway.sendToReverseProxy();

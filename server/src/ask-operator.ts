@@ -1,7 +1,9 @@
+// Asks the operator to confirm a command at the terminal.
+
 import { type Consent, confirm, type Terminal } from '@rockpool/cli';
 import { operatorMessage } from './operator-errors.ts';
 
-/** Resolves to whether the operator agrees. If nobody can be asked, it prints CLI_CANNOT_ASK and resolves to false. */
+/** Resolves to true if the operator agrees. If there is no terminal to ask on, prints CLI_CANNOT_ASK and resolves to false. */
 export async function askOperator(terminal: Terminal, question: string, consent: Consent) {
   const answer = await confirm(terminal, question, consent);
   if (answer === 'cannotAsk') {

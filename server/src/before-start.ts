@@ -1,5 +1,5 @@
-// Finds what would harm a cluster if the nodes of this machine started with these settings. `rockpool init` and `rockpool join --once`
-// ask, because a service runs them before each start.
+// Finds settings that would harm a cluster if this machine's nodes started with them. `rockpool init` and `rockpool
+// join --once` run these checks, because a service runs those commands before each start.
 
 import { isIPv4 } from 'node:net';
 import type { Environment } from '@rockpool/cli';
@@ -9,7 +9,10 @@ import { addressesByDns } from './neighbours/other-machines.ts';
 import { operatorMessage } from './operator-errors.ts';
 import { passkeyHostsAt, servedHost } from './passkey-hosts.ts';
 
-/** A message unless the public name belongs to this machine alone. Other machines may be stopped, so their addresses count too. */
+/**
+ * Returns an error message unless the public host name belongs to this machine alone. Other machines may be stopped, so
+ * an address in DNS counts even if it does not answer.
+ */
 export async function secondClusterProblem(
   origin: string,
   addressesOf = addressesByDns,
@@ -35,13 +38,16 @@ export async function secondClusterProblem(
 }
 
 export interface JoinCheck {
-  /** A message if the machines under the public name serve names that these settings lack. */
+  /** An error message if the machines at the public host name serve origins that these settings lack. */
   readonly problem: string | undefined;
-  /** A message if they have another cluster than this one. */
+  /** Returns an error message if the machines at the public host name belong to a cluster other than `clusterId`. */
   clusterProblem(clusterId: string): string | undefined;
 }
 
-/** Asks the machines under the public name, beside which a joining one will serve. If none answers, nothing is known to be wrong. */
+/**
+ * Compares a joining machine's settings with the machines that already serve the public host name. If no machine
+ * answers, no problem is reported.
+ */
 export async function checkJoin(
   env: Environment,
   addressesOf = addressesByDns,
@@ -65,13 +71,16 @@ export async function checkJoin(
   };
 }
 
-/** A message if no passkey of the nodes in these directories would work with these settings, or if none of the nodes can tell. */
+/**
+ * Returns an error message if none of the passkeys stored in these data directories would work with these settings, or
+ * if the nodes' data cannot be read.
+ */
 export async function passkeysProblem(
   env: Environment,
   dataDirs: readonly string[],
 ): Promise<string | undefined> {
   const loaded = loadConfig(env);
-  // No node starts with such settings.
+  // Invalid settings need no check here, because no node starts with them.
   if (!loaded.ok) return undefined;
   const { rpId } = loaded.config;
   // An ordinary start must not depend on opening stores, which fails on a full disk.
@@ -84,7 +93,7 @@ export async function passkeysProblem(
     const words = `Passkeys are bound to ${hosts[0]}, and none would work with these settings. Name ${hosts[0]} first in ROCKPOOL_FORMER_HOSTS, or keep it as ROCKPOOL_HOST.`;
     return operatorMessage('CLI_HOST_CHANGED', words);
   }
-  // A single node without accounts may just be behind.
+  // A single node without accounts may just be behind, so more than half of the nodes must be readable.
   const failures = read.filter((each) => each.status === 'rejected');
   if (failures.length * 2 < read.length) return undefined;
   const words = `The nodes cannot be read, so it is not known whether passkeys would work under ${rpId}. If they are starting, try again in a minute; if they hang, stop them first.`;

@@ -1,11 +1,12 @@
-// A log file. A full one is renamed to .old, which replaces the previous one, so that logs cannot fill the disk.
+// Writes a log file of limited size, so that logs cannot fill the disk. A full file is renamed to .old, which replaces
+// the previous .old file.
 
 import { appendFile, closeSync, existsSync, fstatSync, openSync } from 'node:fs';
 import { Writable } from 'node:stream';
 import { renameSync } from '@rockpool/system/files';
 
 const FILE_BYTES_MAX = 10_000_000;
-/** Added to the name of the file before. */
+/** This suffix is added to the name of the previous log file. */
 export const FORMER = '.old';
 
 export class BoundedLog extends Writable {
@@ -42,7 +43,8 @@ export class BoundedLog extends Writable {
       closeSync(this.#file);
       this.#file = next;
     } catch {
-      // No file can be created, for example because the directory was deleted. Keep the open one and try again when it is full.
+      // No new file can be created, for example because the directory was deleted. The log keeps the open file, and
+      // tries again when that file is full.
     }
   }
 }

@@ -1,10 +1,11 @@
-// The time that a node tells its clients, and by which it judges their proofs. While the clock of its machine is wrong, it
-// is the time of the other machines: otherwise its clients would sign expiries that the leaders refuse.
+// Provides the time that a node tells its clients and uses to check their proofs. While the node's machine has a wrong
+// clock, the node uses the time of the other machines; otherwise its clients would sign expiries that the leaders
+// refuse.
 
 import type { ClusterStatus } from '@rockpool/cluster';
 
 const READ_EVERY_MS = 1_000;
-/** Proofs and certificates tolerate smaller changes. */
+/** Smaller changes of the time do not count as a jump, because proofs and certificates tolerate them. */
 const JUMP_MIN_MS = 10_000;
 
 type ClockStatus = Pick<ClusterStatus, 'clockAheadMs'>;
@@ -22,10 +23,16 @@ export class ClusterClock {
     this.#cluster = cluster;
   }
 
-  /** Monotonic between two readings, so that a jump of the machine's clock counts only if the cluster agrees. */
+  /**
+   * The time is monotonic between two calls of `read`, so that a jump of the machine's clock counts only if the cluster
+   * agrees.
+   */
   readonly nowMs = (): number => Math.ceil(this.#baseMs + performance.now());
 
-  /** Returns a function that stops. `onJump`: the time that clients were told is wrong now. */
+  /**
+   * Returns a function that stops the periodic readings. `onJump` is called when the time that clients were told has
+   * become wrong.
+   */
   start(onJump: () => void): () => void {
     // If the cluster has failed, onFatal reports the reason.
     const timer = setInterval(() => this.read(onJump).catch(() => {}), READ_EVERY_MS).unref();
@@ -33,7 +40,8 @@ export class ClusterClock {
   }
 
   async read(onJump: () => void): Promise<void> {
-    // A single node has no clock to compare with, and a status each second would be much of its work at rest.
+    // A single node has no other clock to compare with, and reading its status every second would be much of its idle
+    // load.
     const isAlone = this.#cluster.nodes?.peers().length === 0;
     const { clockAheadMs = 0 } = isAlone ? {} : await this.#cluster.status();
     const beforeMs = this.#baseMs;

@@ -1,5 +1,5 @@
-// All settings of a node with their defaults. docs/reference/settings.md is generated from this table. The names are environment variables,
-// and keys in the JSON file that ROCKPOOL_CONFIG names.
+// Lists all settings of a node with their defaults. docs/reference/settings.md is generated from this table. The names
+// are environment variables, and keys in the JSON file that ROCKPOOL_CONFIG names.
 
 interface Variable {
   readonly initial: string;

@@ -1,5 +1,6 @@
-// The configuration of one node, from the environment and an optional JSON file. All problems are reported together. An unknown name
-// that starts with ROCKPOOL_ is a problem too: otherwise a misspelt setting would silently keep its default.
+// Reads a node's configuration from the environment and an optional JSON file. All problems are reported together. An
+// unknown name that starts with ROCKPOOL_ is a problem too: otherwise a misspelt setting would silently keep its
+// default.
 
 import { join } from 'node:path';
 import { type Environment, INSTALLATION } from '@rockpool/cli';
@@ -51,59 +52,59 @@ export interface ListenAddress {
 }
 
 export interface Config {
-  /** scheme://host[:port] at which people open Rockpool, as browsers send it in the Origin header. */
+  /** The origin (scheme://host[:port]) at which people open Rockpool, as browsers send it in the Origin header. */
   readonly publicOrigin: string;
-  /** The public origin, then those of former host names, which are still served. */
+  /** The public origin, followed by the origins of former host names, which are still served. */
   readonly origins: readonly string[];
   /** An origin with an IP address. Its pages may open sockets, but cannot use passkeys. */
   readonly phoneOrigin: string | undefined;
-  /** The origins of apps. Their pages may enter rooms, and nothing else. */
+  /** The allowed origins of apps. Pages from these origins may enter app rooms, and do nothing else. */
   readonly appOrigins?: readonly string[];
-  /** The page does not offer accounts with only a paper key. */
+  /** If set, the web page does not offer creating an account that has only a paper key. */
   readonly hidesPaperOffer?: true;
-  /** Relying party id of passkeys: the first host name that the cluster had. */
+  /** The relying party id of passkeys is the first host name that the cluster had. */
   readonly rpId: string;
   readonly dataDir: string;
   /** If less than `freeBytesMin` is free, changes are refused. */
   readonly disk: { readonly freeBytesMin: number; readonly ballastBytes: number };
   readonly backup: {
-    /** Folder for a backup every day; undefined if this node makes none. */
+    /** The folder for daily backups, or undefined if this node makes no backups. */
     readonly directory: string | undefined;
-    /** If undefined, the node uses the key of other nodes. NO_BACKUP_KEY turns encryption off. */
+    /** If the key is undefined, the node uses the backup key of other nodes. NO_BACKUP_KEY turns encryption off. */
     readonly publicKey: string | undefined;
   };
   readonly http: ListenAddress;
   readonly peer: ListenAddress & {
-    /** HOST:PORT that the other nodes should use from now on; empty if it has not changed. */
+    /** The HOST:PORT at which the other nodes should reach this node, or empty if the address has not changed. */
     readonly announced: string;
   };
-  /** Node name to host:port, for nodes whose address differs from the one in the cluster's membership. */
+  /** Maps node names to host:port, for nodes whose address differs from the address in the cluster's membership. */
   readonly peers: ReadonlyMap<string, string>;
-  /** Where this node runs, as far as it was told. */
+  /** The machine and zone of this node, as far as they are configured. */
   readonly place?: Place;
   readonly forming: FormingConfig;
   readonly stun: {
     readonly addresses: readonly string[];
     readonly port: number;
-    /** Undefined: NAT behaviour is not discovered (RFC 5780). */
+    /** Without an alternate port, the server does not support NAT behaviour discovery (RFC 5780). */
     readonly alternatePort: number | undefined;
     readonly tcp: boolean;
     readonly sharePort: boolean;
-    /** Receive and send datagrams in batches if the system supports it. */
+    /** If true, datagrams are received and sent in batches where the system supports that. */
     readonly batched: boolean;
   };
-  /** Sent to clients, as stun:host:port. */
+  /** Clients are told these STUN servers, as stun:host:port. */
   readonly stunUrls: readonly string[];
-  /** Sent to members only, with credentials. */
+  /** Only members are told the TURN servers and their credentials. */
   readonly turn: TurnConfig;
   /** The relay that `rockpool init` configures; undefined if the operator wants none. */
   readonly relay: OwnRelay | undefined;
   readonly push: {
-    /** Origins of push services; empty if this node sends no pushes. */
+    /** The origins of the allowed push services; empty if this node sends no pushes. */
     readonly services: readonly string[];
-    /** Where push services can complain; undefined for the default. */
+    /** The address at which push services can contact the operator; undefined selects the default. */
     readonly contact?: string | undefined;
-    /** Origin of the `rockpool notify` that sends them; undefined if this node does. */
+    /** The origin of the `rockpool notify` service that sends the pushes; undefined if this node sends them itself. */
     readonly notifyService: string | undefined;
   };
   /** This URL is a secret. */
@@ -111,7 +112,7 @@ export interface Config {
   readonly metrics: ListenAddress;
   readonly trustedProxies: readonly string[];
   readonly webDir: string;
-  /** Default: the installers that this installation has brought along. */
+  /** By default the node serves the installers that came with this installation. */
   readonly installers?: InstallersPlace;
   readonly logLevel: LogLevel;
   readonly logFormat: LogFormat;
@@ -174,7 +175,7 @@ export function readConfig(env: Environment, file: unknown): ConfigResult {
   const logFormat = read('ROCKPOOL_LOG_FORMAT', parseLogFormat);
   const webDir = read('ROCKPOOL_WEB_DIR', parseWebDir);
   const installers = read('ROCKPOOL_INSTALLERS', parseInstallers) ?? installersOfCompose(env);
-  // The compose file of 0.5.0 passes it under this name, which must keep working.
+  // The compose file of 0.5.0 passes this setting as PAPER_OFFER, which must keep working.
   const offersPaper = read('ROCKPOOL_PAPER_OFFER', parseYesNo) && env['PAPER_OFFER'] !== 'no';
   if (problems.length > 0) return { ok: false, problems };
   const ownStunUrls = stun.port === 0 ? [] : [`stun:${hostname}:${stun.port}`];
@@ -203,7 +204,8 @@ export function readConfig(env: Environment, file: unknown): ConfigResult {
       metrics: { address: metricsAddress ?? '', port: metricsPort ?? 0 },
       trustedProxies: trustedProxies ?? [],
       webDir: webDir ?? '',
-      // A mistake in .env must not stop the nodes. The service `settings` reports it.
+      // An invalid value from the compose file is ignored, because a mistake in .env must not stop the nodes. The
+      // `settings` service reports the mistake.
       ...(installers && !(installers instanceof Problem) && { installers }),
       logLevel: logLevel ?? 'info',
       logFormat: logFormat ?? 'json',
@@ -211,7 +213,7 @@ export function readConfig(env: Environment, file: unknown): ConfigResult {
   };
 }
 
-/** The origins whose pages may open sockets. */
+/** Returns the origins whose pages may open sockets. */
 export function pageOrigins({
   origins,
   phoneOrigin,
@@ -219,7 +221,7 @@ export function pageOrigins({
   return phoneOrigin === undefined ? origins : [...origins, phoneOrigin];
 }
 
-/** What it returns parses one setting, or adds to `problems`. */
+/** Returns a function that parses one setting, and adds to `problems` if the setting is invalid. */
 function readerOf(values: ReadonlyMap<VariableName, string>, problems: string[]) {
   return <T>(name: VariableName, parse: (text: string) => T | Problem): T | undefined => {
     const text = values.get(name) ?? VARIABLES[name].initial;

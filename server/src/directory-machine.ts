@@ -1,4 +1,4 @@
-// The module that the cluster's thread loads to run the directory as its state machine (docs/internals/adr/0024).
+// The cluster's thread loads this module to run the directory as its state machine (docs/internals/adr/0024).
 
 import { createSignatureVerifier } from '@rockpool/auth';
 import type { MachineModule, StateMachine } from '@rockpool/cluster';

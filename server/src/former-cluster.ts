@@ -1,4 +1,5 @@
-// Looks for signs of a cluster before a new one is made: an empty data directory may as well be a lost disk.
+// Looks for signs of an existing cluster before a new cluster is created, because an empty data directory may also mean
+// a lost disk.
 
 import { createReadStream } from 'node:fs';
 import { readdir, stat } from 'node:fs/promises';
@@ -14,7 +15,10 @@ const BACKUP_BEGINNING = /^(RPBACKUP|age-encryption\.org)/;
 const BEGINNING_BYTES = 32;
 const DRAFT = /\.[0-9a-f]{12}$/;
 
-/** Why no cluster should be made in `data`, and what to do. `nodes`: the value of --nodes for a restore. */
+/**
+ * Returns a message that says why no cluster should be created in `data`, and what to do. `nodes` is the value of
+ * --nodes for the suggested restore.
+ */
 export async function formerClusterSign(
   env: Environment,
   data: string,
@@ -46,7 +50,7 @@ export async function formerClusterSign(
   }
 }
 
-/** By content, because operators choose names too. */
+/** Recognises backups by their content, because operators may choose any file name. */
 export async function newestBackupIn(folder: string): Promise<string | undefined> {
   const found: { readonly path: string; readonly timeMs: number }[] = [];
   for (const entry of await readdir(folder, { withFileTypes: true })) {

@@ -1,4 +1,4 @@
-// The settings by which empty nodes find and join a cluster.
+// Reads the settings with which empty nodes find and join a cluster.
 
 import { existsSync } from 'node:fs';
 import { isIPv6 } from 'node:net';
@@ -14,9 +14,9 @@ const NODES_MAX = 64;
 export const CLUSTER_SECRET_FORM = `at least ${SECRET_LENGTH_MIN} characters, as from: openssl rand -hex 32`;
 
 export interface FormingConfig {
-  /** Undefined if only tokens admit nodes. */
+  /** The secret is undefined if nodes can join only with a token. */
   readonly secret: string | undefined;
-  /** HOST:PORT of each node, or one name for all. Empty if a node without data does not start. */
+  /** Lists HOST:PORT of each node, or one name for all nodes. If the list is empty, a node without data does not start. */
   readonly nodes: readonly string[];
   readonly size: number;
 }
@@ -54,12 +54,12 @@ export function isClusterSecret(text: string): boolean {
   return text.trim().length >= SECRET_LENGTH_MIN;
 }
 
-/** Whether the nodes of a compose deployment join by its secret. */
+/** Returns true if the nodes of a compose deployment join by the cluster's secret. */
 export function emptyNodesJoin(env: Environment): boolean {
   return isInCompose(env) && Boolean(env['CLUSTER_SECRET_FILE']);
 }
 
-/** The compose file of 0.5.0 passes names without ROCKPOOL_, which must keep working. */
+/** The compose file of 0.5.0 passes these settings without the prefix ROCKPOOL_, which must keep working. */
 function fromCompose(env: Environment): { readonly file: string; readonly nodes: string } {
   const file = (isInCompose(env) && env['CLUSTER_SECRET_FILE']) || '';
   // The file may be missing: the service `init` writes it, and `docker compose up --no-deps` skips that service.
@@ -78,7 +78,7 @@ export function readClusterSecret(text: string): string | undefined | Problem {
   }
 }
 
-/** A host without a port has the port of this node. */
+/** A host without a port gets this node's own port. */
 export function parseNodes(text: string, ownPort: number): readonly string[] | Problem {
   const nodes = splitList(text.toLowerCase()).map((item) => {
     if (isIPv6(item)) return `[${item}]:${ownPort}`;

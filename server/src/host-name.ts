@@ -6,12 +6,15 @@ import { domainToASCII } from 'node:url';
 
 const LABELS = /^(?!-)[a-z0-9-]{1,63}(?<!-)(\.(?!-)[a-z0-9-]{1,63}(?<!-))*$/;
 const LENGTH_MAX = 253;
-/** Letters and digits of any script. domainToASCII() would convert other characters too, such as typographic quotes. */
+/**
+ * Allows only letters and digits of any script, dots and hyphens, because domainToASCII() would convert other
+ * characters too, such as typographic quotes.
+ */
 const HOST_CHARACTERS = /^[\p{L}\p{M}\p{N}.-]+$/u;
 
 export type HostName =
   | { readonly ok: true; readonly host: string }
-  /** Continues "ROCKPOOL_HOST is …". */
+  /** `words` completes the sentence "ROCKPOOL_HOST is …". */
   | { readonly ok: false; readonly words: string };
 
 export function readHostName(typed: string): HostName {
@@ -29,7 +32,7 @@ export function readHostName(typed: string): HostName {
   if (isIP(text) !== 0 || /(^|\.)(\d+|0x[0-9a-f]*)$/i.test(text)) {
     return { ok: false, words: `${quoted}: passkeys need a name, not an address` };
   }
-  // Names with other than ASCII letters are converted to their ASCII form (Punycode).
+  // Names with non-ASCII letters are converted to their ASCII form (Punycode).
   const host = domainToASCII(text);
   if (HOST_CHARACTERS.test(text) && host.length <= LENGTH_MAX && LABELS.test(host))
     return { ok: true, host };
@@ -39,7 +42,7 @@ export function readHostName(typed: string): HostName {
   };
 }
 
-/** Names of this machine, for which browsers need no certificate. */
+/** Returns true for names of this machine, for which browsers need no certificate. */
 export function isLocalhost(name: string): boolean {
   return name === 'localhost' || name.endsWith('.localhost');
 }

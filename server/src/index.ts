@@ -1,5 +1,5 @@
-// What other packages of this repository may use of the server: a node, its configuration and cluster, the development proxy and build
-// of the launcher, and free ports.
+// Exports what other packages of this repository may use of the server: a node, its configuration and cluster, the
+// launcher's development proxy and web build, and free ports.
 
 export { type NodeOptions, type RunningNode, startNode } from './app.ts';
 export { type Config, type ConfigResult, loadConfig, readConfig } from './config.ts';

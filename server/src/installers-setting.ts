@@ -6,14 +6,14 @@ import { Problem } from './setting-values.ts';
 import { normalise } from './settings.ts';
 import { isInCompose } from './turn/compose-services.ts';
 
-/** An address ends with a slash, and may contain `{version}`. */
+/** An `address` is a URL that ends with a slash, and may contain `{version}`. */
 export type InstallersPlace = { readonly folder: string } | { readonly address: string };
 
-/** A relative path is refused, because an address without its https:// would pass for one. */
+/** A relative path is refused, because a URL without its https:// would be mistaken for a relative path. */
 export function parseInstallers(text: string): InstallersPlace | undefined | Problem {
   if (text === '') return undefined;
   if (isAbsolute(text)) return { folder: text };
-  // Every visitor learns the address, so it must not have a password.
+  // Every client learns the URL, so the URL must not contain a password.
   return /^https:\/\/(?!\/)[!-~]+$/.test(text) && !/[@?#]/.test(text) && URL.canParse(text)
     ? { address: text.replace(/\/?$/, '/') }
     : new Problem(
@@ -21,7 +21,7 @@ export function parseInstallers(text: string): InstallersPlace | undefined | Pro
       );
 }
 
-/** The compose file of 0.5.0 passes it under another name, which must keep working. */
+/** The compose file of 0.5.0 passes the setting as INSTALLERS_AT, which must keep working. */
 export function installersOfCompose(env: Environment): ReturnType<typeof parseInstallers> {
   return parseInstallers(normalise((isInCompose(env) && env['INSTALLERS_AT']) || ''));
 }

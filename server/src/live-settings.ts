@@ -1,4 +1,4 @@
-// The settings in force on a running node. A reload changes all that can change, or nothing.
+// Keeps the settings in force on a running node. A reload applies either all reloadable changes or none.
 
 import type { Environment } from '@rockpool/cli';
 import type { FastifyBaseLogger } from 'fastify';
@@ -9,7 +9,7 @@ import { gatherSettings, readSettingsFile } from './settings.ts';
 import { openRelayAccess, type RelayAccess, secretDigest } from './turn/relay-access.ts';
 import { secretFileOf } from './turn/turn-settings.ts';
 
-/** All others need a restart. */
+/** A reload applies the variables that match this pattern. All other variables need a restart. */
 const RELOADED = /^ROCKPOOL_(CONFIG|APP_ORIGINS|LOG_LEVEL|STUN_URLS|RELAY\w*|TURN_\w+|BACKUP_\w+)$/;
 const NAMES = Object.keys(VARIABLES) as readonly VariableName[];
 
@@ -17,7 +17,7 @@ const STATIC_TURN_WARNING =
   'every member learns the one password of the TURN server and can keep it: ROCKPOOL_TURN_SECRET_FILE gives ' +
   'each of them a password that expires within 12 hours (docs/operating/relay-and-stun.md)';
 
-/** Names of settings with another value. */
+/** Lists the names of the settings whose values have changed. */
 export interface Reloaded {
   readonly applied: readonly string[];
   readonly needRestart: readonly string[];
@@ -31,11 +31,11 @@ export class LiveSettings {
   #relays: () => RelayAccess;
   #relayDigest: string | undefined;
   #env: Environment;
-  /** The texts that the configuration was made from. */
+  /** The current configuration was parsed from these raw values. */
   #values: Environment;
   #changed: () => void = () => {};
 
-  /** `config` was loaded from `env`. Throws an OperatorFailure if a secret cannot be read. */
+  /** `config` must have been loaded from `env`. Throws an OperatorFailure if a secret cannot be read. */
   constructor(config: Config, env: Environment, log: FastifyBaseLogger) {
     this.#log = log;
     this.#config = config;
@@ -49,7 +49,7 @@ export class LiveSettings {
     return this.#config;
   }
 
-  /** A digest of the secret in use, if this node has a relay of its own. */
+  /** Returns a digest of the relay's secret, if this node has a relay of its own. */
   get relayDigest(): string | undefined {
     return this.#relayDigest;
   }
@@ -60,7 +60,7 @@ export class LiveSettings {
     this.#changed = listener;
   }
 
-  /** Reads the file of ROCKPOOL_CONFIG and the secrets again. A given environment stays for later reloads. */
+  /** Reads the secrets and the file named by ROCKPOOL_CONFIG again. If `env` is given, later reloads use it too. */
   reload(env = this.#env): Reloaded | Refused {
     const file = readSettingsFile(env);
     if (!file.ok) return { problems: [file.problem] };
@@ -72,7 +72,8 @@ export class LiveSettings {
       return (wanted[name] ?? initial) !== (this.#values[name] ?? initial);
     });
     const applied = changed.filter((name) => RELOADED.test(name));
-    // Parsed again, because URLs for clients are derived from the host and ports that are still in use.
+    // The settings are parsed again with only the reloadable changes, because the URLs for clients are derived from the
+    // host and ports that are still in use.
     const values = {
       ...this.#values,
       ...Object.fromEntries(applied.map((name) => [name, wanted[name]])),
@@ -106,7 +107,7 @@ export class LiveSettings {
 
 function valuesOf(env: Environment, file: unknown): Environment {
   const { given } = gatherSettings(env, file);
-  // The compose file names the places of STUN and relay in other variables.
+  // Variables without the prefix are kept, because the compose file uses them for the addresses of STUN and the relay.
   const others = Object.entries(env).filter(([name]) => !name.startsWith(VARIABLE_PREFIX));
   return Object.fromEntries([...others, ...[...given].map(([name, { value }]) => [name, value])]);
 }

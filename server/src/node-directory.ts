@@ -1,4 +1,5 @@
-// Several nodes on one machine keep their data side by side: DIR/node-1, DIR/node-2, …
+// Names the data directories of nodes. Several nodes on one machine keep their data side by side: DIR/node-1,
+// DIR/node-2, …
 
 import { join } from 'node:path';
 import type { InitNode } from '@rockpool/cluster';

@@ -1,9 +1,9 @@
-// Errors of the `rockpool` command. docs/reference/errors.md is generated from this table. The printed message names the port,
-// path or node in question, followed by the code.
+// Lists the errors of the `rockpool` command. docs/reference/errors.md is generated from this table. The printed
+// message names the port, path or node in question, followed by the code.
 
 interface OperatorError {
   readonly message: string;
-  /** What to do, as far as the printed message does not say it. */
+  /** The remedy says what to do, where the printed message does not say so already. */
   readonly remedy: string;
 }
 
@@ -94,7 +94,7 @@ export const OPERATOR_ERRORS = {
 
 export type OperatorErrorCode = keyof typeof OPERATOR_ERRORS;
 
-/** An expected failure, with the message to print. */
+/** Represents an expected failure, whose message is printed for the operator. */
 export class OperatorFailure extends Error {
   readonly code: OperatorErrorCode;
 
@@ -105,7 +105,7 @@ export class OperatorFailure extends Error {
   }
 }
 
-/** The message to print, followed by the code that docs/reference/errors.md explains. */
+/** Returns the message to print, followed by the code that docs/reference/errors.md explains. */
 export function operatorMessage(code: OperatorErrorCode, words: string): string {
   return `${words} (${code})`;
 }

@@ -16,7 +16,10 @@ export async function keepServedHost({ dataDir, rpId }: Config): Promise<void> {
   if ((await servedHost(dataDir)) !== rpId) await writeFile(join(dataDir, SERVED_HOST_FILE), rpId);
 }
 
-/** The name for passkeys at the node's last start. A data directory of the first release has none. */
+/**
+ * Resolves with the host name for passkeys (RP ID) at the node's last start. A data directory of the first release does
+ * not record that name.
+ */
 export function servedHost(dataDir: string): Promise<string | undefined> {
   return readFile(join(dataDir, SERVED_HOST_FILE), 'utf8').catch(() => undefined);
 }
@@ -29,7 +32,7 @@ export async function passkeyHostsAt(dataDir: string): Promise<readonly string[]
   return found.hosts();
 }
 
-/** Takes rows in any order. */
+/** Collects the host names of the administrators' passkeys from database rows, which may come in any order. */
 class HostsInRows {
   readonly #byUser = new Map<string, readonly string[]>();
   #admins: readonly string[] = [];

@@ -1,6 +1,6 @@
 // Formats times and lists for the output of operators' commands.
 
-/** "2", "2 and 3", "1, 2 and 3". */
+/** Returns, for example, "2", "2 and 3" or "1, 2 and 3". */
 export function joinWithAnd(parts: readonly string[]): string {
   const last = parts.at(-1) ?? '';
   return parts.length < 2 ? last : `${parts.slice(0, -1).join(', ')} and ${last}`;
@@ -11,7 +11,7 @@ export function secondsOf(ms: number): string {
   return `${Math.round(ms / 1000)} s`;
 }
 
-/** "12 s", "5 min", "3 h", "2 days". */
+/** Returns, for example, "12 s", "5 min", "3 h" or "2 days". */
 export function durationOf(ms: number): string {
   const seconds = Math.max(0, Math.round(ms / 1000));
   if (seconds < 120) return `${seconds} s`;
@@ -20,7 +20,7 @@ export function durationOf(ms: number): string {
   return `${Math.round(seconds / 86_400)} days`;
 }
 
-/** 0 is the meta group: "meta, shards 1-5 and 9". */
+/** Names Raft groups, for example "meta, shards 1-5 and 9". Group 0 is the meta group. */
 export function groupsOf(groups: readonly number[]): string {
   const ranges: string[] = [];
   const shards = groups.filter((group) => group !== 0).toSorted((a, b) => a - b);
@@ -36,13 +36,13 @@ export function groupsOf(groups: readonly number[]): string {
   return [...(groups.includes(0) ? ['meta'] : []), ...named].join(', ');
 }
 
-/** "1 account or pool", "2 accounts and pools". */
+/** Returns, for example, "1 account or pool" or "2 accounts and pools". */
 export function chainsOf(count: number): string {
   return count === 1 ? '1 account or pool' : `${count} accounts and pools`;
 }
 
-/** Where the operator of a compose deployment finds the steps after a loss. */
+/** This page tells the operator of a compose deployment what to do after a loss. */
 export const COMPOSE_LOSS_PAGE = 'docs/operating/other-ways.md, "Backup and loss"';
 
-/** Where the operator finds what to do after the data of all nodes was put back from a copy. */
+/** This page tells the operator what to do after the data of all nodes was restored from a copy. */
 export const GONE_BACK_PAGE = 'docs/operating/backup.md, "Gone back in time"';

@@ -1,4 +1,5 @@
-// The only hosts to which pushes are sent. Endpoints come from members, who must not reach anything else through a server.
+// Defines the only hosts to which pushes are sent. Push endpoints come from members, who must not be able to reach any
+// other host through a server.
 
 import type { VariableName } from './config-variables.ts';
 import { Problem, splitList } from './setting-values.ts';
@@ -7,7 +8,7 @@ export const MOZILLA_AND_APPLE = [
   'https://updates.push.services.mozilla.com',
   'https://*.push.apple.com',
 ];
-/** Those of Google (Chrome, and other builds of Chromium), Mozilla, Apple and Microsoft. */
+/** These are the push services of Google (for Chrome and other builds of Chromium), Mozilla, Apple and Microsoft. */
 const KNOWN = [
   'https://fcm.googleapis.com',
   'https://jmt17.google.com',
@@ -15,10 +16,13 @@ const KNOWN = [
   'https://*.notify.windows.com',
 ];
 const LOOPBACK = ['localhost', '127.0.0.1', '[::1]'];
-/** Names that no push service can look up (RFC 6761, 6762, 8375), and addresses. Apple answers 403 BadJwtToken to them. */
+/**
+ * Matches IP addresses, and names that no push service can look up (RFC 6761, 6762, 8375). Apple answers a contact with
+ * such a host with 403 BadJwtToken.
+ */
 const PRIVATE_HOST =
   /^[^.]*$|^[\d.]+$|\.(localhost|local|internal|lan|home\.arpa|test|invalid|example)$/;
-/** The domain exists, and takes no mail (RFC 2606). */
+/** The domain example.org exists but accepts no mail (RFC 2606). */
 const NO_CONTACT = 'mailto:nobody@example.org';
 
 type ReadSetting = <T>(name: VariableName, parse: (text: string) => T | Problem) => T | undefined;
@@ -31,7 +35,7 @@ export function readPushSettings(read: ReadSetting) {
   };
 }
 
-/** Origins, whose host may begin with `*.`. */
+/** Returns a list of origins, whose host may begin with `*.`. */
 export function parsePushServices(text: string): readonly string[] | Problem {
   if (text.toLowerCase() === 'none') return [];
   const origins = splitList(text.toLowerCase()).flatMap((item) =>
@@ -46,14 +50,14 @@ export function parsePushServices(text: string): readonly string[] | Problem {
       );
 }
 
-/** Undefined for an empty text. */
+/** Returns undefined for an empty text. */
 export function parseNotifyService(text: string): string | undefined | Problem {
   if (text === '') return undefined;
   const origin = text.includes('*') ? undefined : originOf(text);
   return origin ?? new Problem('must be an origin such as https://notify.example.org');
 }
 
-/** Undefined for an empty text. */
+/** Returns undefined for an empty text. */
 export function parsePushContact(text: string): string | undefined | Problem {
   if (text === '') return undefined;
   return isContact(text)
@@ -67,13 +71,13 @@ export function defaultContact(publicOrigin: string): string {
   return isContact(publicOrigin) ? publicOrigin : NO_CONTACT;
 }
 
-/** RFC 8292, section 2.1. */
+/** A VAPID contact is a mailto: or https: URI (RFC 8292, section 2.1). */
 function isContact(text: string): boolean {
   const host = /^(?:mailto:[^\s@]+@|https:\/\/)([^\s@/:]+)[^\s@]*$/.exec(text)?.[1];
   return host !== undefined && !PRIVATE_HOST.test(host.toLowerCase());
 }
 
-/** Without TLS only on this machine. */
+/** Plain HTTP is accepted only for loopback hosts. */
 function originOf(text: string): string | undefined {
   const url = URL.parse(text);
   if (url === null || url.href !== `${url.origin}/`) return undefined;
@@ -83,7 +87,7 @@ function originOf(text: string): string | undefined {
 
 export function isListed(endpoint: string, services: readonly string[]): boolean {
   const url = URL.parse(endpoint);
-  // Credentials, and schemes such as blob:, put something before the origin.
+  // A URL with credentials, or with a scheme such as blob:, does not start with its origin and is refused.
   if (url === null || !url.href.startsWith(`${url.origin}/`)) return false;
   return services.some((service) => {
     const [start = '', end] = service.split('*');

@@ -14,7 +14,7 @@ import { isRelatedOrigin } from '@rockpool/protocol';
 import { isPublicKey, NO_BACKUP_KEY } from './backup/backup-key.ts';
 import { readHostName } from './host-name.ts';
 
-/** Continues "NAME is VALUE and …". */
+/** A problem's `words` continue the sentence "NAME is VALUE and …". */
 export class Problem {
   readonly words: string;
   constructor(words: string) {
@@ -34,8 +34,8 @@ export const LOG_FORMATS = ['json', 'text'] as const;
 export type LogFormat = (typeof LOG_FORMATS)[number];
 
 const MEGABYTE = 1_000_000;
-/** The hello frame has room for this many STUN addresses. */
-/** Browsers accept at least five related sites (WebAuthn section 5.11). */
+/** STUN_URLS_MAX is the number of STUN addresses that fit into the hello frame. */
+/** Browsers accept at least five related sites (WebAuthn section 5.11), which bounds the number of former hosts. */
 const FORMER_HOSTS_MAX = 4;
 const STUN_URLS_MAX = 16;
 /** The control socket is in the data directory, and its path may have at most 108 bytes on Linux (sun_path). */
@@ -88,7 +88,7 @@ export function parseOptionalPath(text: string): string | undefined | Problem {
   return text === '' ? undefined : parsePath(text);
 }
 
-/** Undefined for an empty text. */
+/** Returns undefined for an empty text. */
 export function parseBackupKey(text: string): string | undefined | Problem {
   if (text === '' || text === NO_BACKUP_KEY || isPublicKey(text))
     return text.toLowerCase() || undefined;
@@ -130,14 +130,14 @@ export function parseYesNo(text: string): boolean | Problem {
   return NO.includes(word) ? false : new Problem('must be yes or no');
 }
 
-/** Empty if the address has not changed. */
+/** An empty text is valid, and means that the address has not changed. */
 export function parseAnnounced(text: string): string | Problem {
   return text === '' || parseHostAndPort(text) !== undefined
     ? text
     : new Problem('must be HOST:PORT, with a port up to 65535');
 }
 
-/** The name of a machine or zone, or nothing. */
+/** Accepts the name of a machine or zone, or an empty text. */
 export function parsePlaceName(text: string): string | Problem {
   return text === '' || isPlaceName(text)
     ? text
@@ -157,7 +157,10 @@ export function parsePeers(text: string): ReadonlyMap<string, string> | Problem 
   return peers;
 }
 
-/** Passkeys are bound to the first of these names, and must work at all others and at the public origin. */
+/**
+ * Passkeys are bound to the first of the former host names, and must also work at all the other names and at the public
+ * origin.
+ */
 export function parseFormerHosts(text: string, publicOrigin: string): readonly string[] | Problem {
   const hosts: string[] = [];
   for (const read of splitList(text).map(readHostName)) {
@@ -202,7 +205,8 @@ function isNetwork(text: string): boolean {
   const family = isIP(address);
   if (family === 0 || rest !== undefined) return false;
   if (bits === undefined) return true;
-  // The prefix length 0 is refused: it would trust every address, so any visitor could forge theirs.
+  // The prefix length 0 is refused, because it would trust every address, so that any client could forge its own
+  // address.
   return /^[1-9]\d{0,2}$/.test(bits) && Number(bits) <= (family === 4 ? 32 : 128);
 }
 

@@ -21,7 +21,7 @@ export interface GivenSetting {
 
 export interface Settings {
   readonly given: ReadonlyMap<VariableName, GivenSetting>;
-  /** Unknown names, and values that are neither text nor a number. */
+  /** Problems are reported for unknown names, and for values that are neither text nor a number. */
   readonly problems: readonly string[];
 }
 
@@ -33,7 +33,7 @@ const FILE_BYTES_MAX = 1_000_000;
 const LINK_URL = /^(tcp|udp|sctp):\/\//;
 const LINK_NAME = /_(SERVICE_HOST|SERVICE_PORT(_\w+)?|PORT_\d+_(TCP|UDP|SCTP)(_\w+)?)$/;
 
-/** Settings of the desktop client, which may run beside a node. */
+/** These variables belong to the desktop client, which may run beside a node. */
 const CLIENT_SETTINGS = [
   'ROCKPOOL_SERVER',
   'ROCKPOOL_APP_PASS',
@@ -96,7 +96,7 @@ export function gatherSettings(env: Environment, file: unknown): Settings {
   }
   for (const [name, value] of Object.entries(env)) {
     if (!name.startsWith(VARIABLE_PREFIX) || CLIENT_SETTINGS.includes(name)) continue;
-    // The mailbox may run beside a node too.
+    // The mailbox's variables are skipped, because a mailbox may run beside a node too.
     if (name.startsWith('ROCKPOOL_MAILBOX')) continue;
     if (value === undefined || isServiceLink(name, value, env)) continue;
     const text = normalise(value);
@@ -107,8 +107,8 @@ export function gatherSettings(env: Environment, file: unknown): Settings {
 }
 
 /**
- * Kubernetes and Docker's links describe other services in variables that begin with their names, which may be `rockpool` or
- * `rockpool-metrics`.
+ * Recognises the variables in which Kubernetes and Docker links describe other services. These variables begin with the
+ * service's name, which may be `rockpool` or `rockpool-metrics`.
  */
 export function isServiceLink(name: string, value: string, env: Environment): boolean {
   if (name.endsWith('_PORT') && LINK_URL.test(value)) return true;

@@ -1,13 +1,14 @@
-// Raises the cluster's level as soon as the cluster allows it, after a backup that the previous release can restore.
+// Raises the cluster version as soon as the cluster allows it, after making a backup that the previous release can
+// restore.
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Cluster } from '@rockpool/cluster';
 import type { RunningBackups } from './backup/start-backups.ts';
 
 const CHECK_MS = 1_000;
-/** After this time the level rises without waiting for the backup any longer. */
+/** After this time the cluster version is raised without waiting any longer for the backup. */
 const BACKUP_WAIT_MS = 30_000;
-/** A node without a backup folder leaves this much time to the nodes that have one. */
+/** A node without a backup folder waits this long, so that the nodes with such a folder can make the backup. */
 const OTHERS_WAIT_MS = 3 * CHECK_MS;
 
 export interface UpgradeDeps {
@@ -40,7 +41,7 @@ export class Upgrade {
     clearTimeout(this.#timer);
   }
 
-  /** Rejects as `Cluster.raiseLevel` does. */
+  /** Rejects as `Cluster.raiseClusterVersion` does. */
   async finish(): Promise<void> {
     const { cluster } = this.#deps;
     const { level: clusterVersion, peers } = await cluster.status();
@@ -55,7 +56,8 @@ export class Upgrade {
     const { level: clusterVersion } = await this.#deps.cluster.status();
     if (clusterVersion.cluster >= clusterVersion.newest) return;
     if (isDue(clusterVersion.risesAtMs)) await this.finish();
-    // A backup from before the pause would lack the changes made during it.
+    // While the upgrade is not due, any earlier backup is forgotten, because it would lack the changes made in the
+    // meantime.
     else this.#backup = undefined;
     this.#checkLater();
   }

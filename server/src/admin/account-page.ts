@@ -1,4 +1,5 @@
-// One page of accounts, in the order of their ids. That is the order of their rows, so no page reads those before it.
+// Reads one page of accounts, in the order of their ids. The rows are stored in the same order, so a page needs no scan
+// of earlier rows.
 
 import {
   type AccountPage,
@@ -16,7 +17,7 @@ import { prefixOf, userStateKey } from '../directory/keys.ts';
 const ID_CHARS = 16;
 const SCANS_PER_PAGE_MAX = 10;
 
-/** Deleted accounts leave gaps, which further scans fill. */
+/** Scans repeatedly to fill the page, because deleted accounts leave gaps in a scan. */
 export async function accountPage(
   context: CommandContext,
   request: Extract<AdminRequest, { op: 'accounts' }>,
@@ -42,7 +43,7 @@ async function scanAccounts(
   if (first === undefined) return { accounts: [] };
   const scan = {
     prefix: prefixOf('userState'),
-    // The beginning of a key comes before the key.
+    // A key's prefix sorts before the key itself, so a scan after the prefix includes the account `from`.
     after: { slot: slotOf(first), key: userStateKey(first.subarray(2)) },
     limit: ADMIN_ACCOUNTS_PER_PAGE_MAX + 1,
   };

@@ -1,4 +1,5 @@
-// Answers the administrators' page. Its changes take the way of operators' commands, and so reach the audit log.
+// Answers the requests of the administrators' page. Changes take the same path as operators' commands, so that they
+// reach the audit log.
 
 import { ClusterError, type ClusterErrorCode, META } from '@rockpool/cluster';
 import {
@@ -58,7 +59,7 @@ export class Administration {
   readonly #log: ReportLog;
   #alerts: Alerts | undefined;
   readonly #commands: CommandContext;
-  /** Sockets and peers are served a moment before the node's last parts have started. */
+  /** `#control` is a promise because sockets and peers are served a moment before the node's last components have started. */
   readonly #control = Promise.withResolvers<Control>();
 
   constructor(commands: CommandContext, log: ReportLog, failures: FailedConnections) {
@@ -77,7 +78,7 @@ export class Administration {
     this.#control.resolve(control);
   }
 
-  /** Returns the function that stops them. */
+  /** Returns a function that stops the alerts. */
   startAlerts(config: Config): () => void {
     this.#alerts = new Alerts({
       nodeId: this.#commands.cluster.identity.nodeId,
@@ -106,7 +107,7 @@ export class Administration {
     const answered = await withCluster<Answer>(async () => {
       if (device === undefined || !(await this.allows(device))) return NOT_ADMIN;
       if (isChange(request)) return this.#change(device, request);
-      // Reads need no majority: the page is needed most when there is none.
+      // Reads need no majority, because the page is needed most when the cluster has no majority.
       return request.op === 'overview'
         ? accept({ type: 'overview', overview: await this.#overview() })
         : accept({ type: 'accounts', page: await accountPage(this.#commands, request) });

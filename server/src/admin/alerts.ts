@@ -5,9 +5,15 @@ import { ADMIN_FINDINGS_MAX, type Overview } from '@rockpool/protocol';
 import type { NodeReport, ReportLog } from './node-reports.ts';
 
 const ROUND_MS = 15_000;
-/** A problem begins or ends after this many rounds in a row, which take a minute. A restart is shorter. */
+/**
+ * A problem is reported as begun or resolved only after this many consecutive rounds, which take a minute. A node's
+ * restart takes less time, and so causes no alert.
+ */
 export const LASTING_ROUNDS = 5;
-/** Discord takes 2,000 characters, and the first line has a host name. The rest follows in the next round. */
+/**
+ * Discord accepts 2,000 characters, and the first line needs space for a host name. Lines that do not fit are sent in
+ * the next round.
+ */
 const MESSAGE_CHARS_MAX = 1_700;
 
 type AlertState = NonNullable<NodeReport['alerts']>;
@@ -15,7 +21,7 @@ type Finding = Overview['findings'][number];
 
 export interface Survey {
   readonly overview: Pick<Overview, 'time' | 'nodes' | 'findings'>;
-  /** By node id. */
+  /** The map's keys are node ids. */
   readonly others: ReadonlyMap<string, Pick<NodeReport, 'alerts'>>;
 }
 
@@ -23,7 +29,7 @@ interface AlertPorts {
   readonly nodeId: string;
   readonly log: ReportLog;
   survey(): Promise<Survey>;
-  /** Resolves to the reason of a failure. */
+  /** Resolves to the reason if posting failed, and to undefined on success. */
   post(lines: string): Promise<string | undefined>;
 }
 
@@ -35,22 +41,25 @@ interface Change {
 export class Alerts {
   state: AlertState = { sentMs: 0, open: [], failures: 0 };
   readonly #ports: AlertPorts;
-  /** For how many rounds each change has been waiting. */
+  /** Counts the consecutive rounds for which each unsent change has been seen. */
   #rounds = new Map<string, number>();
 
-  /** By the id of each node that has reported: while it does not, the `sentMs` that both knew. */
+  /**
+   * The keys are the ids of nodes that have ever reported. For a node that has stopped reporting, the value is the last
+   * `sentMs` that both nodes knew; otherwise it is undefined.
+   */
   readonly #partedMs = new Map<string, number | undefined>();
 
   /** The problems that another node may send before the next round. */
   #nearlySent: readonly Finding[] = [];
-  /** Those of them after which a node has stopped reporting, so that nobody knows whether they were sent. */
+  /** The problems that were nearly due when another node stopped reporting, so that nobody knows whether that node sent them. */
   #perhapsSent: readonly Finding[] = [];
 
   constructor(ports: AlertPorts) {
     this.#ports = ports;
   }
 
-  /** Returns the function that stops it. */
+  /** Returns a function that stops the periodic rounds. */
   start(): () => void {
     let isRunning = false;
     const timer = setInterval(() => {
@@ -84,13 +93,16 @@ export class Alerts {
     this.#openWhatHasEnded(overview.findings);
     const changes = changesOf(this.state.open, overview);
     const due = this.#lasting(changes);
-    // The sender's rounds may be one ahead.
+    // The node that sends the alerts may be one round ahead of this node.
     const isNear = !isSender && this.#rounds.values().some((it) => it >= LASTING_ROUNDS - 1);
     this.#nearlySent = changes.flatMap(({ finding, isOver }) => (isNear && !isOver ? finding : []));
     if (isSender && due.length > 0) await this.#send(due, overview.time);
   }
 
-  /** A problem that may have been sent gets its all-clear. One that lasts is sent again anyway. */
+  /**
+   * Marks ended problems that another node may have sent as open, so that they get a "Resolved" alert. A problem that
+   * persists is sent again anyway.
+   */
   #openWhatHasEnded(findings: readonly Finding[]): void {
     const unknown = this.#perhapsSent.filter(notIn(this.state.open));
     const ended = unknown.filter(notIn(findings));
@@ -98,7 +110,10 @@ export class Alerts {
     this.state = { ...this.state, open: [...this.state.open, ...ended].slice(-ADMIN_FINDINGS_MAX) };
   }
 
-  /** If both sides of a partition have sent alerts, all of them stay open. */
+  /**
+   * Adopts another node's alert state if that state is newer. If both sides of a partition have sent alerts, the alerts
+   * of both sides stay open.
+   */
   #adopt(other: AlertState, partedMs = Infinity): void {
     const { sentMs, open, failures } = this.state;
     if (Math.min(sentMs, other.sentMs) > partedMs) {
@@ -113,7 +128,8 @@ export class Alerts {
     const roundsOf = (change: Change) => this.#rounds.get(idOf(change)) ?? 0;
     this.#rounds = new Map(changes.map((change) => [idOf(change), roundsOf(change) + 1]));
     const isDue = changes.some((change) => roundsOf(change) >= LASTING_ROUNDS);
-    // The parts of a machine are found dead one after another.
+    // The services of a failed machine are found dead one after another, so changes that are not yet due are sent in
+    // the same alert.
     return isDue ? changes.filter((change) => roundsOf(change) > 1) : [];
   }
 
@@ -121,7 +137,8 @@ export class Alerts {
     const sent = due.filter((_, at) => textOf(due.slice(0, at + 1)).length <= MESSAGE_CHARS_MAX);
     const reason = await this.#ports.post(textOf(sent));
     if (reason !== undefined) {
-      // This node may be the one that is cut off, and reach the webhook again sooner than its peers.
+      // The count of rounds restarts, because this node may be the one that is cut off, and may reach the webhook again
+      // before it reaches its peers.
       this.#rounds.clear();
       this.state = { ...this.state, failures: this.state.failures + 1 };
       return this.#ports.log.warn({ reason }, 'an alert was not delivered and will be repeated');
@@ -139,9 +156,10 @@ function changesOf(
   { findings, nodes }: Survey['overview'],
 ): readonly Change[] {
   const bad = findings.filter(({ tone }) => tone === 'bad');
-  // The findings of a node vanish with it, and "node 2 is away" gives way to "nodes 2 and 3 are away". Neither is good news.
+  // While a node is missing, no finding about nodes counts as resolved. A node's findings vanish with the node, and
+  // "node 2 is away" may only have become "nodes 2 and 3 are away".
   const lacksNodes = nodes.some(({ state }) => state === 'away' || state === 'silent');
-  // Nor is it if "the relay at A" gives way to "the relay at A and B".
+  // A finding that has spread is not resolved, as when "the relay at A" becomes "the relay at A and B".
   const hasSpread = (one: Finding) =>
     bad.some((other) => wordsOf(one).every((word) => wordsOf(other).includes(word)));
   const over = open
@@ -158,7 +176,7 @@ function notIn(list: readonly Finding[]): (one: Finding) => boolean {
   return (one) => !list.some((other) => keyOf(other) === keyOf(one));
 }
 
-/** A problem stays the same while its measured figure changes. */
+/** The key omits measured figures, so that a problem keeps its identity while its figures change. */
 function keyOf({ words }: Finding): string {
   return words.replace(/[\d.]+ (MB|ms)\b|made .* ago|replaced: \d+/g, '');
 }

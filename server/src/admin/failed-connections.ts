@@ -4,11 +4,11 @@ import { accountId, type Ref, type RelayFault } from '@rockpool/protocol';
 import type { Step } from '../findings/next-step.ts';
 import { UNCONNECTED_MAX } from '../node-messages/node-messages.ts';
 
-/** The texts below name this time. */
+/** The text in connectionFindings says "six hours", and must match this value. */
 export const FAILURE_KEPT_MS = 6 * 3600 * 1000;
 const ACCOUNTS_MIN = 2;
 
-/** An account counts once, however many nodes it tells. */
+/** A failure names its account so that the account counts once, however many nodes it reports to. */
 type Failure = readonly [account: string, relay: RelayFault];
 
 const ADVICE: Readonly<Record<RelayFault, readonly [why: string, remedy: string]>> = {
@@ -45,7 +45,7 @@ export class FailedConnections {
     this.#ports.counted(relay);
   }
 
-  /** Leaves out what contradicts the settings, such as the lack of a relay that has been turned on since. */
+  /** Omits failures that contradict the current settings, such as "no relay" after the relay has been turned on. */
   list(): readonly Failure[] {
     const hasRelay = this.#ports.hasRelay();
     this.#recent = this.#current();
@@ -59,7 +59,10 @@ export class FailedConnections {
   }
 }
 
-/** They are never `bad`, which would send an alert: a member can invent failures, or cause those of others. */
+/**
+ * These findings are never `bad`, which would send an alert, because a member can invent failures or cause failures for
+ * others.
+ */
 export function connectionFindings(failures: readonly Failure[]): readonly Step[] {
   return Object.entries(ADVICE).flatMap(([fault, [why, remedy]]) => {
     const { size } = new Set(failures.filter(([, relay]) => relay === fault).map(([id]) => id));

@@ -1,4 +1,4 @@
-// Asks the other nodes what only they know of themselves, and answers the same question.
+// Collects status reports from the other nodes, and answers their requests for this node's report.
 
 import { randomBytes } from 'node:crypto';
 import type { Cluster, PeerState } from '@rockpool/cluster';
@@ -9,7 +9,7 @@ const REPORT_TIMEOUT_MS = 3_000;
 
 type Received = Extract<ReportMessage, { type: 'report' }>;
 export type NodeReport = Omit<Received, 'v' | 'type' | 'id'>;
-/** By node id. */
+/** The map's keys are node ids. */
 export type Reports = ReadonlyMap<string, NodeReport>;
 type Nodes = Pick<Cluster['nodes'], 'send'>;
 
@@ -30,7 +30,7 @@ export class NodeReports {
     this.#log = log;
   }
 
-  /** The reports that arrive in time. Callers share a round, so that only one is under way. */
+  /** Resolves to the reports that arrive in time. Concurrent callers share one round of requests. */
   collect(peers: readonly PeerState[]): Promise<Reports> {
     this.#round ??= this.#ask(peers).finally(() => {
       this.#round = undefined;

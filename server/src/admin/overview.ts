@@ -1,4 +1,4 @@
-// Combines what the nodes know of themselves into what administrators see. Pure.
+// Combines the nodes' reports into the overview that administrators see. All functions are pure.
 
 import type { PeerState } from '@rockpool/cluster';
 import {
@@ -20,9 +20,9 @@ type NodeLine = Overview['nodes'][number];
 
 /** The nodes do not report in the same instant, so a busy cluster always shows some lag. */
 const LAG_ENTRIES_MAX = 10_000;
-/** Of UTF-8, for each unit of a string. */
+/** One UTF-16 code unit takes at most this many bytes in UTF-8. */
 const BYTES_PER_UNIT_MAX = 3;
-/** What fits into the frame; a long host name and a zone together may not. */
+/** The frame allows only this length, which a long host name together with a zone may exceed. */
 const MACHINE_LENGTH_MAX = 255;
 
 const NO_BACKUPS: Step = {
@@ -58,7 +58,7 @@ export function reportOf(facts: NodeFacts, nowMs: number): NodeReport {
   };
 }
 
-/** In a report, `fair` marks what is not known to be well. */
+/** In a report, the tone `fair` marks something that is not known to be healthy. */
 function ownFindings(facts: NodeFacts, nowMs: number): readonly Step[] {
   const { cluster, backup } = facts.status;
   const here = (finding: Finding) => ({
@@ -68,7 +68,8 @@ function ownFindings(facts: NodeFacts, nowMs: number): readonly Step[] {
   const ofNode = nodeFindings(facts, nowMs).filter(({ tone, check }) =>
     check === 'backup' ? backup !== undefined : tone === 'bad' && check !== 'node',
   );
-  // The nodes of one machine use the same services, so their findings are shown once.
+  // The nodes of one machine use the same services, so a service's finding is worded alike on those nodes and shown
+  // once.
   const ofServices = (facts.status.services ?? []).flatMap((service) => {
     const namesMachine = service.silent || service.kind === 'mailbox' || service.kind === 'standby';
     const found = serviceFindings({ services: [service] });
@@ -96,7 +97,7 @@ function fitStep({ tone, words, remedy }: Step): Step {
   return { tone, words: fit(words), remedy: fit(remedy) };
 }
 
-/** A finding may quote a path or an error of the system. */
+/** Cleans and truncates the text for the frame, because a finding may quote a path or a system error. */
 function fit(words: string): string {
   return toCleanLine(words)
     .slice(0, ADMIN_FINDING_BYTES_MAX / BYTES_PER_UNIT_MAX)
@@ -162,7 +163,10 @@ export function overviewOf(
   };
 }
 
-/** What this node suffers too is among its next steps already. */
+/**
+ * Reports another node only if its state is worse than this node's, because this node's own problems are already among
+ * its next steps.
+ */
 function worseThan(own: NodeReport, { ready, away }: NodeReport, name: string): readonly Step[] {
   if (ready >= own.ready && away <= own.away) return [];
   const words = `node ${name} ${away > own.away ? 'does not reach all nodes' : 'is not ready'}`;

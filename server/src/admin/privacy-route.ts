@@ -1,4 +1,5 @@
-// Serves the operator's privacy notice as a page of its own, so that it has an address and needs neither account nor script.
+// Serves the operator's privacy notice as a separate page, so that the notice has a URL and needs neither an account
+// nor scripts.
 
 import type { FastifyInstance } from 'fastify';
 import type { DirectoryView } from '../commands/directory-view.ts';

@@ -14,12 +14,15 @@ export function webhookProblems(text = ''): readonly string[] {
     : ['ROCKPOOL_ALERT_WEBHOOK must be one URL that begins with https:// or http://'];
 }
 
-/** The compose file of 0.5.0 passes it under another name, which must keep working. */
+/** The compose file of 0.5.0 passes the webhook as ALERT_WEBHOOK, which must keep working. */
 export function webhookOfCompose(env: Environment): string {
   return normalise((isInCompose(env) && env['ALERT_WEBHOOK']) || '');
 }
 
-/** A mistake in .env must not stop the nodes. The service `settings` reports it. */
+/**
+ * An invalid webhook from the compose file is ignored, because a mistake in .env must not stop the nodes. The
+ * `settings` service reports the mistake.
+ */
 export function readWebhook(given: string | undefined, env: Environment, problems: string[]) {
   problems.push(...webhookProblems(given));
   const alertWebhook = given ?? webhookOfCompose(env);

@@ -18,7 +18,7 @@ interface Settings {
   readonly publicOrigin: string;
 }
 
-/** Resolves to the reason of a failure, which has no part of the URL. */
+/** Resolves to undefined on success, or to the reason for the failure. The reason contains no part of the secret URL. */
 export async function postAlert(
   { alertWebhook, publicOrigin }: Settings,
   lines: string,
@@ -30,7 +30,8 @@ export async function postAlert(
     const url = new URL(alertWebhook);
     const open = url.protocol === 'https:' ? httpsRequest : httpRequest;
     const request = open(url, { method: 'POST', headers: HEADERS, signal, agent: false });
-    // `once` reports an error before the answer, and a later one changes nothing.
+    // The empty listener ignores errors after the response, which do not matter. `once` reports errors before the
+    // response.
     request.on('error', () => {}).end(JSON.stringify({ text, content: text }));
     const [{ statusCode = 0 }] = (await once(request, 'response')) as [IncomingMessage];
     request.destroy();

@@ -1,4 +1,4 @@
-// All sockets of apps at this node. It has them check their passes whenever one may have ended.
+// Manages all app sockets of this node, and makes the sockets recheck their passes whenever a pass may have ended.
 
 import type { Cluster } from '@rockpool/cluster';
 import { type Ref, toHex } from '@rockpool/protocol';
@@ -8,7 +8,7 @@ import type { SocketPort } from '../ws/session.ts';
 import type { AcceptedApp } from '../ws/websocket-route.ts';
 import { type AppClient, type AppPorts, AppSocket } from './app-socket.ts';
 
-/** These are counted apart from the sockets of devices, so that apps cannot keep members out. */
+/** App sockets are counted separately from device sockets, so that apps cannot keep members out. */
 const SOCKETS_MAX = 10_000;
 const SOCKETS_PER_ADDRESS_MAX = 200;
 
@@ -21,7 +21,7 @@ export class AppGateway {
     this.#ports = ports;
   }
 
-  /** Returns the function that stops it. */
+  /** Returns a function that stops the heartbeat and closes all app sockets. */
   start(cluster: Cluster): () => void {
     const { rooms, log } = this.#ports;
     cluster.nodes.onPeerChange(({ node, connected }) => rooms.nodeChanged(node.id, connected));
@@ -97,7 +97,10 @@ export class AppGateway {
     }
   }
 
-  /** Each app of the pool hears of it, because the peer whose pass has ended may have closed its socket and kept its connections. */
+  /**
+   * Notifies every app of each affected pool, because a peer whose pass has ended may have closed its socket but kept
+   * its peer connections.
+   */
   async #changed([, chain]: Ref): Promise<void> {
     const id = toHex(chain);
     const isConcerned = new Map<string, boolean>();

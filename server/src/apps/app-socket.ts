@@ -1,4 +1,5 @@
-// The socket of one app. It is no Session, so no frame of a device can reach a handler from here.
+// Serves the socket of one app. The class is separate from Session, so an app can never reach the handlers of device
+// frames.
 
 import { randomBytes } from 'node:crypto';
 import {
@@ -41,7 +42,7 @@ import {
 import { judgePass } from './judge-pass.ts';
 import { readChainEntries } from './read-chain-entries.ts';
 
-/** Entering a full room takes some 300 signals. */
+/** The burst is large because entering a full room takes about 300 signals. */
 export const APP_FRAME_LIMIT: BucketLimit = { burst: 1000, perSecond: 20 };
 const CATCH_UP_TIMEOUT_MS = 2000;
 const CLOSE_GRACE_MS = 1000;
@@ -70,12 +71,12 @@ export class AppSocket {
   readonly #ports: AppPorts;
   readonly #nonce = new Uint8Array(randomBytes(32));
   readonly #frames = new TokenBucket(APP_FRAME_LIMIT);
-  /** Set as soon as the app asks to enter, so that no change of the directory is missed while the pass is checked. */
+  /** The pass is set as soon as the app asks to enter, so that no change of the directory is missed while the pass is checked. */
   pass: AppPass | undefined;
   #occupant: Occupant | undefined;
-  /** Checks and answers run one after the other. */
+  /** This promise chain runs pass checks and answers one at a time. */
   #work: Promise<void> = Promise.resolve();
-  /** When the pass or its device expires. */
+  /** The time when the pass or its device expires, whichever is earlier. */
   #validUntilMs = Number.POSITIVE_INFINITY;
   #isAsking = false;
   #isStale = false;
@@ -88,13 +89,17 @@ export class AppSocket {
     this.from = from;
     const time = ports.commands.nowMs();
     this.openedAtMs = time;
-    // A page cannot read why an upgrade was refused, but it can read why a socket was closed.
+    // A forbidden origin is refused here and not at the upgrade, because a page can read why a socket was closed, but
+    // not why an upgrade was refused.
     if (from.origin !== undefined && !allowsApp(ports.origins(), from.origin))
       this.end('APP_ORIGIN');
     else this.#send({ type: 'hello', version: APP_WIRE_VERSION, nonce: this.#nonce, time });
   }
 
-  /** For every frame, also the WebSocket's pings and pongs. False if it must be ignored. */
+  /**
+   * Counts a frame against the rate limit, including the WebSocket's pings and pongs. Returns false if the frame must
+   * be ignored.
+   */
   countFrame(): boolean {
     this.#isAlive = true;
     if (!this.#frames.consume(performance.now())) this.end('APP_RATE');
@@ -123,7 +128,10 @@ export class AppSocket {
     });
   }
 
-  /** Closes a silent socket. No event says that a pass or a device has expired, or that an origin is no longer allowed. */
+  /**
+   * Closes the socket if the app has gone silent. Also rechecks the pass if necessary, because no event reports that a
+   * pass or device has expired, or that an origin is no longer allowed.
+   */
   heartbeat(): void {
     if (this.#isEnded) return;
     const { commands, origins } = this.#ports;
@@ -134,7 +142,7 @@ export class AppSocket {
     this.#isAlive = false;
   }
 
-  /** After APP_UNREACHABLE an app connects again, to any node. */
+  /** Closes the socket with this code. After APP_UNREACHABLE an app connects again, to any node. */
   end(code: AppErrorCode): void {
     if (this.#isEnded) return;
     this.closed();
@@ -146,7 +154,7 @@ export class AppSocket {
   closed(): void {
     this.#isEnded = true;
     const occupant = this.#occupant;
-    // The room may be in the middle of telling its peers.
+    // Leaving is deferred, because the room may be in the middle of notifying its peers.
     if (occupant) queueMicrotask(() => this.#ports.rooms.leave(occupant));
   }
 
@@ -202,7 +210,8 @@ export class AppSocket {
     );
     if (first === undefined || first.code === 'APP_PASS_EXPIRED') return first?.code;
     if (first.code === 'APP_PASS_ENDED' && this.#occupant !== undefined) return first.code;
-    // An app deletes a pass that is refused. This node may lag, be cut off, or wait for links that a restore has lost.
+    // An app deletes a pass that is refused, so the node catches up and checks again first. This node may lag, be cut
+    // off, or be waiting for chain entries that a restore has lost.
     const caughtUp = await withCluster(async () => {
       const options = { timeoutMs: CATCH_UP_TIMEOUT_MS };
       await Promise.all(

@@ -1,4 +1,4 @@
-// Whether a pass is valid by this node's state.
+// Decides whether an app pass is valid according to this node's state.
 
 import { findDevice, toHex } from '@rockpool/protocol';
 import {
@@ -13,7 +13,7 @@ import type { CommandContext } from '../commands/command-context.ts';
 
 export type Directory = Pick<CommandContext, 'view' | 'realm' | 'verify' | 'nowMs'>;
 
-/** [APP-6] Undefined for a valid pass. */
+/** [APP-6] Returns undefined for a valid pass. */
 export async function judgePass(
   { view, realm, verify, nowMs }: Directory,
   pass: AppPass,
@@ -25,14 +25,15 @@ export async function judgePass(
     view.isSuspended(pass.user),
     view.isPassEnded(pass.user, pass.device, appPassId(pass)),
   ]);
-  // Whoever has no signed pass must not learn from the code who is a member.
+  // The signature is checked first, so that somebody without a signed pass cannot learn from the error code who is a
+  // member.
   const device = user && findDevice(user, pass.device);
   const isSigned = device !== undefined && verify([passCheck(pass, device)]);
   if (pool === undefined || user === undefined || !isSigned)
     return refuseApp('APP_PASS_INVALID', 'its pool, device or signature is unknown');
   const valid = validateAppPass(pass, { realm, pool, user }, nowMs());
   if (!valid.ok) return valid;
-  // After a restore, `members` leaves out those whose removal is not in the chain again yet.
+  // After a restore, `members` also omits users whose removal has not yet been returned to the chain.
   if (isSuspended || isEnded || !members?.has(toHex(pass.user[1])))
     return refuseApp('APP_PASS_ENDED', 'it was ended, or its account is suspended');
   return undefined;

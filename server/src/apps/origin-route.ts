@@ -1,4 +1,5 @@
-// [APP-32] Tells the approval whether an origin is allowed. The socket of an app tells anybody the same.
+// [APP-32] Tells the approval page whether an origin is allowed. The route reveals nothing new, because an app's socket
+// tells anybody the same.
 
 import { APP_ORIGIN_PATH } from '@rockpool/protocol/app';
 import type { FastifyInstance } from 'fastify';

@@ -1,4 +1,5 @@
-// [APP-9] The links that an app lacks to verify its pool and its peers. The node chooses the chains, so an app can name no other.
+// [APP-9] Reads the chain entries that an app lacks to verify its pool and its peers. The node chooses the chains, so
+// an app cannot ask for any other chain.
 
 import {
   equalRefs,
@@ -11,7 +12,7 @@ import {
 import { type AppQuery, type AppUpdate, UPDATE_BYTES } from '@rockpool/protocol/app';
 import type { DirectoryView } from '../commands/directory-view.ts';
 
-/** `peers`: the users whose passes the app has to verify. */
+/** `peers` are the users whose passes the app has to verify. */
 export async function readChainEntries(
   view: DirectoryView,
   ref: Ref,
@@ -26,12 +27,12 @@ export async function readChainEntries(
   const users: [Ref, number, StoredChainEntry[]][] = [];
   let bytes = 0;
 
-  /** False if the answer is full. */
+  /** Adds the user's missing chain entries to the answer. Returns false if the answer is full. */
   const addUser = async (user: Ref): Promise<boolean> => {
     const key = toHex(user[1]);
     if (done.has(key) || state === undefined) return true;
     done.add(key);
-    // Of a former member, only what the pool's links cite is needed.
+    // A former member's chain is needed only up to the head that the pool's chain cites.
     const former = state.former?.findLast((it) => equalRefs(it.user, user));
     const last = findMember(state, user) ? Number.POSITIVE_INFINITY : (former?.userHead[0] ?? -1);
     const from = held.get(key) ?? 0;

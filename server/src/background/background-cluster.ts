@@ -1,4 +1,4 @@
-// The part of the cluster's interface that background work uses, and timers. Tests provide both.
+// Declares the cluster interface and the timers that background work uses, so that tests can provide both.
 
 import { SLOTS } from '@rockpool/protocol';
 import type { Bytes, GroupReader, RowReader } from '../directory/ports.ts';
@@ -13,11 +13,11 @@ export interface BackgroundCluster extends RowReader, GroupReader {
 }
 
 export interface Timers {
-  /** Runs once after the delay unless the returned function is called before. */
+  /** Calls `run` once after the delay. The returned function cancels the call. */
   after(delayMs: number, run: () => void): () => void;
 }
 
-/** One slot of each shard. Commands for a whole group are sent to this slot. */
+/** Maps each shard's Raft group to one of its slots. Commands for a whole group are sent to that slot. */
 export function slotsOfGroups(cluster: Pick<RowReader, 'groupOf'>): ReadonlyMap<number, number> {
   const slots = new Map<number, number>();
   for (let slot = 0; slot < SLOTS; slot++) slots.set(cluster.groupOf(slot), slot);

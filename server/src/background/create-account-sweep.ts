@@ -16,11 +16,11 @@ import { type RepeatedTask, type RepeatOptions, repeatOnLeader } from './repeat-
 
 const PAUSE_MS = 60_000;
 const ACCOUNTS_PER_SCAN_MAX = 256;
-/** A longer outbox means that the cluster is in trouble: nothing is dropped until the outbox is shorter. */
+/** A longer outbox indicates a failure in the cluster, so no account is dropped until the outbox is shorter. */
 const OUTBOX_ROWS_MAX = 10_000;
 
 export interface AccountSweepOptions extends RepeatOptions {
-  /** Wall clock. It only decides when to submit the command; the log's time decides whether the account is dropped. */
+  /** The wall clock only decides when to submit the command; the Raft log's time decides whether the account is dropped. */
   readonly nowMs: () => number;
 }
 
@@ -37,7 +37,10 @@ interface OverdueAccount extends PendingAccountRow {
   readonly user: Ref;
 }
 
-/** Yields page by page, so that accounts that have to stay until a branch is chosen do not delay the others. */
+/**
+ * Yields page by page, so that accounts that have to stay until a branch is chosen do not delay the dropping of other
+ * accounts.
+ */
 async function* overdueAccounts(
   { cluster, nowMs }: AccountSweepOptions,
   group: number,
@@ -64,8 +67,8 @@ async function drop(
   isStopped: () => boolean,
 ): Promise<void> {
   const { cluster, onFailure } = options;
-  // Read the branches before the outbox. Choosing a branch deletes it and puts messages about its joins into the outbox, so an account that
-  // joins is found in one of the two.
+  // The branches must be read before the outbox. Choosing a branch deletes the branch and puts messages about its joins
+  // into the outbox, so in this order a joining account is found in one place or the other.
   const candidates = await withoutBranches(options, late);
   const joining = await usersWithPendingJoins(cluster);
   for (const user of candidates) {
@@ -79,7 +82,7 @@ async function drop(
   }
 }
 
-/** Users whose pool has no lost branches: it is not collecting lost links, and no branch has to be chosen. */
+/** Returns the users whose pool is neither collecting lost chain entries nor waiting for a branch to be chosen. */
 async function withoutBranches(
   { cluster, nowMs }: AccountSweepOptions,
   late: readonly OverdueAccount[],
@@ -94,7 +97,7 @@ async function withoutBranches(
   return users;
 }
 
-/** Ids (hex) of users whose own shard has not yet been told that they joined a pool. */
+/** Returns the ids, in hex, of users whose own shard has not yet been told that they joined a pool. */
 async function usersWithPendingJoins(cluster: BackgroundCluster): Promise<ReadonlySet<string>> {
   const users = new Set<string>();
   for (const [group, slot] of slotsOfGroups(cluster)) {

@@ -1,6 +1,7 @@
-// Starts and ends the grace period of every group that this node leads: the period begins once the group has a leader, and
-// when it is over a branch is chosen for each chain that collected links. This node's clock only decides when to submit the
-// commands; the log's time decides whether they take effect, so two nodes that both believe they lead do no harm.
+// Starts and ends the grace period of every group that this node leads. The period begins once the group has a leader;
+// when it is over, a branch is chosen for each chain that collected lost entries. This node's clock only decides when
+// to submit the commands; the Raft log's time decides whether they take effect, so two nodes that both believe they
+// lead do no harm.
 
 import { tipsOf } from '../directory/branch-rows.ts';
 import { encodeCommand } from '../directory/commands.ts';
@@ -11,7 +12,7 @@ import { type RepeatedTask, type RepeatOptions, repeatOnLeader } from './repeat-
 const PAUSE_MS = 2_000;
 
 export interface GraceKeeperOptions extends RepeatOptions {
-  /** Wall clock. */
+  /** Returns the wall-clock time. */
   readonly nowMs: () => number;
 }
 

@@ -10,28 +10,28 @@ import { decodeReply } from '../directory/replies.ts';
 import { outboxRow } from '../directory/rows.ts';
 import type { BackgroundCluster, Timers } from './background-cluster.ts';
 
-/** Messages of one group that are delivered at the same time. */
+/** At most this many messages of one group are delivered at the same time. */
 const IN_FLIGHT_MAX = 16;
 const ROWS_PER_SCAN_MAX = 256;
 const RETRY_MIN_MS = 100;
 const RETRY_MAX_MS = 10_000;
 
-/** Replies that end delivery: the account no longer exists, or its list of pools is full. */
+/** These refusals end the delivery of a message: the account no longer exists, or its list of pools is full. */
 const FINAL_REFUSALS: ReadonlySet<ErrorCode> = new Set(['CHAIN_UNKNOWN', 'CHAIN_QUOTA']);
 
 export interface OutboxPumpOptions {
   readonly cluster: BackgroundCluster;
   readonly timers: Timers;
-  /** A delivery failed and will be repeated. */
+  /** Is called when a delivery has failed and will be repeated. */
   readonly onRetry: (group: number, reason: unknown) => void;
 }
 
 export interface OutboxPump {
-  /** Starts no more deliveries; resolves when the current ones have ended. */
+  /** Starts no more deliveries, and resolves when the running deliveries have ended. */
   stop(): Promise<void>;
 }
 
-/** Starts at once, and again whenever a message is added, this node becomes leader, or a retry is due. */
+/** The pump runs at once, and again whenever a message is added, this node becomes leader, or a retry is due. */
 export function createOutboxPump(options: OutboxPumpOptions): OutboxPump {
   const { cluster } = options;
   const pumps = new Map(cluster.groups.map((group) => [group, new GroupPump(group, options)]));

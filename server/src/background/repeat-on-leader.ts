@@ -5,7 +5,7 @@ import type { BackgroundCluster, Timers } from './background-cluster.ts';
 export interface RepeatOptions {
   readonly cluster: BackgroundCluster;
   readonly timers: Timers;
-  /** The task of a group failed. The next round repeats it. */
+  /** Is called when the task has failed for a group. The next round repeats the task. */
   readonly onFailure: (group: number, reason: unknown) => void;
 }
 

@@ -1,5 +1,5 @@
-// Starts the work that a node does without being asked: it delivers messages between shards, drops accounts that joined no
-// pool, and ends grace periods.
+// Starts a node's background work: delivering messages between shards, dropping accounts that joined no pool, and
+// ending grace periods.
 
 import type { Cluster } from '@rockpool/cluster';
 import type { Timers } from './background-cluster.ts';

@@ -1,4 +1,4 @@
-// Verifies a backup, and counts what a restore of it would bring back.
+// Verifies a backup, and counts the accounts and pools that a restore would bring back.
 
 import { applicationRows, type VerifiedBackup, verifyBackup } from '@rockpool/cluster';
 import { KEY_PREFIXES } from '../directory/keys.ts';
@@ -25,7 +25,7 @@ export async function readContents(
   return { ...verified, accounts, pools };
 }
 
-/** "2 accounts, 1 pool". */
+/** Returns a text such as "2 accounts, 1 pool". */
 export function contentsText({
   accounts,
   pools,

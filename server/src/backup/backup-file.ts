@@ -10,20 +10,20 @@ import { operatorMessage } from '../operator-errors.ts';
 import { type BackupContents, readContents } from './backup-contents.ts';
 import { encryptFor, type Target } from './backup-key.ts';
 
-/** Only the owner may read a backup: it contains no messages or names, but all accounts, devices and memberships. */
+/** Only the file's owner may read a backup: it contains no messages or names, but all accounts, devices and memberships. */
 const MODE = 0o600;
 
 export interface BackupFileOptions {
-  /** Only its owner can read the backup; undefined: not encrypted. */
+  /** The backup is encrypted for this key. If the key is undefined, the backup is not encrypted. */
   readonly publicKey: string | undefined;
   /** Reports the bytes written so far. */
   readonly onBytes?: (bytes: number) => void;
   readonly mayReplace?: boolean;
-  /** The time of the file, if it is not now. */
+  /** The modification time to set on the file. The default is the current time. */
   readonly madeMs?: number;
 }
 
-/** Rejects with the code EEXIST if there is a file that it may not replace. */
+/** Rejects with the code EEXIST if the file exists and `mayReplace` is not set. */
 export async function writeBackupFile(
   path: string,
   bytes: AsyncIterable<Uint8Array>,
@@ -91,7 +91,7 @@ export function codeOf(error: unknown): string | undefined {
   return error instanceof Error && 'code' in error ? String(error.code) : undefined;
 }
 
-/** Why there is no backup, and the next step. */
+/** Returns a message that tells the operator why the backup failed and what to do next. */
 export function backupFailure(error: unknown, path: string): string {
   if (error instanceof ClusterError || error instanceof NodeError) return error.message;
   return operatorMessage('CLI_BACKUP_UNWRITABLE', unwritable(error, dirname(path)));

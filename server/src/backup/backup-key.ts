@@ -2,10 +2,10 @@
 
 import { bech32 } from '@scure/base';
 
-/** As ROCKPOOL_BACKUP_KEY: no encryption, whatever other nodes have. */
+/** Setting ROCKPOOL_BACKUP_KEY to this value turns encryption off, even if other nodes have a key. */
 export const NO_BACKUP_KEY = 'none';
 
-/** False if a character is wrong, too. */
+/** The Bech32 checksum makes this check fail for a key with a mistyped character too. */
 export function isPublicKey(text: string): boolean {
   return bech32.decodeUnsafe(text)?.prefix === 'age';
 }
@@ -16,7 +16,7 @@ export interface NewKey {
   readonly file: string;
 }
 
-// age-encryption is loaded on demand, because that takes longer than most commands.
+// The age-encryption package is imported on demand, because loading it takes longer than most commands run.
 export async function makeKey(): Promise<NewKey> {
   const { generateX25519Identity, identityToRecipient } = await import('age-encryption');
   const secretKey = await generateX25519Identity();
@@ -27,11 +27,11 @@ export async function makeKey(): Promise<NewKey> {
 export interface Target {
   write(bytes: Uint8Array): Promise<void>;
   end?(): Promise<void>;
-  /** Has no effect after `end`. */
+  /** Calling `abort` after `end` has no effect. */
   abort?(): Promise<void>;
 }
 
-/** Encrypts what is written and passes it to `write`. */
+/** Returns a target that encrypts its input for the key and passes the ciphertext to `write`. */
 export async function encryptFor(
   publicKey: string,
   write: (bytes: Uint8Array) => Promise<void>,
@@ -44,7 +44,8 @@ export async function encryptFor(
   const written = (async () => {
     for await (const piece of encrypted) await write(piece);
   })();
-  // If `write` fails, so do the streams before it. Then the first error is the one to report.
+  // If `write` fails, the streams that feed it fail too. The methods below then report the original error from
+  // `written`, so the rejection is ignored here.
   written.catch(() => {});
   const writer = plain.writable.getWriter();
   return {

@@ -1,9 +1,10 @@
-// The names of the daily backups, such as rockpool-3f9a2c1b-2026-12-21.backup, and which of them are not needed any more. The
-// hex digits are the beginning of the realm, so that clusters can share a folder, and a new one never replaces the backups of another.
+// Names the daily backups, such as rockpool-3f9a2c1b-2026-12-21.backup, and decides which backups are no longer needed.
+// The hex digits are the beginning of the realm, so that clusters can share a folder, and a new cluster never replaces
+// the backups of another.
 
 const DAY_MS = 24 * 3600 * 1000;
 const DAYS_KEPT = 7;
-/** This week and the four before it. */
+/** One backup is kept for the current week and for each of the four weeks before. */
 const WEEKS_KEPT = 5;
 const REALM_DIGITS = 8;
 const NAME = /^rockpool-([0-9a-f]{8})-(\d{4}-\d\d-\d\d)\.backup(?:\.age)?(\.[0-9a-f]{12})?$/;
@@ -12,9 +13,9 @@ const PLAIN_NAME = /^rockpool-([0-9a-f]{8})-\d{4}-\d\d-\d\d(?:-\d{6})?\.backup$/
 
 export interface DailyBackup {
   readonly name: string;
-  /** Days since 1970, in UTC. */
+  /** The number of days since 1970, in UTC. */
   readonly day: number;
-  /** It was not finished, so it is no backup. */
+  /** The file is a temporary file that was not finished, so it is not a usable backup. */
   readonly isDraft: boolean;
 }
 
@@ -27,23 +28,23 @@ export function dailyName(realm: string, day: number, isEncrypted: boolean): str
   return `rockpool-${realm.slice(0, REALM_DIGITS)}-${date}.backup${isEncrypted ? '.age' : ''}`;
 }
 
-/** A name with the time of day, which no daily backup replaces or deletes. */
+/** Adds the time of day to a daily backup's name. Daily backups never replace or delete a file with such a name. */
 export function lastingName(name: string, madeMs: number): string {
   const time = new Date(madeMs).toISOString().slice(11, 19).replaceAll(':', '');
   return name.replace('.backup', `-${time}.backup`);
 }
 
-/** Whether this is a daily or lasting backup of this realm that is not encrypted. */
+/** Returns true if the name is that of an unencrypted backup of this realm, with or without the time of day. */
 export function isPlainBackupOf(realm: string, name: string): boolean {
   return PLAIN_NAME.exec(name)?.[1] === realm.slice(0, REALM_DIGITS);
 }
 
-/** Whether this is a finished daily or lasting backup of any realm. */
+/** Returns true if the name is that of a finished backup of any realm, with or without the time of day. */
 export function isBackupName(name: string): boolean {
   return PLAIN_NAME.test(name.replace(/\.age$/, ''));
 }
 
-/** The daily backups of this realm among the names of a folder, newest first. */
+/** Returns this realm's daily backups among the file names of a folder, newest first. */
 export function dailyBackupsOf(realm: string, names: readonly string[]): readonly DailyBackup[] {
   const found = names.flatMap((name) => {
     const [, digits, date = '', draft] = NAME.exec(name) ?? [];
@@ -55,8 +56,8 @@ export function dailyBackupsOf(realm: string, names: readonly string[]): readonl
 }
 
 /**
- * What may be deleted once the backup of `today` exists. It counts backups, not days, so that neither a long pause nor a wrong clock
- * makes the last good ones disappear.
+ * Returns the backups that may be deleted once the backup of `today` exists. Retention counts backups, not days, so
+ * that neither a long pause nor a wrong clock deletes the last good backups.
  */
 export function outdated(backups: readonly DailyBackup[], today: number): readonly DailyBackup[] {
   const finished = backups.filter(({ isDraft }) => !isDraft);
@@ -69,7 +70,7 @@ export function outdated(backups: readonly DailyBackup[], today: number): readon
     ...finished.slice(0, DAYS_KEPT),
     ...[...weeks.values()].slice(0, WEEKS_KEPT),
   ]);
-  // Another node may be writing a draft of today.
+  // Today's unfinished files are kept, because another node may still be writing them.
   return backups.filter((backup) => (backup.isDraft ? backup.day < today : !kept.has(backup)));
 }
 

@@ -1,5 +1,5 @@
-// The key that encrypts the backups of this node. One without a key of its own takes that of another node, and keeps it in its data
-// directory: so backups stay encrypted while that node is away, and after it was removed.
+// Provides the key that encrypts this node's backups. A node without its own key adopts another node's key and stores
+// it in its data directory, so that backups stay encrypted while the other node is away, and after it is removed.
 
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -15,12 +15,15 @@ interface ReportedKeys {
 
 export interface BackupKeyOptions {
   readonly dataDir: string;
-  /** ROCKPOOL_BACKUP_KEY as it is now. */
+  /** Returns the current value of ROCKPOOL_BACKUP_KEY. */
   readonly setting: () => string | undefined;
   readonly askPeers: () => Promise<readonly { readonly figures?: ReportedKeys }[]>;
 }
 
-/** The node of this directory uses the key unless its settings or another node have one. */
+/**
+ * Stores the key in a node's data directory. The node uses the stored key unless its own settings or another node's
+ * settings have a key.
+ */
 export function keepBackupKey(dataDir: string, publicKey: string): void {
   replaceFile(join(dataDir, KEY_FILE), publicKey);
 }
@@ -36,7 +39,7 @@ export class ClusterBackupKey {
     this.#learned = existsSync(path) ? readFileSync(path, 'utf8') : undefined;
   }
 
-  /** Undefined: backups are not encrypted. */
+  /** Returns undefined if backups are not encrypted. */
   get current(): string | undefined {
     const key = this.#options.setting() ?? this.#learned;
     return key === NO_BACKUP_KEY ? undefined : key;
@@ -46,7 +49,10 @@ export class ClusterBackupKey {
     return this.#options.setting() === undefined && this.#learned !== undefined;
   }
 
-  /** Asks the other nodes. False if there is no key, and a connected node has not said whether it has one. */
+  /**
+   * Asks the other nodes for their backup keys. Resolves to false if no key is known and a connected node has not said
+   * whether it has a key.
+   */
   learn(): Promise<boolean> {
     this.#learning ??= this.#learn().finally(() => {
       this.#learning = undefined;

@@ -1,5 +1,5 @@
-// Keeps a backup of each day in the folder of ROCKPOOL_BACKUP_DIR, renews that of today after changes, and deletes old ones. Nodes with
-// the same folder share its files.
+// Keeps one backup per day in the folder ROCKPOOL_BACKUP_DIR, rewrites today's backup after changes, and deletes old
+// backups. Nodes that use the same folder share its files.
 
 import { readdir, rm, stat } from 'node:fs/promises';
 import { basename, join } from 'node:path';
@@ -32,14 +32,17 @@ type Listed = DailyBackup & { readonly madeMs: number };
 
 export interface BackupState {
   readonly directory: string;
-  /** When the newest backup was made; missing if there is none. */
+  /** The time when the newest backup was made; absent if there is no backup. */
   readonly newestMs?: number;
-  /** What the newest backup holds; missing until this node has written one since its start. */
+  /**
+   * `accounts` and `pools` count the contents of the newest backup. Both are absent until this node has written a
+   * backup since its start.
+   */
   readonly accounts?: number;
   readonly pools?: number;
-  /** Since when the cluster may have changes that no backup holds; missing if it has none. */
+  /** The time since which the cluster may have changes that no backup contains; absent if the backup is up to date. */
   readonly behindSinceMs?: number;
-  /** Why the last try failed, and what to do. */
+  /** Says why the last attempt failed, and what the operator should do. */
   readonly failure?: string;
 }
 
@@ -49,8 +52,8 @@ export interface DailyBackupsOptions {
   };
   readonly backup: (isEncrypted: boolean) => ReturnType<Cluster['backup']>;
   /**
-   * When this node was made, restored or recovered. Older files may be of a former cluster of the same realm, and hold more than
-   * this one, so they are never replaced or deleted.
+   * The time when this node was created, restored or recovered. Older backups may belong to a former cluster of the
+   * same realm and contain more than this cluster, so they are never replaced or deleted.
    */
   readonly createdMs: number;
   readonly directory: string;
@@ -70,7 +73,7 @@ export class DailyBackups {
   #writtenFor: string | undefined;
   #behindSinceMs: number | undefined;
   #failure: string | undefined;
-  /** Why the mailbox's copy of the backups of pools in the folder is not complete. */
+  /** Says why and since when the mailbox's mirror of the pool backups in this folder is incomplete. */
   #mirror: { readonly fault: string; readonly sinceMs: number } | undefined;
   #timer: NodeJS.Timeout | undefined;
   #running: Promise<void> = Promise.resolve();
@@ -96,7 +99,7 @@ export class DailyBackups {
     };
   }
 
-  /** Compares the newest backup with what the groups have applied. */
+  /** Marks the backup as out of date if any Raft group has applied entries that the newest backup lacks. */
   notice(groups: Progress): void {
     const held = this.#written?.head.groups ?? [];
     if (groups.some(({ appliedIndex }, group) => appliedIndex > (held[group]?.base.index ?? -1))) {
@@ -108,14 +111,17 @@ export class DailyBackups {
     this.#running = this.#round();
   }
 
-  /** Gives up a backup that is being written. */
+  /** Stops the checks, and abandons a backup that is being written. */
   async stop(): Promise<void> {
     this.#isStopped = true;
     clearTimeout(this.#timer);
     await Promise.all([this.#running, this.#lasting]);
   }
 
-  /** Makes the backup of today if there is none, or if it lacks changes. Then protects the older ones. */
+  /**
+   * Writes today's backup if it is missing or out of date. Then encrypts older unencrypted backups, or removes their
+   * push keys.
+   */
   async check(): Promise<void> {
     const { cluster, directory, key, nowMs, createdMs, log } = this.#options;
     const publicKey = key.current;
@@ -151,7 +157,10 @@ export class DailyBackups {
     }
   }
 
-  /** Writes a backup that is never replaced or deleted, unless the cluster's level rises first. Logs its failure. */
+  /**
+   * Writes a backup that is never replaced or deleted, unless the cluster version rises before the backup can start. A
+   * failure is logged and not thrown.
+   */
   writeBeforeRise(): Promise<void> {
     this.#lasting = this.#lasting.then(() => this.#writeBeforeRise());
     return this.#lasting;
@@ -185,7 +194,8 @@ export class DailyBackups {
 
   async #round(): Promise<void> {
     const { cluster, key, nowMs } = this.#options;
-    // What exists is known without a majority too. A check reports a folder that cannot be read.
+    // Listing the existing backups needs no majority, so it happens before the cluster is ready. An unreadable folder
+    // is reported later, by `check`.
     await this.#list(dayOf(nowMs())).catch(() => {});
     // If the cluster has failed, onFatal reports the reason.
     const isReady = await Promise.resolve(cluster.ready())
@@ -201,7 +211,10 @@ export class DailyBackups {
     this.#timer = setTimeout(() => this.start(), isReady ? pauseMs : WAIT_FOR_READY_MS);
   }
 
-  /** The backups in the folder, newest first. Notes when the newest one was made, and what the mailbox says of its copy. */
+  /**
+   * Returns the backups in the folder, newest first. Also records when the newest backup was made, and the fault that
+   * the mailbox reports for its mirror.
+   */
   async #list(today: number): Promise<readonly Listed[]> {
     const { cluster, directory, nowMs } = this.#options;
     const names = await readdir(directory);
@@ -212,12 +225,12 @@ export class DailyBackups {
       try {
         found.push({ ...backup, madeMs: (await stat(join(directory, backup.name))).mtimeMs });
       } catch (error) {
-        // Another node with the same folder has just finished or deleted it.
+        // The file may be gone because another node with the same folder has just renamed or deleted it.
         if (codeOf(error) !== 'ENOENT') throw error;
       }
     }
     found.sort((one, other) => other.day - one.day || other.madeMs - one.madeMs);
-    // A wrong clock may have made one of the future.
+    // Backups with a future date are skipped, because a wrong clock may have produced them.
     this.#newestMs = found.find(({ day, isDraft }) => !isDraft && day <= today)?.madeMs;
     return found;
   }
@@ -230,7 +243,8 @@ export class DailyBackups {
       this.#writtenFor = publicKey;
       this.#behindSinceMs = undefined;
     } finally {
-      // If the file could not even be opened, nothing was read, and the cluster would keep its snapshots.
+      // The stream is closed explicitly: if the file could not be opened, nothing was read, and the cluster would keep
+      // its snapshots.
       await bytes.return(undefined);
     }
   }

@@ -1,13 +1,15 @@
+// Builds the command that opens the grace period after a restore.
+
 import { randomBytes } from 'node:crypto';
 import type { RecoveryOpening } from '@rockpool/cluster';
 import { encodeCommand } from '../directory/commands.ts';
 import { convertToOffers } from '../directory/convert-to-offers.ts';
 
-/** The first command in the log of every shard: it opens the grace period. */
+/** Returns the first command for the log of every shard, which opens the grace period. */
 export function graceOpening(graceMs: number): { readonly opening?: RecoveryOpening } {
   if (graceMs === 0) return {};
   const grace = new Uint8Array(randomBytes(16));
   const command = encodeCommand({ kind: 'openGrace', grace, lengthMs: graceMs });
-  // The command is the same on every level.
+  // The command is the same in every cluster version, so it uses rule version 1.
   return { opening: { command, ruleVersion: 1, reconsider: convertToOffers } };
 }

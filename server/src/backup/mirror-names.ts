@@ -1,16 +1,23 @@
-// What a mailbox keeps in the folder of the daily backups, and how it tells nodes and commands that this is not complete.
+// Names the mirror of pool backups that a mailbox keeps in the folder of the daily backups, and the file that tells
+// nodes and commands that the mirror is incomplete.
 
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 export const MIRROR_FOLDER = 'pool-backups';
-/** It has the reason. It lies beside the daily backups, because a node lists those anyway. */
+/**
+ * This file contains the reason why the mirror is incomplete. The file is next to the daily backups, because a node
+ * lists that folder anyway.
+ */
 export const MIRROR_FAULT_FILE = `${MIRROR_FOLDER}.incomplete`;
 export const STILL_COPYING = 'The backups of pools are still being copied.';
 
-/** Undefined if the mirror in this folder of backups is complete, or if there is none. */
+/**
+ * Returns the reason why the mirror in this backup folder is incomplete, or undefined if the mirror is complete or does
+ * not exist.
+ */
 export async function mirrorFault(folder: string): Promise<string | undefined> {
-  // A full disk leaves the file empty.
+  // This text is used if the fault file is unreadable or empty, as it is on a full disk.
   const unknown = 'The backups of pools cannot be copied. The log of the mailbox says why.';
   return readFile(join(folder, MIRROR_FAULT_FILE), 'utf8').then(
     (text) => text || unknown,

@@ -9,7 +9,7 @@ import { decodeText } from '@rockpool/protocol/decode-text';
 import { OperatorFailure } from '../operator-errors.ts';
 import { codeOf } from './backup-file.ts';
 
-/** The beginning of every file that age has encrypted. */
+/** Every file that age has encrypted begins with this text. */
 const FORMAT = 'age-encryption.org/v1';
 const SECRET_KEY = /AGE-SECRET-KEY-1[0-9A-Z]+/gi;
 const KEY_FILE_BYTES_MAX = 64_000;
@@ -23,7 +23,7 @@ export interface KeyOption {
 export interface OpenedBackup {
   /** Reads the backup from its beginning. */
   read(): AsyncIterable<Uint8Array>;
-  /** The key for which it is encrypted, if it is. */
+  /** The key for which the backup is encrypted; absent for an unencrypted backup. */
   readonly publicKey?: string;
 }
 
@@ -77,7 +77,7 @@ async function readSecretKeys(
   return secretKeysIn(file, input);
 }
 
-/** The keys in a file, or for `-` in the input. Rejects with OperatorFailure if there is none. */
+/** Returns the secret keys in a file, or in the input if the file is `-`. Rejects with OperatorFailure if there is no key. */
 export async function secretKeysIn(
   file: string,
   input: KeyOption['input'],

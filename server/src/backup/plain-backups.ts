@@ -1,5 +1,6 @@
-// Protects the backups in the folder that are not encrypted. With a key they are encrypted. Without one they lose the keys for
-// pushes, which 0.5.0 wrote into them. They keep their times, by which backups of a former cluster are recognised.
+// Protects the unencrypted backups in the folder. If the node has a backup key, the backups are encrypted. Otherwise
+// the push keys, which 0.5.0 wrote into backups, are removed. The files keep their modification times, by which backups
+// of a former cluster are recognised.
 
 import type { ReadStream } from 'node:fs';
 import { open, readdir, rm, stat } from 'node:fs/promises';
@@ -13,7 +14,7 @@ import { isPlainBackupOf, lastingName } from './backup-names.ts';
 
 interface PlainBackupsOptions {
   readonly directory: string;
-  /** Older files are never replaced or deleted. */
+  /** Backups from before this time may belong to a former cluster, and are never replaced by another backup or deleted. */
   readonly createdMs: number;
   readonly log: Record<'info' | 'error', (fields: object, message: string) => void>;
   isStopped(): boolean;
@@ -21,14 +22,14 @@ interface PlainBackupsOptions {
 
 export class PlainBackups {
   readonly #options: PlainBackupsOptions;
-  /** Each version of a file is tried once a day for each key. */
+  /** Remembers attempts, so that each version of a file is tried only once per day and key. */
   #tried = new Set<string>();
 
   constructor(options: PlainBackupsOptions) {
     this.#options = options;
   }
 
-  /** Logs a file that cannot be protected, and leaves it as it is. */
+  /** If a file cannot be protected, the failure is logged and the file stays unchanged. */
   async protect(realm: string, publicKey: string | undefined, today: number): Promise<void> {
     const { directory, log, isStopped } = this.#options;
     const before = this.#tried;
@@ -43,7 +44,7 @@ export class PlainBackups {
         if (before.has(attempt)) continue;
         await (publicKey ? this.#encrypt(name, madeMs, publicKey) : this.#strip(path, madeMs));
       } catch (error) {
-        // Another node with the same folder has just encrypted or deleted it.
+        // The file is gone because another node with the same folder has just encrypted or deleted it.
         if (codeOf(error) === 'ENOENT') continue;
         const why = backupFailure(error, path);
         log.error({ err: error, path }, `an unencrypted backup could not be rewritten: ${why}`);
@@ -55,7 +56,7 @@ export class PlainBackups {
     const { directory, createdMs, log } = this.#options;
     const path = join(directory, name);
     const twinMs = (await exists(`${path}.age`)) ? (await stat(`${path}.age`)).mtimeMs : undefined;
-    // Of two backups of one day the newer is enough, unless one is of a former cluster.
+    // Only the newer of two backups of the same day is kept, unless either backup belongs to a former cluster.
     const areBothKept = twinMs !== undefined && Math.min(twinMs, madeMs) < createdMs;
     if (twinMs === undefined || twinMs < madeMs || areBothKept) {
       const target = join(directory, `${areBothKept ? lastingName(name, madeMs) : name}.age`);
@@ -77,7 +78,7 @@ export class PlainBackups {
   }
 }
 
-/** A reader that gives up does not close its source, so this does. */
+/** Closes the file after `use`, because a reader that stops early does not close its source. */
 async function reading<T>(path: string, use: (file: ReadStream) => Promise<T>): Promise<T> {
   const handle = await open(path);
   const file = handle.createReadStream();
@@ -88,7 +89,7 @@ async function reading<T>(path: string, use: (file: ReadStream) => Promise<T>): 
   }
 }
 
-/** Reads only the first group, which has the rows of META. */
+/** Reads only the backup's first group, which has the rows of META. */
 async function hasPushKeys(file: ReadStream): Promise<boolean> {
   for await (const part of readBackup(file)) {
     if (part.kind === 'groupEnd') break;

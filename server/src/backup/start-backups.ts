@@ -1,4 +1,4 @@
-// Runs the daily backups that the settings in force ask for.
+// Runs the daily backups, and restarts them when the backup settings change.
 
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -12,9 +12,9 @@ interface BackupSettings {
 }
 
 export interface RunningBackups {
-  /** Undefined while this node makes none. */
+  /** Returns undefined if this node makes no backups. */
   state(status: ClusterStatus): BackupState | undefined;
-  /** Undefined while this node makes no backups. */
+  /** Writes a backup before the cluster version rises. Returns undefined if this node makes no backups. */
   writeBeforeRise(): Promise<void> | undefined;
   stop(): Promise<void>;
 }
@@ -30,7 +30,7 @@ export function startBackups(
   let used: BackupSettings | undefined;
   let current: DailyBackups | undefined;
   let switching = Promise.resolve();
-  /** One after the other, because both may write the same file. */
+  /** The old DailyBackups stops before the new one starts, because both may write the same file. */
   const switchTo = (next: DailyBackups | undefined) => {
     const former = current;
     current = next;

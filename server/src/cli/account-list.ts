@@ -1,4 +1,4 @@
-// Prints the list of accounts while it arrives, and the settings of accounts.
+// Prints the list of accounts as it arrives, and formats the account settings.
 
 import type { Terminal } from '@rockpool/cli';
 import { askAccounts, ControlError } from '../control/control-client.ts';
@@ -6,7 +6,7 @@ import type { AccountLine, AccountsEnd } from '../control/control-messages.ts';
 import type { AccountSettings } from '../directory/account-rows.ts';
 import { operatorMessage } from '../operator-errors.ts';
 
-/** Of all columns but the last. */
+/** These are the widths of all columns but the last. */
 const WIDTHS = [16, 7, 5, 10, 10];
 
 /** Resolves to the exit code. Rejects with ControlError. */

@@ -131,7 +131,7 @@ interface AccountsChange {
   readonly terminal: Terminal;
 }
 
-/** Continues after an id that is refused. */
+/** If the node refuses an id, the error is printed and the remaining ids are still processed. */
 async function changeAccounts({ op, ids, data, terminal }: AccountsChange): Promise<number> {
   const typed = ids.map((id) => id.toLowerCase());
   const wrong = typed.find((id) => !ID.test(id));

@@ -45,7 +45,7 @@ function isReadable(directory: string): boolean {
   }
 }
 
-/** "2026-12-21 17:20:01Z  node 1  anna  suspend account=3f08a1c2d4e5f607  done" */
+/** Returns a line such as "2026-12-21 17:20:01Z  node 1  anna  suspend account=3f08a1c2d4e5f607  done". */
 function textOf({ time, node, by, act, result, ...fields }: AuditEntry): string {
   const at = `${time.slice(0, 19).replace('T', ' ')}Z`;
   const given = Object.entries(fields).filter(([, value]) => value !== '');

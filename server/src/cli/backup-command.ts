@@ -89,7 +89,7 @@ function standardOutput({
       'a terminal would damage the backup: lead the output into a file or pipe, and give docker compose exec the option -T',
     );
   }
-  // A pipe that was closed shows as a request to stop, a moment after the write.
+  // A closed pipe shows up as a request to stop the command, a moment after the write.
   const ended = stopped.then(() => true);
   return async (bytes) => {
     await terminal.write?.(bytes);

@@ -28,7 +28,7 @@ export class BackupProgress {
   }
 }
 
-/** "1.8 kB", "23.4 MB". */
+/** Formats a size, such as "1.8 kB" or "23.4 MB". */
 export function sizeOf(bytes: number): string {
   if (bytes < MEGABYTE) return `${(bytes / KILOBYTE).toFixed(1)} kB`;
   return `${(bytes / MEGABYTE).toFixed(1)} MB`;

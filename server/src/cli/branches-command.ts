@@ -7,7 +7,7 @@ import type { BranchesAnswer, UndecidedChain } from '../control/control-messages
 import { chainsOf } from '../phrases.ts';
 import { startedNodeDirectory } from './wait-for-start.ts';
 
-/** Characters of a hash that are printed: enough to be unique, and short enough to type. */
+/** Hashes are shortened to this many characters, which is enough to be unique and short enough to type. */
 const HASH_CHARACTERS_SHOWN = 16;
 
 export const branchesCommand = command({

@@ -1,9 +1,10 @@
-// What `rockpool status` and `rockpool upgrade` say about levels (docs/operating/upgrade.md).
+// Builds the texts about cluster versions that `rockpool status` and `rockpool upgrade` print
+// (docs/operating/upgrade.md).
 
 import type { ClusterStatus, PeerState } from '@rockpool/cluster';
 import { joinWithAnd } from '../phrases.ts';
 
-/** The level of a peer as this node knows it: "level 2", "older version". */
+/** Describes a peer's cluster version as this node knows it, such as "level 2" or "older version". */
 export function peerClusterVersionText(
   { level: clusterVersion }: PeerState,
   newest: number,
@@ -12,7 +13,7 @@ export function peerClusterVersionText(
   return clusterVersion < newest ? 'older version' : `level ${clusterVersion}`;
 }
 
-/** The cluster's level, and what the operator can do about it. */
+/** Describes the cluster version, and what the operator can do to raise it. */
 export function clusterVersionText({ level: clusterVersion, peers }: ClusterStatus): string {
   const { cluster, newest, risesAtMs } = clusterVersion;
   const named = (is: (peer: PeerState) => boolean) => nodesOf(peers.filter(is));

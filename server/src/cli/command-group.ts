@@ -1,4 +1,4 @@
-// The commands of `rockpool` for operators of servers.
+// Lists the `rockpool` commands for operators of servers.
 
 import type { CommandGroup } from '@rockpool/cli';
 import { accountsCommand } from './accounts-command.ts';

@@ -1,6 +1,6 @@
-// Finds the mistakes in the settings of a compose deployment that a node cannot notice. A compose file passes on only those
-// names of .env that it uses, so a misspelt name would silently become a default. And it passes some values to the front door
-// (Caddy) and the relay too, which accept fewer forms of them than a node.
+// Finds the mistakes in the settings of a compose deployment that a node cannot notice. A compose file passes on only
+// those variables of .env that it uses, so a misspelt variable would silently fall back to the default. The compose
+// file also passes some values to the reverse proxy (Caddy) and the relay, which accept fewer forms than a node.
 
 import { existsSync, readdirSync } from 'node:fs';
 import { isIP } from 'node:net';
@@ -31,7 +31,7 @@ const SHIPPED_FILES = [
   'monitoring.yml',
 ];
 
-/** `dotenv` is the path of the .env file, `env` what the compose file passes on. */
+/** `dotenv` is the path of the .env file, and `env` has the variables that the compose file passes on. */
 export function composeProblems(dotenv: string, env: Environment): readonly string[] {
   const values = Object.entries(SHARED_VALUES).flatMap(([name, problemOf]) => {
     const value = env[name] ?? '';
@@ -56,11 +56,11 @@ function composeMailboxProblems(env: Environment): readonly string[] {
     return [
       'ROCKPOOL_MAILBOX_MACHINE is only for a cluster of several machines (docs/operating/other-ways.md)',
     ];
-  // SHARED_VALUES has the stricter check of the switch.
+  // ROCKPOOL_MAILBOX is blanked here, because SHARED_VALUES checks that variable more strictly.
   return mailboxProblems({ ...env, ROCKPOOL_MAILBOX: '' });
 }
 
-/** Compose reads that file by itself only as long as COMPOSE_FILE is not set. */
+/** Compose reads an override file automatically only if COMPOSE_FILE is not set. */
 function ignoredOverride(content: string, folder: string): readonly string[] {
   const files = composeFilesOf(content);
   if (files === undefined) return [];
@@ -76,7 +76,7 @@ function ownComposeFiles(folder: string): string {
     .join('\n');
 }
 
-/** Empty text if the file is missing: the settings may come from the shell instead. */
+/** Returns an empty string if the file is missing, because the settings may come from the shell instead. */
 function readIfExists(path: string): string {
   try {
     return readShortFile(path, FILE_BYTES_MAX);
@@ -88,7 +88,10 @@ function readIfExists(path: string): string {
   }
 }
 
-/** Settings that other services than the nodes read. Each function continues "NAME is …", or returns undefined for a good value. */
+/**
+ * Checks the settings that services other than the nodes read. Each function returns the rest of the sentence "NAME is
+ * …", or undefined for a valid value.
+ */
 const SHARED_VALUES: Readonly<Record<string, (value: string) => string | undefined>> = {
   ROCKPOOL_HOST: hostProblem,
   ROCKPOOL_FORMER_HOSTS: (value) => splitList(value).map(hostProblem).find(Boolean),
@@ -119,7 +122,7 @@ const SHARED_VALUES: Readonly<Record<string, (value: string) => string | undefin
     const read = parseNodes(value, 1);
     return read instanceof Problem ? `"${value}" and ${read.words}` : undefined;
   },
-  // `init` would write these two, and then no node would start.
+  // The two secrets are checked here because `init` would store invalid values, and then no node would start.
   CLUSTER_SECRET: (value) => (isClusterSecret(value) ? undefined : `not ${CLUSTER_SECRET_FORM}`),
   RELAY_SECRET: (value) => (isSecret(value.trim()) ? undefined : `not ${SECRET_FORM}`),
 };

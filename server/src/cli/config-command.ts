@@ -35,7 +35,7 @@ export const configCommand = command({
   },
   notes: 'Starts nothing. Exit code 1 if a node or the mailbox would refuse the settings.',
   async run({ env, terminal, options: { json = false, dotenv } }) {
-    // Not called "--env-file", because Node would take that option for itself in any position.
+    // The option is not called "--env-file", because Node would consume that option in any position.
     const loaded = loadConfig(env);
     const found = [
       ...(dotenv === undefined ? mailboxProblems(env) : composeProblems(dotenv, env)),
@@ -51,7 +51,7 @@ export const configCommand = command({
       ...settingsInForce(env, loaded.ok ? loaded.config : undefined),
       ...mailboxSettings(env),
     ].filter(
-      // The compose file may give the nodes other values than these defaults.
+      // With --dotenv, defaults are not shown, because the compose file may give the nodes other values.
       ({ name }) => dotenv === undefined || env[name] !== undefined,
     );
     const file = env['ROCKPOOL_CONFIG'] || undefined;
@@ -64,7 +64,7 @@ export const configCommand = command({
   },
 });
 
-/** Reads the secret to check it, but never prints it. */
+/** Reads the relay's secret to check it, but never prints the secret. */
 function relayProblems(
   { turn, relay }: Config,
   env: Environment,
@@ -88,7 +88,7 @@ function relayProblems(
   }
 }
 
-/** Without empty settings, which have no effect. */
+/** Omits empty settings, which have no effect. */
 function settingsInForce(env: Environment, config: Config | undefined): readonly SettingInForce[] {
   const file = readSettingsFile(env);
   const { given } = gatherSettings(env, file.ok ? file.content : {});
@@ -104,7 +104,7 @@ function settingsInForce(env: Environment, config: Config | undefined): readonly
   });
 }
 
-/** A node ignores them. They are shown because one file often has the settings of both. */
+/** A node ignores the mailbox's settings, but they are shown because one file often configures both the node and the mailbox. */
 function mailboxSettings(env: Environment): readonly SettingInForce[] {
   return Object.entries(env).flatMap(([name, value]) =>
     name.startsWith('ROCKPOOL_MAILBOX') && value
@@ -119,7 +119,7 @@ function mailboxSettings(env: Environment): readonly SettingInForce[] {
   );
 }
 
-/** Settings that a node derives or normalises, with the value that it uses. */
+/** Returns the values that a node actually uses for the settings that it derives or normalises. */
 function valuesOf({ stun, ...config }: Config): Partial<Record<VariableName, string>> {
   return {
     ROCKPOOL_PUBLIC_ORIGIN: config.publicOrigin,
@@ -146,7 +146,10 @@ function tableOf(settings: readonly SettingInForce[], file: string | undefined):
   return lines.join('\n');
 }
 
-/** Prints only the first problems, and cuts long ones: if ROCKPOOL_CONFIG names a wrong file, each of its lines may cause one. */
+/**
+ * Prints only the first problems, and truncates long problems, because if ROCKPOOL_CONFIG names the wrong file, every
+ * line of that file may cause a problem.
+ */
 export function printProblems(terminal: Terminal, problems: readonly string[]): void {
   const words = 'Rockpool cannot start with this configuration';
   terminal.error(operatorMessage('CLI_CONFIG_INVALID', words));

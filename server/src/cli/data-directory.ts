@@ -15,14 +15,18 @@ import { gatherSettings, readSettingsFile } from '../settings.ts';
 
 const NODES_ASKED_MAX = 16;
 
-/** For commands that create a node or read a stopped one. Throws a UsageError if the setting is invalid. */
+/**
+ * Returns the data directory for commands that create a node or read a stopped node. Throws a UsageError if the setting
+ * is invalid.
+ */
 export function dataDirectory(env: Environment, option: string | undefined): string {
   return option === undefined ? readSetting(env, VARIABLES.ROCKPOOL_DATA.initial) : resolve(option);
 }
 
 /**
- * For commands that ask a running node. If the directory contains several nodes, it chooses one that answers, preferably one that is ready
- * and is not the subject of the command (`about`: names or ids).
+ * Returns the data directory for commands that ask a running node. Among several nodes, chooses a node that answers,
+ * preferably one that is ready and is not the subject of the command. `about` has the names or ids of the command's
+ * subjects.
  */
 export async function runningNodeDirectory(
   env: Environment,
@@ -42,7 +46,10 @@ export async function runningNodeDirectory(
   return chosen?.dataDir ?? directory;
 }
 
-/** The data directories of the nodes in a directory, or the directory itself. The nodes need not run. */
+/**
+ * Returns the data directories of the nodes inside a directory, or the directory itself if it contains none. The nodes
+ * need not be running.
+ */
 export function nodeDirectories(env: Environment, option: string | undefined): readonly string[] {
   const directory =
     option === undefined ? readSetting(env, defaultDirectory(env)) : resolve(option);
@@ -78,7 +85,8 @@ function readSetting(env: Environment, fallback: string): string {
   const { given } = gatherSettings(env, file.ok ? file.content : {});
   const text = given.get('ROCKPOOL_DATA')?.value;
   if (text === undefined) {
-    // The file may contain the setting under a misspelt name.
+    // Problems in the settings file are reported instead of using the default, because the file may contain
+    // ROCKPOOL_DATA under a misspelt name.
     const problems = file.ok ? gatherSettings({}, file.content).problems : [file.problem];
     if (problems.length > 0) throw new UsageError(problems.join('\n'));
     return resolve(fallback);
@@ -88,7 +96,7 @@ function readSetting(env: Environment, fallback: string): string {
   return path;
 }
 
-/** In a clone, only commands that run inside it use its cluster. */
+/** In a git clone, the cluster of `rockpool up` is the default only for commands that run inside the clone. */
 function defaultDirectory(env: Environment): string {
   const own = VARIABLES.ROCKPOOL_DATA.initial;
   const ofLauncher = launcherData(env);

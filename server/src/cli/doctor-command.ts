@@ -1,4 +1,4 @@
-// `rockpool doctor` on a server: checks a running node, and its public host name as clients meet it.
+// `rockpool doctor` on a server: checks a running node, and its public host name as clients see it.
 
 import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
@@ -15,9 +15,9 @@ import { isInCompose } from '../turn/compose-services.ts';
 import { runningNodeDirectory } from './data-directory.ts';
 import { commandFor, type PublicService, publicFindings, usualStunUrl } from './doctor-public.ts';
 
-/** Docker and Podman put them into every container. */
+/** Docker and Podman each put one of these files into every container. */
 const CONTAINER_FILES = ['/.dockerenv', '/run/.containerenv'];
-/** deploy/guard makes it while the services run with former settings. */
+/** deploy/guard creates this file while the services run with the previously accepted settings. */
 const FALLBACK_FILE = '/settings/fallback';
 
 export const doctorCommand = command({
@@ -73,7 +73,7 @@ async function checkNode(dataDir: string, env: Environment): Promise<readonly Fi
     status: { stunUrls = [] },
   } = facts;
   const steps = [lostChanges(facts.status), undecided(facts.status)];
-  // The container of `rockpool up` is on the machine's own network.
+  // The container of `rockpool up` is not isolated, because it uses the machine's own network.
   const isIsolated =
     env['STARTED_BY'] !== 'rockpool-up' && CONTAINER_FILES.some((path) => existsSync(path));
   const all: Finding[] = [
@@ -86,11 +86,14 @@ async function checkNode(dataDir: string, env: Environment): Promise<readonly Fi
     ...(await publicFindings({ origin, stunUrls }, { isIsolated })),
     ...fromOutside({ origin, stunUrls }),
   ];
-  // The node and this command both ask a lone mailbox.
+  // Duplicate findings are removed, because the node and this command both check the mailbox if there is only one.
   return [...new Map(all.map((finding) => [finding.words, finding])).values()];
 }
 
-/** A firewall in front of this machine, or a clock that all nodes share, shows only from elsewhere. */
+/**
+ * Suggests running the check from another network, because a firewall in front of this machine, or a wrong clock that
+ * all nodes share, is visible only from outside.
+ */
 function fromOutside(service: PublicService): readonly Finding[] {
   if (!service.origin.startsWith('https:')) return [];
   const words =

@@ -1,4 +1,5 @@
-// Asks each address of the public host name for its mailbox. Devices come by any of them, so all must lead to the same one.
+// Checks the mailbox at each address of the public host name. Devices may use any address, so all addresses must lead
+// to the same mailbox.
 
 import { get } from 'node:https';
 import { mailboxVerdict } from '@rockpool/cli';

@@ -1,5 +1,5 @@
-// Checks the public host name as a client meets it: its addresses; certificate, clock and cluster at each of them; STUN by UDP;
-// and the other names that its nodes serve.
+// Checks the public host name as a client sees it: its addresses; the certificate, clock and cluster at each address;
+// STUN over UDP; and the other names that its nodes serve.
 
 import { probeStun } from '@rockpool/stun';
 import type { Finding } from '../findings/finding.ts';
@@ -13,26 +13,29 @@ import { addressesByDns } from '../neighbours/other-machines.ts';
 import { durationOf } from '../phrases.ts';
 import { mailboxFindings } from './doctor-mailbox.ts';
 
-/** Nodes tolerate 5 s, and the Date header has whole seconds. */
+/** Nodes tolerate a clock difference of 5 s, and one more second is allowed because the Date header has whole seconds. */
 const CLOCK_OFF_MAX_MS = 6_000;
 const ADDRESSES_MAX = 16;
 const OTHER_NAMES_MAX = 16;
 const DAY_MS = 24 * 3600 * 1000;
-/** Certificates are renewed when a third of their life is left. */
+/** Certificates are renewed when a third of their life is left, so less than this fraction means that renewal is overdue. */
 const REMAINING_LIFE_MIN = 0.2;
 
 export interface PublicService {
   readonly origin: string;
-  /** stun:HOST:PORT */
+  /** Each URL has the form stun:HOST:PORT. */
   readonly stunUrls: readonly string[];
 }
 
 export interface Surroundings {
-  /** A container may have no way to the public name. Then it says nothing about the name if nothing can be reached. */
+  /**
+   * The check runs in a container, which may have no route to the public name. If nothing can be reached from there,
+   * the name is not reported as broken.
+   */
   readonly isIsolated: boolean;
-  /** By default from DNS. */
+  /** Resolves a host name to its addresses. The default uses DNS. */
   readonly addressesOf?: (host: string) => Promise<readonly string[]>;
-  /** Certificates of authorities, instead of those of this system. */
+  /** These CA certificates are trusted instead of the system's certificates. */
   readonly ca?: string;
 }
 
@@ -54,9 +57,9 @@ export async function publicFindings(
 
 interface NameCheck {
   readonly findings: readonly Finding[];
-  /** All that its nodes serve, among them those of former host names. */
+  /** All origins that the nodes at this name serve, including those of former host names. */
   readonly origins: readonly string[];
-  /** Where browsers accept the certificate. */
+  /** The addresses at which browsers accept the certificate. */
   readonly trusted: readonly Place[];
 }
 
@@ -89,7 +92,7 @@ export function usualStunUrl(host: string): string {
   return `stun:${host}:3478`;
 }
 
-/** The command that checks this service from elsewhere. */
+/** Returns the command that checks this service from another computer. */
 export function commandFor({ origin, stunUrls }: PublicService): string {
   const { hostname } = new URL(origin);
   const stun = stunUrls.join() || 'none';
@@ -122,7 +125,7 @@ function reverseProxyFindings(
   return [{ check: 'certificate', tone: 'bad', words: `no HTTPS at ${at}`, remedy }];
 }
 
-/** Agreement is no finding, because this may be the same machine. */
+/** Matching clocks are not reported as good, because both clocks may belong to the same machine. */
 function wrongClock({ place, clockOffMs }: ReverseProxyAnswer): readonly Finding[] {
   if (Number.isNaN(clockOffMs) || clockOffMs <= CLOCK_OFF_MAX_MS) return [];
   const words = `the clock at ${place.address} differs from that of this computer by ${durationOf(clockOffMs)}`;
@@ -171,7 +174,7 @@ interface StunPlace {
   readonly port: number;
 }
 
-/** Every address of the public name has to answer; of other servers one is enough. */
+/** If the STUN URL uses the public name, every address of that name must answer. For other servers, one address is enough. */
 function stunServers(
   url: string,
   hostname: string,

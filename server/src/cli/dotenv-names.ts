@@ -1,18 +1,19 @@
-// Judges the names in the .env of a compose deployment. Compose ignores every name that its files do not use, so a misspelt one
-// would silently become a default. Names that resemble none of ours are the operator's own.
+// Checks the variable names in the .env of a compose deployment. Compose ignores every name that its files do not use,
+// so a misspelt setting would silently fall back to the default. Names that resemble no Rockpool setting are treated as
+// the operator's own.
 
 import type { Environment } from '@rockpool/cli';
 import { isVariable } from '../config-variables.ts';
 import { BUCKET_VARIABLES, MAILBOX_VARIABLES } from '../mailbox/settings.ts';
 
-/** A line's name, and the start of its value. */
+/** Captures each line's variable name and the first character of its value. */
 const LINES = /^[ \t]*(?:export[ \t]+)?([\w.-]+)[ \t]*[=:]?[ \t"']*([^\s#]?)/gm;
 const OUR_PREFIX = /^(RO?C?K_?POO?L|FRO?NT_?DOO?R)/i;
 const SHARED_PREFIX = /^(MACHINES?|RELAY|STUN)_/i;
-/** A name with more wrong, missing or added letters is taken for another name. */
+/** A name with more wrong, missing or added letters than this is treated as unrelated, not as a misspelling. */
 const EDITS_MAX = 2;
 const COMPOSE_NAMES = ['COMPOSE_FILE', 'COMPOSE_PROJECT_NAME'];
-/** The compose file of this version passes all of these on. */
+/** The compose file of this version passes on all of these mailbox variables. */
 const OF_MAILBOX: readonly string[] = Object.values({ ...MAILBOX_VARIABLES, ...BUCKET_VARIABLES });
 const NEEDED_FILES = new Map([
   ['MACHINE_ADDRESS', 'docker-compose.yml:machines.yml'],
@@ -21,7 +22,10 @@ const NEEDED_FILES = new Map([
   ['MACHINE_TOKEN', 'docker-compose.yml:machines.yml:further-machine.yml'],
 ]);
 
-/** `env` is what the compose files pass on to this check, `ownFiles` the text of the operator's own compose files. */
+/**
+ * `env` has the variables that the compose files pass on to this check, and `ownFiles` is the text of the operator's
+ * own compose files.
+ */
 export function nameProblems(content: string, env: Environment, ownFiles: string): string[] {
   const passed = Object.keys(env).filter((it) => OUR_PREFIX.test(it) || SHARED_PREFIX.test(it));
   if (env['ALERT_WEBHOOK'] !== undefined) passed.push('ROCKPOOL_ALERT_WEBHOOK');
@@ -51,7 +55,7 @@ export function nameProblems(content: string, env: Environment, ownFiles: string
   });
 }
 
-/** The value of COMPOSE_FILE. Of several lines the last one counts. */
+/** Returns the value of COMPOSE_FILE. If several lines set the variable, the last line counts. */
 export function composeFilesOf(content: string): string | undefined {
   return [...content.matchAll(/^[ \t]*(?:export\s+)?COMPOSE_FILE\s*[=:]([^#\n]*)/gm)].at(-1)?.[1];
 }
@@ -64,7 +68,7 @@ function closest(name: string, known: readonly string[]): string | undefined {
   return known.find((other) => other === `ROCKPOOL_${name}` || name === `ROCKPOOL_${other}`);
 }
 
-/** Whether the Levenshtein distance is at most `edits`. */
+/** Returns true if the Levenshtein distance between the two strings is at most `edits`. */
 function isWithin(edits: number, one: string, other: string): boolean {
   if (edits < 0) return false;
   if (one === '' || other === '') return one.length + other.length <= edits;

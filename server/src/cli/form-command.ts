@@ -1,4 +1,4 @@
-// `rockpool form`: the one-time permission for waiting nodes to found a cluster, a new one or from a backup.
+// `rockpool form`: gives waiting nodes a one-time permission to found a cluster, either empty or from a backup.
 
 import { resolve } from 'node:path';
 import { command, type Terminal, UsageError } from '@rockpool/cli';
@@ -70,7 +70,7 @@ export const formCommand = command({
       signal: stopping.signal,
       report: reporter(terminal),
     });
-    // The time limit ends only the waiting, because restoring a large backup may take longer.
+    // The time limit applies only to waiting for the nodes, because restoring a large backup may take longer.
     const endMs = performance.now() + Number(timeout) * 1000;
     const pause = async () => performance.now() < endMs && ports.pause();
     const despiteBackups = options.new === true || restoring !== undefined;

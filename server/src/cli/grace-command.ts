@@ -1,4 +1,4 @@
-// `rockpool grace`: the grace period, in which devices bring back changes that the cluster lost.
+// `rockpool grace`: shows, begins or ends the grace period, in which devices bring back changes that the cluster lost.
 
 import { command, UsageError } from '@rockpool/cli';
 import {

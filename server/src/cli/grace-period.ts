@@ -1,4 +1,5 @@
-// The grace period in operators' commands: the option --grace of `restore` and `recover`, and what commands print about the period.
+// Parses the --grace option of `restore` and `recover`, and builds the texts that commands print about the grace
+// period.
 
 import { UsageError } from '@rockpool/cli';
 import { GRACE_MAX_MS } from '@rockpool/protocol';
@@ -21,7 +22,7 @@ export function readGrace(text = GRACE_HOURS, flag = '--grace'): number {
   return Math.round(hours * HOUR_MS);
 }
 
-/** Printed after a restore or recovery. */
+/** Returns the text that is printed after a restore or recovery. */
 export function graceMessage(graceMs: number): string {
   return [
     `For ${graceMs / HOUR_MS} h after its first start, the cluster refuses new changes and collects lost changes from devices.`,
@@ -34,7 +35,7 @@ export function lostLine({ chains, sinceMs }: LostStatus): string {
   return `the cluster has lost changes of ${chainsOf(chains)}, the oldest from ${new Date(sinceMs).toISOString()}`;
 }
 
-/** The state of the period, for `rockpool status` and `rockpool grace`. */
+/** Describes the state of the grace period for `rockpool status` and `rockpool grace`. */
 export function graceLines(
   { endsAtMs, chains, undecided }: GraceStatus,
   nowMs: number,

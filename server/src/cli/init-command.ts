@@ -49,12 +49,14 @@ export const initCommand = command({
       terminal.out(
         `There is no node in ${joinWithAnd(empty)}. New ones join the cluster when they start.`,
       );
-      // The same directories are empty when a single node grows, so this is no reason to refuse.
+      // Mostly empty directories only get a hint and no refusal, because a single node that grows into a cluster looks
+      // the same.
       if (empty.length > present.length)
         terminal.out(`If they have lost their data, they cannot join: see ${COMPOSE_LOSS_PAGE}.`);
       return 0;
     }
-    // A service starts no node after a failure here, and two of three are a working cluster.
+    // A missing minority is not a failure: a service would then start no node, although two of three nodes are a
+    // working cluster.
     if (present.length > empty.length) {
       if (empty.length > 0) terminal.error(partialClusterMessage(empty));
       terminal.out(`The cluster in ${data} exists already; nothing to do.`);
@@ -86,7 +88,8 @@ async function newClusterProblem(
     readonly 'if-first'?: boolean | undefined;
   },
 ): Promise<string | undefined> {
-  // First, because a restore beside a living cluster would make a second one too.
+  // This check comes first, because the restore that the next message suggests would also create a second cluster next
+  // to a running one.
   const second = options['if-first'] && (await secondClusterProblem(publicOriginOf(env)));
   if (second) return second;
   const sign = options.new ? undefined : await formerClusterSign(env, data, options.nodes);
@@ -116,7 +119,7 @@ function partialClusterMessage(empty: readonly string[]): string {
   ].join(' ');
 }
 
-/** "one node", "3 nodes". */
+/** Returns a text such as "one node" or "3 nodes". */
 export function countOf(nodes: readonly InitNode[]): string {
   return nodes.length === 1 ? 'one node' : `${nodes.length} nodes`;
 }

@@ -14,7 +14,7 @@ import { writeRelay } from './write-relay.ts';
 
 /** A cluster has at most this many nodes. */
 const NODES_MAX = 64;
-/** In the data directory: the digest of the token by which the node joined. */
+/** This file in the data directory stores the digest of the token with which the node joined. */
 const TOKEN_FILE = 'joined-by';
 
 export const joinCommand = command({
@@ -95,7 +95,10 @@ export const joinCommand = command({
 
 type Admit = ReturnType<typeof admitByToken>;
 
-/** A token does not name its cluster, so a wrong one shows only after that cluster has admitted the node. */
+/**
+ * Checks the cluster's id after admission. A token does not name its cluster, so a wrong token is noticed only after
+ * that cluster has admitted the node.
+ */
 function checked(admit: Admit, check: JoinCheck): Admit {
   return async (node) => {
     const view = await admit(node);
@@ -106,7 +109,10 @@ function checked(admit: Admit, check: JoinCheck): Admit {
   };
 }
 
-/** A token does not name its cluster, so only the one by which the node joined shows that it is where the operator wants it. */
+/**
+ * Returns an error message if the existing node joined with another token. A token does not name its cluster, so only
+ * the same token proves that the node is in the cluster that the operator wants.
+ */
 async function otherNodeProblem(dataDir: string, token: string): Promise<string | undefined> {
   const used = await readFile(join(dataDir, TOKEN_FILE), 'utf8').catch(() => undefined);
   if (token === '' || used === digestOf(token)) return undefined;
@@ -121,7 +127,7 @@ function digestOf(token: string): string {
   return createHash('sha256').update(token).digest('hex');
 }
 
-/** The first node of a cluster is called 1. */
+/** The candidate names begin at 2, because the first node of a cluster is called 1. */
 function freeNumbers(): readonly string[] {
   return Array.from({ length: NODES_MAX - 1 }, (_, index) => String(index + 2));
 }

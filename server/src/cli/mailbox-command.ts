@@ -1,4 +1,4 @@
-// `rockpool mailbox`: keeps sealed messages and files for devices that are away.
+// `rockpool mailbox`: runs the server that keeps encrypted messages and files for devices that are offline.
 
 import { command } from '@rockpool/cli';
 import {
@@ -23,7 +23,7 @@ export const mailboxCommand = command({
   ].join('\n'),
   async run({ env, terminal, stopped, options }) {
     const settings = readMailboxSettings(options, env);
-    // Loaded here because the other commands do not need it.
+    // The mailbox's code is imported on demand, because the other commands do not need it.
     const { startMailbox } = await import('../mailbox/start-mailbox.ts');
     const mailbox = await startMailbox(settings).catch((error: Error) => {
       terminal.error(startFailure(error, settings));

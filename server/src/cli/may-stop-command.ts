@@ -13,7 +13,7 @@ import { dataDirectory } from './data-directory.ts';
 import { onlyCopyAt, refusalFor } from './only-copy.ts';
 import { progressLine } from './progress-line.ts';
 
-/** Enough for a node that has just restarted to connect again. */
+/** This wait is long enough for a node that has just restarted to connect again. */
 const WAIT_SECONDS = 15;
 
 export const mayStopCommand = command({
@@ -55,7 +55,7 @@ export const mayStopCommand = command({
   },
 });
 
-/** `isAlone`: no other node is to stop with this one. */
+/** `isAlone` means that no other node is to stop together with this node. */
 async function problemAt(
   dataDir: string,
   judge: (cluster: ClusterStatus) => string | undefined,
@@ -65,13 +65,13 @@ async function problemAt(
     const status = await askStatus(dataDir);
     const [problem, only] = [judge(status.cluster), onlyCopyAt(status, status.cluster.self)];
     if (problem !== undefined) return { problem };
-    // Without a standby that could copy, no later time is better.
+    // If no standby could copy the mail, waiting would not help, so the node may stop.
     if (!only?.hasStandby) return {};
     return { problem: refusalFor(only), ...(only.isCopied && { copying: only.words }) };
   } catch (error) {
     if (!(error instanceof ControlError)) throw error;
     const mayRun = await mayBeRunning(dataDir);
-    // A stopped node is part of no majority.
+    // A node that is already stopped contributes to no majority, so stopping it is safe.
     if (!mayRun && isAlone) return {};
     const words = mayRun
       ? `The node in ${dataDir} runs but does not answer, so the majority may need it. Try again, or ask another node with rockpool status.`
@@ -80,7 +80,10 @@ async function problemAt(
   }
 }
 
-/** With all voters there, no later time is better, even if there are fewer than three. Nor is one if the majority is lost already. */
+/**
+ * Returns a message only if this node is needed for a majority while other voters are away. If all voters are up (even
+ * fewer than three), or the majority is already lost, waiting would not help.
+ */
 function majorityProblem({ self, peers, groups }: ClusterStatus): string | undefined {
   const away = awayOf(peers);
   const needed = groups
@@ -96,12 +99,15 @@ function majorityProblem({ self, peers, groups }: ClusterStatus): string | undef
   return operatorMessage('CLI_MAJORITY_NEEDED', words);
 }
 
-/** Why this node's whole machine or zone must not stop; undefined if every group would keep its majority. */
+/**
+ * Returns the reason why this node's whole machine or zone must not stop, or undefined if every group would keep its
+ * majority.
+ */
 function placeProblem(cluster: ClusterStatus, scope: 'machine' | 'zone'): string | undefined {
   const { self, peers, groups } = cluster;
   const placeOf = scope === 'machine' ? machineOf : ({ zone }: Place) => zone;
   const place = placeOf(self);
-  // A node without a zone may be in any of them.
+  // A node without a zone may be in any zone, so it counts as stopping too.
   const stopping = allNodes(cluster).filter((node) => {
     return place === undefined || (placeOf(node) ?? place) === place;
   });

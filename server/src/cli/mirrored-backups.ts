@@ -1,4 +1,4 @@
-// The part of `rockpool verify` and `rockpool restore` that reads a mailbox's copy of the backups of pools.
+// Verifies and restores a mailbox's mirror of the pool backups, for `rockpool verify` and `rockpool restore`.
 
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -15,7 +15,10 @@ import { BackupProgress, sizeOf } from './backup-progress.ts';
 
 const DAMAGED_NAMED_MAX = 10;
 const LARGEST_NAMED_MAX = 5;
-/** The id that operators know has them after its slot, which the names of objects lack. */
+/**
+ * Operators know an account by its slot followed by this many hex digits. Object names lack the slot, so only these
+ * digits are shown.
+ */
 const ACCOUNT_DIGITS = 12;
 const KIND_WORDS = {
   file: 'files',
@@ -29,7 +32,7 @@ export function isMirror(path: string): boolean {
   return existsSync(join(path, ROOT)) || new Manifest(path).exists;
 }
 
-/** The first mirror in these folders of backups. */
+/** Returns the path of the first mirror found in these backup folders. */
 export function mirrorIn(...folders: readonly (string | undefined)[]): string | undefined {
   return folders.flatMap((it) => (it ? join(it, MIRROR_FOLDER) : [])).find(isMirror);
 }
@@ -47,7 +50,7 @@ export async function verifyMirror(terminal: Terminal, mirror: string): Promise<
   return 1;
 }
 
-/** What takes the space, as far as the names of the objects tell. */
+/** Sums the sizes of objects by kind, pool and account, as far as the objects' names reveal these. */
 class Sizes {
   readonly #kinds = new Map<string, number>();
   readonly #pools = new Map<string, number>();
@@ -81,7 +84,10 @@ class Sizes {
   }
 }
 
-/** Adds what the store of the mailbox in `data` lacks. Resolves to the exit code. Damage must not keep the rest from starting. */
+/**
+ * Copies the objects that the mailbox's store in `data` lacks, and resolves to the exit code. Damaged objects are
+ * reported but do not fail the command, so that the services can still start.
+ */
 export async function restoreMirror(
   { env, terminal }: { readonly env: Environment; readonly terminal: Terminal },
   mirror: string,
@@ -129,7 +135,7 @@ async function readMirror(
   let [count, bytes, damaged] = [0, 0, 0];
   try {
     for await (const name of objects.list(ROOT)) {
-      // A running mailbox may have erased it since it was listed.
+      // A running mailbox may have erased the object since it was listed.
       const data = parseName(name) && (await objects.get(name));
       if (data === undefined) continue;
       unseen.delete(Manifest.entryOf(name));

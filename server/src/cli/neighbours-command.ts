@@ -1,4 +1,4 @@
-// `rockpool neighbours`: the service of deploy/machines.yml that leads visitors to another machine.
+// `rockpool neighbours`: runs the service of deploy/machines.yml that passes clients on to another machine.
 
 import { command, readPort, UsageError } from '@rockpool/cli';
 import { openNeighbours } from '../neighbours/neighbours.ts';

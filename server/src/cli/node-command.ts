@@ -31,9 +31,10 @@ export const nodeCommand = command({
     const { config } = loaded;
     const fatal = Promise.withResolvers<NodeError>();
     const started = Promise.withResolvers<void>();
-    // Through the control socket, so that it is audited. The node logs why it refuses.
+    // SIGHUP reloads through the control socket, so that the reload is audited. A refusal is ignored here, because the
+    // node logs the reason.
     context.onHangUp?.(() => started.promise.then(() => askReload(config.dataDir)).catch(() => {}));
-    // Loaded here because the other commands do not need them.
+    // The node's modules are imported on demand, because the other commands do not need them.
     const { waitForCluster } = await import('../forming/wait-for-cluster.ts');
     try {
       if (!(await waitForCluster(config, context))) return 0;

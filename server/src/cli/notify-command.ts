@@ -69,7 +69,7 @@ export const notifyCommand = command({
       return 1;
     }
     if (isNew) terminal.out(`Made a key in ${keyFile}. Keep it: subscriptions depend on it.`);
-    // Loaded here because the other commands do not need it.
+    // The service's code is imported on demand, because the other commands do not need it.
     const { createNotifyService } = await import('../push/notify-service.ts');
     const app = createNotifyService({ ...settings, secret }, (line) => terminal.error(line.trim()));
     const url = await app.listen({ host, port }).catch(() => undefined);

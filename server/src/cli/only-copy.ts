@@ -1,4 +1,4 @@
-// [STBY-7] Whether a node's machine has mail or backups that no other one has.
+// [STBY-7] Determines whether a node's machine has mail or pool backups that no other machine has.
 
 import { type NodeInfo, parseAddress } from '@rockpool/cluster';
 import type { NodeStatus } from '../control/control-messages.ts';
@@ -6,11 +6,14 @@ import { operatorMessage } from '../operator-errors.ts';
 
 export interface OnlyCopy {
   readonly words: string;
-  /** A standby runs, and could have a whole copy. */
+  /** A standby is running, and could get a complete copy. */
   readonly hasStandby: boolean;
-  /** One is copying, so that waiting helps. */
+  /** A standby is copying at the moment, so waiting helps. */
   readonly isCopied: boolean;
-  /** Its mailbox is not the active one, and has backups to hand over. It cannot without a node that is a member. */
+  /**
+   * The machine's mailbox is not the active mailbox, and still has backups to hand over. The handover needs a node on
+   * that machine that is a member of the cluster.
+   */
   readonly isFormer: boolean;
 }
 
@@ -21,7 +24,7 @@ export function refusalFor({ words, isFormer }: OnlyCopy): string {
   return operatorMessage('CLI_ONLY_COPY', `Not yet: ${words}. ${next}`);
 }
 
-/** A mailbox is on the machine of a node if the others reach both at the same host. */
+/** A mailbox counts as being on a node's machine if the other machines reach the mailbox and the node at the same host. */
 export function onlyCopyAt(
   { services = [] }: Pick<NodeStatus, 'services'>,
   { name, peerAddress }: Pick<NodeInfo, 'name' | 'peerAddress'>,

@@ -1,4 +1,5 @@
-// The progress of a command that waits: one line that is redrawn in a terminal, and a line for each change elsewhere.
+// Shows the progress of a command that waits. In a terminal one line is redrawn; otherwise each change is printed as a
+// new line.
 
 import type { Terminal } from '@rockpool/cli';
 

@@ -92,7 +92,7 @@ async function recover(
   return 0;
 }
 
-/** Throws a NodeError if they belong to different clusters. */
+/** Throws a NodeError if the data directories belong to different clusters. */
 async function inspectAll(dataDirs: readonly string[]): Promise<readonly NodeFigures[]> {
   const all: NodeFigures[] = [];
   for (const dataDir of dataDirs) {

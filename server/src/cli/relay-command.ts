@@ -1,4 +1,4 @@
-// `rockpool relay`: the relay alone, beside nodes that another program starts.
+// `rockpool relay`: runs only the relay, for nodes that another program starts.
 
 import { isIPv4 } from 'node:net';
 import { command, readPort, UsageError } from '@rockpool/cli';

@@ -84,7 +84,7 @@ export const renewKeyCommand = command({
   },
 });
 
-/** Goes on after a node has failed. Returns the exit code. */
+/** Continues with the next node if a node fails. Returns the exit code. */
 async function askEach(
   { terminal }: CommandContext,
   directories: readonly string[],

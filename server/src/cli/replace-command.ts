@@ -1,4 +1,4 @@
-// `rockpool replace`: a node that has joined replaces another one, which may be dead.
+// `rockpool replace`: replaces a node, which may be dead, with a node that has joined.
 
 import { command, UsageError } from '@rockpool/cli';
 import { askReplacement } from '../control/control-client.ts';

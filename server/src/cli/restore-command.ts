@@ -42,7 +42,7 @@ export const restoreCommand = command({
     const dataDirs = nodes.map((node) => (single ? data : nodeDirectory(data, node.name)));
     const progress = new BackupProgress(terminal);
     const file = resolve(name);
-    // Loaded here because the other commands do not need it.
+    // The mirror's code is imported on demand, because the other commands do not need it.
     const { isMirror, mirrorIn, restoreLine, restoreMirror } = await import(
       './mirrored-backups.ts'
     );
@@ -85,7 +85,7 @@ export const restoreCommand = command({
   },
 });
 
-/** Only an all-in-one machine knows where the mailbox of its node is. */
+/** Returns the mailbox's data directory on an all-in-one machine. In other deployments that directory is not known. */
 function mailboxBeside(env: Environment, data: string): string | undefined {
   const isOwn = env['STARTED_BY'] === 'rockpool-up' && env['ROCKPOOL_DATA'] === data;
   return isOwn ? join(dirname(data), 'mailbox') : undefined;

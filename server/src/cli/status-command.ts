@@ -1,4 +1,4 @@
-// `rockpool status`: what a running node knows of itself, its groups and its peers.
+// `rockpool status`: prints what a running node knows about itself, its groups and its peers.
 
 import { command } from '@rockpool/cli';
 import { probeStun } from '@rockpool/stun';
@@ -7,7 +7,7 @@ import type { StunStatus } from '../observability/stun-status.ts';
 import { runningNodeDirectory } from './data-directory.ts';
 import { statusText } from './status-text.ts';
 
-/** The STUN server runs on this machine, so if it takes longer to answer, it counts as down. */
+/** The STUN server runs on this machine, so it counts as down if it takes longer than this to answer. */
 const STUN_TIMEOUT_MS = 1_000;
 const OWN_ADDRESS = new Map([
   ['0.0.0.0', '127.0.0.1'],
@@ -42,7 +42,7 @@ export const statusCommand = command({
   },
 });
 
-/** Call this after reading the counters: the probe itself is counted. */
+/** Callers must read the STUN counters first, because the probe itself is counted. */
 async function isAnswering({ addresses: [address = ''], port }: StunStatus): Promise<boolean> {
   const host = OWN_ADDRESS.get(address) ?? address;
   return (await probeStun({ host, port, timeoutMs: STUN_TIMEOUT_MS })).ok;

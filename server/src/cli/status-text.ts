@@ -1,4 +1,5 @@
-// What `rockpool status` says. Groups in the same state are one line, so that a healthy node fits a screen.
+// Builds the output of `rockpool status`. Groups in the same state share a line, so that the status of a healthy node
+// fits on one screen.
 
 import type { ClusterStatus, GroupStatus, PeerState, Place } from '@rockpool/cluster';
 import { contentsText } from '../backup/backup-contents.ts';
@@ -20,23 +21,26 @@ export interface StatusView {
   readonly status: NodeStatus;
   readonly stun: ProbedStun | undefined;
   readonly nowMs: number;
-  /** Whether each group gets a paragraph of its own. */
+  /** If true, each Raft group gets its own paragraph. */
   readonly everyGroup: boolean;
 }
 
-/** A follower that lacks at most this many entries counts as up to date, because they are being sent. */
+/** A follower that lacks at most this many Raft entries counts as up to date, because those entries are still in flight. */
 const ENTRIES_IN_FLIGHT = 64;
 
 const MOVED_HINT =
   'if these addresses have changed, set ROCKPOOL_PEERS=NAME=HOST:PORT,... and ROCKPOOL_PEER_ANNOUNCE on each node';
 
-/** Why this node called the election that it won. */
+/** These texts explain why this node called the election that it won. */
 const ELECTION_REASONS: Readonly<Record<string, string>> = {
   electionTimeout: 'no heartbeat from a leader',
   leadershipTransferred: 'the previous leader transferred its role',
 };
 
-/** Why a peer is away. A reason that is not listed here is the error code with which the peer refused this node. */
+/**
+ * These texts explain why a peer is away. A reason that is not listed here is the error code with which the peer
+ * refused this node.
+ */
 const PEER_ERRORS: Readonly<Record<string, string>> = {
   noAddress: 'its address is not known',
   unknownName: 'its host name is not found',
@@ -109,7 +113,8 @@ function nextLine(status: NodeStatus): string {
   const ailing = (status.services ?? []).filter(({ trouble: error }) => error);
   const step =
     [
-      // A full disk is often the reason for one copy, and has the better remedy.
+      // Health findings come first, because a full disk is often the reason why only one copy exists, and has the more
+      // useful remedy.
       ...(hasQuorum ? ailing.flatMap(healthFindings) : []),
       ...(hasQuorum ? copyFindings(status.services ?? []) : []),
       ...steps,
@@ -139,7 +144,7 @@ function idleLine(groups: readonly GroupStatus[]): string {
   return `${idle.length} of ${groups.length} groups idle`;
 }
 
-/** One list for each state, ordered by the first group of each. */
+/** Returns one list of Raft groups for each state, ordered by each list's first group. */
 function groupsByState(cluster: ClusterStatus): readonly (readonly GroupStatus[])[] {
   const byWords = new Map<string, GroupStatus[]>();
   for (const group of cluster.groups) {
@@ -149,7 +154,7 @@ function groupsByState(cluster: ClusterStatus): readonly (readonly GroupStatus[]
   return [...byWords.values()];
 }
 
-/** Groups for which this is equal share one paragraph. Numbers such as indexes may differ. */
+/** Groups with the same result share one paragraph. Numbers such as indexes may differ between those groups. */
 function stateOf(group: GroupStatus, cluster: ClusterStatus): string {
   const followers = group.followers.map((follower) => followerText(follower, group, cluster));
   return [roleText(group, cluster), membersOf(group, cluster), ...followers].join('|');
@@ -171,7 +176,7 @@ function groupLines(
   ];
   const followers = first.followers.map((follower) => {
     const words = followerText(follower, first, cluster);
-    // The index differs between the groups of one paragraph.
+    // The index is shown only with --groups, because it differs between the groups of a shared paragraph.
     return everyGroup ? `${words} (confirmed up to index ${follower.matchIndex})` : words;
   });
   if (followers.length > 0) lines.push(`    ${followers.join('; ')}`);
@@ -263,7 +268,7 @@ function newest<T extends { readonly atMs: number }>(
   return found.toSorted((a, b) => b.atMs - a.atMs)[0];
 }
 
-/** One sentence for all groups that lack a leader for the same reason. */
+/** Returns one sentence for all groups that lack a leader for the same reason. */
 function leaderlessLines(cluster: ClusterStatus): readonly string[] {
   const byReason = new Map<string, number[]>();
   for (const group of cluster.groups) {
@@ -283,7 +288,7 @@ function diskLine({ syncs: { batches, p99Ms, maxMs, waitingMs } }: ClusterStatus
   return `disk writes ${batches}, 99 % within ${most} ms, slowest ${slowest} ms${waiting}`;
 }
 
-/** `newest`: the newest level that the asked node knows. */
+/** `newest` is the newest cluster version that the queried node knows. */
 function peerText(peer: PeerState, newest: number): string {
   const { connected, isBehind, trouble: error } = peer;
   if (isBehind) return 'has no vote: its disk lost confirmed data (PEER_INCARNATION)';

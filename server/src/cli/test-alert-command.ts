@@ -1,4 +1,4 @@
-// `rockpool test-alert`: lets a running node send a message to its webhook.
+// `rockpool test-alert`: makes a running node send a test message to its webhook.
 
 import { command } from '@rockpool/cli';
 import { askTestAlert, ControlError } from '../control/control-client.ts';

@@ -1,4 +1,4 @@
-// What `rockpool status` says of how many machines may fail.
+// Builds the line of `rockpool status` that says how many machines may fail.
 
 import type { ClusterStatus } from '@rockpool/cluster';
 import { machineCount, machineOf } from '../findings/next-step.ts';
@@ -6,7 +6,7 @@ import { machineCount, machineOf } from '../findings/next-step.ts';
 const FIVE_VOTERS_NEED =
   'five voters need level 3, all nodes running, and at most two in each of several zones';
 
-/** Nothing while a majority is missing or the members are unknown, which other lines explain. */
+/** Returns no line while a majority is missing or the members are unknown, because other lines explain those states. */
 export function toleranceLines(cluster: ClusterStatus): readonly string[] {
   const { groups, peers } = cluster;
   const sets = groups.flatMap(({ members: { voters, outgoing } }) =>
@@ -25,7 +25,7 @@ export function toleranceLines(cluster: ClusterStatus): readonly string[] {
   return [lacksVoters ? `${line}; ${FIVE_VOTERS_NEED}` : line];
 }
 
-/** The machines with most votes fail first. -1 if the majority is missing already. */
+/** Returns how many machines may fail if those with the most votes fail first, or -1 if the majority is already missing. */
 function lossesSurvived(voters: readonly string[], { self, peers }: ClusterStatus): number {
   const others = peers.filter(({ connected, isBehind }) => connected && !isBehind);
   const voting = [self, ...others.map(({ node }) => node)].filter(({ id }) => voters.includes(id));

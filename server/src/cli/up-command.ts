@@ -1,4 +1,4 @@
-// `rockpool up`: a complete Rockpool on this machine.
+// `rockpool up`: runs a complete Rockpool on this machine.
 
 import { command, type Subcommand, UsageError } from '@rockpool/cli';
 import { confirmFresh } from '../launcher/confirm-fresh.ts';
@@ -41,7 +41,8 @@ const declared = command({
 export const upCommand: Subcommand = {
   ...declared,
   async run(context) {
-    // This comes first, because the value of such an option would be refused as a stray argument.
+    // Options that npm has consumed are checked before parsing, because the value of such an option would be refused as
+    // a stray argument.
     refuseOptionsKeptByNpm(context.env);
     return declared.run(context);
   },

@@ -1,4 +1,5 @@
-// `rockpool upgrade`: after an update of all nodes, when the cluster begins to use what only the new version knows.
+// `rockpool upgrade`: shows which nodes are updated, and finishes the upgrade, after which the cluster uses the
+// features of the new version.
 
 import { command, UsageError } from '@rockpool/cli';
 import type { ClusterStatus } from '@rockpool/cluster';
@@ -53,7 +54,7 @@ export const upgradeCommand = command({
   },
 });
 
-/** By name. A node that is away or older tells none. */
+/** The map's keys are node names. A node that is away or runs an older release reports no version. */
 type Versions = ReadonlyMap<string, string | undefined>;
 
 function upgradeOf({ level: clusterVersion, self, peers }: ClusterStatus, versions: Versions) {

@@ -34,7 +34,7 @@ export const verifyCommand = command({
     let path = resolve(name);
     const progress = new BackupProgress(terminal);
     try {
-      // Loaded here because the other commands do not need it.
+      // The mirror's code is imported on demand, because the other commands do not need it.
       const { isMirror, mirrorIn, verifyMirror } = await import('./mirrored-backups.ts');
       if (isMirror(path)) return await verifyMirror(terminal, path);
       if ((await stat(path)).isDirectory()) path = await newestIn(path);
@@ -69,7 +69,7 @@ export const verifyCommand = command({
   },
 });
 
-/** By the dates in the names, which copying does not change. */
+/** Picks the newest backup by the dates in the file names, which copying does not change. */
 async function newestIn(folder: string): Promise<string> {
   const dateOf = (name: string) => name.replace(/^rockpool-\w+-/, '');
   const names = (await readdir(folder)).filter(isBackupName);
@@ -78,7 +78,7 @@ async function newestIn(folder: string): Promise<string> {
   return join(folder, newest);
 }
 
-/** The message to print when a backup cannot be read. */
+/** Returns the message to print when a backup cannot be read. */
 export function readFailure(error: unknown, path: string): string {
   if (error instanceof NodeError || error instanceof OperatorFailure) return error.message;
   if (!(error instanceof Error)) throw error;

@@ -1,4 +1,4 @@
-// Lets a command wait for a node that is starting, so that it can follow the start at once in a script.
+// Lets a command wait for a node that is starting, so that a script can run the command right after starting the node.
 
 import { setTimeout as pause } from 'node:timers/promises';
 import type { CommandContext } from '@rockpool/cli';
@@ -7,7 +7,7 @@ import { isStarting, takesCommands } from '../control/start-signal.ts';
 import { nodeDirectories, runningNodeDirectory } from './data-directory.ts';
 
 const START_MAX_MS = 300_000;
-/** Until its program is loaded, a starting node looks like a stopped one. */
+/** A node that looks stopped gets this much time, because a starting node looks the same until its program has loaded. */
 const LOADING_MAX_MS = 15_000;
 const POLL_MS = 250;
 const PROGRESS_EVERY_MS = 15_000;
@@ -15,7 +15,10 @@ const PROGRESS_EVERY_MS = 15_000;
 /** A command that also works without a majority needs only a node that answers. */
 type Need = 'ready' | 'answering';
 
-/** Like runningNodeDirectory. After a wait in vain, the command's request says what is wrong. */
+/**
+ * Works like runningNodeDirectory, but first waits for a starting node. If the wait times out, a directory is returned
+ * anyway, and the command's request then reports what is wrong.
+ */
 export async function startedNodeDirectory(
   { env, terminal, stopped }: Pick<CommandContext, 'env' | 'terminal' | 'stopped'>,
   option: string | undefined,

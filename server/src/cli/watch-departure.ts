@@ -1,5 +1,5 @@
-// Waits until another machine has a node's mail, and shows the progress while the node leaves the groups of its cluster. Once
-// that has begun, the cluster removes the node by itself, also if this command is interrupted.
+// Waits until another machine has a node's mail, and shows the progress while the node leaves its cluster's Raft
+// groups. Once the removal has begun, the cluster completes it even if this command is interrupted.
 
 import { setTimeout } from 'node:timers/promises';
 import type { Terminal } from '@rockpool/cli';
@@ -12,7 +12,10 @@ import { progressLine } from './progress-line.ts';
 
 const POLL_INTERVAL_MS = 500;
 const TIMEOUT_MS = 600_000;
-/** A standby that has just started needs a moment to reach the active mailbox. */
+/**
+ * This many polls without a copy in progress are tolerated, because a standby that has just started needs a moment to
+ * reach the active mailbox.
+ */
 const FAULTY_POLLS_MAX = 30;
 
 export interface Departure {
@@ -23,9 +26,9 @@ export interface Departure {
   readonly stopped: Promise<void>;
   /** Asks the running node to start the removal. Rejects with ControlError. */
   ask(): Promise<DepartureAnswer>;
-  /** The message to print at the end. */
+  /** Returns the message to print at the end. */
   done(node: DepartureAnswer): string;
-  /** Follows that, unless its machine still has the only copy of something. */
+  /** This text is appended to the message of `done`, unless the node's machine still has the only copy of mail or backups. */
   readonly unneeded?: string;
 }
 
@@ -57,7 +60,8 @@ export async function watchDeparture(departure: Departure): Promise<number> {
       status = await setTimeout(POLL_INTERVAL_MS).then(() => askStatus(data));
     }
     const node = await ask();
-    // Once the node has left, the others may forget a mailbox that is silent.
+    // This check happens before the node has left, because afterwards the other nodes may forget a mailbox that is
+    // silent.
     const onlyCopy = findOnlyCopy();
     const untilMs = performance.now() + TIMEOUT_MS;
     for (;;) {
@@ -81,7 +85,7 @@ export async function watchDeparture(departure: Departure): Promise<number> {
   }
 }
 
-/** Undefined once the node is no longer a member. */
+/** Returns undefined once the node is no longer a member. */
 function progressText({ cluster }: NodeStatus, { id, name }: DepartureAnswer): string | undefined {
   if (!cluster.peers.some(({ node }) => node.id === id)) return undefined;
   const inside = cluster.groups.filter(({ members: { voters, outgoing, learners } }) => {

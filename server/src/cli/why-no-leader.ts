@@ -3,15 +3,15 @@
 import type { ClusterStatus, GroupStatus } from '@rockpool/cluster';
 import { joinWithAnd, secondsOf } from '../phrases.ts';
 
-/** A write that takes longer than this explains the missing leader. */
+/** A disk write that has been pending this long is given as the reason for the missing leader. */
 const HUNG_DISK_MS = 1_000;
-/** With a longer delay of its event loop a node misses elections. */
+/** A node whose event loop is delayed this long misses elections. */
 const LATE_LOOP_MS = 1_000;
 
 type KnownState = Pick<ClusterStatus, 'self' | 'peers' | 'loopLagMs' | 'syncs'>;
 type LeaderlessGroup = Pick<GroupStatus, 'role' | 'term' | 'members' | 'stoodDown'>;
 
-/** What follows the colon in "No leader for shard 3: …". */
+/** Returns the text after the colon in "No leader for shard 3: …". */
 export function whyNoLeader(
   { role, term, members, stoodDown }: LeaderlessGroup,
   node: KnownState,
@@ -69,7 +69,7 @@ function missing(set: readonly string[], { self, peers }: KnownState): readonly 
   return set.filter((id) => !there.has(id));
 }
 
-/** "nodes 2 and 3 cannot be reached", "node 2 lost confirmed data". */
+/** Returns a text such as "nodes 2 and 3 cannot be reached" or "node 2 lost confirmed data". */
 function describeMissing(ids: readonly string[], { peers }: KnownState): string {
   const behind = new Set(peers.filter(({ isBehind }) => isBehind).map(({ node }) => node.id));
   const nodeName = (id: string) => peers.find(({ node }) => node.id === id)?.node.name ?? id;

@@ -1,5 +1,6 @@
-// Appends a link to a user's or a pool's chain. This node validates the link first, so that invalid links do not reach the log; apply validates
-// it again. A pool's link is submitted with evidence: the links of the author's user chain that the pool's shard does not have yet.
+// Appends an entry to a user's or a pool's chain. This node validates the entry first, so that invalid entries do not
+// reach the Raft log; the state machine validates it again. A pool's entry is submitted with evidence: the entries of
+// the author's user chain that the pool's shard does not have yet.
 
 import { refuseForeignOrigin } from '@rockpool/auth';
 import {
@@ -38,7 +39,7 @@ const OTHER_HEAD = refuse(
 
 export type StatementFrame = Extract<ClientFrame, { type: 'statement' }>;
 
-/** `by`: the user on whose behalf the socket acts. */
+/** `by` is the user on whose behalf the socket acts. */
 export function appendChainEntry(
   context: CommandContext,
   by: Ref,
@@ -70,7 +71,7 @@ async function appendUserChainEntry(
   const read = () => Promise.all([context.view.grace(ref), context.view.user(ref)]);
   let [grace, state] = await read();
   if (refusalForUserChainEntry(context, state, envelope) !== undefined) {
-    await context.cluster.barrier(ref[0]); // perhaps this node only lags behind
+    await context.cluster.barrier(ref[0]); // this node may only be lagging behind
     [grace, state] = await read();
     const wrong = refusalForUserChainEntry(context, state, envelope);
     if (wrong !== undefined && !isAppended(state, opened.value.hash)) return wrong;
@@ -85,7 +86,10 @@ async function appendUserChainEntry(
   return submitCommand(context, ref[0], { kind: 'appendUserLink', ref, envelope });
 }
 
-/** The operator's limit. Temporary devices are always allowed, so that somebody who lost all devices can sign in and remove them. */
+/**
+ * Enforces the operator's limit on devices. Temporary devices are always allowed, so that somebody who has lost all
+ * devices can sign in and remove the lost devices.
+ */
 async function refusalAboveDevices(
   { view, nowMs }: CommandContext,
   state: UserState | undefined,
@@ -102,8 +106,9 @@ async function refusalAboveDevices(
 }
 
 /**
- * During the grace period a chain accepts no links, but somebody whose device was stolen cannot wait. A link that takes something back is
- * therefore collected like a lost one: it counts for connections at once, and wins over branches of the signers that it revokes.
+ * During the grace period a chain accepts no new entries, but somebody whose device was stolen cannot wait. A revoking
+ * entry is therefore collected like a lost entry: it applies to connections at once, and wins over the branches of the
+ * signers that it revokes.
  */
 async function collectChainEntry(
   context: CommandContext,
@@ -138,12 +143,18 @@ function refusalForUserChainEntry(
     : refuse('CHAIN_SIGNATURE', 'a signature is invalid');
 }
 
-/** Whether the link is already the newest one. If so, the client repeats a command whose answer was lost, and apply answers it as done. */
+/**
+ * Returns true if the entry is already the chain's head. The client is then repeating a command whose answer was lost,
+ * and the state machine answers that the command is done.
+ */
 function isAppended(state: UserState | undefined, hash: Bytes): boolean {
   return state !== undefined && equalBytes(state.head, hash);
 }
 
-/** During the grace period, refuses links here that the state machine would refuse, to keep them out of the log. New chains and repeated links are accepted. */
+/**
+ * During the grace period, refuses the chain entries that the state machine would refuse, to keep them out of the Raft
+ * log. New chains and repeated entries are accepted.
+ */
 function refusalInGrace(
   grace: GraceRow | undefined,
   state: { readonly head: Bytes } | undefined,
@@ -173,7 +184,7 @@ async function appendPoolChainEntry(
   }
   const first = await proposePoolChainEntry(context, opened.value, envelope);
   if (first.ok) return first;
-  // This node may lag behind in one of the two chains: try again after a barrier.
+  // This node may lag behind in the author's or the pool's chain, so it tries again after a barrier.
   await Promise.all([context.cluster.barrier(by[0]), context.cluster.barrier(pool[0])]);
   return proposePoolChainEntry(context, opened.value, envelope);
 }
@@ -194,7 +205,8 @@ async function proposePoolChainEntry(
   const early = refusalInGrace(grace, state, hash, nowMs());
   if (early !== undefined) return early;
   const refusal = refusalForPoolChainEntry(context, state, account.state, author, envelope);
-  // A conflict may be with this link itself, if its first answer was lost. Apply finds out, and also judges by an older head.
+  // Two refusals are left to the state machine. A conflict may be with this same entry, if the first answer was lost,
+  // and the state machine can also validate against an older head of the author's chain.
   const isLeftToApply = refusal === OTHER_HEAD || refusal?.code === 'CHAIN_CONFLICT';
   if (refusal !== undefined && !isLeftToApply) return refusal;
   const range = { user: author.user, from: (known?.seq ?? -1) + 1, last: author.head[0] };
@@ -220,7 +232,7 @@ async function proposePoolChainEntry(
   );
 }
 
-/** Validates the link with the head that this node has of the author's chain. */
+/** Validates the entry against the head of the author's chain that this node has. */
 function refusalForPoolChainEntry(
   context: CommandContext,
   state: PoolState | undefined,

@@ -15,7 +15,7 @@ import { PENDING_ACCOUNT_MAX_MS } from '../directory/apply-user.ts';
 import type { PendingAccountRow } from '../directory/rows.ts';
 import type { DirectoryView } from './directory-view.ts';
 
-/** The rows about an account that decide whether it may be in one more pool. */
+/** The rows that decide whether an account may create or join one more pool. */
 export interface Account {
   readonly ref: Ref;
   readonly state: UserState | undefined;
@@ -34,7 +34,7 @@ export async function readAccount(view: DirectoryView, ref: Ref): Promise<Accoun
   return { ref, state, pools, pending };
 }
 
-/** Fields for the command of a join. */
+/** These fields are added to the command of a join. */
 export interface Membership {
   readonly joinBy?: number;
 }
@@ -44,16 +44,17 @@ export async function checkMembership(
   { ref, state, pools, pending }: Account,
   kind: 'pool.genesis' | 'pool.join',
 ): Promise<Result<Membership>> {
-  // The operator's limit is never above USER_POOLS_MAX.
+  // USER_POOLS_MAX needs no check of its own, because the operator's limit is never higher.
   const { pools: poolsMax } = await view.accountSettings();
   if (pools.length >= poolsMax) return refuse('CHAIN_QUOTA', 'the user is in too many pools');
   if (pending === undefined) {
     return state === undefined ? refuse('CHAIN_UNKNOWN', 'no such user') : accept({});
   }
   if (kind === 'pool.join') return accept({ joinBy: pending.since + PENDING_ACCOUNT_MAX_MS });
-  // The user's shard learns of a join a moment after the pool's shard.
+  // The pool itself is checked, because the user's shard learns of a join a moment after the pool's shard.
   const [members, pool] = [await view.poolMembers(pending.pool), await view.pool(pending.pool)];
-  // [DIR-33] A join that is only collected may still be overruled, and the account dropped.
+  // [DIR-33] The join must be in the pool's chain. A join that was only collected in a grace period may still be
+  // overruled, and the account dropped.
   return members?.has(toHex(ref[1])) && pool && findMember(pool, ref)
     ? accept({})
     : refuse('AUTH_ADMISSION', 'a new account must first join the pool that it was invited to');

@@ -18,7 +18,7 @@ export function clusterRefusal(error: ClusterError): Refusal {
   return refuse(ANSWERS[error.code], error.code);
 }
 
-/** Returns a refusal if `run` throws a ClusterError. Other errors are thrown on. */
+/** Returns a refusal if `run` throws a ClusterError. Other errors are rethrown. */
 export async function withCluster<T>(run: () => Promise<Result<T>>): Promise<Result<T>> {
   try {
     return await run();

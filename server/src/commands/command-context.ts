@@ -1,4 +1,4 @@
-// The parts of the node that all commands use.
+// Defines the components of the node that all commands use, and submits a command to the cluster.
 
 import type { RelyingParty, VerifyChecks } from '@rockpool/auth';
 import type { Cluster, Slot } from '@rockpool/cluster';
@@ -13,13 +13,13 @@ export interface CommandContext {
   readonly party: RelyingParty;
   readonly realm: Bytes;
   readonly verify: VerifyChecks;
-  /** Wall clock in milliseconds. */
+  /** Returns the wall-clock time in milliseconds. */
   readonly nowMs: () => number;
-  /** How long a commit took, for metrics. */
+  /** Reports how long a commit took, for metrics. */
   readonly committed: (seconds: number) => void;
 }
 
-/** The position and log time of an appended link. */
+/** The position and log time of an appended chain entry. */
 export interface Appended {
   readonly head?: Head;
   readonly time?: number;
@@ -27,7 +27,7 @@ export interface Appended {
 
 type Unversioned<C> = C extends Command ? Omit<C, 'v'> : never;
 
-/** Commits a command. Returns a refusal if apply refuses it. Rejects with ClusterError. */
+/** Commits a command. Returns a refusal if the state machine refuses the command. Rejects with ClusterError. */
 export async function submitCommand(
   context: CommandContext,
   slot: Slot,

@@ -1,4 +1,5 @@
-// [CMD-10] Tells a client which of many chains differ from its own copies, and sends their first pages.
+// [CMD-10] Tells a client which of many chains differ from the client's copies, and sends the first page of each
+// differing chain.
 
 import {
   accept,
@@ -20,9 +21,9 @@ import { type ReadRights, readChain } from './read-chain.ts';
 type Asked = Extract<ClientFrame, { type: 'chains' }>['chains'][number];
 type Compared = Omit<Extract<ServerFrame, { type: 'chains' }>, 're'>;
 
-/** Other clients' requests get their turn between two such groups of reads. */
+/** Chains are read in groups of this size, so that other clients' requests can run between the groups. */
 const READS_AT_ONCE = 16;
-/** The rest of a node's frame is for the places of the chains. */
+/** The rest of a node's frame is reserved for the indexes of the chains. */
 const CHAIN_ENTRIES_BYTES_MAX = 1.75 * FRAME_BYTES_MAX;
 const BYTES_AROUND_ENVELOPE = 32;
 const NO_PAGE: ChainPage = { links: [], more: false };
@@ -36,7 +37,9 @@ export function compareChains(
     const sharesPool = await sharingWith(context, reader.user, reader.pools);
     const read = async ([chain, ref, [head]]: Asked): Promise<ChainPage | undefined> => {
       const from = head?.[0] ?? 0;
-      // What is visible of anybody else takes a read of all the reader's pools, so that costs a request each.
+      // Only the chains of users who share a pool with the reader are answered here. Finding out how much of any other
+      // user's chain is visible means reading all the reader's pools, so the client must fetch each such chain
+      // separately.
       if (chain === 'user') {
         if (!sharesPool(ref)) return undefined;
         const { view } = context;

@@ -1,5 +1,5 @@
-// Counts in the log that a device tried the code of a new device. The node itself refuses tries above the limit, as apply would, so
-// that a device that keeps trying does not fill the log.
+// Counts in the Raft log that a device has tried a new device's pairing code. The node itself refuses tries above the
+// limit, as the state machine would, so that a device that keeps trying does not fill the log.
 
 import {
   type DeviceEntry,
@@ -18,7 +18,7 @@ export interface PairingTry {
   readonly entry: Pick<DeviceEntry, 'id' | 'capability'>;
 }
 
-/** Apply repeats all these checks. */
+/** The state machine repeats all checks of this function. */
 export function countPairingTry(
   context: CommandContext,
   { user, entry }: PairingTry,

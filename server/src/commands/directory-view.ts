@@ -1,5 +1,5 @@
-// Reads this node's applied rows for the gateway and the hub. The members of pools are cached, because each fetch and each signal needs
-// them; a change of a pool removes its entry.
+// Reads this node's applied rows for the gateway and the hub. The members of pools are cached, because every fetch and
+// every signal needs them; a change of a pool removes that pool from the cache.
 
 import { type Cluster, ClusterError } from '@rockpool/cluster';
 import {
@@ -52,9 +52,9 @@ import {
 import { revokedByBranches, withoutRevoked } from '../directory/revoked-by-branches.ts';
 import type { FirstAdminRow, PairingTriesRow, PendingAccountRow } from '../directory/rows.ts';
 
-/** Pools whose members are kept in memory. */
+/** The members of at most this many pools are cached. */
 const MEMBERS_CACHED_MAX = 4096;
-/** How long a read waits for commits of other nodes before it uses this node's state. */
+/** A read waits this long for commits of other nodes before it uses this node's state. */
 const CATCH_UP_TIMEOUT_MS = 1000;
 
 type Members = ReadonlySet<string>;
@@ -64,9 +64,9 @@ export class DirectoryView {
   readonly #nowMs: () => number;
   readonly #members = new Map<string, Promise<Members | undefined>>();
   #claimed = false;
-  /** Cached, because each `auth` needs them. */
+  /** The administrators are cached, because every `auth` frame needs them. */
   #admins: Promise<readonly Ref[]> | undefined;
-  /** Cached, because each hello frame needs them. */
+  /** The grace periods are cached, because every `hello` frame needs them. */
   #graces: ReturnType<typeof gracesOf> | undefined;
   #accountSettings: Promise<StoredSettings> | undefined;
   #settingsClusterVersion = 0;
@@ -80,7 +80,10 @@ export class DirectoryView {
     return userState(this.#cluster, ref);
   }
 
-  /** The user as connections see it: without what links revoke that are collected in the grace period. */
+  /**
+   * Returns the user's state for authenticating connections, which also applies the revocations that were collected in
+   * the grace period.
+   */
   async connectingUser(ref: Ref): Promise<UserState | undefined> {
     const [state, branches] = await Promise.all([this.user(ref), this.branches(ref)]);
     return state && withoutRevoked(state, branches);
@@ -91,7 +94,7 @@ export class DirectoryView {
     return ref && this.connectingUser(ref);
   }
 
-  /** The user who comes back with this paper key, unless a link that is only collected so far has replaced it. */
+  /** Returns the user whose paper key has this hash, unless a chain entry collected in the grace period has replaced the key. */
   async userByPaperKey(hash: Bytes): Promise<UserState | undefined> {
     const state = await userByPaperKey(this.#cluster, hash);
     const branches = state && (await this.branches(state.ref));
@@ -101,7 +104,7 @@ export class DirectoryView {
     return withoutRevoked(state, branches);
   }
 
-  /** The host names that the passkeys of administrators are bound to. */
+  /** Returns the host names that the administrators' passkeys are bound to. */
   async passkeyHosts(): Promise<readonly string[]> {
     const users = await Promise.all((await admins(this.#cluster)).map((admin) => this.user(admin)));
     const passkeys = users.flatMap((user) => user?.credentials ?? []);
@@ -116,7 +119,7 @@ export class DirectoryView {
     return poolsOf(this.#cluster, user);
   }
 
-  /** Pools that the user has left. */
+  /** Returns the pools that the user has left. */
   formerPoolsOf(user: Ref): Promise<readonly Ref[]> {
     return formerPoolsOf(this.#cluster, user);
   }
@@ -145,12 +148,12 @@ export class DirectoryView {
     return isOverruled(this.#cluster, ref, hash);
   }
 
-  /** The grace period of the group that contains this chain. */
+  /** Returns the grace period of the Raft group that stores this chain. */
   grace(ref: Ref): Promise<GraceRow | undefined> {
     return graceOf(this.#cluster, this.#cluster.groupOf(ref[0]));
   }
 
-  /** When all groups accept links again; undefined if they do now. */
+  /** Returns the time when all groups accept chain entries again, or undefined if they already do. */
   async graceEndMs(): Promise<number | undefined> {
     this.#graces ??= gracesOf(this.#cluster).catch((error: unknown) => {
       this.#graces = undefined;
@@ -218,7 +221,10 @@ export class DirectoryView {
     return (await admins(this.#cluster)).some((admin) => equalRefs(admin, user));
   }
 
-  /** Needs no read, but must not grant anything: the event that clears the cache comes a moment after the change. */
+  /**
+   * Answers from a cache without a read. The result must not be used to grant access, because the event that clears the
+   * cache comes a moment after the change.
+   */
   async wasAdminLately(user: Ref): Promise<boolean> {
     this.#admins ??= admins(this.#cluster).catch((error: unknown) => {
       this.#admins = undefined;
@@ -231,15 +237,15 @@ export class DirectoryView {
     this.#admins = undefined;
   }
 
-  /** True until there is an administrator. */
+  /** Returns true until the cluster has an administrator. */
   async unclaimed(): Promise<boolean> {
     this.#claimed ||= (await admins(this.#cluster)).length > 0;
     return !this.#claimed;
   }
 
-  /** User ids (hex) of a pool's members; undefined for an unknown pool. */
+  /** Returns the user ids of a pool's members in hex, or undefined for an unknown pool. */
   poolMembers(ref: Ref): Promise<Members | undefined> {
-    // A wrong slot leads to no pool. That answer must not be cached for the pool's id.
+    // A reference with a wrong slot finds no pool, and that result must not be cached under the pool's id.
     if (slotOf(ref[1]) !== ref[0]) return Promise.resolve(undefined);
     const key = toHex(ref[1]);
     const known = this.#members.get(key);
@@ -255,7 +261,7 @@ export class DirectoryView {
     return read;
   }
 
-  /** Any chain may have changed: clears the caches. */
+  /** Clears all caches, because any chain may have changed. */
   stateReplaced(): void {
     this.#members.clear();
     this.graceChanged();
@@ -263,7 +269,7 @@ export class DirectoryView {
     this.adminsChanged();
   }
 
-  /** The pool's chain has changed: drops its cached members. */
+  /** Drops the pool's cached members after its chain has changed. */
   poolChanged(ref: Ref): void {
     this.#members.delete(toHex(ref[1]));
   }
@@ -287,7 +293,7 @@ export class DirectoryView {
     return entry !== undefined && isDeviceActive(entry, this.#nowMs());
   }
 
-  /** Waits for a moment until this node has applied what others committed. Resolves also without a quorum. */
+  /** Waits briefly until this node has applied what other nodes have committed. Resolves even without a quorum. */
   async catchUp(ref: Ref): Promise<void> {
     try {
       await this.#cluster.barrier(ref[0], { timeoutMs: CATCH_UP_TIMEOUT_MS });
@@ -302,7 +308,7 @@ export class DirectoryView {
       this.#members.delete(key);
       throw error;
     });
-    // Do not cache that a pool is unknown: this node may get no event when the pool is created.
+    // An unknown pool is not cached, because this node may get no event when the pool is created.
     if (state === undefined) this.#members.delete(key);
     if (state === undefined) return undefined;
     const revoked = revokedByBranches(branches);

@@ -1,4 +1,4 @@
-// [APP-5] A device ends one of its app passes.
+// [APP-5] Handles a device's request to end one of its app passes.
 
 import { type Bytes, type Ref, type Result, refuse } from '@rockpool/protocol';
 import { APPS_CLUSTER_VERSION } from '../directory/ended-passes.ts';
@@ -10,7 +10,8 @@ export async function endAppPass(
   { user, device }: { readonly user: Ref; readonly device: Bytes },
   { pass, expiry }: { readonly pass: Bytes; readonly expiry: number },
 ): Promise<Result<Appended>> {
-  // A node of the previous release would refuse the command with another code.
+  // The cluster version is checked here, because a node of the previous release would refuse the command with another
+  // error code.
   if (context.cluster.clusterVersion < APPS_CLUSTER_VERSION)
     return refuse('CHAIN_LEVEL', 'app passes need level 4');
   const command = { kind: 'endAppPass', user, device, pass, expiry } as const;

@@ -1,6 +1,6 @@
-// Judges links that a client offers outside a grace period. The cluster lacks them if its data directories were put back from a copy.
-// But anybody can sign a link and call it lost, so the node appends only what revokes and could be submitted now. The rest is
-// the operator's decision.
+// Handles chain entries that a client offers outside a grace period. The cluster lacks such entries if its data
+// directories were put back from a copy. But anybody can sign an entry and call it lost, so the node appends only
+// revocations that could also be submitted normally. The operator decides about all other entries.
 
 import { refuseForeignOrigin } from '@rockpool/auth';
 import {
@@ -33,10 +33,13 @@ interface Offered {
 }
 
 const NOTHING_NEW = refuse('CHAIN_LATE', 'lost links are no longer collected');
-/** The same for a link that is valid and for one that is not, so that the answer tells a stranger nothing about the chain. */
+/** Valid and invalid chain entries get this same refusal, so that the answer tells a stranger nothing about the chain. */
 const LACKING = refuse('CHAIN_UNKNOWN', 'the cluster lacks these links');
 
-/** [GW-28] Succeeds if the cluster lacked some of the links, and has appended them all. `report` tells the operator of a valid one. */
+/**
+ * [GW-28] Succeeds if the cluster lacked some of the offered chain entries and has appended all that it lacked.
+ * `report` tells the operator about each valid lost entry.
+ */
 export function lateOffer(
   context: CommandContext,
   frame: OfferFrame,
@@ -52,7 +55,7 @@ export function lateOffer(
       offered.push({ link: chainEntry, opened: opened.value });
     }
     if ((await unknownAmong(context, frame, offered)).length === 0) return NOTHING_NEW;
-    // Perhaps this node only lags behind.
+    // This node may only be lagging behind, so it checks again after a barrier.
     await context.cluster.barrier(frame.ref[0]);
     if ((await context.view.branches(frame.ref)) !== undefined)
       return refuse('CHAIN_GRACE', 'a branch of the chain has not been chosen yet');
@@ -82,7 +85,7 @@ async function hashAt(
   return opened?.ok ? opened.value.hash : undefined;
 }
 
-/** The links from the first one on that is neither in the chain nor in a branch that was not chosen. */
+/** Returns the offered entries, starting with the first entry that is neither in the chain nor in a branch that was overruled. */
 async function unknownAmong(
   context: CommandContext,
   frame: OfferFrame,
@@ -96,7 +99,7 @@ async function unknownAmong(
   return [];
 }
 
-/** Whether the link follows one of the chain, and was valid at the time that its bearer claims. */
+/** Returns true if the offered entry follows an entry of the chain, and was valid at the time that the client claims for it. */
 async function isGenuine(
   context: CommandContext,
   frame: OfferFrame,
@@ -106,7 +109,10 @@ async function isGenuine(
   return checked.ok && context.verify(checked.value.checks);
 }
 
-/** Whether a grace period that begins now would accept the links. It judges none by an earlier time than its own opening. */
+/**
+ * Returns true if a grace period that began at this moment would accept the entries. Such a period validates no entry
+ * against a time before its own start.
+ */
 async function canBeCollected(
   context: CommandContext,
   frame: OfferFrame,
@@ -115,14 +121,15 @@ async function canBeCollected(
   const [first] = lost;
   if (first === undefined) return true;
   const rival = await hashAt(context, frame, first.opened.seq);
-  // Another device may have brought the same removal meanwhile.
+  // Another device may have brought back the same revocation in the meantime.
   if (rival !== undefined) return equalBytes(rival, first.opened.hash);
   return (await validate(context, frame, lost, context.nowMs())).ok;
 }
 
 /**
- * Validates links as a grace period would in which links count from `lostFrom` on. If the chain has gone on without them, its newest
- * state stands in for the one that they follow, because a stranger must not make the node replay a chain.
+ * Validates chain entries as a grace period would that accepts entry times from `lostFrom` on. If the chain has grown
+ * without these entries, its newest state stands in for the state that they follow, because a stranger must not be able
+ * to make the node replay a chain.
  */
 async function validate(
   context: CommandContext,
@@ -139,7 +146,7 @@ async function validate(
   const rules = { clusterVersion: cluster.clusterVersion, grace, nowMs: nowMs() };
   if (chain === 'user') {
     const state = await view.user(ref);
-    // The first link of an account shows nothing, since anybody can make one.
+    // The genesis of an unknown account proves nothing, since anybody can create a genesis.
     if (state === undefined || head === undefined) return LACKING;
     return validateUserBranch({ ...state, seq, head, timeMs: 0 }, chainEntries, rules);
   }
@@ -160,7 +167,8 @@ async function appendIfRevoking(
   const { view, cluster } = context;
   const by = 'author' in opened ? opened.author.user : ref;
   await cluster.barrier(by[0]);
-  // No socket vouches for the signer here, and a pool's link can cite the author's chain from before the device was shut out.
+  // The author's device must still be active. No socket vouches for the signer here, and a pool's entry can cite the
+  // author's chain from before the device was revoked.
   if ('author' in opened && !(await view.deviceActive(by, opened.author.device))) return false;
   if (await view.isSuspended(by)) return false;
   const appended = await appendChainEntry(context, by, {

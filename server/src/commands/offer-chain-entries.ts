@@ -1,5 +1,6 @@
-// Accepts lost links that a client brings back after a restore or recovery. The links are signed, so any client may submit them. They are
-// validated here as apply will validate them, so that neither invalid links nor links that are already known reach the log.
+// Accepts lost chain entries that a client brings back after a restore or recovery. The entries are signed, so any
+// client may submit them. They are validated here as the state machine will validate them, so that neither invalid nor
+// already known entries reach the Raft log.
 
 import { refuseForeignOrigin } from '@rockpool/auth';
 import {
@@ -40,7 +41,7 @@ export function offerChainEntries(context: CommandContext, frame: OfferFrame): O
       return refuse('CHAIN_LATE', 'lost links are no longer collected');
     const first = await offer(context, grace, frame);
     if (first.ok) return first;
-    // Perhaps this node only lags behind: try again after a barrier.
+    // This node may only be lagging behind, so it tries again after a barrier.
     await context.cluster.barrier(frame.ref[0]);
     return offer(context, grace, frame);
   });
@@ -90,7 +91,10 @@ async function userBase(
   return isCurrent ? current : view.userBranch(ref, parent);
 }
 
-/** Whether the pool or one of its branches contains a join of the user. Such a pool vouches for the lost account. */
+/**
+ * Returns true if the pool's chain or one of its branches contains a join by the user. Such a pool vouches for the lost
+ * account.
+ */
 async function hasJoined({ view }: CommandContext, user: Ref, pool: Ref): Promise<boolean> {
   const members = await view.poolMembers(pool);
   if (members?.has(toHex(user[1])) === true) return true;
@@ -171,8 +175,8 @@ function branchContext({ cluster, nowMs }: CommandContext, grace: GraceRow) {
 }
 
 /**
- * The refusal for links that do not follow a known one. It tells a client that has the chain's links whether this cluster has newer
- * ones, so that the client knows whether to fetch them.
+ * Returns the refusal for entries that do not follow the chain's head or a collected branch. The error code says
+ * whether this cluster has newer entries of the chain, so that the client knows whether to fetch them.
  */
 async function refuseUnconnected(
   { view }: CommandContext,

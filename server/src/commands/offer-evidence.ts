@@ -1,5 +1,5 @@
-// Gathers the evidence for lost links of a pool: first the authors' links that this cluster has, with their log times, then those that only
-// the client has.
+// Gathers the evidence for lost entries of a pool's chain: first the entries of the authors' chains that this cluster
+// has, with their log times, then the entries that only the client has.
 
 import {
   type Author,
@@ -28,13 +28,16 @@ interface Offer {
 }
 
 interface OfferAuthors extends AuthorSources {
-  /** The links that must go ahead in pieces, and the pool's link that needs them. */
+  /** The range of the author's chain that must be sent ahead in pieces, and the pool's chain entry that needs this range. */
   readonly ahead?: { readonly envelope: Bytes; readonly range: ChainEntryRange };
 }
 
 const TOO_LONG = refuse('CHAIN_QUOTA', 'the evidence is too long for one offer');
 
-/** Evidence goes in pieces only for a link that is offered alone, as clients do with a link that needs much of it. */
+/**
+ * Evidence is sent in pieces only for a chain entry that is offered alone. Clients offer an entry alone if it needs
+ * much evidence.
+ */
 export async function authorsOfOffer(
   context: CommandContext,
   grace: GraceRow,
@@ -79,7 +82,10 @@ export async function authorsOfOffer(
 const fits = (evidence: readonly StoredChainEntry[]) =>
   firstPiece(evidence).length === evidence.length;
 
-/** Each author once, with the head that their last link cites. Unreadable links are left to validation. */
+/**
+ * Returns each author once, with the head that the author's last entry cites. Unreadable entries are skipped here and
+ * refused by validation.
+ */
 function newestCited(chainEntries: readonly StoredChainEntry[]): Iterable<Author> {
   const cited = new Map<string, Author>();
   for (const { envelope } of chainEntries) {
@@ -103,8 +109,9 @@ function chainEntriesBetween(
 }
 
 /**
- * Stands in for the account's state at this seq, with the head and the devices of that time, by which a pool's link is judged. Anybody may
- * offer links, so the node must not replay a long chain for them. Apply does that, once the link has passed here.
+ * Approximates the account's state at this seq, with the head and the devices of that time, to validate a pool's chain
+ * entry. Anybody may offer entries, so the node must not replay a long chain here. The state machine replays the chain
+ * once the entry has passed this check.
  */
 async function earlierState(
   { view }: CommandContext,

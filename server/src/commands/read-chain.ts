@@ -1,6 +1,7 @@
-// Reads a page of a chain for a client that may see it. A user's chain is visible to the user's devices and to members of a shared pool, and
-// its earlier part to those who once shared one. A pool's chain is visible to its members, to former members up to their end, and to
-// clients that proved an invite. Others get the same answer as for an unknown id.
+// Reads a page of a chain for a client that may see it. A user's chain is visible to the user's devices and to members
+// of a shared pool; users who once shared a pool see the chain's earlier part. A pool's chain is visible to its
+// members, to former members up to the end of their membership, and to clients that proved an invite. Other clients get
+// the same answer as for an unknown id.
 
 import {
   accept,
@@ -19,13 +20,13 @@ import type { CommandContext } from './command-context.ts';
 
 export type FetchFrame = Extract<ClientFrame, { type: 'fetch' }>;
 
-/** What the client has proved on its socket. */
+/** The identity and rights that the client has proved on its socket. */
 export interface ReadRights {
   /** The user of the client's device, or the user whose passkey the client presented. */
   readonly user: Ref | undefined;
-  /** Pools for which the client proved that it has an invite. */
+  /** The pools for which the client has proved that it has an invite. */
   readonly proved: readonly Ref[];
-  /** Pools that the client watches or has just joined. They may be missing in the user's list for a moment. */
+  /** The pools that the client watches or has just joined. These pools may be missing from the user's list for a moment. */
   readonly pools: readonly Ref[];
 }
 
@@ -47,7 +48,8 @@ export function readChain(
       const isDeleted = chain === 'user' && (await context.view.isDeleted(ref));
       return accept(isDeleted ? { ...page, deleted: 1 } : page);
     }
-    // Beyond the chain's end, a page names the newest link. Devices need it to bring back what a restore has lost.
+    // A page requested beyond the chain's end names the chain's head, so the visibility of that head is checked
+    // instead. Devices need the head to bring back what a restore has lost.
     const [seq = from] = page.head ?? [];
     const { links: chainEntries } =
       (page.head && (await context.view.page(chain, ref, seq))) ?? page;
@@ -58,7 +60,7 @@ export function readChain(
   });
 }
 
-/** The client may see the links up to this seq, and those up to this log time. */
+/** The client may see a chain entry if its seq is at most `seq`, or its log time is at most `timeMs`. */
 interface Sight {
   readonly seq: number;
   readonly timeMs: number;
@@ -67,10 +69,16 @@ interface Sight {
 const ALL = Number.POSITIVE_INFINITY;
 const NOTHING = -1;
 const NO_SIGHT: Sight = { seq: NOTHING, timeMs: NOTHING };
-/** The chains of a user and a pool are in different shards, whose log times come from the clocks of different leaders. */
+/**
+ * This tolerance is needed because a user's chain and a pool's chain are in different shards, whose log times come from
+ * the clocks of different leaders.
+ */
 const SHARDS_APART_MS = 3_600_000;
 
-/** Seq of the last link that the client may see. Former members see the pool's chain up to the link that ended their membership. */
+/**
+ * Returns the seq of the last chain entry that the client may see. Former members see the pool's chain up to the entry
+ * that ended their membership.
+ */
 async function lastOfPool(context: CommandContext, reader: ReadRights, pool: Ref): Promise<number> {
   if (reader.proved.some((proved) => equalRefs(proved, pool))) return ALL;
   if (reader.user === undefined) return NOTHING;
@@ -93,7 +101,8 @@ async function sightOfUser(context: CommandContext, reader: ReadRights, user: Re
     }
     return false;
   };
-  // A client that connects reads the chain of each member. The pools that it watches spare a scan of the store for each.
+  // The watched pools are checked first, which avoids a scan of the store. A client that connects reads the chain of
+  // every member, so the scans would add up.
   if (await areBothIn(reader.pools)) return whole;
   const listed = await context.view.poolsOf(reader.user);
   if (await areBothIn(listed)) return whole;
@@ -107,9 +116,9 @@ async function sightOfUser(context: CommandContext, reader: ReadRights, user: Re
 }
 
 /**
- * [DIR-28] How much of a user's chain the reader may see because of a pool that they no longer share: the chain as it was when
- * the first of the two left. That is enough to verify what the user wrote there. It also covers a user who had left before the
- * reader joined, but not one who joined after the reader had left.
+ * [DIR-28] Returns how much of a user's chain the reader may see because of a pool that the two no longer share: the
+ * chain as it was when the first of the two left. That is enough to verify what the user wrote in the pool. The rule
+ * also covers a user who left before the reader joined, but not a user who joined after the reader left.
  */
 async function sightFromPast(
   { view }: CommandContext,
@@ -129,7 +138,8 @@ async function sightFromPast(
   const endedSeq = Math.min(last, met.endedSeq);
   if (endedSeq === ALL) return { seq: ALL, timeMs: ALL };
   const [end] = (await view.page('pool', ref, endedSeq))?.links ?? [];
-  // The head that the pool has cited last may be from after the reader's end.
+  // If the reader left first, the user's last cited head is not used, because that head may be from after the reader
+  // left.
   const seq = met.endedSeq <= last ? met.userHead[0] : 0;
   return { seq, timeMs: (end?.time ?? 0) + SHARDS_APART_MS };
 }

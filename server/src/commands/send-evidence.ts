@@ -1,4 +1,5 @@
-// Reads an author's links for a pool's shard, and sends them ahead in pieces if they do not fit into the command of the pool's link.
+// Reads the entries of an author's chain as evidence for a pool's shard, and sends them ahead in pieces if they do not
+// fit into the command that appends the pool's entry.
 
 import {
   accept,
@@ -13,14 +14,14 @@ import { EVIDENCE_PIECES_CLUSTER_VERSION } from '../directory/apply-evidence.ts'
 import { EVIDENCE_ENTRIES_MAX } from '../directory/commands.ts';
 import { type CommandContext, submitCommand } from './command-context.ts';
 
-/** The links of a user's chain with these seqs, both included. */
+/** A range of entries in a user's chain. The seqs `from` and `last` are both included. */
 export interface ChainEntryRange {
   readonly user: Ref;
   readonly from: number;
   readonly last: number;
 }
 
-/** As many of the first links as one command may carry. */
+/** Returns as many of the first chain entries as one command may carry. */
 export function firstPiece(chainEntries: readonly StoredChainEntry[]): readonly StoredChainEntry[] {
   let bytes = 0;
   return chainEntries.slice(0, EVIDENCE_ENTRIES_MAX).filter(({ envelope }) => {
@@ -29,7 +30,7 @@ export function firstPiece(chainEntries: readonly StoredChainEntry[]): readonly 
   });
 }
 
-/** The first piece of the range. One page of the chain holds more than a piece. */
+/** Reads the first piece of the range. One page of the chain is enough, because a page is larger than a piece. */
 export async function readPiece(
   { view }: CommandContext,
   { user, from, last }: ChainEntryRange,
@@ -42,7 +43,10 @@ export async function readPiece(
     : accept(firstPiece(page.links.slice(0, last + 1 - from)));
 }
 
-/** [CMD-4] The caller must have validated the pool's link, since pieces write rows before that link is judged. */
+/**
+ * [CMD-4] The caller must have validated the pool's chain entry, since the pieces write rows before the state machine
+ * validates that entry.
+ */
 export async function sendPieces(
   context: CommandContext,
   chainEntry: { readonly ref: Ref; readonly envelope: Bytes },

@@ -1,4 +1,5 @@
-// Stores the day on which an account was last used: one log entry a day and account, whichever nodes its devices use.
+// Stores the day on which an account was last used. This takes one Raft entry per day and account, whichever nodes the
+// account's devices use.
 
 import type { Ref } from '@rockpool/protocol';
 import { DAY_MS } from '../directory/account-rows.ts';

@@ -79,7 +79,7 @@ function clusterVersionTooLow(clusterVersion: number): ControlAnswer {
   return { ok: false, code: 'CHAIN_LEVEL', detail };
 }
 
-/** One line of JSON for each account, page by page, so that any number of accounts needs little memory. */
+/** Yields one line of JSON for each account, page by page, so that any number of accounts needs little memory. */
 async function* accountLines(context: CommandContext): AsyncGenerator<Uint8Array> {
   let accounts = 0;
   for await (const users of accountPages(context)) {
@@ -92,7 +92,7 @@ async function* accountLines(context: CommandContext): AsyncGenerator<Uint8Array
 }
 
 export async function* accountPages({ cluster }: CommandContext): AsyncGenerator<readonly Ref[]> {
-  // The rows of the handles are the smallest of which each account has one.
+  // The scan uses the handle rows, because they are the smallest rows that exist once for every account.
   const page = { prefix: prefixOf('userHandle'), limit: ACCOUNTS_PER_PAGE };
   for (const group of cluster.groups) {
     let rows = await cluster.scanGroup(group, page);
@@ -105,7 +105,7 @@ export async function* accountPages({ cluster }: CommandContext): AsyncGenerator
   }
 }
 
-/** Undefined if the account is deleted, or was dropped meanwhile. */
+/** Returns undefined if the account is deleted, or was dropped in the meantime. */
 export async function accountLine(
   { cluster, view, nowMs }: CommandContext,
   user: Ref,
@@ -117,7 +117,7 @@ export async function accountLine(
     view.account(user),
   ]);
   if (state === undefined || createdMs === undefined || deleted) return undefined;
-  // The newest link is older only for accounts of which no use was stored yet.
+  // The time of the newest chain entry is the fallback for accounts for which no use has been stored yet.
   const lastUseMs = Math.max(usedDay * DAY_MS, state.timeMs);
   return {
     id: accountId(user),
@@ -130,7 +130,7 @@ export async function accountLine(
   };
 }
 
-/** Its last passkey can only be removed together with all devices. */
+/** An account without passkeys is closed, because the last passkey can only be removed together with all devices. */
 function isClosed({ credentials }: UserState): boolean {
   return credentials.length === 0;
 }
@@ -156,7 +156,7 @@ async function changeAccount(
   return answerOf(done);
 }
 
-/** The last administrator cannot be demoted, and therefore not deleted. */
+/** Administrators must be demoted first. The last administrator cannot be demoted, and therefore cannot be deleted. */
 async function deleteAccount(context: CommandContext, user: Ref): Promise<ControlAnswer> {
   await context.cluster.barrier(META);
   if (await context.view.isAdmin(user)) {
@@ -177,7 +177,7 @@ function answerOf(done: Awaited<ReturnType<typeof submitCommand>>): ControlAnswe
   return done.ok ? { ok: true, value: {} } : { ok: false, code: done.code, detail: done.detail };
 }
 
-/** `account`: as accountId() makes it. */
+/** `account` is the short id that accountId() returns. */
 export async function findAccount(
   { cluster }: CommandContext,
   account: string,
@@ -216,7 +216,7 @@ async function changeSettings(
     decodeCommand(encodeCommand(command)).ok;
   if (!isValid)
     return { ok: false, code: 'CHAIN_MALFORMED', detail: 'a setting has no such value' };
-  // A command that the cluster's level does not allow must not reach the log.
+  // A command that the cluster version does not allow must not reach the Raft log.
   if ((changes.pools ?? 0) > poolsMaxAt(context.cluster.clusterVersion))
     return clusterVersionTooLow(context.cluster.clusterVersion);
   const done = await submitCommand(context, META, command);

@@ -1,4 +1,5 @@
-// What operators did at this node: one JSON line for each command that changes something, in the node's data directory.
+// Records what operators did at this node: one JSON line for each command that changes something, in the node's data
+// directory.
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -12,29 +13,30 @@ import {
 import type { ControlHandler } from './control-server.ts';
 
 const FILE = 'audit.log';
-/** About 5,000 acts. The file before is kept too. */
+/** This size holds about 5,000 commands. The previous log file is kept too. */
 const FILE_BYTES_MAX = 1_000_000;
 
-/** The other fields are those of the request. None of them is a secret. */
+/** An entry also has the fields of the request, none of which is a secret. */
 export interface AuditEntry {
   readonly time: string;
-  /** Name of the node. */
+  /** The name of the node that ran the command. */
   readonly node: string;
   readonly by: string;
   readonly act: string;
-  /** `done`, or the code of the refusal. */
+  /** The result is `done`, or the code of the refusal. */
   readonly result: string;
   readonly [field: string]: string;
 }
 
 type Handle = (request: ControlRequest) => Promise<ControlAnswer | ControlStream>;
 
-/** Writes each act and its result to the log, before the operator gets the answer. */
+/** Wraps `handle` so that each request that changes something is logged with its result, before the operator gets the answer. */
 export function auditActs(dataDir: string, node: string, handle: Handle): ControlHandler['handle'] {
   const log = new BoundedLog(join(dataDir, FILE), FILE_BYTES_MAX);
   return async (request, by) => {
     if (!isAct(request)) return handle(request);
-    // A mistaken setting may contain a password, and a few privacy notices would fill the log.
+    // The fields of these two requests are not logged: a mistaken setting may contain a password, and a few privacy
+    // notices would fill the log.
     const isBare = request.op === 'reload' || request.op === 'set-operator';
     const { op: act, ...fields } = isBare ? { op: request.op } : request;
     const write = (result: string) => {
@@ -54,7 +56,7 @@ export function auditActs(dataDir: string, node: string, handle: Handle): Contro
   };
 }
 
-/** The acts at one node, oldest first. Throws if the directory cannot be read. */
+/** Returns one node's audit entries, oldest first. Throws if the directory cannot be read. */
 export function readAuditLog(dataDir: string): readonly AuditEntry[] {
   const path = join(dataDir, FILE);
   return [`${path}${FORMER}`, path].flatMap((file) => linesOf(file).flatMap(readEntry));
@@ -69,7 +71,7 @@ function linesOf(path: string): readonly string[] {
   }
 }
 
-/** Nothing for a line that was cut off when the machine stopped. */
+/** Returns no entry for a line that was cut off when the machine stopped. */
 function readEntry(line: string): readonly AuditEntry[] {
   try {
     return [JSON.parse(line) as AuditEntry];

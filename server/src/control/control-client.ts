@@ -45,12 +45,12 @@ export async function askStatus(dataDir: string): Promise<NodeStatus> {
   return (await ask(dataDir, { op: 'status' })) as NodeStatus;
 }
 
-/** What `rockpool doctor` judges. Rejects with ControlError. */
+/** Fetches the facts that `rockpool doctor` checks. Rejects with ControlError. */
 export async function askFacts(dataDir: string): Promise<NodeFacts> {
   return (await ask(dataDir, { op: 'facts' })) as NodeFacts;
 }
 
-/** Lets the node ask the others about themselves, and learn their backup key. Rejects with ControlError. */
+/** Makes the node collect the other nodes' reports and learn their backup key. Rejects with ControlError. */
 export async function askPeers(dataDir: string): Promise<readonly PeerFigures[]> {
   return (await ask(dataDir, { op: 'peers' })) as PeerFigures[];
 }
@@ -104,32 +104,32 @@ export async function askGraceBegin(dataDir: string, lengthMs: number): Promise<
   await ask(dataDir, { op: 'begin-grace', lengthMs: String(lengthMs) });
 }
 
-/** Ends the report of the lost changes that devices have shown so far. Rejects with ControlError. */
+/** Stops reporting the lost changes that devices have shown so far. Rejects with ControlError. */
 export async function askDismissLost(dataDir: string): Promise<void> {
   await ask(dataDir, { op: 'dismiss-lost' });
 }
 
-/** Ends the grace period: no more lost links are collected, and branches are chosen. Rejects with ControlError. */
+/** Ends the grace period: no more lost chain entries are collected, and branches are chosen. Rejects with ControlError. */
 export async function askGraceEnd(dataDir: string): Promise<GraceEndAnswer> {
   return (await ask(dataDir, { op: 'end-grace' })) as GraceEndAnswer;
 }
 
-/** The chains for which the operator has to choose a branch. Rejects with ControlError. */
+/** Fetches the chains for which the operator has to choose a branch. Rejects with ControlError. */
 export async function askBranches(dataDir: string): Promise<BranchesAnswer> {
   return (await ask(dataDir, { op: 'branches' })) as BranchesAnswer;
 }
 
-/** Chooses the branch whose newest link has a hash that starts with `tip`. Rejects with ControlError. */
+/** Chooses the branch whose newest entry has a hash that starts with `tip`. Rejects with ControlError. */
 export async function askBranchChoice(dataDir: string, tip: string): Promise<void> {
   await ask(dataDir, { op: 'take-branch', tip });
 }
 
-/** Raises the cluster's level. Rejects with ControlError. */
+/** Raises the cluster version. Rejects with ControlError. */
 export async function askFinishUpgrade(dataDir: string): Promise<void> {
   await ask(dataDir, { op: 'finish-upgrade' });
 }
 
-/** Suspends or resumes the account with this id. Rejects with ControlError. */
+/** Suspends, resumes, promotes, demotes or deletes the account with this id. Rejects with ControlError. */
 export async function askAccountChange(
   dataDir: string,
   op: AccountChange,
@@ -143,12 +143,12 @@ export async function askTestAlert(dataDir: string): Promise<string | undefined>
   return ((await ask(dataDir, { op: 'test-alert' })) as { failure?: string }).failure;
 }
 
-/** Who may create an account, and how much each may have. Rejects with ControlError. */
+/** Fetches who may create an account, and how many devices and pools an account may have. Rejects with ControlError. */
 export async function askAccountSettings(dataDir: string): Promise<AccountSettings> {
   return (await ask(dataDir, { op: 'account-settings' })) as AccountSettings;
 }
 
-/** An empty text changes nothing. Resolves to the settings afterwards. Rejects with ControlError. */
+/** An empty string leaves that setting unchanged. Resolves to the new settings. Rejects with ControlError. */
 export async function askAccountSettingsChange(
   dataDir: string,
   changes: { readonly register: string; readonly devices: string; readonly pools: string },
@@ -156,12 +156,12 @@ export async function askAccountSettingsChange(
   return (await ask(dataDir, { op: 'set-account-settings', ...changes })) as AccountSettings;
 }
 
-/** The bytes of a backup of the running cluster. Rejects with ControlError. */
+/** Yields the bytes of a backup of the running cluster. Rejects with ControlError. */
 export function askBackup(dataDir: string, isEncrypted: boolean): AsyncGenerator<Uint8Array> {
   return askBytes(dataDir, { op: 'backup', encrypted: isEncrypted ? 'yes' : 'no' });
 }
 
-/** Lines of JSON: an AccountLine for each account, and AccountsEnd. Rejects with ControlError. */
+/** Yields lines of JSON: an AccountLine for each account, and then AccountsEnd. Rejects with ControlError. */
 export function askAccounts(dataDir: string): AsyncGenerator<Uint8Array> {
   return askBytes(dataDir, { op: 'accounts' });
 }
@@ -202,7 +202,7 @@ function linesOf(request: ControlRequest): string {
   return `${JSON.stringify(request)}\n${writeOperator(operatorName())}`;
 }
 
-/** The user who ran the command, also through sudo. */
+/** Returns the name of the user who ran the command, even if the user ran it through sudo. */
 function operatorName(): string {
   const { SUDO_USER } = process.env;
   if (SUDO_USER !== undefined) return SUDO_USER;
@@ -229,7 +229,10 @@ function unreachable(words: string): ControlError {
   return new ControlError('NODE_UNREACHABLE', operatorMessage('NODE_UNREACHABLE', words));
 }
 
-/** A node opens its control socket only at the end of its start. */
+/**
+ * The message for a missing socket also mentions a starting node, because a node opens its control socket only at the
+ * end of its start.
+ */
 function whyUnreachable(dataDir: string, error: unknown): string {
   const code = error instanceof Error && 'code' in error ? error.code : undefined;
   if (code === 'EACCES' || code === 'EPERM') return `${dataDir} belongs to another user.`;

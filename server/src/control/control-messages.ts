@@ -1,4 +1,5 @@
-// The protocol between operators' commands and a running node, over its Unix socket: one line of JSON in each direction.
+// Defines the protocol between operators' commands and a running node, over the node's Unix socket: one line of JSON in
+// each direction.
 
 import type { ClusterStatus } from '@rockpool/cluster';
 import type { Overview } from '@rockpool/protocol';
@@ -16,37 +17,40 @@ export type AccountChange = 'suspend' | 'resume' | 'promote' | 'demote' | 'delet
 
 export type ControlRequest =
   | { readonly op: 'status' | 'facts' | 'peers' | 'invite-first-admin' }
-  /** `yes` if the asker encrypts the backup, which then has the keys for pushes. */
+  /** `encrypted` is `yes` if the caller will encrypt the backup. Only then does the backup contain the push keys. */
   | { readonly op: 'backup'; readonly encrypted: string }
   | { readonly op: 'end-grace' | 'branches' }
   | { readonly op: 'dismiss-lost' }
   | { readonly op: 'begin-grace'; readonly lengthMs: string }
   | { readonly op: 'finish-upgrade' }
   | { readonly op: 'accounts' | 'account-settings' }
-  /** The account's id. */
+  /** `account` is the account's short id. */
   | { readonly op: AccountChange; readonly account: string }
-  /** An empty text changes nothing. */
+  /** An empty string leaves that setting unchanged. */
   | {
       readonly op: 'set-account-settings';
       readonly register: string;
       readonly devices: string;
       readonly pools: string;
     }
-  /** The beginning of the hash of the newest link of a branch. */
+  /** `tip` is a prefix of the hash of the branch's newest entry. */
   | { readonly op: 'take-branch'; readonly tip: string }
-  /** The address at which the new machine reaches this node; empty: the one that its peers use. */
+  /** `address` is where the new machine reaches this node. An empty string selects the address that the node's peers use. */
   | { readonly op: 'token'; readonly address: string }
   | { readonly op: 'renew-key' }
   | { readonly op: 'renew-push-keys' }
   | { readonly op: 'test-alert' }
   | { readonly op: 'set-operator'; readonly contact: string; readonly notice: string }
-  /** Variables that replace the node's own, encoded like the query of a URL; empty: it keeps them. */
+  /**
+   * `environment` has variables that replace the node's own, encoded like the query of a URL. With an empty string the
+   * node keeps its variables.
+   */
   | { readonly op: 'reload'; readonly environment: string }
-  /** Nodes by name or id. */
+  /** Nodes are given by name or id. */
   | { readonly op: 'remove'; readonly node: string }
   | { readonly op: 'replace'; readonly former: string; readonly node: string };
 
-/** Requests that change nothing, and are not in the audit log. */
+/** These requests change nothing, so they are not written to the audit log. */
 const READS: ReadonlySet<ControlRequest['op']> = new Set([
   'status',
   'facts',
@@ -60,7 +64,7 @@ export function isAct({ op }: ControlRequest): boolean {
   return !READS.has(op);
 }
 
-/** The fields of each request. All values are strings. */
+/** Lists the fields of each request. All values are strings. */
 const FIELDS = {
   status: [],
   facts: [],
@@ -92,91 +96,91 @@ const FIELDS = {
 } as const satisfies Readonly<Record<ControlRequest['op'], readonly string[]>>;
 
 export interface NodeStatus {
-  /** Version of Rockpool. */
+  /** The version of Rockpool that the node runs. */
   readonly version?: string;
   readonly ready: boolean;
   readonly pid: number;
-  /** True until there is an administrator. */
+  /** The value is true until the cluster has an administrator. */
   readonly unclaimed: boolean;
   readonly sockets: { readonly anonymous: number; readonly device: number };
-  /** Missing if this node runs no STUN server. */
+  /** The field is absent if this node runs no STUN server. */
   readonly stun?: StunStatus;
   readonly cluster: ClusterStatus;
-  /** Only after a restore or recovery, until the grace period is over and all branches are chosen. */
+  /** The field is present only after a restore or recovery, until the grace period is over and all branches are chosen. */
   readonly grace?: GraceStatus;
-  /** Only if devices have shown changes that the cluster has lost, since the last grace period or start. */
+  /** The field is present only if, since the last grace period or start, devices have shown changes that the cluster has lost. */
   readonly lost?: LostStatus;
-  /** Missing if this node makes no daily backups. */
+  /** The field is absent if this node makes no daily backups. */
   readonly backup?: BackupState;
-  /** The public key that encrypts backups; missing if they are not encrypted. */
+  /** The public key that encrypts backups; absent if backups are not encrypted. */
   readonly backupKey?: string;
-  /** The key is not in this node's settings: it took it from another node. */
+  /** The backup key is not in this node's settings, but came from another node. */
   readonly isBackupKeyLearned?: boolean;
-  /** stun:HOST:PORT, as clients are told. */
+  /** Clients are told these STUN servers, as stun:HOST:PORT. */
   readonly stunUrls?: readonly string[];
   readonly services?: readonly ServiceHealth[];
 }
 
-/** A connected node that can report on itself. `figures` is missing if it did not in time. */
+/** Describes a connected node. `figures` is absent if that node did not report in time. */
 export interface PeerFigures {
   readonly name: string;
   readonly figures?: NonNullable<Overview['nodes'][number]['figures']>;
 }
 
-/** What `rockpool doctor` asks a node for. */
+/** `rockpool doctor` asks a node for these facts. */
 export interface NodeFacts {
   readonly status: NodeStatus;
   readonly publicOrigin: string;
-  /** The name that new passkeys are bound to. */
+  /** The host name that new passkeys are bound to. */
   readonly rpId: string;
-  /** The names that the passkeys of administrators are bound to. */
+  /** The host names that the administrators' passkeys are bound to. */
   readonly passkeyHosts: readonly string[];
-  /** Of the secret of this node's relay; missing without one. */
+  /** A digest of the secret of this node's relay; absent if the node has no relay. */
   readonly relayDigest?: string;
   readonly disk: {
     readonly freeBytes: number;
     readonly freeBytesMin: number;
-    /** What must be free before changes are accepted again. */
+    /** This much space must be free before changes are accepted again. */
     readonly freeBytesToResume?: number;
   };
-  /** Missing if the system has no limit. */
+  /** The field is absent if the system does not limit connections. */
   readonly connectionsMax?: number;
 }
 
-/** A chain that accepts links again once the operator has chosen one of its branches. */
+/** A chain that accepts new entries again only after the operator has chosen one of its branches. */
 export interface UndecidedChain {
   readonly chain: 'user' | 'pool';
   readonly id: string;
   /** The id by which `rockpool accounts` lists the account. */
   readonly account?: string;
   readonly branches: readonly {
-    /** Hash of the newest link. */
+    /** The hash of the branch's newest entry. */
     readonly tip: string;
     readonly links: number;
     readonly newestMs: number;
-    /** Id of the device or passkey that signed the newest link. */
+    /** The id of the device or passkey that signed the branch's newest entry. */
     readonly signer: string;
   }[];
 }
 
 export interface BranchesAnswer {
   readonly undecided: readonly UndecidedChain[];
-  /** Number of further chains that are not listed. */
+  /** The number of further undecided chains that are not listed. */
   readonly more: number;
-  /** Links of branches that were not chosen. They are kept as evidence. */
+  /** Counts the chain entries in branches that were not chosen. Those entries are kept as evidence. */
   readonly overruled: { readonly links: number; readonly chains: number };
 }
 
 export interface GraceEndAnswer {
-  /** False if there was no grace period. */
+  /** The value is false if there was no grace period to end. */
   readonly ended?: boolean;
 }
 
 /** One account. `rockpool accounts --json` prints these objects. */
 export interface AccountLine {
-  /** 16 hex digits, which its owner sees too. */
+  /** The account's id has 16 hex digits, and the account's owner sees the same id. */
   readonly id: string;
-  /** Devices that are signed in. */
+  /** The number of devices that are signed in. */
   readonly devices: number;
   readonly pools: number;
   readonly createdMs: number;
@@ -186,19 +190,19 @@ export interface AccountLine {
   readonly admin: boolean;
 }
 
-/** The last line after those of the accounts. Without it the list is incomplete. */
+/** This object is the last line of a list of accounts. A list without this line is incomplete. */
 export interface AccountsEnd {
   readonly accounts: number;
 }
 
 export interface InviteAnswer {
-  /** A secret: shown to the operator, stored nowhere. */
+  /** The link is a secret that is shown to the operator and stored nowhere. */
   readonly link: string;
   readonly expiresAtMs: number;
 }
 
 export interface TokenAnswer {
-  /** A secret: shown to the operator, stored nowhere. */
+  /** The token is a secret that is shown to the operator and stored nowhere. */
   readonly token: string;
   readonly address: string;
   readonly expiresAtMs: number;
@@ -206,7 +210,7 @@ export interface TokenAnswer {
 
 export interface RenewalAnswer {
   readonly name: string;
-  /** Names of the nodes that were not connected. */
+  /** The names of the nodes that were not connected during the renewal. */
   readonly away: readonly string[];
 }
 
@@ -220,13 +224,16 @@ export type ControlAnswer =
   | { readonly ok: true; readonly value: unknown }
   | { readonly ok: false; readonly code: string; readonly detail: string };
 
-/** An answer line followed by data. The data has no length: the receiver must detect by its content whether it is complete. */
+/**
+ * An answer line followed by data. The data has no length prefix, so the receiver must tell from the content whether
+ * the data is complete.
+ */
 export interface ControlStream {
   readonly answer: ControlAnswer;
   readonly bytes: AsyncIterable<Uint8Array>;
 }
 
-/** Undefined if the line is not a valid request. Never throws. */
+/** Returns undefined if the line is not a valid request. Never throws. */
 export function readControlRequest(line: string): ControlRequest | undefined {
   const value = parseObject(line);
   const op = value?.['op'];
@@ -237,12 +244,12 @@ export function readControlRequest(line: string): ControlRequest | undefined {
   return isWhole ? (value as unknown as ControlRequest) : undefined;
 }
 
-/** Sent as a second line. It is as true as the user of the command is honest. */
+/** Encodes the operator's name, which follows the request as a second line. The node does not verify the name. */
 export function writeOperator(name: string): string {
   return `${JSON.stringify({ by: name })}\n`;
 }
 
-/** The name of the user who ran the command. Never throws. */
+/** Returns the name of the user who ran the command. Never throws. */
 export function readOperator(line: string): string {
   const by = parseObject(line)?.['by'];
   return typeof by === 'string' ? by.slice(0, OPERATOR_CHARS_MAX) : 'unknown';
@@ -252,7 +259,7 @@ function isOperation(op: string): op is ControlRequest['op'] {
   return Object.hasOwn(FIELDS, op);
 }
 
-/** Undefined if the line is not a valid answer. Never throws. */
+/** Returns undefined if the line is not a valid answer. Never throws. */
 export function readControlAnswer(line: string): ControlAnswer | undefined {
   const value = parseObject(line);
   if (value?.['ok'] === true) return { ok: true, value: value['value'] };

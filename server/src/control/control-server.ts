@@ -24,13 +24,13 @@ export interface ControlServer {
 }
 
 export interface ControlHandler {
-  /** `by`: the user who ran the command. */
+  /** `by` is the name of the user who ran the command. */
   handle(request: ControlRequest, by: string): Promise<ControlAnswer | ControlStream>;
   /** Logs an error that `handle` did not expect. */
   failed(request: ControlRequest, error: unknown): void;
 }
 
-/** Call this while holding the lock of the data directory: a socket file in it is then a stale one and is replaced. */
+/** The caller must hold the lock of the data directory. Any existing socket file is then stale, and is replaced. */
 export async function startControlServer(
   dataDir: string,
   handler: ControlHandler,

@@ -29,7 +29,7 @@ type GraceRequest = Extract<
   { op: 'begin-grace' | 'end-grace' | 'branches' | 'take-branch' }
 >;
 
-/** Chains in one answer, and branches of each. */
+/** One answer lists at most this many chains, and this many branches for each chain. */
 const CHAINS_LISTED_MAX = 32;
 const BRANCHES_LISTED_MAX = 8;
 
@@ -54,7 +54,7 @@ export async function handleGraceRequest(
   }
 }
 
-/** Shards that collect already are left as they are, so that a command that failed half way can be repeated. */
+/** Shards that are already in a grace period are skipped, so that a command that failed half way can be repeated. */
 async function beginGrace(cluster: Cluster, lengthMs: number): Promise<ControlAnswer> {
   if (!Number.isInteger(lengthMs) || lengthMs <= 0 || lengthMs > GRACE_MAX_MS) {
     return { ok: false, code: 'PROTOCOL_MALFORMED', detail: 'no grace period has this length' };
@@ -142,7 +142,7 @@ function describeBranch(
   };
 }
 
-/** `prefix`: the start of the hash of the branch's newest link, long enough to be unique. */
+/** `prefix` is the start of the hash of the branch's newest entry, and must be long enough to be unique. */
 async function chooseBranch(cluster: Cluster, prefix: string): Promise<ControlAnswer> {
   const found = (await undecidedChains(cluster)).flatMap((chain) => {
     const tips = (chain.branches.open ?? []).map(toHex).filter((tip) => tip.startsWith(prefix));
@@ -158,7 +158,7 @@ async function chooseBranch(cluster: Cluster, prefix: string): Promise<ControlAn
   return refused ?? { ok: true, value: {} };
 }
 
-/** Undefined if the command succeeded. */
+/** Returns undefined if the command succeeded. */
 async function submit(
   cluster: Cluster,
   slot: number,

@@ -1,10 +1,14 @@
-// Handles the operator's request to read the settings again. The result is logged too, since a signal gets no answer.
+// Handles the operator's request to read the settings again. The result is logged too, since a reload by SIGHUP gets no
+// answer.
 
 import type { FastifyBaseLogger } from 'fastify';
 import type { LiveSettings } from '../live-settings.ts';
 import type { ControlAnswer } from './control-messages.ts';
 
-/** If ROCKPOOL_CONFIG names a wrong file, each of its lines may be a problem. */
+/**
+ * The list of problems is truncated, because if ROCKPOOL_CONFIG names the wrong file, every line of that file may be a
+ * problem.
+ */
 const DETAIL_CHARACTERS_MAX = 3_000;
 
 export function reloadSettings(

@@ -1,4 +1,4 @@
-// Leads each request of an operator to the part of the node that handles it.
+// Dispatches each request of an operator to the component of the node that handles it.
 
 import { randomBytes } from 'node:crypto';
 import { firstAdminTokenHash } from '@rockpool/auth';
@@ -46,7 +46,7 @@ export interface ControlledNode {
   peers(): Promise<readonly PeerFigures[]>;
 }
 
-/** What the administrators' page shares with the socket. */
+/** The administrators' page uses these functions of the control socket too. */
 export interface Control {
   readonly facts: () => Promise<NodeFacts>;
   readonly act: ControlHandler['handle'];

@@ -1,5 +1,5 @@
-// Tells a starting node from a stopped one: a node listens on a socket of its data directory until it is ready for the first time.
-// Unlike a file, a socket says nothing once its process has died.
+// Distinguishes a starting node from a stopped node: a node listens on a socket in its data directory until it is ready
+// for the first time. Unlike a file, a socket stops answering once its process has died.
 
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -11,8 +11,8 @@ const START_SOCKET = 'start.sock';
 const ANSWER_MS_MAX = 5_000;
 
 /**
- * Resolves to the function that ends the signal. `waitsFor` is what the node tells whoever connects. If the directory cannot be
- * used, the node's start says why.
+ * Resolves to a function that closes the socket. The node sends the text of `waitsFor` to whoever connects. Errors are
+ * ignored, because the node's start reports why a directory cannot be used.
  */
 export async function signalStart(dataDir: string, waitsFor = () => ''): Promise<() => void> {
   const path = join(dataDir, START_SOCKET);
@@ -25,7 +25,7 @@ export async function signalStart(dataDir: string, waitsFor = () => ''): Promise
   return () => void server?.close();
 }
 
-/** What a node without data says that it waits for; empty if there is no such node. */
+/** Returns the text in which a node without data says what it is waiting for, or an empty string if there is no such node. */
 export async function waitingWords(dataDir: string): Promise<string> {
   const socket = await connectLocally(join(dataDir, START_SOCKET)).catch(() => undefined);
   socket?.setTimeout(ANSWER_MS_MAX, () => socket.destroy());
@@ -36,12 +36,12 @@ export function isStarting(dataDir: string): Promise<boolean> {
   return mayListen(join(dataDir, START_SOCKET));
 }
 
-/** Also true of a node that hangs, or that this user may not ask. */
+/** Also returns true for a node that hangs, or whose socket this user may not open. */
 export function takesCommands(dataDir: string): Promise<boolean> {
   return mayListen(join(dataDir, CONTROL_SOCKET));
 }
 
-/** False only if the system says that no node is there. */
+/** Returns false only if the operating system says that no node is listening. */
 export async function mayBeRunning(dataDir: string): Promise<boolean> {
   return (await isStarting(dataDir)) || takesCommands(dataDir);
 }

@@ -1,5 +1,6 @@
-// What operators decide about accounts. The settings are in META's log and not in the configuration of each node, because nodes
-// with different settings would let people in or not by chance.
+// Defines the rows that store operators' decisions about accounts. The settings are in META's log and not in the
+// configuration of each node, because with different settings, admission would depend on which node a person happens to
+// reach.
 
 import {
   map,
@@ -19,11 +20,11 @@ export const DAY_MS = 24 * 3600 * 1000;
 const accountSchema = map(
   { v },
   {
-    /** Day of the last use, counted from 1970 (UTC). */
+    /** The day of the last use, counted from 1970 (UTC). */
     usedDay: uint(),
-    /** Log time of the suspension. */
+    /** The log time at which the account was suspended. */
     suspendedMs: uint(),
-    /** Level 3: the account is deleted, and so suspended for good. */
+    /** A deleted account is suspended for good. The field needs cluster version 3. */
     deleted: oneOf(1),
   },
 );
@@ -37,14 +38,17 @@ export function isDeletedIn(row: Uint8Array | undefined): boolean {
 export const REGISTRATIONS = ['admin', 'invited', 'everybody'] as const;
 
 export const accountSettingsFields = {
-  /** Who may create an account: people with the operator's link, also those with an invite to a pool, or everybody. */
+  /**
+   * Says who may create an account: people with the operator's link (`admin`), also people with an invite to a pool
+   * (`invited`), or everybody.
+   */
   register: oneOf(...REGISTRATIONS),
-  /** Full devices that an account may have. */
+  /** An account may have this many full devices. */
   devices: uint(USER_DEVICES_MAX),
-  /** Pools that an account may be in. */
+  /** An account may be in this many pools. */
   pools: uint(USER_POOLS_MAX),
 };
-/** `level`: that of the cluster when the row was written, from level 3 on. */
+/** `level` is the cluster version at which the row was written. Rows from before version 3 lack the field. */
 const accountSettingsSchema = map(
   { v, ...accountSettingsFields },
   { level: uint(), ...operatorFields },
@@ -59,7 +63,10 @@ export function poolsMaxAt(clusterVersion: number): number {
   return clusterVersion < MANY_POOLS_CLUSTER_VERSION ? EARLY_POOLS_MAX : USER_POOLS_MAX;
 }
 
-/** A row of level 2 has 64 pools also if the operator has changed only another setting, so that number rises with the level. */
+/**
+ * A row written at cluster version 2 says 64 pools even if the operator changed only another setting. That value
+ * therefore counts as the default, and rises with the cluster version.
+ */
 export function settingsIn(row: Uint8Array | undefined, clusterVersion: number): StoredSettings {
   const pools = poolsMaxAt(clusterVersion);
   if (row === undefined) return { register: 'invited', devices: USER_DEVICES_MAX, pools };

@@ -1,4 +1,5 @@
-// Commands by which operators suspend or delete accounts and set who may create one, and the day of an account's last use.
+// Applies the commands with which operators suspend or delete accounts and set who may create one, and the command that
+// stores the day of an account's last use.
 
 import { accept } from '@rockpool/protocol';
 import {
@@ -26,9 +27,9 @@ import {
 import { done, type Handler, type Outcome, type Rows, refusedAs } from './outcome.ts';
 import { type Bytes, META_SLOT } from './ports.ts';
 
-/** These commands came with this level, so entries of a lower one refuse them. */
+/** The account commands were introduced in this cluster version, so they are refused in Raft entries of a lower version. */
 export const ACCOUNTS_CLUSTER_VERSION = 2;
-/** The same for `deleteAccount` and `setOperator`. */
+/** `deleteAccount` and `setOperator` need this cluster version. */
 export const DELETION_CLUSTER_VERSION = 3;
 
 export const useAccount: Handler<CommandOf<'useAccount'>> = {
@@ -60,7 +61,10 @@ export const suspendAccount: Handler<CommandOf<'suspendAccount'>> = {
   },
 };
 
-/** [DIR-32] The chain stays, because nobody could verify a pool without the chains of all who have ever signed in it. */
+/**
+ * [DIR-32] The account's chain is kept, because verifying a pool needs the chains of everybody who has ever signed an
+ * entry of the pool's chain.
+ */
 export const deleteAccount: Handler<CommandOf<'deleteAccount'>> = {
   slotOf: ({ user }) => accept(user[0]),
   reads: ({ user: [, id] }) => [userStateKey(id), accountKey(id)],
@@ -111,7 +115,7 @@ function writeSettings(rows: Rows, changes: Partial<StoredSettings>, ruleVersion
   };
 }
 
-/** The row of an existing account, or the refusal of the command. */
+/** Returns the row of an existing account, or else the outcome that refuses the command. */
 function accountIn(rows: Rows, id: Bytes, ruleVersion: number): AccountRow | Outcome {
   if (ruleVersion < ACCOUNTS_CLUSTER_VERSION) return tooEarly(ruleVersion);
   if (rows(userStateKey(id)) === undefined) return refusedAs('CHAIN_UNKNOWN', 'no such user');

@@ -1,4 +1,5 @@
-// Commands of the meta group: the operator's first-admin link, and the administrators. Only the hash of the link's token is stored.
+// Applies the meta group's commands for the operator's first-admin link and for the administrators. Only the hash of
+// the link's token is stored.
 
 import {
   accept,
@@ -16,7 +17,7 @@ import { done, type Handler, type Rows, refusedAs } from './outcome.ts';
 import { META_SLOT } from './ports.ts';
 import { ADMINS_MAX, adminsRow, firstAdminRow } from './rows.ts';
 
-/** The operator creates a link, which replaces the previous one. */
+/** Stores a new first-admin link, which replaces the previous link. */
 export const setFirstAdmin: Handler<CommandOf<'setFirstAdmin'>> = {
   slotOf: () => accept(META_SLOT),
   reads: () => [FIRST_ADMIN_KEY],
@@ -26,7 +27,7 @@ export const setFirstAdmin: Handler<CommandOf<'setFirstAdmin'>> = {
       return refusedAs('CHAIN_MALFORMED', 'the link would be valid for too long');
     }
     const row = rows(FIRST_ADMIN_KEY);
-    // The command was submitted again: keep the row, because the link may have been used since.
+    // A repeated command keeps the existing row, because the link may have been used in the meantime.
     if (row && equalBytes(firstAdminRow.decode(row).tokenHash, tokenHash)) return done();
     return {
       ...done(),
@@ -35,7 +36,7 @@ export const setFirstAdmin: Handler<CommandOf<'setFirstAdmin'>> = {
   },
 };
 
-/** The link works for one user, who may repeat the command. */
+/** The first-admin link works for only one user, who may repeat the command. */
 export const claimAdmin: Handler<CommandOf<'claimAdmin'>> = {
   slotOf: () => accept(META_SLOT),
   reads: () => [FIRST_ADMIN_KEY, ADMINS_KEY],
@@ -58,7 +59,8 @@ export const claimAdmin: Handler<CommandOf<'claimAdmin'>> = {
       key: FIRST_ADMIN_KEY,
       value: firstAdminRow.encode({ tokenHash, expiry, claimed: user }),
     };
-    // Operators also admit ordinary people by such links, who must not get power over other accounts.
+    // Only the first user becomes an administrator, because operators also use these links to admit ordinary people,
+    // who must not get power over other accounts.
     if (ruleVersion >= ACCOUNTS_CLUSTER_VERSION && users.length > 0)
       return { ...done(), writes: [used] };
     if (users.length >= ADMINS_MAX) return refusedAs('CHAIN_QUOTA', 'too many administrators');
@@ -78,7 +80,8 @@ export const setAdmin: Handler<CommandOf<'setAdmin'>> = {
     const others = adminsIn(rows).filter((other) => !equalRefs(other, user));
     const users = admin === 1 ? [...others, user] : others;
     if (users.length > ADMINS_MAX) return refusedAs('CHAIN_QUOTA', 'too many administrators');
-    // Clients take a cluster without one for new, and offer no sign-in.
+    // The last administrator must stay, because clients treat a cluster without administrators as new, and offer no
+    // sign-in.
     if (users.length === 0) {
       return refusedAs(
         'CHAIN_AUTHORITY',

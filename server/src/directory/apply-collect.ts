@@ -1,6 +1,7 @@
-// Collects links that a restored cluster lacks and that clients bring back. They are validated and stored beside the chain, and a branch is
-// chosen after the grace period (apply-settle.ts). Only a genesis is accepted at once, because a chain has just one. An account that was
-// lost completely must join a pool in time, like one that an invite admitted.
+// Collects chain entries that a restored cluster lacks and that clients bring back. The entries are validated and
+// stored beside the chain, and a branch is chosen after the grace period (apply-settle.ts). Only a genesis is accepted
+// at once, because a chain can have just one genesis. An account that was lost completely must join a pool in time,
+// like an account that an invite admitted.
 
 import {
   accept,
@@ -52,7 +53,7 @@ import { type ValidatedBranch, validatePoolBranch, validateUserBranch } from './
 type UserOffer = CommandOf<'collectUserLinks'>;
 type PoolOffer = CommandOf<'collectPoolLinks'>;
 
-/** The keys that both handlers read. */
+/** Returns the row keys that both the user handler and the pool handler read. */
 function branchKeys(id: Bytes, parent: Bytes | undefined, tip: Bytes | undefined): Bytes[] {
   const states = [parent, tip].flatMap((hash) =>
     hash === undefined ? [] : [branchStateKey(id, hash)],
@@ -189,7 +190,10 @@ function collectionOf(
   return accept({ grace, branches: row && branchesRow.decode(row) });
 }
 
-/** The state that the offered links continue: that of the chain, or of a branch that was collected before. */
+/**
+ * Returns the state that the offered entries continue: the chain's current state, or the state of a branch that was
+ * collected before.
+ */
 function baseOf<State>(
   rows: Rows,
   { ref: [, id], parent }: UserOffer | PoolOffer,

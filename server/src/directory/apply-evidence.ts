@@ -1,6 +1,7 @@
-// [DIR-34] Takes one piece of an author's links, for a pool link whose evidence is too long for one command. Outside a grace period it
-// advances the state that the pool keeps of the author. Within one it has a row of its own, because branches compete: one that cites a
-// newer head of an author must not make another branch stale.
+// [DIR-34] Applies one piece of an author's user chain, for a pool's chain entry whose evidence is too long for one
+// command. Outside a grace period, the piece advances the author's state that the pool keeps. During a grace period the
+// result goes into a separate row, because branches compete: a branch that cites a newer head of an author must not
+// make another branch stale.
 
 import {
   accept,
@@ -79,7 +80,10 @@ export const addEvidence: Handler<CommandOf<'addEvidence'>> = {
   },
 };
 
-/** The state of this lost link's author; undefined if no piece came for this link. */
+/**
+ * Returns the author's state that pieces of evidence have built for this lost chain entry, or undefined if no piece
+ * came for this entry.
+ */
 export function authorFromPieces(
   rows: Rows,
   { pool, author, hash }: OpenPoolEnvelope,
@@ -89,7 +93,7 @@ export function authorFromPieces(
   return pieces && equalBytes(pieces.link, hash) ? pieces.author : undefined;
 }
 
-/** The state that the link continues; undefined for a genesis. */
+/** Returns the state that the chain entry continues, or undefined for a genesis. */
 function baseOf(
   rows: Rows,
   { pool, statement }: OpenPoolEnvelope,
@@ -108,7 +112,10 @@ function baseOf(
     : accept(poolBranchRow.decode(row));
 }
 
-/** Checks what needs no state of the author: that they found the pool, are a member, or hold an open invite. */
+/**
+ * Makes the checks that need no state of the author: the author must be founding the pool, be a member, or have an open
+ * invite.
+ */
 function checkWriter(
   { statement, envelope, author }: OpenPoolEnvelope,
   state: PoolState | undefined,

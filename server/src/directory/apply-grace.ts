@@ -1,5 +1,6 @@
-// Commands about the grace period of a group. A restore, a recovery or the operator opens it in the log of every shard, the group's leader
-// starts it, and it ends by time or by the operator. Each command contains the period's id, so that a late one cannot affect another period.
+// Applies the commands about a group's grace period. A restore, a recovery or the operator opens the period in the log
+// of every shard, the group's leader starts it, and it ends when its time is up or the operator ends it. Each command
+// contains the period's id, so that a late command cannot affect another period.
 
 import { equalBytes } from '@rockpool/protocol';
 import type { CommandOf } from './commands.ts';
@@ -13,7 +14,8 @@ export const openGrace: Handler<CommandOf<'openGrace'>> = {
   reads: () => [GRACE_KEY],
   apply(rows, { grace: id, lengthMs }, { entryTimeMs }) {
     const former = graceIn(rows);
-    // The backup was made during a grace period: links that were lost before it may still be brought back.
+    // If the backup was made during a grace period, chain entries that were lost before that earlier period may still
+    // be brought back.
     const lostFrom = isCollecting(former, entryTimeMs) ? former.lostFrom : entryTimeMs;
     return writeGrace({ id, lengthMs, lostFrom });
   },

@@ -1,5 +1,6 @@
-// Commands on a user's shard that maintain the user's list of pools. They come from the pools' shards, at least once and in any order, so
-// the shard remembers the newest change of each pool that the user has left or joined again.
+// Applies the commands that maintain a user's list of pools on the user's shard. The commands come from the pools'
+// shards, at least once and in any order, so the user's shard remembers the newest change for each pool that the user
+// has left or joined again.
 
 import { accept, type Bytes, equalRefs, type Ref, refuse } from '@rockpool/protocol';
 import { isDeletedIn, poolsMaxAt } from './account-rows.ts';
@@ -32,8 +33,8 @@ export const memberJoined: Handler<CommandOf<'memberJoined'>> = {
     if (isOlder) return done();
     const isListed = pools.some((known) => equalRefs(known, pool));
     if (isListed && seq === 0) return done();
-    // Nodes refuse joins above the quota before they submit them, but two simultaneous joins may both get here. The user is then a member in
-    // the pool's chain, but this list, which the quota protects, does not grow.
+    // Nodes refuse joins above the quota before they submit them, but two simultaneous joins may both get here. The
+    // user is then a member in the pool's chain, but the user's list of pools, which the quota protects, does not grow.
     if (!isListed && pools.length >= poolsMaxAt(ruleVersion)) {
       return refused(refuse('CHAIN_QUOTA', 'the user is in too many pools'));
     }

@@ -1,6 +1,6 @@
-// Counts how often a user tries codes of new devices. The user's shard keeps the count, for tries at all nodes, and before the code is
-// looked up, so that nobody can guess codes or repeat the comparison of digits without limit. The count ends when a device adds another
-// one (apply-user.ts).
+// Counts how often a user tries the pairing codes of new devices. The user's shard counts the tries at all nodes,
+// before the code is looked up, so that nobody can guess codes or repeat the comparison of digits without limit. The
+// count is reset when a device adds another device (apply-user.ts).
 
 import {
   accept,
@@ -15,7 +15,7 @@ import { pairingTriesKey, userStateKey } from './keys.ts';
 import { type Handler, refusedAs } from './outcome.ts';
 import { type PairingTriesRow, pairingTriesRow, userStateRow } from './rows.ts';
 
-/** The tries that still count at this time: none if their window is over. */
+/** Returns the tries that still count at this time, which are none once their window is over. */
 export function triesAt(before: PairingTriesRow | undefined, timeMs: number): PairingTriesRow {
   const counts = before !== undefined && timeMs < before.since + PAIRING_TRIES_WINDOW_MS;
   return counts ? before : { since: timeMs, count: 0 };

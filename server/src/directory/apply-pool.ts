@@ -1,5 +1,5 @@
-// Commands on a pool's shard: they append to the pool's chain, with evidence of the authors' authority, and put messages into the outbox
-// that tell users' shards who has joined or left.
+// Applies the commands on a pool's shard. The commands append to the pool's chain, with evidence of the authors'
+// authority, and put messages into the outbox that tell users' shards who has joined or left.
 
 import {
   accept,
@@ -155,7 +155,7 @@ function appended(
   if (change === undefined) {
     return { reply, writes, events: [encodeEvent({ event: 'poolChanged', pool, head })] };
   }
-  // The link's hash is the id of the message, so one link never leads to two messages.
+  // The chain entry's hash is the id of the outbox message, so one entry never leads to two messages.
   writes.push({ key: outboxKey(hash), value: outboxRow.encode(change) });
   const joined = change.kind === 'memberJoined' ? { joined: change.user } : {};
   const events = [
@@ -165,7 +165,10 @@ function appended(
   return { reply, writes, events };
 }
 
-/** What the link with this seq tells a user's shard; undefined if it changed nobody's membership. `state` is that after the link or later. */
+/**
+ * Returns the message for a user's shard about the chain entry with this seq, or undefined if the entry changed
+ * nobody's membership. `state` is the pool's state after that entry or later.
+ */
 export function membershipChange(state: PoolState, seq: number): OutboxRow | undefined {
   const pool = state.ref;
   const joined = state.members.find(({ joinedSeq }) => joinedSeq === seq);

@@ -1,6 +1,6 @@
-// Chooses a branch for one chain after the grace period. The chosen branch continues the chain, and the links of the others are kept as
-// evidence. If the rule cannot choose, the chain stays closed until the operator chooses. All links were validated and their signatures verified
-// when they were collected.
+// Chooses a branch for one chain after the grace period. The chosen branch continues the chain, and the entries of the
+// other branches are kept as evidence. If the rule cannot choose, the chain stays closed until the operator chooses.
+// All entries were validated and their signatures verified when they were collected.
 
 import {
   accept,
@@ -85,7 +85,7 @@ function headIn(rows: Rows, { chain, ref: [, id] }: Settle): Bytes | undefined {
   return chain === 'user' ? userStateRow.decode(row).head : poolStateRow.decode(row).head;
 }
 
-/** Applies the rule, unless an earlier command found that the rule cannot choose. */
+/** Chooses by the rule of chooseBranch, unless an earlier command found that the rule cannot choose. */
 function choiceByRule(
   root: Bytes,
   { open, links: chainEntries }: BranchesRow,

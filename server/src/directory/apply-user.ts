@@ -1,5 +1,5 @@
-// Commands on a user's shard: they append to the user's chain, and drop accounts that an invite admitted but that did not join a pool
-// within an hour.
+// Applies the commands on a user's shard. The commands append to the user's chain, and drop accounts that an invite
+// admitted but that did not join a pool within an hour.
 
 import {
   accept,
@@ -44,7 +44,7 @@ import type { Bytes, Row } from './ports.ts';
 import { chainEntryRow, handleRow, pendingAccountRow, userStateRow } from './rows.ts';
 import { mayAppend } from './within-cluster-version.ts';
 
-/** An account that an invite admitted must join a pool within this time. Later no pool accepts it. */
+/** An account that an invite admitted must join a pool within this time. After that, no pool accepts the account. */
 export const PENDING_ACCOUNT_MAX_MS = 3600 * 1000;
 /** After this time the account may be dropped: by then the deadline has passed on the clock of every pool's leader. */
 export const PENDING_ACCOUNT_DROP_MS = PENDING_ACCOUNT_MAX_MS + CLOCK_SKEW_MAX_MS;
@@ -71,7 +71,8 @@ export const putUserGenesis: Handler<CommandOf<'putUserGenesis'>> = {
       },
     );
     if (before !== undefined) return before;
-    // The account could not join a pool in time, because pools accept no links in the grace period.
+    // The new account is refused because it could not join a pool in time: pools accept no chain entries during the
+    // grace period.
     if (admittedBy.by === 'pool' && isCollecting(graceIn(rows), context.entryTimeMs)) {
       return refusedAs('CHAIN_GRACE', 'pools accept no new members during the grace period');
     }
@@ -117,7 +118,7 @@ export const appendUserChainEntry: Handler<CommandOf<'appendUserLink'>> = {
     const checked = mayAppend(validated, context.ruleVersion);
     if (!checked.ok) return refused(checked, headOf(state));
     const tries = pairingTriesKey(ref[1]);
-    // A device was paired successfully, so the tries before were no guesses: reset their count.
+    // A successful pairing shows that the earlier tries were not guesses, so their count is reset.
     const isPaired = rows(tries) !== undefined && addedByDevice(peeked.value);
     return appended(checked.value, envelope, context, [
       ...(isPaired ? [{ key: tries, value: null }] : []),
@@ -126,7 +127,10 @@ export const appendUserChainEntry: Handler<CommandOf<'appendUserLink'>> = {
   },
 };
 
-/** Submitted by the account sweep. The time of the log entry decides, so that all replicas agree. */
+/**
+ * The account sweep submits this command. The time of the Raft entry decides whether the account is dropped, so that
+ * all replicas agree.
+ */
 export const dropPending: Handler<CommandOf<'dropPending'>> = {
   slotOf: ({ user }) => accept(user[0]),
   reads: ({ user: [, id] }) => {
@@ -159,7 +163,7 @@ export const dropPending: Handler<CommandOf<'dropPending'>> = {
   },
 };
 
-/** The rows of collected branches, which must be deleted with the chain that they continue. */
+/** Returns the keys of the rows of collected branches, which must be deleted together with their chain. */
 function collectedKeys(id: Bytes, row: Bytes | undefined): readonly Bytes[] {
   if (row === undefined) return [];
   const { links: chainEntries, states } = branchesRow.decode(row);
@@ -171,8 +175,8 @@ function collectedKeys(id: Bytes, row: Bytes | undefined): readonly Bytes[] {
 }
 
 /**
- * The time from which an account without a pool may be dropped. After a restore, this time starts only when the grace period is over,
- * because a client may still bring back the account's join.
+ * Returns the time from which an account without a pool may be dropped. After a restore, the account's time to join
+ * starts only when the grace period is over, because a client may still bring back the account's join.
  */
 export function earliestDropMs(since: number, grace: GraceRow | undefined): number {
   const until = grace === undefined ? 0 : (grace.until ?? Number.POSITIVE_INFINITY);

@@ -1,5 +1,6 @@
-// Restores a chain that was lost completely. Its genesis is accepted at once, because no other chain can have the same id. An account
-// needs a pool whose links contain its join; if the branch with that join is not chosen, the account is dropped.
+// Restores a chain that was lost completely. The genesis is accepted at once, because no other chain can have the same
+// id. A lost account needs a pool whose chain entries contain the account's join; if the branch with that join is not
+// chosen, the account is dropped.
 
 import {
   accept,

@@ -1,5 +1,6 @@
-// The rows of links that a chain collected in a grace period. One row lists the positions and signers of all links, which is enough to
-// choose a branch. The links themselves, and the chain's states after the newest link of each offer, have rows of their own.
+// Defines the rows for the entries that a chain has collected in a grace period. One row lists the positions and
+// signers of all collected entries, which is enough to choose a branch. The entries themselves, and the chain's state
+// after the newest entry of each offer, have separate rows.
 
 import {
   array,
@@ -27,7 +28,7 @@ import {
 import { codec, type RowCodec } from './row-codec.ts';
 import { type Unversioned, versioned } from './rows.ts';
 
-/** Signers in one link, and signers that it revokes. */
+/** Limits both the signers of one chain entry and the signers that the entry revokes. */
 const SIGNERS_MAX = 64;
 const v = oneOf(1);
 const signerId = bytesUpTo(CREDENTIAL_ID_BYTES_MAX, 1);
@@ -37,18 +38,18 @@ const branchEntrySchema = map(
     hash: bytes(32),
     prev: bytes(32),
     seq: uint(),
-    /** The earliest log time that an offer claimed. */
+    /** The earliest log time that any offer has claimed for the chain entry. */
     time: uint(),
     signers: array(signerId, SIGNERS_MAX, 1),
     revokes: array(signerId, SIGNERS_MAX),
   },
-  /** Id of the user that the link makes a member. */
+  /** The id of the user whom the chain entry makes a member. */
   { joined: bytes(32) },
 );
-/** One collected link. */
+/** The summary of one collected chain entry. */
 export type BranchEntry = SchemaType<typeof branchEntrySchema> & BranchChainEntry;
 
-/** A stored state: the hash of the newest link that it includes, and its size. */
+/** Describes a stored state by the hash of the newest chain entry that the state includes, and by its size. */
 const keptStateSchema = map({ hash: bytes(32), bytes: uint(BRANCH_BYTES_MAX) });
 export type KeptState = SchemaType<typeof keptStateSchema>;
 
@@ -56,20 +57,20 @@ const branchesSchema = map(
   {
     v,
     chain: oneOf('user', 'pool'),
-    /** Total size of the envelopes. */
+    /** The total size of the collected envelopes. */
     bytes: uint(BRANCH_BYTES_MAX),
     links: array(branchEntrySchema, BRANCH_ENTRIES_MAX),
-    /** The newest state is the last. */
+    /** The newest state comes last. */
     states: array(keptStateSchema, BRANCH_ENTRIES_MAX),
   },
-  /** Present if the rule could not choose: the newest links of the branches from which the operator may choose. */
+  /** `open` is present if the rule could not choose, and lists the tips of the branches from which the operator may choose. */
   { open: array(bytes(32), BRANCH_ENTRIES_MAX, 2) },
 );
 export type BranchesRow = Unversioned<SchemaType<typeof branchesSchema>>;
 
 export const branchesRow = versioned(branchesSchema);
 
-/** A pool's state, and the states of authors whose newer links came with the branch. */
+/** A pool's state at the end of a branch, and the states of the authors whose newer chain entries came with that branch. */
 export interface PoolBranchState {
   readonly state: PoolState;
   readonly authors: readonly UserState[];
@@ -99,7 +100,7 @@ export const poolBranchRow: RowCodec<PoolBranchState> = codec(
   },
 );
 
-/** An author's state, as far as the pieces of evidence for the pool link with this hash have led. */
+/** An author's state after the pieces of evidence received so far for the pool's chain entry with the hash `link`. */
 interface BranchEvidence {
   readonly link: Uint8Array;
   readonly author: UserState;
@@ -120,7 +121,7 @@ export const branchEvidenceRow: RowCodec<BranchEvidence> = codec(
   },
 );
 
-/** The newest link of each branch: the links that no other link follows. */
+/** Returns the hashes of the branches' newest entries, which are the entries that no other entry follows. */
 export function tipsOf(
   chainEntries: readonly Pick<BranchChainEntry, 'hash' | 'prev'>[],
 ): readonly Uint8Array[] {

@@ -1,5 +1,6 @@
-// Shared by user and pool chains in apply: a link that is in the chain already is answered as done, however often it is submitted. A
-// different link with the same seq is refused, with the chain's newest link.
+// Handles repeated and conflicting entries for both user chains and pool chains. An entry that is already in the chain
+// is answered as done, however often it is submitted. A different entry with the same seq is refused, and the refusal
+// names the chain's head.
 
 import {
   type Bytes,
@@ -20,7 +21,7 @@ export function headOf(state: Position): Head {
   return [state.seq, state.head];
 }
 
-/** Undefined if the chain has no link with this seq yet. */
+/** Returns undefined if the chain has no entry with this seq yet. */
 export function outcomeIfSeqTaken(
   state: Position | undefined,
   row: Bytes | undefined,

@@ -1,4 +1,5 @@
-// Checks whether a chain accepts links. It does not during the grace period of its group, nor until one of its collected branches is chosen.
+// Checks whether a chain accepts new entries. A chain is closed during its group's grace period, and afterwards until
+// one of its collected branches is chosen.
 
 import type { Bytes } from '@rockpool/protocol';
 import { branchesRow } from './branch-rows.ts';
@@ -7,12 +8,12 @@ import { graceIn, isCollecting } from './grace.ts';
 import { branchesKey, GRACE_KEY } from './keys.ts';
 import { type Outcome, type Rows, refusedAs } from './outcome.ts';
 
-/** The keys that refusalIfClosed reads. */
+/** Returns the row keys that refusalIfClosed reads. */
 export function closingKeys(chainId: Bytes): readonly Bytes[] {
   return [GRACE_KEY, branchesKey(chainId)];
 }
 
-/** Undefined if the chain accepts links. */
+/** Returns undefined if the chain accepts new entries. */
 export function refusalIfClosed(
   rows: Rows,
   state: { readonly ref: readonly [number, Bytes]; readonly seq: number; readonly head: Bytes },

@@ -1,6 +1,7 @@
-// Adds the links of an offer to those that a chain has collected. Links and bytes are limited, in total and for each signer, so that one
-// signer cannot use up the space for the links that others bring back. Offering links one by one does not avoid
-// the limits: it stores a state after each link, but all states that are not at the end of a branch share a limit of their own.
+// Adds the entries of an offer to the entries that a chain has collected. Entries and bytes are limited, in total and
+// for each signer, so that one signer cannot use up the space for the entries that others bring back. Offering entries
+// one by one stores a state after each entry, but does not avoid the limits, because all states that are not at the end
+// of a branch share a separate limit.
 
 import {
   accept,
@@ -29,15 +30,15 @@ export interface Offer {
   readonly chain: 'user' | 'pool';
   readonly id: Bytes;
   readonly entries: readonly BranchEntry[];
-  /** In the order of the entries. */
+  /** The envelopes are in the same order as `entries`. */
   readonly links: readonly StoredChainEntry[];
-  /** The chain's state after the newest link. */
+  /** The chain's state after the newest offered entry. */
   readonly state: Bytes;
-  /** That state is stored already, with the same or an earlier time. */
+  /** True if `state` is already stored, with the same or an earlier time. */
   readonly isStateKept: boolean;
 }
 
-/** The rows to write. */
+/** Returns the rows to write. */
 export function collect(before: BranchesRow | undefined, offer: Offer): Result<readonly Row[]> {
   const { chain, id, entries, links: chainEntries, state, isStateKept } = offer;
   const known = new Map((before?.links ?? []).map((entry) => [toHex(entry.hash), entry]));
@@ -71,11 +72,14 @@ export function collect(before: BranchesRow | undefined, offer: Offer): Result<r
   return accept([...rows, { key: branchesKey(id), value }]);
 }
 
-/** Keeps the states after the newest links of branches. Others are needed only for forks and repeated offers; the newest of them are kept. */
+/**
+ * Keeps the state at the end of every branch. Other states are needed only for forks and repeated offers, so only the
+ * newest of those are kept.
+ */
 function statesToKeep(states: readonly KeptState[], chainEntries: readonly BranchEntry[]) {
   const tips = new Set(tipsOf(chainEntries).map(toHex));
   const signers = new Map(chainEntries.map(({ hash, signers: [first] }) => [toHex(hash), first]));
-  /** Size of the states at the ends of branches, by the first signer of the newest link. */
+  /** Sums the sizes of the states at the ends of branches. The map's key is the first signer of the branch's newest entry. */
   const tipBytes = new Map<string, number>();
   let followedBytes = 0;
   const kept = states.toReversed().filter(({ hash, bytes }) => {
@@ -89,7 +93,10 @@ function statesToKeep(states: readonly KeptState[], chainEntries: readonly Branc
   return { kept: kept.reverse(), tipBytes };
 }
 
-/** All links of the offer are collected already, with the same or earlier times, so the offer would change nothing. */
+/**
+ * Returns true if all entries of the offer are already collected, with the same or earlier times, so that the offer
+ * would change nothing.
+ */
 export function isCollected(row: BranchesRow, entries: readonly BranchEntry[]): boolean {
   const known = new Map(row.links.map((entry) => [toHex(entry.hash), entry.time]));
   const tip = entries.at(-1)?.hash;

@@ -1,5 +1,5 @@
-// The directory's commands. They are stored in the Raft log, so their encoding is a versioned storage format. Nodes check a command before
-// they submit it, and apply checks it again.
+// Defines the directory's commands. Commands are stored in the Raft log, so their encoding is a versioned storage
+// format. Nodes check a command before they submit it, and the state machine checks it again.
 
 import {
   array,
@@ -30,73 +30,94 @@ import { pushKeyFields } from './push-key-row.ts';
 const v = oneOf(1);
 const envelope = bytesUpTo(ENVELOPE_BYTES_MAX, 1);
 
-/** Links in one list of evidence. EVIDENCE_BYTES_MAX limits their total size. */
+/** Limits the chain entries in one list of evidence. EVIDENCE_BYTES_MAX limits their total size. */
 export const EVIDENCE_ENTRIES_MAX = 256;
-/** Size of the largest command: envelopes, evidence and a few more bytes. */
+/** The largest command consists of envelopes, evidence and a few more bytes. */
 export const COMMAND_BYTES_MAX = EVIDENCE_BYTES_MAX + (OFFER_ENTRIES_MAX + 1) * ENVELOPE_BYTES_MAX;
 
-/** The signer's user links after the head that the pool's shard keeps for them, in order. */
+/** Evidence is the entries of the signer's user chain after the head that the pool's shard keeps for the signer, in order. */
 const evidence = array(storedChainEntrySchema, EVIDENCE_ENTRIES_MAX);
 
-/** Links of one branch, in order, as clients keep them: with the time of their first log entry. */
+/** An offer has the entries of one branch in order, as clients keep them: each with the time of its original Raft entry. */
 const offered = array(storedChainEntrySchema, OFFER_ENTRIES_MAX, 1);
 const hash = bytes(32);
 const grace = bytes(16);
 
 const admittedBySchema = union('by', {
-  /** By the operator: with the first-admin link, or because everybody may create an account. It is never dropped. */
+  /**
+   * The operator admitted the account, with the first-admin link or by letting everybody create an account. Such an
+   * account is never dropped.
+   */
   admin: map({ by: oneOf('admin') }),
-  /** By an invite of this pool: the account is dropped unless a join follows within an hour. */
+  /** An invite to this pool admitted the account, which is dropped unless it joins within an hour. */
   pool: map({ by: oneOf('pool'), pool: refSchema }),
 });
 
 export const commandSchema = union('kind', {
-  /** Sent to the user's slot. A new account. */
+  /** Creates an account. The command is sent to the user's slot. */
   putUserGenesis: map({ v, kind: oneOf('putUserGenesis'), envelope, admittedBy: admittedBySchema }),
-  /** Sent to the user's slot. */
+  /** Appends an entry to a user's chain. The command is sent to the user's slot. */
   appendUserLink: map({ v, kind: oneOf('appendUserLink'), ref: refSchema, envelope }),
-  /** Sent to the user's slot. A device of the user tries the code of a new device. */
+  /** Counts that a device of the user tries a new device's pairing code. The command is sent to the user's slot. */
   tryMeeting: map({ v, kind: oneOf('tryMeeting'), user: refSchema, device: bytes(32) }),
-  /** Sent to the pool's slot. */
+  /** Creates a pool. The command is sent to the pool's slot. */
   putPoolGenesis: map({ v, kind: oneOf('putPoolGenesis'), envelope, evidence }),
-  /** Sent to the pool's slot. */
+  /** Appends an entry to a pool's chain. The command is sent to the pool's slot. */
   appendPoolLink: map(
     { v, kind: oneOf('appendPoolLink'), ref: refSchema, envelope, evidence },
-    /** Log time from which the link is refused: its author's account may be dropped after that. */
+    /** The chain entry is refused from this log time on, because its author's account may be dropped after that. */
     { joinBy: uint() },
   ),
-  /** Level 4. Sent to the pool's slot: a piece of evidence that is too long for the command of this link, which follows. */
+  /**
+   * Carries a piece of evidence that is too long for the following command, which appends this envelope. The command is
+   * sent to the pool's slot, and needs cluster version 4.
+   */
   addEvidence: map({ v, kind: oneOf('addEvidence'), ref: refSchema, envelope, evidence }),
-  /** Sent to the user's slot, from a pool's outbox: the user is a member now. */
+  /** Reports that the user has become a member. A pool's outbox sends the command to the user's slot. */
   memberJoined: map(
     { v, kind: oneOf('memberJoined'), user: refSchema, pool: refSchema },
-    /** Seq of the join, if the user had been a member before. */
+    /** The seq of the join, present only if the user had been a member before. */
     { seq: uint() },
   ),
-  /** Sent to the user's slot, from a pool's outbox: the link with this seq ended the user's membership. */
+  /**
+   * Reports that the pool's chain entry with this seq ended the user's membership. A pool's outbox sends the command to
+   * the user's slot.
+   */
   memberLeft: map({ v, kind: oneOf('memberLeft'), user: refSchema, pool: refSchema, seq: uint() }),
-  /** Sent to the pool's slot: the outbox row has been delivered. */
+  /** Deletes an outbox row that has been delivered. The command is sent to the pool's slot. */
   outboxDone: map({ v, kind: oneOf('outboxDone'), id: bytes(32) }),
-  /** Sent to the user's slot: drops an account that was admitted by an invite and never joined. */
+  /** Drops an account that was admitted by an invite and never joined a pool. The command is sent to the user's slot. */
   dropPending: map({ v, kind: oneOf('dropPending'), user: refSchema }),
-  /** Sent to any slot of a group, as the first command after a restore or recovery, or by the operator. Until the grace period ends, chains only collect lost links. */
+  /**
+   * Opens a grace period, in which chains only collect lost entries. The command is sent to any slot of a group, as the
+   * first command after a restore or recovery, or by the operator.
+   */
   openGrace: map({ v, kind: oneOf('openGrace'), grace, lengthMs: uint(GRACE_MAX_MS) }),
-  /** Sent to any slot of the group: it has a leader, so the grace period starts. */
+  /** Starts the grace period's clock once the group has a leader. The command is sent to any slot of the group. */
   beginGrace: map({ v, kind: oneOf('beginGrace'), grace }),
-  /** Sent to any slot of the group: the operator ends the grace period. */
+  /** Ends the grace period at the operator's request. The command is sent to any slot of the group. */
   endGrace: map({ v, kind: oneOf('endGrace'), grace }),
-  /** Sent to the user's slot: links that the nodes lost. They follow the link `parent`, or begin with the genesis. */
+  /**
+   * Collects entries of a user's chain that the nodes lost. The entries follow the entry `parent`, or begin with the
+   * genesis. The command is sent to the user's slot.
+   */
   collectUserLinks: map(
     { v, kind: oneOf('collectUserLinks'), ref: refSchema, links: offered },
-    /** `pool`: the pool whose invite admitted the account, if the whole account was lost. */
+    /** If the whole account was lost, `pool` is the pool whose invite admitted the account. */
     { parent: hash, pool: refSchema },
   ),
-  /** Sent to the pool's slot: links of the pool that the nodes lost. They follow `parent`, or begin with the genesis. */
+  /**
+   * Collects entries of a pool's chain that the nodes lost. The entries follow the entry `parent`, or begin with the
+   * genesis. The command is sent to the pool's slot.
+   */
   collectPoolLinks: map(
     { v, kind: oneOf('collectPoolLinks'), ref: refSchema, links: offered, evidence },
     { parent: hash },
   ),
-  /** Sent to the user's or pool's slot after the grace period: chooses a branch. Lists all links that were collected for the chain. */
+  /**
+   * Chooses a branch after the grace period. `links` lists all entries that were collected for the chain. The command
+   * is sent to the user's or pool's slot.
+   */
   settleChain: map(
     {
       v,
@@ -104,28 +125,34 @@ export const commandSchema = union('kind', {
       chain: oneOf('user', 'pool'),
       ref: refSchema,
       links: array(hash, BRANCH_ENTRIES_MAX, 1),
-      /** The newest link of each branch. */
+      /** The hash of each branch's newest entry. */
       tips: array(hash, BRANCH_ENTRIES_MAX, 1),
     },
-    /** The newest link of the branch that the operator chose, if the rule could not choose. */
+    /** If the rule could not choose, `tip` is the hash of the newest entry of the branch that the operator chose. */
     { tip: hash },
   ),
-  /** Sent to the user's slot: a device of the user connected. Written once a day. Level 2, like the commands below. */
+  /**
+   * Records, once a day, that a device of the user has connected. The command is sent to the user's slot. It needs
+   * cluster version 2, like the commands below.
+   */
   useAccount: map({ v, kind: oneOf('useAccount'), user: refSchema }),
-  /** Sent to the user's slot: the operator suspends the account (1), or lets it in again (0). */
+  /** Suspends the account (1), or lets it in again (0), at the operator's request. The command is sent to the user's slot. */
   suspendAccount: map({
     v,
     kind: oneOf('suspendAccount'),
     user: refSchema,
     suspended: oneOf(0, 1),
   }),
-  /** Sent to META: changes the settings that it names. */
+  /** Changes only the settings that the command contains. The command is sent to META. */
   setAccountSettings: map({ v, kind: oneOf('setAccountSettings') }, accountSettingsFields),
-  /** Sent to META: replaces the row of the version before. */
+  /** Replaces the push key's row, which must have the previous `version`. The command is sent to META. */
   setPushKey: map({ v, kind: oneOf('setPushKey'), ...pushKeyFields }),
-  /** Level 4. Sent to META: like `setPushKey`, and deletes the keys that a restore has brought. */
+  /**
+   * Works like `setPushKey`, and also deletes the push keys that came from a restored backup. The command is sent to
+   * META, and needs cluster version 4.
+   */
   renewPushKey: map({ v, kind: oneOf('renewPushKey'), ...pushKeyFields }),
-  /** Level 4. Sent to the user's slot: the device ends an app pass that it has signed. */
+  /** Ends an app pass that the device has signed. The command is sent to the user's slot, and needs cluster version 4. */
   endAppPass: map({
     v,
     kind: oneOf('endAppPass'),
@@ -134,15 +161,15 @@ export const commandSchema = union('kind', {
     pass: hash,
     expiry: uint(),
   }),
-  /** Level 3. Sent to the user's slot. */
+  /** The command is sent to the user's slot, and needs cluster version 3. */
   deleteAccount: map({ v, kind: oneOf('deleteAccount'), user: refSchema }),
-  /** Level 3. Sent to META. */
+  /** Sets the operator's contact and privacy notice. The command is sent to META, and needs cluster version 3. */
   setOperator: map({ v, kind: oneOf('setOperator'), ...operatorFields }),
-  /** Sent to META: the operator makes the user an administrator (1), or ends that (0). */
+  /** Makes the user an administrator (1), or an ordinary user (0). The command is sent to META. */
   setAdmin: map({ v, kind: oneOf('setAdmin'), user: refSchema, admin: oneOf(0, 1) }),
-  /** Sent to META: creates or replaces the operator's one-time link. The token itself is never in the log. */
+  /** Creates or replaces the operator's one-time link. The token itself is never in the log. The command is sent to META. */
   setFirstAdmin: map({ v, kind: oneOf('setFirstAdmin'), tokenHash: bytes(32), expiry: uint() }),
-  /** Sent to META: this user uses the link. */
+  /** Records that this user uses the operator's one-time link. The command is sent to META. */
   claimAdmin: map({ v, kind: oneOf('claimAdmin'), tokenHash: bytes(32), user: refSchema }),
 });
 export type Command = SchemaType<typeof commandSchema>;
@@ -151,12 +178,12 @@ export type CommandOf<K extends CommandKind> = Extract<Command, { kind: K }>;
 
 type Unversioned<C> = C extends Command ? Omit<C, 'v'> : never;
 
-/** The command's bytes for `cluster.submit`. */
+/** Returns the command's bytes for `cluster.submit`. */
 export function encodeCommand(command: Unversioned<Command>): Bytes {
   return encodeCbor({ v: 1, ...command });
 }
 
-/** Never throws. */
+/** Returns a refusal for a malformed command, and never throws. */
 export function decodeCommand(command: Bytes): Result<Command> {
   const decoded = decodeCbor(command, commandSchema, COMMAND_BYTES_MAX);
   if (!decoded.ok || !('evidence' in decoded.value)) return decoded;

@@ -1,7 +1,7 @@
-// Converts the last commands of a recovered log, which may not have been committed. Their links may have been acknowledged, or the lost
-// majority may have acknowledged others in their place. So they are not appended, but collected like the links that clients bring back, and
-// a branch is chosen at the end of the grace period. New accounts that an invite admitted are collected too, because a grace period
-// accepts no new ones.
+// Converts the last commands of a recovered Raft log, which may not have been committed. Their chain entries may have
+// been acknowledged, or the lost majority may have acknowledged other entries in their place. So the entries are not
+// appended, but collected like those that clients bring back, and a branch is chosen at the end of the grace period.
+// New accounts that an invite admitted are collected too, because a grace period accepts no such accounts.
 
 import {
   type Bytes,
@@ -19,8 +19,8 @@ interface UnconfirmedCommand {
 }
 
 /**
- * Returns the commands in the same order. Commands without links are not changed. Those that end an earlier grace period, or
- * choose a branch in it, are refused in the new one.
+ * Returns the commands in the same order. Commands without chain entries are not changed. Commands that end an earlier
+ * grace period, or choose a branch in it, are later refused in the new period.
  */
 export function convertToOffers(commands: readonly UnconfirmedCommand[]): readonly Bytes[] {
   const followed = new Set<string>();
@@ -28,7 +28,8 @@ export function convertToOffers(commands: readonly UnconfirmedCommand[]): readon
     const decoded = decodeCommand(body);
     const offer = decoded.ok ? offerOf(decoded.value, entryTimeMs) : undefined;
     if (offer === undefined) return body;
-    // If two links follow the same one, only the first would have been appended. The second stays an append command, which is refused.
+    // If two chain entries follow the same entry, only the first would have been appended. The second stays an append
+    // command, which is refused.
     const position = positionOf(offer);
     if (followed.has(position)) return body;
     followed.add(position);
@@ -38,7 +39,7 @@ export function convertToOffers(commands: readonly UnconfirmedCommand[]): readon
 
 type Offer = CommandOf<'collectUserLinks'> | CommandOf<'collectPoolLinks'>;
 
-/** Undefined for commands without links, and for those that would have been refused. */
+/** Returns undefined for commands without chain entries, and for commands that would have been refused. */
 function offerOf(command: Command, time: number): Offer | undefined {
   switch (command.kind) {
     case 'putUserGenesis':

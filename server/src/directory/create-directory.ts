@@ -1,5 +1,6 @@
-// The directory: identities, devices and pool membership, as a deterministic state machine for the cluster. It verifies every statement
-// with the same code as clients, and does not trust the node that submitted it.
+// Creates the directory of identities, devices and pool membership, as a deterministic state machine for the cluster.
+// The directory verifies every statement with the same code as clients, and does not trust the node that submitted the
+// statement.
 
 import { CLUSTER_VERSION, type Result } from '@rockpool/protocol';
 import {
@@ -40,7 +41,7 @@ import {
 import { encodeReply } from './replies.ts';
 
 export interface DirectoryOptions {
-  /** Must be synchronous and deterministic: otherwise the rows of replicas would differ. */
+  /** The verifier must be synchronous and deterministic: otherwise the rows of replicas would differ. */
   readonly verify: VerifyChecks;
 }
 
@@ -107,7 +108,7 @@ export function createDirectory(options: DirectoryOptions): StateMachine {
 function outcomeOf(decoded: Result<Command>, rows: Rows, context: HandlerContext): Outcome {
   const { ruleVersion } = context;
   if (ruleVersion > CLUSTER_VERSION) {
-    // Stop the node: applying the entry by other rules would make replicas differ.
+    // Throwing stops the node, because applying the Raft entry by other rules would make replicas differ.
     throw new Error(
       `this cluster has level ${ruleVersion}, and this program knows only ${CLUSTER_VERSION}: install a newer version`,
     );
@@ -127,7 +128,7 @@ function misplaced(handler: Handler<Command>, command: Command, slot: number): O
     : refusedAs('CHAIN_UNKNOWN', 'the command belongs to another slot');
 }
 
-/** The table's type ties each kind to its handler; indexing by a union loses that tie. */
+/** The cast is needed because indexing HANDLERS with a union type loses the tie between each kind and its handler. */
 function handlerOf(command: Command): Handler<Command> {
   return HANDLERS[command.kind] as Handler<Command>;
 }

@@ -1,4 +1,4 @@
-// [APP-5] The app passes that a device has ended before their date.
+// [APP-5] Stores the app passes that a device has ended before their expiry.
 
 import {
   accept,
@@ -42,7 +42,8 @@ export const endAppPass: Handler<CommandOf<'endAppPass'>> = {
       return refusedAs('AUTH_DEVICE_UNKNOWN', 'the device does not belong to this user');
     const key = endedPassesKey(user[1], device);
     const row = rows(key);
-    // A node whose clock is behind still takes a pass that has just expired.
+    // An ended pass stays listed for a while after its expiry, because a node whose clock is behind still accepts a
+    // pass that has just expired.
     const isKept = (untilMs: number) => untilMs + CLOCK_SKEW_MAX_MS > entryTimeMs;
     const kept = (row ? endedPassesRow.decode(row).passes : []).filter(([, it]) => isKept(it));
     if (!isKept(expiry) || kept.some(([id]) => equalBytes(id, pass))) return done();

@@ -1,5 +1,5 @@
-// Events that apply emits on every node once reads there see the writes. They make the signaling hub notify clients and close sockets, and
-// start the delivery of outbox messages.
+// Defines the events that the state machine emits on every node, once reads on that node see the writes. The events
+// make the signaling hub notify clients and close sockets, and start the delivery of outbox messages.
 
 import {
   bytes,
@@ -19,9 +19,9 @@ const v = oneOf(1);
 const EVENT_BYTES_MAX = 1024;
 
 const eventSchema = union('event', {
-  /** A link was added to the user's chain (seq 0: a new account). */
+  /** An entry was added to the user's chain. Seq 0 means a new account. */
   userChanged: map({ v, event: oneOf('userChanged'), user: refSchema, head: headSchema }),
-  /** A device of the user tried the code of a new device. */
+  /** A device of the user tried the pairing code of a new device. */
   userMeets: map({ v, event: oneOf('userMeets'), user: refSchema, device: bytes(32) }),
   /** The account was dropped because it never joined a pool. Its sockets must be closed. */
   userDropped: map({ v, event: oneOf('userDropped'), user: refSchema }),
@@ -29,16 +29,16 @@ const eventSchema = union('event', {
   accountSuspended: map({ v, event: oneOf('accountSuspended'), user: refSchema }),
   /** A device of the user ended an app pass. */
   appPassEnded: map({ v, event: oneOf('appPassEnded'), user: refSchema }),
-  /** The operator changed who may create an account, or how much each may have. */
+  /** The operator changed who may create an account, or the limits for each account. */
   accountSettingsChanged: map({ v, event: oneOf('accountSettingsChanged') }),
-  /** A link was added to the pool's chain. `joined` is the user that it made a member, if any. */
+  /** An entry was added to the pool's chain. `joined` is the user whom the entry made a member, if any. */
   poolChanged: map(
     { v, event: oneOf('poolChanged'), pool: refSchema, head: headSchema },
     { joined: refSchema },
   ),
   /** A pool was added to the user's list, on the user's shard. */
   memberJoined: map({ v, event: oneOf('memberJoined'), user: refSchema, pool: refSchema }),
-  /** In the grace period, a link was collected that ends somebody's authority, or makes them a member. */
+  /** A chain entry that revokes a signer or adds a member was collected in the grace period. */
   authorityCollected: map({
     v,
     event: oneOf('authorityCollected'),
@@ -62,7 +62,7 @@ export function encodeEvent(event: Unversioned<DirectoryEvent>): Bytes {
   return encodeCbor({ v: 1, ...event });
 }
 
-/** Never throws. */
+/** Returns a refusal for a malformed event, and never throws. */
 export function decodeEvent(event: Bytes): Result<DirectoryEvent> {
   return decodeCbor(event, eventSchema, EVENT_BYTES_MAX);
 }

@@ -1,5 +1,6 @@
-// A pool's shard cannot read users' shards. For each member it keeps the newest state of the member's chain that it has seen, and every
-// pool command carries the newer links as evidence. Authority always depends on the newest known state, never on an older one.
+// Advances an author's state with evidence, because a pool's shard cannot read users' shards. For each member, the
+// pool's shard keeps the newest state of the member's chain that it has seen, and every pool command carries the newer
+// chain entries as evidence. Authority always depends on the newest known state, never on an older state.
 
 import {
   type Author,
@@ -17,13 +18,13 @@ import {
 import { withinClusterVersion } from './within-cluster-version.ts';
 
 export interface Evidence {
-  /** The author's state after the links. */
+  /** The author's state after the chain entries of the evidence. */
   readonly author: UserState;
-  /** Signatures of the links that the shard did not know. */
+  /** The signatures to verify, of the chain entries that the shard did not know yet. */
   readonly checks: readonly SignatureCheck[];
 }
 
-/** Advances the kept state to the head that the statement cites, with the links that the command carries. */
+/** Advances the author's kept state to the head that the statement cites, with the chain entries that the command carries. */
 export function advanceAuthor(
   kept: UserState | undefined,
   cited: Author,
@@ -36,7 +37,7 @@ export function advanceAuthor(
     : advanced;
 }
 
-/** Like `advanceAuthor`, but the links may end before the cited head. */
+/** Works like `advanceAuthor`, but the chain entries may end before the cited head. */
 export function advanceTowards(
   kept: UserState | undefined,
   cited: Author,
@@ -75,7 +76,7 @@ function nextState(
   if (!peeked.ok) return peeked;
   const { seq, hash } = peeked.value;
   if (state !== undefined && seq <= state.seq) {
-    // The shard knows this link already: it learned of it after the command was created.
+    // The shard already knows this chain entry, which it learned after the command was created.
     return seq === state.seq && !equalBytes(hash, state.head)
       ? refuse('CHAIN_FORK', "two links of the author's chain have the same seq")
       : accept({ author: state, checks: [] });

@@ -1,4 +1,4 @@
-// Reads the grace periods of groups, and the links that chains have collected in them.
+// Reads the grace periods of groups, and the entries that chains have collected in those periods.
 
 import { type Ref, toHex, type UserState } from '@rockpool/protocol';
 import {
@@ -18,7 +18,7 @@ import {
 import type { Bytes, GroupReader, RowReader } from './ports.ts';
 import { userStateRow } from './rows.ts';
 
-/** Chains in one scan. The largest take about 100 KB each. */
+/** One scan reads at most this many chains. The largest rows take about 100 KB each. */
 const CHAINS_PER_SCAN_MAX = 64;
 const OVERRULED_PER_SCAN_MAX = 10_000;
 const HASH_BYTES = 32;
@@ -36,7 +36,7 @@ export async function graceOf(
   return row && graceRow.decode(row);
 }
 
-/** The chains of a group that have collected links and for which no branch is chosen yet. */
+/** Yields the chains of a group that have collected entries and for which no branch is chosen yet. */
 export async function* collectedChains(
   reader: GroupReader,
   group: number,
@@ -76,12 +76,15 @@ export async function poolBranchState(
   return row && poolBranchRow.decode(row);
 }
 
-/** Whether the link is in a branch that was not chosen. */
+/** Returns true if the chain entry is in a branch that was not chosen. */
 export async function isOverruled(reader: RowReader, ref: Ref, hash: Bytes): Promise<boolean> {
   return (await reader.get(ref[0], overruledChainEntryKey(ref[1], hash))) !== undefined;
 }
 
-/** Counts the links of branches that were not chosen, and their chains. Counts at most OVERRULED_PER_SCAN_MAX links. */
+/**
+ * Counts the entries in branches that were not chosen, and the chains that they belong to. The count stops at
+ * OVERRULED_PER_SCAN_MAX entries.
+ */
 export async function overruledChainEntries(
   reader: GroupReader,
   group: number,
@@ -97,22 +100,22 @@ export interface GraceReader extends RowReader, GroupReader {
 }
 
 export interface GraceStatus {
-  /** End of the grace period; missing once it is over. */
+  /** The end of the grace period; absent once the period is over. */
   readonly endsAtMs?: number;
-  /** Chains that have collected links and for which no branch is chosen yet. */
+  /** The number of chains that have collected entries and for which no branch is chosen yet. */
   readonly chains: number;
-  /** Chains for which the operator has to choose a branch. */
+  /** The number of chains for which the operator has to choose a branch. */
   readonly undecided: number;
 }
 
-/** The grace period of each group, in this node's applied state. */
+/** Returns the grace period of each group, from this node's applied state. */
 export function gracesOf(
   reader: Pick<GraceReader, 'groups' | 'getOfGroup'>,
 ): Promise<readonly (GraceRow | undefined)[]> {
   return Promise.all(reader.groups.map((group) => graceOf(reader, group)));
 }
 
-/** When the last grace period will end; undefined if all are over. */
+/** Returns the time when the last grace period will end, or undefined if all are over. */
 export function lastEndMs(
   graces: readonly (GraceRow | undefined)[],
   nowMs: number,
@@ -121,7 +124,7 @@ export function lastEndMs(
   return ends.length === 0 ? undefined : Math.max(...ends);
 }
 
-/** Undefined if all grace periods are over and all branches are chosen. */
+/** Returns undefined if all grace periods are over and all branches are chosen. */
 export async function graceStatus(
   reader: GraceReader,
   nowMs: number,
@@ -130,7 +133,7 @@ export async function graceStatus(
   const endsAtMs = lastEndMs(graces, nowMs);
   let [chains, undecided] = [0, 0];
   for (const [at, group] of reader.groups.entries()) {
-    // The row of a grace period is never deleted, so a group without one has never collected links.
+    // The row of a grace period is never deleted, so a group without that row has never collected chain entries.
     if (graces[at] === undefined) continue;
     for await (const { branches } of collectedChains(reader, group)) {
       chains += 1;

@@ -1,6 +1,7 @@
-// The grace period after a restore or recovery. The cluster may lack links that clients still have, so until the period ends nothing is
-// appended, and the links that clients bring back are collected. Each group has its own row. The period starts when the group has a leader,
-// by the times of its log, so that it does not pass while the cluster is stopped.
+// Defines the grace period after a restore or recovery. The cluster may lack chain entries that clients still have, so
+// until the period ends nothing is appended, and the entries that clients bring back are collected. Each group has its
+// own row. The period starts when the group has a leader, and is measured in log time, so that it does not pass while
+// the cluster is stopped.
 
 import { bytes, GRACE_MAX_MS, map, oneOf, type SchemaType, uint } from '@rockpool/protocol';
 import { GRACE_KEY } from './keys.ts';
@@ -10,31 +11,31 @@ import { type Unversioned, versioned } from './rows.ts';
 const graceSchema = map(
   {
     v: oneOf(1),
-    /** A random id for each restore or recovery. */
+    /** Each restore or recovery gets a new random id. */
     id: bytes(16),
     lengthMs: uint(GRACE_MAX_MS),
-    /** Log time of the group's newest entry. Lost links are newer. */
+    /** The log time of the group's newest Raft entry when the period was opened. Lost chain entries are newer than this time. */
     lostFrom: uint(),
   },
-  /** Log times of start and end. Lost links are older than the start. */
+  /** The log times of the period's start and end. Lost chain entries are older than the start. */
   { begun: uint(), until: uint() },
 );
 export type GraceRow = Unversioned<SchemaType<typeof graceSchema>>;
 
 export const graceRow = versioned(graceSchema);
 
-/** Undefined if the group was never restored. */
+/** Returns undefined if the group has never had a grace period. */
 export function graceIn(rows: Rows): GraceRow | undefined {
   const row = rows(GRACE_KEY);
   return row && graceRow.decode(row);
 }
 
-/** Whether the grace period is open at this time: links are collected and not appended. */
+/** Returns true if the grace period is open at this time, so that chain entries are collected and not appended. */
 export function isCollecting(grace: GraceRow | undefined, timeMs: number): grace is GraceRow {
   return grace !== undefined && (grace.until === undefined || timeMs < grace.until);
 }
 
-/** The log time that a client claims for a lost link, limited to the period in which links were lost. */
+/** Clamps the log time that a client claims for a lost chain entry to the period in which entries were lost. */
 export function lostChainEntryTime(
   { lostFrom, begun }: GraceRow,
   claimedMs: number,
@@ -43,7 +44,10 @@ export function lostChainEntryTime(
   return Math.max(lostFrom, Math.min(claimedMs, begun ?? nowMs));
 }
 
-/** When the grace period ends, estimated if it has not started; undefined if it is over. */
+/**
+ * Returns the end of the grace period, which is an estimate if the period has not started. Returns undefined if the
+ * period is over.
+ */
 export function graceEndMs(grace: GraceRow | undefined, timeMs: number): number | undefined {
   if (!isCollecting(grace, timeMs)) return undefined;
   return grace.until ?? timeMs + grace.lengthMs;

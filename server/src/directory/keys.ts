@@ -1,66 +1,81 @@
-// The keys of all rows of the directory, relative to their slot. The first byte is the kind of row.
-// docs/internals/stored-on-servers.md lists purpose and lifetime of each kind, and a test compares it with this table.
-// Numbers in keys are big-endian, so that scans return rows in order.
+// Builds the keys of all rows of the directory, relative to their slot. The first byte is the kind of row.
+// docs/internals/stored-on-servers.md lists the purpose and lifetime of each kind, and a test compares that page with
+// this table. Numbers in keys are big-endian, so that scans return rows in order.
 
 import { concatBytes } from '@rockpool/protocol';
 import type { Bytes } from './ports.ts';
 
 /** docs/internals/stored-on-servers.md uses the same names. */
 export const KEY_PREFIXES = {
-  /** `u` user id -> replayed state of the user's chain, and its size. */
+  /** `u` + user id maps to the replayed state of the user's chain, and the chain's size. */
   userState: 0x75,
-  /** `U` user id, seq (u32) -> one link of the user's chain and its log time. */
+  /** `U` + user id + seq (u32) maps to one entry of the user's chain and its log time. */
   userChainEntry: 0x55,
-  /** `h` user handle -> user id. What a passkey presents at sign-in. */
+  /** `h` + user handle maps to the user id. A passkey presents the handle at sign-in. */
   userHandle: 0x68,
-  /** `k` hash of a paper key (one index per group) -> the user who comes back with it. */
+  /** `k` + hash of a paper key maps to the user whose account the key recovers. Each group has one such index. */
   paperKey: 0x6b,
-  /** `l` user id -> the pools that the user is in. */
+  /** `l` + user id maps to the pools that the user is in. */
   userPools: 0x6c,
-  /** `L` user id -> pools that the user has left or joined again, with the newest such link. */
+  /** `L` + user id maps to the pools that the user has left or joined again, each with the seq of the newest such chain entry. */
   membershipChanges: 0x4c,
-  /** `w` user id -> an account that has not joined a pool yet: when it was created, and the pool whose invite admitted it. */
+  /**
+   * `w` + user id marks an account that has not joined a pool yet. The row has the account's creation time, and the
+   * pool whose invite admitted it.
+   */
   pendingAccount: 0x77,
-  /** `m` user id -> how often the user has tried codes of new devices, and since when. */
+  /** `m` + user id maps to how often the user has tried pairing codes, and since when. */
   pairingTries: 0x6d,
-  /** `z` user id, device id -> the app passes that the device has ended before their date. */
+  /** `z` + user id + device id maps to the app passes that the device has ended before their expiry. */
   endedPasses: 0x7a,
-  /** `a` user id -> the day on which the account was last used, and since when it is suspended or deleted. */
+  /** `a` + user id maps to the day on which the account was last used, and since when the account is suspended or deleted. */
   account: 0x61,
-  /** `p` pool id -> replayed state of the pool's chain, and its size. */
+  /** `p` + pool id maps to the replayed state of the pool's chain, and the chain's size. */
   poolState: 0x70,
-  /** `P` pool id, seq (u32) -> one link of the pool's chain and its log time. */
+  /** `P` + pool id + seq (u32) maps to one entry of the pool's chain and its log time. */
   poolChainEntry: 0x50,
-  /** `e` pool id, user id -> newest state of a member's user chain that this pool has seen. */
+  /** `e` + pool id + user id maps to the newest state of that member's user chain that the pool has seen. */
   memberEvidence: 0x65,
-  /** `E` pool id, user id -> the state to which pieces of evidence have led for one lost link of this author. */
+  /** `E` + pool id + user id maps to the author's state that pieces of evidence have built for one lost chain entry. */
   branchEvidence: 0x45,
-  /** `o` outbox id -> message for another shard, until it is delivered. */
+  /** `o` + outbox id maps to a message for another shard, until the message is delivered. */
   outbox: 0x6f,
-  /** `g` (one per group) -> the grace period after a restore or recovery: its id, start and end. */
+  /** `g` maps to the id, start and end of the grace period after a restore or recovery. Each group has one such row. */
   grace: 0x67,
-  /** `b` user or pool id -> the links that clients brought back in the grace period: positions, times and signers. */
+  /**
+   * `b` + user or pool id maps to the positions, times and signers of the chain entries that clients brought back in
+   * the grace period.
+   */
   branches: 0x62,
-  /** `B` user or pool id, link hash -> a link that was brought back, until a branch is chosen. */
+  /** `B` + user or pool id + entry hash maps to a chain entry that was brought back, until a branch is chosen. */
   branchChainEntry: 0x42,
-  /** `c` user or pool id, link hash -> the chain's replayed state after a link that was brought back. */
+  /** `c` + user or pool id + entry hash maps to the chain's replayed state after an entry that was brought back. */
   branchState: 0x63,
-  /** `x` user or pool id, link hash -> a link of a branch that was not chosen: evidence of two histories. */
+  /**
+   * `x` + user or pool id + entry hash maps to an entry of a branch that was not chosen, which is kept as evidence of
+   * two histories.
+   */
   overruledChainEntry: 0x78,
-  /** `f` (meta) -> hash and expiry of the first-admin link, and who used it. */
+  /** `f`, in the meta group, maps to the hash and expiry of the first-admin link, and the user who used the link. */
   firstAdmin: 0x66,
-  /** `A` (meta) -> the administrators. */
+  /** `A`, in the meta group, maps to the list of administrators. */
   admins: 0x41,
-  /** `s` (meta) -> who may create an account, and how much each may have; the operator's contact and privacy notice. */
+  /**
+   * `s`, in the meta group, maps to who may create an account, the limits for each account, and the operator's contact
+   * and privacy notice.
+   */
   accountSettings: 0x73,
-  /** `n` (meta) -> the secret for Web Push, sealed to each node. */
+  /** `n`, in the meta group, maps to the secret for Web Push, encrypted for each node. */
   pushKey: 0x6e,
-  /** `v` (meta; only in encrypted backups and restored clusters) -> the private keys for Web Push. */
+  /**
+   * `v`, in the meta group, maps to the private keys for Web Push. The row exists only in encrypted backups and
+   * restored clusters.
+   */
   restoredPushKeys: 0x76,
 } as const;
 export type KeyPrefix = keyof typeof KEY_PREFIXES;
 
-/** The prefix alone, for scans. */
+/** Returns the prefix alone, for scans. */
 export function prefixOf(kind: KeyPrefix): Bytes {
   return Uint8Array.of(KEY_PREFIXES[kind]);
 }

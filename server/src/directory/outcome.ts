@@ -1,4 +1,4 @@
-// The interface of command handlers. Handlers are pure: the outcome depends only on rows, command and context.
+// Defines the interface of command handlers. Handlers are pure: the outcome depends only on rows, command and context.
 
 import type { ErrorCode, Head, Refusal, Result } from '@rockpool/protocol';
 import type { Command } from './commands.ts';
@@ -18,20 +18,20 @@ export interface HandlerContext extends ApplyContext {
 }
 
 export interface Handler<C extends Command> {
-  /** The slot that the command belongs to; undefined if any slot of any shard is valid. */
+  /** Returns the slot that the command belongs to, or undefined if any slot of any shard is valid. */
   slotOf(command: C): Result<number> | undefined;
-  /** The keys that `apply` may read. Called only if the command is at the right slot. */
+  /** Returns the keys that `apply` may read. The method is called only if the command is at the right slot. */
   reads(command: C): readonly Bytes[];
   apply(rows: Rows, command: C, context: HandlerContext): Outcome;
 }
 
-/** The command succeeded, now or earlier, and there is nothing to write. */
+/** Returns the outcome of a command that has succeeded, possibly earlier, and has nothing to write. */
 export function done(head?: Head, time?: number): Outcome {
   const at = head === undefined || time === undefined ? {} : { head, time };
   return { reply: { ok: true, ...at }, writes: [], events: [] };
 }
 
-/** The command is refused and changes nothing. `head` is the chain's newest link. */
+/** Returns the outcome of a refused command, which changes nothing. `head` is the chain's current head. */
 export function refused(refusal: Omit<Refusal, 'ok'>, head?: Head): Outcome {
   const { code, detail } = refusal;
   const reply = { ok: false, code, detail, ...(head === undefined ? {} : { head }) } as const;

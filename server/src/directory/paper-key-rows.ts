@@ -1,12 +1,12 @@
-// The index from paper keys to accounts. The slot of an account comes from its handle, which is not on the paper, so these rows belong to
-// the group and not to a slot: a node looks a paper key up once in each group.
+// Maintains the index from paper keys to accounts. An account's slot comes from its handle, which the paper key does
+// not contain, so these rows belong to the group and not to a slot: a node looks up a paper key once in each group.
 
 import { type Bytes, equalBytes, type UserState } from '@rockpool/protocol';
 import { paperKeyKey } from './keys.ts';
 import type { Row } from './ports.ts';
 import { paperKeyRow } from './rows.ts';
 
-/** What to write when a user's state changes. Without `after`, the account is deleted. */
+/** Returns the index rows to write when a user's state changes. `after` is undefined if the account is being deleted. */
 export function paperKeyRows(
   before: UserState | undefined,
   after: UserState | undefined,
@@ -21,7 +21,10 @@ export function paperKeyRows(
   return rows;
 }
 
-/** A genesis may name the hash of anybody's paper key. Only a key that has signed its link leads to the account. */
+/**
+ * Only a paper key that has signed the chain entry that set it is indexed, because a genesis may name the hash of
+ * anybody's paper key.
+ */
 function provedPaperKey(state: UserState | undefined): Bytes | undefined {
   return state?.recoverySeq === undefined ? undefined : state.recovery;
 }

@@ -1,11 +1,11 @@
-// The interfaces between the directory and the cluster that runs it. They repeat types of the cluster, because the directory imports only
-// the protocol package and could run on another store.
+// Declares the interfaces between the directory and the cluster that runs it. The interfaces repeat types of the
+// cluster, because the directory imports only the protocol package and could run on another store.
 
 import type { SignatureCheck } from '@rockpool/protocol';
 
 export type Bytes = Uint8Array;
 
-/** Slot number under which the meta group's application rows are addressed. */
+/** The meta group's application rows are addressed with this slot number. */
 export const META_SLOT = -1;
 
 export interface Row {
@@ -19,7 +19,7 @@ export interface ApplyContext {
   readonly index: number;
   readonly term: number;
   readonly entryTimeMs: number;
-  /** The cluster's level when the command was proposed. The outcome for a released level never changes. */
+  /** The cluster version when the command was proposed. The outcome of a command under a released version never changes. */
   readonly ruleVersion: number;
 }
 
@@ -30,17 +30,17 @@ export interface Applied {
 }
 
 export interface StateMachine {
-  /** Keys of rows that belong to a group and not to one of its slots. */
+  /** The keys of rows that belong to a whole group and not to one of its slots. */
   readonly groupKeys: readonly Bytes[];
-  /** Prefixes of further such keys. */
+  /** Rows whose keys have these prefixes also belong to the whole group. */
   readonly groupPrefixes: readonly Bytes[];
-  /** Key prefixes of rows that are scanned over all slots of a group. There are few such rows. */
+  /** The key prefixes of rows that are scanned across all slots of a group. There are few such rows. */
   readonly indexedPrefixes: readonly Bytes[];
   readSet(slot: number, command: Bytes): readonly Bytes[];
   apply(rows: (key: Bytes) => Bytes | undefined, command: Bytes, context: ApplyContext): Applied;
 }
 
-/** Verifies signatures: true if all are valid. Synchronous and without side effects. */
+/** Returns true if all signatures are valid. The function must be synchronous and have no side effects. */
 export type VerifyChecks = (checks: readonly SignatureCheck[]) => boolean;
 
 /** Reads a node's applied rows. */
@@ -54,7 +54,7 @@ export interface RowReader {
   ): Promise<readonly Row[]>;
 }
 
-/** Rows of every slot of one group. */
+/** Scans rows across all slots of one group. */
 export interface GroupReader {
   scanGroup(
     group: number,

@@ -55,11 +55,11 @@ export type ChainName = 'user' | 'pool';
 
 export interface ChainPage {
   readonly links: readonly StoredChainEntry[];
-  /** There are more links after these. */
+  /** True if the chain has more entries after this page. */
   readonly more: boolean;
-  /** The newest link. Present if there are no links from the requested seq on. */
+  /** The chain's head, present only if the chain has no entries from the requested seq on. */
   readonly head?: Head;
-  /** [CMD-11] Set only for a client that may see the whole chain. */
+  /** [CMD-11] Marks the chain of a deleted account, but only for a client that may see the whole chain. */
   readonly deleted?: 1;
 }
 
@@ -73,14 +73,14 @@ export async function poolState(reader: RowReader, pool: Ref): Promise<PoolState
   return row && poolStateRow.decode(row);
 }
 
-/** The user with this passkey handle. */
+/** Returns the user with this passkey handle. */
 export async function userRefByHandle(reader: RowReader, handle: Bytes): Promise<Ref | undefined> {
   const slot = slotOf(handle);
   const row = await reader.get(slot, userHandleKey(handle));
   return row && [slot, handleRow.decode(row).id];
 }
 
-/** The user whose paper key has this hash. */
+/** Returns the user whose paper key has this hash. */
 export async function userByPaperKey(
   reader: RowReader & { readonly groups: readonly number[] },
   hash: Bytes,
@@ -106,8 +106,8 @@ export async function chainEntry(
 }
 
 /**
- * The links from seq `from` on, as many as fit into one frame. Undefined if there is no such chain. The chain's state is large, so it is
- * read only if there are no links to return.
+ * Returns the chain's entries from seq `from` on, as many as fit into one frame, or undefined if there is no such
+ * chain. The chain's state is large, so it is read only if there are no entries to return.
  */
 export async function chainPage(
   reader: RowReader,
@@ -119,7 +119,7 @@ export async function chainPage(
   const prefix = chain === 'user' ? userChainEntriesPrefix(id) : poolChainEntriesPrefix(id);
   const keyOf = chain === 'user' ? userChainEntryKey : poolChainEntryKey;
   const start = from === 0 ? {} : { after: keyOf(id, from - 1) };
-  // One more than a page holds, to know whether there is another page.
+  // The scan reads one row more than fits into a page, to find out whether another page follows.
   const limit = CHAIN_PAGE_ENTRIES_MAX + 1;
   const rows = from > CHAIN_ENTRIES_MAX ? [] : await reader.scan(slot, { prefix, ...start, limit });
   const chainEntries: StoredChainEntry[] = [];
@@ -136,7 +136,7 @@ export async function chainPage(
   return state && { links: chainEntries, more: false, head: [state.seq, state.head] };
 }
 
-/** The pools that the user is in, from the user's own shard. */
+/** Returns the pools that the user is in, from the user's own shard. */
 export async function poolsOf(reader: RowReader, user: Ref): Promise<readonly Ref[]> {
   const row = await reader.get(user[0], userPoolsKey(user[1]));
   return row === undefined ? [] : userPoolsRow.decode(row).pools;
@@ -150,7 +150,7 @@ export async function formerPoolsOf(reader: RowReader, user: Ref): Promise<reado
   return changed.filter((pool) => !pools.some((joined) => equalRefs(joined, pool)));
 }
 
-/** Present until the account has joined its first pool. */
+/** The pending row exists only until the account has joined its first pool. */
 export async function pendingAccount(
   reader: RowReader,
   user: Ref,
@@ -159,7 +159,7 @@ export async function pendingAccount(
   return row && pendingAccountRow.decode(row);
 }
 
-/** How often the user has tried codes of new devices. */
+/** Returns how often the user has tried the pairing codes of new devices. */
 export async function pairingTries(
   reader: RowReader,
   user: Ref,
@@ -168,7 +168,7 @@ export async function pairingTries(
   return row && pairingTriesRow.decode(row);
 }
 
-/** The newest state of this user's chain that the pool has seen. */
+/** Returns the newest state of this user's chain that the pool has seen. */
 export async function memberEvidence(
   reader: RowReader,
   pool: Ref,
@@ -178,7 +178,7 @@ export async function memberEvidence(
   return row && userStateRow.decode(row);
 }
 
-/** When the account was created, by log time. */
+/** Returns the log time at which the account was created. */
 export async function genesisTimeMs(reader: RowReader, user: Ref): Promise<number | undefined> {
   const row = await reader.get(user[0], userChainEntryKey(user[1], 0));
   return row && chainEntryRow.decode(row).time;
@@ -201,7 +201,7 @@ export async function firstAdmin(reader: RowReader): Promise<FirstAdminRow | und
   return row && firstAdminRow.decode(row);
 }
 
-/** Empty until the first-admin link has been used. */
+/** The list is empty until the first-admin link has been used. */
 export async function admins(reader: RowReader): Promise<readonly Ref[]> {
   const row = await reader.get(META_SLOT, ADMINS_KEY);
   return row === undefined ? [] : adminsRow.decode(row).users;

@@ -1,13 +1,13 @@
-// Caches decoded large rows. The same state is needed for each new link of a chain, each connecting device and each page, and comparing
-// the bytes takes a tenth of the time of decoding them.
+// Caches large decoded rows. The same state is needed for each new chain entry, each connecting device and each page,
+// and comparing a row's bytes takes a tenth of the time of decoding them.
 
 import { equalBytes } from '@rockpool/protocol';
 import type { Bytes } from './ports.ts';
 import type { RowCodec } from './row-codec.ts';
 
-/** Smaller rows are not cached: decoding them is as fast as finding them. */
+/** Smaller rows are not cached, because decoding them is as fast as finding them in the cache. */
 const ROW_BYTES_MIN = 16_384;
-/** Limit for all cached rows. Their decoded values take several times as much memory. */
+/** Limits the total encoded size of the cached rows. Their decoded values take several times as much memory. */
 const BYTES_MAX = 4_194_304;
 
 /** Adds the cache to a codec. Callers must not modify decoded values or encoded bytes. */
@@ -30,7 +30,7 @@ export function withRecentRows<T>(codec: RowCodec<T>): RowCodec<T> {
       const known = recent.findLast((entry) => equalBytes(entry.row, row));
       if (known !== undefined) return known.value;
       const value = codec.decode(row);
-      // A copy, because the row may be a view of a larger buffer, which would stay in memory.
+      // The row is copied, because it may be a view of a larger buffer, which would otherwise stay in memory.
       keep(new Uint8Array(row), value);
       return value;
     },

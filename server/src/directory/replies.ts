@@ -1,4 +1,4 @@
-// The replies of apply to the submitter of a command. They are not stored.
+// Defines the state machine's replies to the submitter of a command. Replies are not stored.
 
 import {
   decodeCbor,
@@ -20,13 +20,13 @@ import type { Bytes } from './ports.ts';
 
 const v = oneOf(1);
 const REPLY_BYTES_MAX = 1024;
-/** A longer `detail` is cut. */
+/** A longer `detail` is truncated. */
 const DETAIL_BYTES_MAX = 200;
 
 const replySchema = union('reply', {
-  /** For links: the position in the chain and the time of the log entry. */
+  /** The reply for an appended chain entry has the entry's position in the chain and the time of the Raft entry. */
   ok: map({ v, reply: oneOf('ok') }, { head: headSchema, time: uint() }),
-  /** `head`: the chain's newest link, so that the client knows that it has to read newer links. */
+  /** `head` is the chain's current head, from which the client learns that it has to read newer entries. */
   error: map(
     { v, reply: oneOf('error'), code: text(64), detail: text(DETAIL_BYTES_MAX) },
     {
@@ -53,7 +53,7 @@ export function encodeReply(reply: Reply): Bytes {
   return encodeCbor({ v: 1, reply: 'ok', head: reply.head, time: reply.time });
 }
 
-/** Never throws. */
+/** Returns a refusal for a malformed reply, and never throws. */
 export function decodeReply(reply: Bytes): Result<Reply> {
   const decoded = decodeCbor(reply, replySchema, REPLY_BYTES_MAX);
   if (!decoded.ok) return decoded;

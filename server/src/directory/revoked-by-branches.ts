@@ -1,10 +1,10 @@
-// What links that are only collected so far take back. They are not in the chain yet, but a stolen device must not stay connected until the
-// grace period is over.
+// Applies the revocations in chain entries that are only collected so far. Those entries are not in the chain yet, but
+// a stolen device must not stay connected until the grace period is over.
 
 import { toHex, type UserState } from '@rockpool/protocol';
 import type { BranchesRow } from './branch-rows.ts';
 
-/** Ids (hex) of the signers that collected links revoke, with the seq of the link. */
+/** Maps the id (hex) of each signer that a collected chain entry revokes to that entry's seq. */
 export function revokedByBranches(branches: BranchesRow | undefined): ReadonlyMap<string, number> {
   const revoked = new Map<string, number>();
   for (const { seq, revokes } of branches?.links ?? []) {
@@ -13,7 +13,10 @@ export function revokedByBranches(branches: BranchesRow | undefined): ReadonlyMa
   return revoked;
 }
 
-/** The user without the devices and passkeys that collected links shut out. Not for validating links. */
+/**
+ * Returns the user's state with the devices and passkeys revoked that collected chain entries revoke. The result must
+ * not be used to validate chain entries.
+ */
 export function withoutRevoked(user: UserState, branches: BranchesRow | undefined): UserState {
   const revoked = revokedByBranches(branches);
   if (revoked.size === 0) return user;

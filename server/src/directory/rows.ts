@@ -1,5 +1,5 @@
-// The values of the directory's rows, as versioned CBOR. Only apply writes rows, so an invalid one means damage or a bug. It stops the
-// node, because replicas could differ otherwise.
+// Encodes the values of the directory's rows as versioned CBOR. Only the state machine writes rows, so an invalid row
+// means damage or a bug. An invalid row stops the node, because replicas could otherwise differ.
 
 import {
   array,
@@ -42,7 +42,7 @@ export type PendingAccountRow = Unversioned<SchemaType<typeof pendingAccountSche
 const pairingTriesSchema = map({ v, since: uint(), count: uint(PAIRING_TRIES_MAX) });
 export type PairingTriesRow = Unversioned<SchemaType<typeof pairingTriesSchema>>;
 
-/** A message to the user's shard, which becomes the command of the same name. */
+/** An outbox row is a message to the user's shard, and becomes the command of the same name. */
 const outboxSchema = union('kind', {
   memberJoined: map(
     { v, kind: oneOf('memberJoined'), user: refSchema, pool: refSchema },
@@ -52,9 +52,9 @@ const outboxSchema = union('kind', {
 });
 export type OutboxRow = Unversioned<SchemaType<typeof outboxSchema>>;
 
-/** Changes of memberships that a user's shard remembers. */
+/** A user's shard remembers this many changes of the user's memberships. */
 export const MEMBERSHIP_CHANGES_MAX = 128;
-/** [pool, seq of the newest link that ended or renewed the user's membership]. */
+/** A change is [pool, seq of the newest chain entry that ended or renewed the user's membership]. */
 const membershipChangeSchema = tuple(refSchema, uint());
 export type MembershipChange = SchemaType<typeof membershipChangeSchema>;
 const membershipChangesSchema = map({

@@ -1,5 +1,6 @@
-// Validates lost links that a client brought back, one after the other, starting from the chain's state before them. Apply uses this, and so
-// does the node before it submits the command, so that invalid links do not reach the log.
+// Validates lost chain entries that a client brought back, in order, starting from the chain's state before the first
+// entry. The state machine uses these functions, and so does the node before it submits the command, so that invalid
+// entries do not reach the Raft log.
 
 import {
   accept,
@@ -23,18 +24,18 @@ import { type GraceRow, lostChainEntryTime } from './grace.ts';
 import { withinClusterVersion } from './within-cluster-version.ts';
 
 export interface BranchContext {
-  /** The cluster's level. Links of a newer one are refused. */
+  /** Chain entries that need a newer cluster version than this are refused. */
   readonly clusterVersion: number;
   readonly grace: GraceRow;
   readonly nowMs: number;
 }
 
 export interface ValidatedBranch<State> {
-  /** The state after the newest link. */
+  /** The chain's state after the branch's newest entry. */
   readonly state: State;
-  /** Present if the first link is the genesis of the chain. */
+  /** The field is present if the branch begins with the chain's genesis. */
   readonly genesis?: { readonly state: State; readonly link: StoredChainEntry };
-  /** One entry for each link except the genesis, in order. */
+  /** Summarises each chain entry except the genesis, in order. */
   readonly entries: readonly BranchEntry[];
   readonly checks: readonly SignatureCheck[];
 }
@@ -80,9 +81,9 @@ export function validateUserBranch(
 }
 
 export interface AuthorSources {
-  /** The state of an author that the pool's shard keeps. */
+  /** Returns the state that the pool's shard keeps of an author. */
   readonly kept: (user: Bytes) => UserState | undefined;
-  /** A newer state of the first link's author, to which pieces of evidence lead. */
+  /** A newer state of the first entry's author, built from pieces of evidence that were sent ahead. */
   readonly first?: UserState | undefined;
   readonly evidence: readonly StoredChainEntry[];
 }
@@ -143,7 +144,10 @@ interface AuthorChainEntry {
   readonly link: StoredChainEntry;
 }
 
-/** The evidence by author (user id in hex). Unreadable links are ignored; if one is needed, validation fails later. */
+/**
+ * Groups the evidence by the author's user id in hex. Unreadable chain entries are ignored; if such an entry is needed,
+ * validation fails later.
+ */
 function byUser(
   evidence: readonly StoredChainEntry[],
 ): ReadonlyMap<string, readonly AuthorChainEntry[]> {

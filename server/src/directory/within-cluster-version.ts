@@ -1,4 +1,5 @@
-// Links of a newer level than a log entry's rule version are refused, so that an entry has the same result on every replica.
+// Refuses chain entries that need a newer cluster version than the Raft entry's rule version, so that a Raft entry has
+// the same result on every replica.
 
 import {
   checkReservedSpace,
@@ -11,9 +12,12 @@ import {
   type ValidatedChainEntry,
 } from '@rockpool/protocol';
 
-/** The first level at which nodes keep the end of a chain free for links that take something back. */
+/** From this cluster version on, nodes reserve the last part of a chain's capacity for revocations. */
 const RESERVING_CLUSTER_VERSION = 2;
-/** The first level with version 2 of `pool.end`. Version 1 leaves a removed member the ends that they have named themselves. */
+/**
+ * From this cluster version on, a new `pool.end` must have version 2. With version 1, a removed member keeps the log
+ * ends that the member has named.
+ */
 const PLAIN_END_CLUSTER_VERSION = 4;
 
 export function withinClusterVersion<ChainEntry extends { readonly clusterVersion: number }>(
@@ -28,7 +32,7 @@ export function withinClusterVersion<ChainEntry extends { readonly clusterVersio
     : checked;
 }
 
-/** Whether a new link may be appended. Links that exist already need only `withinClusterVersion`. */
+/** Checks whether a new chain entry may be appended. Entries that already exist need only `withinClusterVersion`. */
 export function mayAppend<
   ChainEntry extends ValidatedChainEntry<UserState | PoolState, UserStatement | PoolStatement>,
 >(checked: Result<ChainEntry>, clusterVersion: number): Result<ChainEntry> {

@@ -1,4 +1,4 @@
-// The findings of `rockpool doctor` on a server, and how they are printed. They name no secret, account or pool.
+// Defines and prints the findings of `rockpool doctor` on a server. Findings name no secret, account or pool.
 
 export interface Finding {
   readonly check:
@@ -17,10 +17,10 @@ export interface Finding {
     | 'stun'
     | 'outside'
     | 'public';
-  /** unknown: it could not be checked from here. */
+  /** The tone is `unknown` if the check could not be made from this machine. */
   readonly tone: 'good' | 'bad' | 'unknown';
   readonly words: string;
-  /** What to do. */
+  /** Tells the operator what to do. */
   readonly remedy?: string;
 }
 

@@ -1,21 +1,21 @@
-// What an operator should do next for the cluster as a whole, as one node sees it.
+// Works out what an operator should do next for the cluster as a whole, as one node sees the cluster.
 
 import { type ClusterStatus, type NodeInfo, type Place, parseAddress } from '@rockpool/cluster';
 import type { NodeStatus } from '../control/control-messages.ts';
 import { COMPOSE_LOSS_PAGE, chainsOf, GONE_BACK_PAGE, joinWithAnd } from '../phrases.ts';
 
 export interface Step {
-  /** fair: everything works, and could be safer. */
+  /** The tone `fair` means that everything works, but could be safer. */
   readonly tone: 'fair' | 'bad';
   readonly words: string;
   readonly remedy: string;
 }
 
 const LOOPBACK = /^(localhost|127\.[\d.]+|::1)$/;
-/** The addresses that deploy/docker-compose.yml gives the nodes of one machine. */
+/** Matches the addresses that deploy/docker-compose.yml gives the nodes of one machine. */
 const IN_COMPOSE = /^node-\d+\.peers:/;
 
-/** The most urgent one first; none if all is well. */
+/** Returns the steps with the most urgent first, and no steps if all is well. */
 export function nextSteps(status: NodeStatus): readonly Step[] {
   const { cluster } = status;
   const steps = [
@@ -44,7 +44,7 @@ export function machineOf({ peerAddress, machine }: NodeInfo & Place): string {
   return LOOPBACK.test(host) || IN_COMPOSE.test(peerAddress) ? 'localhost' : host;
 }
 
-/** Where the steps after a loss are. */
+/** Returns the documentation page that describes the steps after a loss of data in this kind of deployment. */
 function pageOf(cluster: ClusterStatus, onOneMachine: string): string {
   if (machineCount(cluster) > 1) return 'docs/operating/machines.md, "Lost data"';
   const isInCompose = IN_COMPOSE.test(cluster.self.peerAddress);
@@ -138,7 +138,8 @@ function growth(cluster: ClusterStatus): Step | undefined {
   };
   if (nodes === 1) return step('nobody can sign in while the only node is stopped', 'two nodes');
   if (nodes === 2) return step('two nodes are no safer than one', 'a third node');
-  // Nodes that are told their machine are usually placed by a scheduler, for which that page is not written.
+  // A node with a configured machine name gets other advice, because such nodes are usually placed by a scheduler,
+  // which machines.md does not cover.
   const few = (words: string, add: string): Step => {
     if (cluster.self.machine === undefined) return step(words, add);
     return {
@@ -153,7 +154,10 @@ function growth(cluster: ClusterStatus): Step | undefined {
   return twoZones(cluster);
 }
 
-/** Whoever runs all nodes in one zone knows that they depend on it. Two zones look safer than they are. */
+/**
+ * Only exactly two zones are reported, because two zones look safer than they are. An operator who runs all nodes in
+ * one zone knows about that dependency.
+ */
 function twoZones(cluster: ClusterStatus): Step | undefined {
   const zones = new Set(allNodes(cluster).map(({ zone }) => zone));
   if (zones.size !== 2 || zones.has(undefined)) return undefined;

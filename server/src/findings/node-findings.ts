@@ -1,4 +1,4 @@
-// Judges what a running node knows of itself.
+// Derives findings from the facts that a running node reports about itself.
 
 import type { NodeFacts, PeerFigures } from '../control/control-messages.ts';
 import { durationOf } from '../phrases.ts';
@@ -7,14 +7,14 @@ import { fullDisk, machineCount, nodesOf } from './next-step.ts';
 
 const DAY_MS = 24 * 3600 * 1000;
 const BACKUP_AGE_MAX_MS = 2 * DAY_MS;
-/** Twice the longest pause between two backups. */
+/** The limit is twice the longest pause between two backups. */
 const BACKUP_BEHIND_MAX_MS = 2 * 3600 * 1000;
 const CONNECTIONS_MIN = 1_000;
 /** A healthy hard disk confirms a write within about 50 ms. */
 const SYNC_MAX_MS = 200;
-/** With fewer writes, a single slow one is the 99th percentile. */
+/** With fewer writes than this, a single slow write is the 99th percentile. */
 const SYNCS_JUDGED_MIN = 200;
-/** The disk is filling up when less than this many times the minimum is free. */
+/** The disk counts as filling up when less than this multiple of the minimum is free. */
 const FREE_FACTOR = 4;
 const MEGABYTE = 1_000_000;
 
@@ -30,7 +30,10 @@ export function nodeFindings(facts: NodeFacts, nowMs: number): readonly Finding[
   ];
 }
 
-/** A client may get its credentials from one machine and use the relay of another. */
+/**
+ * All nodes must have the same relay secret, because a client may get its credentials from one machine and use the
+ * relay of another.
+ */
 export function relayFindings(
   { relayDigest }: NodeFacts,
   peers: readonly PeerFigures[],
@@ -55,7 +58,7 @@ function readiness({ status: { ready, cluster } }: NodeFacts): Finding {
   return { check: 'node', tone: 'bad', words, remedy };
 }
 
-/** The nodes of one machine have no other clock to compare theirs with. */
+/** The clock is reported as good only in a cluster of several machines, because the nodes of one machine share the same clock. */
 export function clockFindings({ cluster }: NodeFacts['status']): readonly Finding[] {
   if (cluster.isClockOff) {
     const words = 'the clock differs from the other nodes by more than 5 s';
@@ -141,7 +144,7 @@ function backup({ status }: NodeFacts, nowMs: number): Finding {
           remedy: 'It is renewed by itself, usually within a minute.',
         };
   }
-  // The key may have been set after the newest backup was made.
+  // The text speaks only of new backups, because the key may have been set after the newest backup was made.
   const encrypted = backupKey === undefined ? 'not encrypted' : 'and new ones are encrypted';
   return { check, tone: 'good', words: `${words}, ${encrypted}` };
 }

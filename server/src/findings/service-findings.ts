@@ -1,4 +1,4 @@
-// Says what a node has found of the services that clients use.
+// Turns a node's checks of the services that clients use into findings.
 
 import type { NodeStatus } from '../control/control-messages.ts';
 import type { ServiceHealth } from '../observability/service-health.ts';
@@ -14,7 +14,10 @@ const CHECKS = {
   standby: 'mailbox',
 } as const;
 
-/** A node in a container may reach the front door only from inside, which says nothing about the way from outside. */
+/**
+ * The text names the reverse proxy explicitly, because a node in a container may reach the proxy only from inside,
+ * which says nothing about access from outside.
+ */
 const NAMES: Partial<Record<ServiceHealth['kind'], string>> = {
   'front-door': 'the reverse proxy of ',
   mailbox: 'the mailbox at ',
@@ -57,7 +60,8 @@ export function serviceFindings({
   const findings = services.flatMap((service): Finding | readonly Finding[] => {
     const { kind, url, state, endMs, copiedPercent = 100 } = service;
     const check = CHECKS[kind];
-    // The trouble is the reason why it does not work, and has the better remedy.
+    // If the service reports an error in `trouble`, healthFindings reports that instead, because the error is the cause
+    // and has the more useful remedy.
     if (state === 'down' && service.trouble && service.fault !== 'cutOff') return [];
     if (state === 'down') return { check, tone: 'bad', ...faultOf(service) };
     if (copiedPercent < 100)
@@ -81,7 +85,7 @@ export function serviceFindings({
     };
   });
   const all = [...findings, ...services.flatMap(healthFindings), ...copyFindings(services)];
-  // A relay has several URLs.
+  // Duplicate findings are removed, because one relay has several URLs.
   return [...new Map(all.map((finding) => [finding.words, finding])).values()];
 }
 

@@ -1,4 +1,5 @@
-// What `rockpool form` tells the node that founds a cluster, and how that node makes its data.
+// Encodes the order that `rockpool form` sends to the node that founds a cluster, and creates that node's data from the
+// order.
 
 import { Readable } from 'node:stream';
 import { type InitNode, initCluster, NodeError, restoreCluster } from '@rockpool/cluster';
@@ -8,14 +9,14 @@ import { graceOpening } from '../backup/grace-opening.ts';
 import { openBackup } from '../backup/open-backup.ts';
 
 export interface Restoring {
-  /** A path on the founder's machine. */
+  /** The backup's path on the machine of the founding node. */
   readonly file: string;
   /** The secret keys for an encrypted backup; empty if none was given. */
   readonly keys: string;
   readonly graceMs: number;
 }
 
-/** The order for an empty cluster is the empty text. */
+/** The order to found an empty cluster is the empty string. */
 export function encodeOrder(restoring: Restoring | undefined): string {
   return restoring === undefined ? '' : JSON.stringify(restoring);
 }

@@ -1,4 +1,5 @@
-// The time before a node has data: it says what it waits for, in its log and to `rockpool status`, and answers health checks.
+// Runs a node that has no data yet. The node says what it is waiting for, in its log and to `rockpool status`, and
+// answers health checks.
 
 import { mkdir } from 'node:fs/promises';
 import type { Environment } from '@rockpool/cli';
@@ -14,12 +15,15 @@ import { COMPOSE_LOSS_PAGE } from '../phrases.ts';
 import { isInCompose } from '../turn/compose-services.ts';
 import { found } from './founding.ts';
 
-/** The log repeats the reason this often. */
+/** The log repeats the reason for waiting at this interval. */
 const REMINDER_MS = 60_000;
-/** The reasons name commands that cannot be run as they stand in a compose deployment. */
+/** This hint is added because the reasons for waiting name commands that cannot be run unchanged in a compose deployment. */
 const COMPOSE_STEPS = `With docker compose, the steps after a loss are in ${COMPOSE_LOSS_PAGE}.`;
 
-/** Resolves to false if the node was asked to stop first, and at once to true if it has data or looks for no cluster. */
+/**
+ * Resolves to true once the node has a cluster, and at once if the node has data or is not set up to look for a
+ * cluster. Resolves to false if the node is asked to stop first.
+ */
 export async function waitForCluster(
   config: Config,
   { stopped, env }: { readonly stopped: Promise<unknown>; readonly env: Environment },
@@ -59,14 +63,14 @@ export async function waitForCluster(
   }
 }
 
-/** The node is alive, so that nobody restarts it for waiting, but is not ready. */
+/** The waiting node reports that it is alive, so that nobody restarts it, but not that it is ready. */
 async function answerHealthChecks(app: FastifyInstance, { http }: Config): Promise<void> {
   await app.register(healthRoutes, { ready: async () => false, draining: () => false });
   app.setNotFoundHandler((_request, reply) => reply.code(503).send({ status: 'waiting' }));
   await app.listen({ host: http.address, port: http.port });
 }
 
-/** A folder that cannot be read may have backups, so it counts as one. */
+/** A folder that cannot be read may contain backups, so it is reported as if it had a backup. */
 async function newestBackup(folder: string | undefined): Promise<string> {
   if (folder === undefined) return '';
   return newestBackupIn(folder).then(

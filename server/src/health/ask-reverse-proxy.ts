@@ -1,4 +1,5 @@
-// Asks one address of the public host name what it serves. It sends no secret, so any certificate will do.
+// Asks one address of the public host name which cluster and origins it serves. The request contains no secret, so any
+// certificate is accepted.
 
 import { request } from 'node:http';
 import { createConnection, type Socket } from 'node:net';
@@ -16,21 +17,21 @@ export interface Place {
 
 export interface ReverseProxyAnswer {
   readonly place: Place;
-  /** `refusal`: why browsers refuse it. */
+  /** `refusal` is the reason why browsers would refuse the certificate. */
   readonly certificate: {
     readonly fromMs: number;
     readonly toMs: number;
     readonly refusal: string | undefined;
   };
-  /** How far its clock is at least from ours; NaN if it names no time. */
+  /** A lower bound on the difference between the server's clock and this machine's clock, or NaN if the response has no date. */
   readonly clockOffMs: number;
-  /** Undefined if no node answers. */
+  /** The id is undefined if no node answers behind the proxy. */
   readonly clusterId: string | undefined;
-  /** The public origin first. */
+  /** The public origin comes first. */
   readonly origins: readonly string[];
 }
 
-/** Undefined if there is no HTTPS. `ca`: certificates of authorities, instead of those of this system. */
+/** Resolves to undefined if the address does not serve HTTPS. `ca` has CA certificates to trust instead of the system's. */
 export async function askReverseProxy(
   place: Place,
   ca?: string,
@@ -51,7 +52,7 @@ export async function askReverseProxy(
   };
 }
 
-/** For a front door behind another proxy, which has the certificate. */
+/** Uses plain HTTP, for a reverse proxy behind another proxy that terminates TLS. */
 export async function askPlainReverseProxy({
   address,
   port,

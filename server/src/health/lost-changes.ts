@@ -1,5 +1,5 @@
-// Remembers the chains of which clients have shown links that the cluster lacks, and tells the other nodes, so that the operator hears
-// of it at any of them. Nothing is stored: devices show their links again after a restart.
+// Remembers the chains for which clients have shown entries that the cluster lacks, and tells the other nodes, so that
+// the operator sees the loss at any node. Nothing is stored, because devices show their entries again after a restart.
 
 import type { Cluster } from '@rockpool/cluster';
 import { type Bytes, toHex } from '@rockpool/protocol';
@@ -7,15 +7,18 @@ import { encodeNodeMessage, type LostMessage } from '../node-messages/node-messa
 import { connectedPeers } from '../node-states.ts';
 
 const CHAINS_MAX = 1_000;
-/** A node that was away learns of a chain when a device shows it again after this time. */
+/**
+ * The other nodes are told again if a device shows the same chain after this time, so that a node that was away learns
+ * of the chain.
+ */
 const REPEAT_PAUSE_MS = 60_000;
 
 export interface LostStatus {
-  /** Accounts and pools. */
+  /** The number of accounts and pools with lost changes. */
   readonly chains: number;
-  /** When the oldest of the links was appended, as devices claim. */
+  /** The time when the oldest lost chain entry was appended, as devices claim. */
   readonly sinceMs: number;
-  /** A grace period cannot bring all back, because a link has expired, or its chain has gone on without it. */
+  /** A grace period cannot bring back all changes, because a lost entry has expired, or its chain has grown without it. */
   readonly needsRestore: boolean;
 }
 
@@ -46,7 +49,7 @@ export class LostChanges {
     };
   }
 
-  /** A client of this node has shown the link. */
+  /** Records a lost chain entry that a client of this node has shown, and tells the other nodes. */
   track(chain: Bytes, chainEntry: LostChainEntry): void {
     if (!this.#add(chain, chainEntry)) return;
     const restore = chainEntry.needsRestore ? 1 : 0;
@@ -67,12 +70,15 @@ export class LostChanges {
     for (const [id, chain] of this.#chains) this.#chains.set(id, { ...chain, isDismissed: true });
   }
 
-  /** What a grace period does not bring back is shown again after it. */
+  /**
+   * Forgets all chains when the grace period changes. Devices show the entries that the period did not bring back again
+   * afterwards.
+   */
   clear(): void {
     this.#chains.clear();
   }
 
-  /** Whether the other nodes should hear of it. */
+  /** Returns true if the other nodes should be told about the chain. */
   #add(chain: Bytes, chainEntry: LostChainEntry): boolean {
     const before = this.#chains.get(toHex(chain));
     if (before === undefined ? this.#chains.size >= CHAINS_MAX : before.isDismissed) return false;

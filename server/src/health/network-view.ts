@@ -1,5 +1,6 @@
-// Where a node finds the services that clients use. Many routers do not lead a machine to its own public address, so the variables
-// HEALTH_… name shorter ways. They lack the prefix of settings, because the compose file of 0.5.0 passes them so.
+// Tells a node where to find the services that clients use. Many routers do not route a machine to its own public
+// address, so the HEALTH_… variables name direct routes. These variables lack the prefix ROCKPOOL_, because the compose
+// file of 0.5.0 passes them without it.
 
 import { networkInterfaces } from 'node:os';
 import type { Environment } from '@rockpool/cli';
@@ -8,23 +9,26 @@ import { isLocalhost } from '../host-name.ts';
 import { addressesByDns } from '../neighbours/other-machines.ts';
 import { parseYesNo, splitList } from '../setting-values.ts';
 
-/** Names and addresses for examples and tests (RFC 2606, 5737, 3849). Whatever answers there belongs to somebody else. */
+/**
+ * Matches the names and addresses reserved for examples and tests (RFC 2606, 5737, 3849). These are never contacted,
+ * because whatever answers there belongs to somebody else.
+ */
 const RESERVED =
   /(^|\.)(example(\.(com|net|org))?|invalid|test)\.?$|^(192\.0\.2|198\.51\.100|203\.0\.113)\.\d+$|^2001:db8:/;
 const ADDRESSES_MAX = 16;
 
 export interface NetworkView {
-  /** The front door of this machine, by its address in a private network. */
+  /** The URL of this machine's reverse proxy in a private network. */
   readonly reverseProxy: URL | undefined;
-  /** The address of the machine around this container, if the host is a name of that machine. */
+  /** Returns the address of the machine that runs this container, if `host` is a name of that machine. */
   machineOf(host: string): string | undefined;
-  /** Empty if the host cannot or must not be asked. */
+  /** Resolves to an empty list if the host cannot or must not be contacted. */
   addressesOf(host: string): Promise<readonly string[]>;
-  /** No router lies between this node and such an address. */
+  /** Returns true if no router lies between this node and the address. */
   isLocal(address: string): boolean;
 }
 
-/** Without an environment, as in a program that embeds a node, nothing is asked. */
+/** Without an environment, as in a program that embeds a node, no service is contacted. */
 export function networkView(env: Environment | undefined, lookUp = addressesByDns): NetworkView {
   const isOn = env !== undefined && parseYesNo(env['HEALTH_CHECKS'] || 'yes') !== false;
   const { HEALTH_FRONT_DOOR = '', HEALTH_OWN_HOSTS = '' } = isOn ? env : {};
@@ -35,7 +39,7 @@ export function networkView(env: Environment | undefined, lookUp = addressesByDn
     machineOf: (host) => (ownHosts.includes(host) ? readDefaultGateway()?.join('.') : undefined),
     async addressesOf(host) {
       if (!isOn || RESERVED.test(host)) return [];
-      // A container has a loopback of its own.
+      // Localhost is not checked from a container, because a container has its own loopback interface.
       if (isLocalhost(host)) return ownHosts.length > 0 ? [] : ['127.0.0.1'];
       const found = await lookUp(host).catch(() => []);
       return found
@@ -56,6 +60,6 @@ function ownAddresses(): readonly string[] {
       list.map(({ address }) => address),
     );
   } catch {
-    return []; // a sandbox may forbid the question
+    return []; // a sandbox may forbid listing the network interfaces
   }
 }

@@ -1,4 +1,5 @@
-// Asks again and again what clients are told to use: the front door with its certificate, STUN servers, relays and the mailbox.
+// Periodically checks the services that clients are told to use: the reverse proxy with its certificate, STUN servers,
+// relays and the mailbox.
 
 import { get as getPlain, type IncomingMessage } from 'node:http';
 import { get } from 'node:https';
@@ -24,7 +25,10 @@ import type { NetworkView } from './network-view.ts';
 const CHECK_EVERY_MS = 15_000;
 const MAILBOX_TIMEOUT_MS = 5_000;
 const CONNECT_TIMEOUT_MS = 3_000;
-/** Automatic renewal comes when a third of a certificate's life is left. One that is renewed by hand gets three weeks' notice. */
+/**
+ * Automatic renewal happens when a third of a certificate's life is left, so less than this fraction means that renewal
+ * is overdue. A long-lived certificate that is renewed by hand gets three weeks' notice.
+ */
 const REMAINING_LIFE_MIN = 0.2;
 const NOTICE_MAX_MS = 21 * 24 * 3600 * 1000;
 const SERVER_URL = /^(stun|turns?):\[?(.+?)\]?:(\d+)(?:\?transport=(\w+))?$/;
@@ -39,12 +43,18 @@ export class ServiceWatch {
   readonly #settings: Settings;
   readonly #clusterId: string;
   readonly #network: NetworkView;
-  /** URLs of the settings that have answered at a public address since the start, alone and followed by that address. */
+  /**
+   * Remembers which configured URLs have answered at a public address since the start. The set has both "URL" and "URL
+   * ADDRESS" for each answer.
+   */
   readonly #reached = new Set<string>();
   readonly #mailboxes: () => readonly ServiceHealth[];
   #found: readonly ServiceHealth[] = [];
 
-  /** `mailboxes`: those that send heartbeats. A single one sends none, and is asked at the front door. */
+  /**
+   * `mailboxes` returns the mailboxes that send heartbeats. A single mailbox sends no heartbeats, and is checked
+   * through the reverse proxy.
+   */
   constructor(
     settings: Settings,
     clusterId: string,
@@ -57,7 +67,7 @@ export class ServiceWatch {
     this.#network = network;
   }
 
-  /** Those of the settings in force, as the last check found them. */
+  /** Returns the services of the current settings, in the state that the last check found. */
   get services(): readonly ServiceHealth[] {
     const { publicOrigin, stunUrls, turn } = this.#settings.config;
     const of = (kind: ServiceHealth['kind'], urls: readonly string[]) =>
@@ -65,7 +75,7 @@ export class ServiceWatch {
         const found = this.#found.find((each) => each.kind === kind && each.url === url);
         return found ?? { kind, url, state: 'unknown' };
       });
-    // An origin without HTTPS is a trial on localhost, which needs no front door.
+    // An origin without HTTPS is a trial on localhost, which needs no reverse proxy.
     const secure = publicOrigin.startsWith('https:') ? [publicOrigin] : [];
     const mailboxes = this.#mailboxes();
     return [
@@ -77,11 +87,11 @@ export class ServiceWatch {
     ];
   }
 
-  /** Whether this address of a STUN server or relay is known to be dead. */
+  /** Returns true if this address of a STUN server or relay is known to be dead. */
   readonly isSilent = (url: string, address: string): boolean =>
     this.#found.some((found) => found.url === url && found.silent?.includes(address));
 
-  /** Returns a function that stops. */
+  /** Returns a function that stops the checks. */
   start(failed: (error: unknown) => void): () => void {
     let timer: NodeJS.Timeout | undefined;
     let isStopped = false;
@@ -116,7 +126,8 @@ export class ServiceWatch {
       this.#askInnerProxy(hostname),
       Promise.all(places.map((place) => askReverseProxy(place))),
     ]);
-    // From inside, a router may show a page and a certificate of its own.
+    // Only answers from nodes count, because from inside the network a router may answer with its own page and
+    // certificate.
     const ofNodes = answers.flatMap((answer) => (answer?.clusterId ? [answer] : []));
     const outer: Verdict = ofNodes.some(({ clusterId }) => clusterId !== this.#clusterId)
       ? { state: 'down' }
@@ -166,7 +177,7 @@ export class ServiceWatch {
     const addresses = await this.#network.addressesOf(host);
     const hasMachines = addresses.filter(isIPv4).length > 1;
     const isInProcess = scheme === 'stun' && port === stun.port && ownHosts.includes(host);
-    // A question to it would be counted as a client's.
+    // The node's own STUN server is not probed, because a probe would be counted as a client's request.
     if (isInProcess && !hasMachines) return { state: 'up' };
     const ask = scheme === 'turns' || transport === 'tcp' ? acceptsTcp : answersStun;
     const machine = isInProcess ? undefined : this.#network.machineOf(host);
@@ -177,7 +188,7 @@ export class ServiceWatch {
     return verdict.state === 'unknown' && (isInProcess || machine) ? { state: 'up' } : verdict;
   }
 
-  /** Silence is a fault only where this node is known to have a way. */
+  /** An address that does not answer counts as down only if this node is known to have a route to it. */
   #judge(url: string, addresses: readonly string[], answers: readonly boolean[]): Verdict {
     const living = addresses.filter((_, at) => answers[at]);
     if (living.length === 0) {
@@ -190,7 +201,7 @@ export class ServiceWatch {
   }
 }
 
-/** Nothing if there is none: nodes then answer in its place, with another status or a page. */
+/** Returns nothing if the cluster has no mailbox, in which case a node answers the path with another status or a page. */
 async function checkMailbox(
   origin: string,
   proxy: ProxyAddress,
@@ -204,7 +215,7 @@ async function checkMailbox(
     headers: { host: hostname },
   };
   const signal = AbortSignal.timeout(MAILBOX_TIMEOUT_MS);
-  // It sends no secret, so any certificate will do.
+  // The request contains no secret, so any certificate is accepted.
   const options = { ...where, signal, agent: false, rejectUnauthorized: false };
   const answer = await new Promise<IncomingMessage | undefined>((resolve) => {
     (isPlain ? getPlain : get)(options, resolve).on('error', () => resolve(undefined));
@@ -216,7 +227,7 @@ async function checkMailbox(
   return [{ kind: 'mailbox', url: origin + MAILBOX_PATH, state: isUp ? 'up' : 'down', ...health }];
 }
 
-/** The issuer is not judged: people's devices may trust a private authority that this node does not know. */
+/** The issuer is not checked, because people's devices may trust a private authority that this node does not know. */
 function judgeCertificates(
   certificates: readonly Certificate[],
   nowMs: number,
@@ -230,7 +241,7 @@ function judgeCertificates(
   return { state: certificates.some(isOverdue) ? 'down' : 'up', endMs };
 }
 
-/** A TURN server answers too, if only by asking for credentials. */
+/** A refusal counts as an answer, because a TURN server may answer only by asking for credentials. */
 async function answersStun(host: string, port: number): Promise<boolean> {
   const answer = await probeStun({ host, port });
   return answer.ok || answer.code === 'STUN_REFUSED';

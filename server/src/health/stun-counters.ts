@@ -1,5 +1,6 @@
-// Passes the counters of `rockpool stun` to a node, which serves them among its metrics. They go through the Unix socket of
-// HEALTH_STUN_SOCKET: that server runs on the machine's own network, where a port would be public.
+// Passes the counters of `rockpool stun` to a node, which serves them among its metrics. The counters go through the
+// Unix socket HEALTH_STUN_SOCKET, because the STUN server runs on the machine's own network, where a port would be
+// public.
 
 import { once } from 'node:events';
 import { rm } from 'node:fs/promises';
@@ -10,7 +11,7 @@ import type { StunMetrics, StunServer } from '@rockpool/stun';
 
 const ANSWER_TIMEOUT_MS = 2_000;
 
-/** Resolves to a function that stops. STUN goes on even if the socket cannot be opened. */
+/** Resolves to a function that closes the socket. The STUN server keeps running even if the socket cannot be opened. */
 export async function offerStunCounters(
   env: Environment,
   stun: StunServer,
@@ -30,7 +31,7 @@ export async function offerStunCounters(
   return () => void server.close();
 }
 
-/** Undefined if no server answers, which the watch of services reports. */
+/** Resolves to undefined if no STUN server answers. ServiceWatch reports that failure. */
 export async function askStunCounters(env: Environment = {}): Promise<StunMetrics | undefined> {
   const path = env['HEALTH_STUN_SOCKET'];
   if (!path) return undefined;

@@ -1,21 +1,27 @@
-// Limits the number of connections by the number of files that the process may open. Each connection uses one, and the database must
-// always be able to open its tables.
+// Limits the number of connections by the number of files that the process may open. Each connection uses a file
+// descriptor, and the database must always be able to open its tables.
 
 import { readFileSync } from 'node:fs';
 import type { Server } from 'node:net';
 
-/** Files reserved for other uses: up to 1,000 tables of LevelDB, and a few for peers, STUN and the node itself. */
+/**
+ * This many file descriptors are reserved for other uses: up to 1,000 LevelDB tables, and a few for peers, STUN and the
+ * node itself.
+ */
 const FILES_RESERVED = 1_200;
-/** If the limit is low, only this share is reserved. */
+/** If the limit on open files is low, at most this share of it is reserved. */
 const RESERVED_SHARE_MAX = 0.5;
-/** Connections that the system keeps until the node takes them; Linux cuts it to net.core.somaxconn. Others repeat after seconds. */
+/**
+ * The kernel queues this many connections until the node accepts them; Linux caps the number at net.core.somaxconn.
+ * Further clients retry only after seconds.
+ */
 export const LISTEN_BACKLOG = 16_384;
 
 export interface ConnectionLimitOptions {
-  /** By default as many as the limit of open files allows. */
+  /** The default is as many connections as the limit on open files allows. */
   readonly max?: number | undefined;
   readonly log: { warn(details: object, message: string): void };
-  /** Called for each connection above the limit. */
+  /** Is called for each connection that is refused because of the limit. */
   refused(): void;
 }
 
@@ -35,7 +41,7 @@ export function limitConnections(
   });
 }
 
-/** Undefined if the limit is unknown or there is none. */
+/** Returns undefined if the limit on open files is unknown or there is no limit. */
 export function connectionsMax(limits = readLimits()): number | undefined {
   const files = Number(/^Max open files\s+(\d+)/m.exec(limits)?.[1]);
   if (!Number.isSafeInteger(files)) return undefined;

@@ -34,7 +34,8 @@ export function createApp(
     trustProxy: [...config.trustedProxies],
     bodyLimit: USUAL_BODY_BYTES_MAX,
     requestTimeout: REQUEST_TIMEOUT_MS,
-    // By default a plugin or hook that needs 10 s ends the start, as on a busy disk.
+    // The timeout is disabled, because by default Fastify aborts the start if a plugin or hook takes 10 s, which
+    // happens on a busy disk.
     pluginTimeout: 0,
     forceCloseConnections: true,
     ...more,

@@ -1,4 +1,5 @@
-// Health checks. Liveness does not depend on a quorum, but readiness does: a reverse proxy should prefer nodes that can serve everything.
+// Serves the health checks. Liveness does not depend on a quorum, but readiness does: a reverse proxy should prefer
+// nodes that can serve everything.
 
 import type { FastifyInstance } from 'fastify';
 

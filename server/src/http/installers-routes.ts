@@ -1,5 +1,5 @@
-// Offers the installers of the desktop app: those in a folder, or by a redirect those at the operator's address. The node never
-// fetches from there.
+// Offers the installers of the desktop app, either from a folder or by a redirect to the operator's URL. The node never
+// fetches from that URL.
 
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -19,7 +19,7 @@ import type { InstallersPlace } from '../installers-setting.ts';
 import { addressKey, type RateLimitName, type RateLimits } from '../limits/rate-limits.ts';
 import { sendError } from './error-answer.ts';
 
-/** The image of a release has them there. */
+/** The container image of a release has the installers in this folder. */
 const OWN_PLACE = { folder: join(INSTALLATION, 'installers') };
 
 export interface InstallersOptions {
@@ -52,7 +52,7 @@ export async function installersRoutes(app: FastifyInstance, options: Installers
     `${INSTALLERS_PATH}/:name`,
     limited('installerDownloads'),
     async ({ params: { name } }, reply) => {
-      // Only a listed name gets further, so no other file of the folder is ever read.
+      // Only the name of a listed installer is served, so no other file in the folder is ever read.
       if (!(await installersAt(place)).map(installerName).includes(name))
         return reply.code(404).type('text/plain').send('There is no such installer.\n');
       if ('address' in place)
@@ -64,14 +64,17 @@ export async function installersRoutes(app: FastifyInstance, options: Installers
   );
 }
 
-/** A folder is read each time, so that a new file needs no restart. An address is taken to have the files of this release. */
+/**
+ * A folder is read on each request, so that a new file needs no restart. A URL is assumed to have the installers of
+ * this release.
+ */
 async function installersAt(place: InstallersPlace): Promise<readonly Installer[]> {
   if ('address' in place) return INSTALLER_SYSTEMS.map((system) => ({ system, version: VERSION }));
   const found: Installer[] = [];
-  // Only the image of a release has the folder by default.
+  // A missing folder is not an error, because by default only the container image of a release has the folder.
   for (const name of await readdir(place.folder).catch(() => [])) {
     const installer = installerNamed(name);
-    // The operator may be replacing the file just now.
+    // A failed `stat` is ignored, because the operator may be replacing the file at this moment.
     const file = installer && (await stat(join(place.folder, name)).catch(() => undefined));
     if (installer && file?.isFile()) found.push({ ...installer, size: file.size });
   }

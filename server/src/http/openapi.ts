@@ -1,4 +1,5 @@
-// Describes the HTTP routes as OpenAPI. There are few, because clients use the WebSocket for everything else (docs/internals/protocol.md).
+// Describes the HTTP routes as OpenAPI. There are few routes, because clients use the WebSocket for everything else
+// (docs/internals/protocol.md).
 
 import type { FastifyInstance } from 'fastify';
 

@@ -1,9 +1,13 @@
-// Lists the origins of this cluster. Browsers read them before they let a page use the passkeys of a former host name.
+// Serves the list of this cluster's origins. Browsers read the list before they let a page use the passkeys of a former
+// host name.
 
 import type { FastifyInstance } from 'fastify';
 
 export const ORIGINS_PATH = '/.well-known/webauthn';
-/** Tells `rockpool doctor` and `rockpool init` which cluster serves an address. Every hello frame names it too. */
+/**
+ * This header tells `rockpool doctor` and `rockpool init` which cluster serves an address. Every `hello` frame names
+ * the cluster too.
+ */
 export const CLUSTER_HEADER = 'rockpool-cluster';
 
 export async function originsRoute(

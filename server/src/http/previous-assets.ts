@@ -1,5 +1,5 @@
-// Keeps the scripts and styles of the web client's previous build. During a rolling upgrade, a page may come from a node that
-// has not been upgraded yet, and its scripts from one that has.
+// Keeps the scripts and styles of the web client's previous build. During a rolling upgrade, a browser may get the page
+// from a node that has not been upgraded yet, and the scripts from an upgraded node.
 
 import { cp, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -7,11 +7,14 @@ import { rename } from '@rockpool/system/files';
 
 const ASSETS = 'assets';
 
-/** Makes the kept build the previous one, unless it is this build. Returns the folder that has the previous `assets/`, if any. */
+/**
+ * Moves the stored assets to the folder `previous` if they belong to another build than the running one. Returns the
+ * folder that has the previous `assets/`, if there are any.
+ */
 export async function previousAssets(webDir: string, keptDir: string): Promise<string> {
   const [current, previous] = [join(keptDir, 'current'), join(keptDir, 'previous')];
   const [built, kept] = await Promise.all([namesIn(webDir), namesIn(current)]);
-  // The names are hashes of the content.
+  // Comparing file names is enough, because the names are hashes of the content.
   if (kept.length > 0 && built.join() !== kept.join()) {
     await rm(previous, { recursive: true, force: true });
     await rename(current, previous);
@@ -19,7 +22,7 @@ export async function previousAssets(webDir: string, keptDir: string): Promise<s
   return previous;
 }
 
-/** Copies the assets of this build for the next upgrade. Call it after previousAssets. */
+/** Copies the assets of this build for the next upgrade. Callers must call previousAssets first. */
 export async function keepAssets(webDir: string, keptDir: string): Promise<void> {
   const [next, current] = [join(keptDir, 'next'), join(keptDir, 'current')];
   const [built, kept] = await Promise.all([namesIn(webDir), namesIn(current)]);

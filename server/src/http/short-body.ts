@@ -1,6 +1,8 @@
+// Limits the size of HTTP bodies.
+
 import type { Bytes } from '@rockpool/protocol';
 
-/** Undefined if the body is longer. The rest is then not read. */
+/** Resolves to undefined if the body is longer than `bytesMax`, without reading the rest. */
 export async function readShortBody(
   answer: Response,
   bytesMax: number,
@@ -15,5 +17,8 @@ export async function readShortBody(
   return new Uint8Array(Buffer.concat(chunks));
 }
 
-/** The limit of requests to a route without one of its own. The front door must know each other limit: see bodyBytesMaxOf. */
+/**
+ * Limits the request body of routes that set no limit of their own. The reverse proxy must know every other limit: see
+ * bodyBytesMaxOf.
+ */
 export const USUAL_BODY_BYTES_MAX = 1024;

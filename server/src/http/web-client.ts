@@ -10,12 +10,15 @@ import { keepAssets, previousAssets } from './previous-assets.ts';
 const IMMUTABLE = 'public, max-age=31536000, immutable';
 const ROOM_MODULE = /^room\.js(\.br|\.gz)?$/;
 
-/** A link whose `#` was encoded by another program. A redirect restores it, because the page reads its secret from the fragment. */
+/**
+ * Matches a link whose `#` was percent-encoded by another program. A redirect restores the `#`, because the page reads
+ * the link's secret from the fragment.
+ */
 const ENCODED_FRAGMENT = /^\/%(?:25)*23([\w%=.~-]{1,4096})/i;
 
 export interface WebClientOptions {
   readonly webDir: string;
-  /** Where the node keeps the assets of the previous build. */
+  /** The node keeps the assets of the previous build in this folder. */
   readonly keptDir: string;
 }
 
@@ -54,13 +57,14 @@ export async function webClient(app: FastifyInstance, options: WebClientOptions)
     preCompressed: true,
     setHeaders: (response, path) => {
       response.header('cache-control', isAsset(path) ? IMMUTABLE : 'no-cache');
-      // Pages of any origin import it. Those that are not allowed learn that from the module.
+      // Pages of any origin may import room.js. A page whose origin is not allowed learns that from the module itself.
       if (!ROOM_MODULE.test(basename(path))) return;
       response.header('access-control-allow-origin', '*');
       response.header('cross-origin-resource-policy', 'cross-origin');
     },
   });
-  // The client opens this page after it has deleted its data. The browser then deletes its own copies too.
+  // The client opens this page after it has deleted its data. The Clear-Site-Data header makes the browser delete its
+  // own copies too.
   app.get('/signed-out', async (_request, reply) =>
     reply.header('clear-site-data', '"cache", "storage"').sendFile('index.html'),
   );

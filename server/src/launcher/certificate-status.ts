@@ -1,5 +1,5 @@
-// Why a front door has no certificate, or no new one. The notes are files, because other processes read them: `doctor`, and
-// the health check in deploy/Dockerfile. Each start writes them anew.
+// Records why the reverse proxy has no certificate, or no renewed certificate. The status is kept in files, because
+// other processes read it: `doctor`, and the health check in deploy/Dockerfile. Each start rewrites the files.
 
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -19,7 +19,7 @@ export interface CertificateStatus {
 
 const pathOf = (dataDir: string, kind: string) => join(dataDir, 'certificate', `${kind}.txt`);
 
-/** Without a note, nothing is wrong. */
+/** Without `note`, all status files are removed, which means that nothing is wrong. */
 export function writeCertificateStatus(dataDir: string, note?: CertificateStatus): void {
   try {
     for (const kind of Object.keys(NOTES))
@@ -28,7 +28,7 @@ export function writeCertificateStatus(dataDir: string, note?: CertificateStatus
     mkdirSync(join(dataDir, 'certificate'), { recursive: true, mode: 0o700 });
     writeFileSync(pathOf(dataDir, note.kind), note.words);
   } catch {
-    // The disk may be full, and the log has the same words.
+    // The error is ignored, because the disk may be full, and the log has the same message.
   }
 }
 

@@ -1,5 +1,5 @@
-// The TLS certificate of `rockpool up --host NAME`: obtained from an ACME authority (RFC 8555, challenge HTTP-01), kept in the data
-// directory and renewed.
+// Manages the TLS certificate of `rockpool up --host NAME`: obtains it from an ACME authority (RFC 8555, challenge
+// HTTP-01), keeps it in the data directory, and renews it.
 
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { lookup } from 'node:dns/promises';
@@ -15,27 +15,30 @@ import { replaceFile } from '../replace-file.ts';
 import { writeCertificateStatus } from './certificate-status.ts';
 
 const RENEWAL_CHECK_MS = 3600 * 1000;
-/** The share of its lifetime that a certificate has left when it is renewed, as Let's Encrypt recommends. */
+/** A certificate is renewed when this share of its lifetime is left, as Let's Encrypt recommends. */
 const RENEWAL_SHARE = 1 / 3;
-/** Down to this share, a certificate is kept rather than replaced by one that lacks a former name, whose failure may pass. */
+/**
+ * If a former host name fails validation, the old certificate is kept until only this share of its lifetime is left,
+ * because the failure may be temporary. After that, a certificate without that name is ordered.
+ */
 const LAST_SHARE = 1 / 6;
 const STORE_AGAIN_MS = 60_000;
-/** The authority is asked for its answer for about a minute. */
+/** With these options, the authority is polled for its answer for about a minute. */
 const POLLING = { backoffAttempts: 15, backoffMin: 1000, backoffMax: 5000 };
-/** The words of acme-client. */
+/** acme-client rejects with this message when polling times out. */
 const STILL_PENDING = 'Operation is pending or processing';
-/** The pause triples, because Let's Encrypt allows five failures an hour. */
+/** The pause triples after each failure, because Let's Encrypt allows five failures an hour. */
 const RETRY_MS = { first: 30_000, max: 1_800_000 };
-/** Let's Encrypt counts its limits by the week. */
+/** Retry-After is honoured for up to a week, because Let's Encrypt counts its limits by the week. */
 const RETRY_AFTER_MAX_MS = 7 * 86_400_000;
 const REQUEST_TIMEOUT_MS = 30_000;
 const CHALLENGE_PATH = '/.well-known/acme-challenge/';
 
 export interface CertificateOptions {
   readonly host: string;
-  /** Further names that it certifies. */
+  /** The certificate also covers these names. */
   readonly formerHosts?: readonly string[];
-  /** URL of the authority's ACME directory. */
+  /** The URL of the authority's ACME directory. */
   readonly authority: string;
   readonly dataDir: string;
   say(words: string): void;
@@ -46,7 +49,7 @@ export interface KeyAndCertificate {
   readonly cert: string;
 }
 
-/** The authority is away or limits its orders, so nothing is wrong with this machine's name or ports. */
+/** The certificate authority is unreachable or rate-limits orders, so nothing is wrong with this machine's name or ports. */
 class AuthorityUnavailable extends Error {
   readonly retryAfterMs: number;
 
@@ -56,22 +59,25 @@ class AuthorityUnavailable extends Error {
   }
 }
 
-/** The authority has tried to reach this machine under a name, and failed. */
+/** The certificate authority has tried to reach this machine under a name, and failed. */
 class ChallengeFailed extends Error {}
 
 export class Certificate {
   readonly #options: CertificateOptions;
   readonly #directory: string;
-  /** What the authority expects at each path. */
+  /** Maps the path of each pending challenge to the response that the authority expects. */
   readonly #answers = new Map<string, string>();
   readonly #hosts: string[];
   #timer: NodeJS.Timeout | undefined;
   #isInUse = false;
-  /** Authorities issue few certificates a week, so one that cannot be written is served from here. */
+  /**
+   * A certificate that cannot be written to disk is served from this field, because authorities issue few certificates
+   * a week.
+   */
   #unstored: KeyAndCertificate | undefined;
   #storeTimer: NodeJS.Timeout | undefined;
   #storeFailure: string | undefined;
-  /** Why the last order left out former names. */
+  /** Explains why the last order omitted former host names. */
   #lapses: string | undefined;
   #isClosed = false;
 
@@ -81,7 +87,7 @@ export class Certificate {
     this.#directory = join(options.dataDir, 'certificate');
   }
 
-  /** Answers on port 80: the authority gets what it expects, everybody else is sent to HTTPS. */
+  /** Handles requests on port 80: answers the authority's challenges, and redirects all other requests to HTTPS. */
   readonly serve: RequestListener = (request, response) => {
     const path = request.url ?? '/';
     const answer = this.#answers.get(path);
@@ -92,12 +98,15 @@ export class Certificate {
     }
   };
 
-  /** Whether browsers get a certificate for the host. It is true already when `use` is called. */
+  /** Returns true if browsers get a valid certificate for the host. The value is already true when `use` is called. */
   get isInUse(): boolean {
     return this.#isInUse;
   }
 
-  /** Calls `use` with the certificate, and again after each renewal. Rejects with an OperatorFailure if there is none. */
+  /**
+   * Calls `use` with the certificate, and again after each renewal. Rejects with an OperatorFailure if no certificate
+   * can be obtained.
+   */
   async open(use: (certificate: KeyAndCertificate) => void): Promise<void> {
     const { host, dataDir, say } = this.#options;
     const isMissing = !this.#serves();
@@ -135,7 +144,10 @@ export class Certificate {
     else void renew();
   }
 
-  /** Like `open`, for a machine that nobody watches: a failure is logged, and its other parts keep running. */
+  /**
+   * Works like `open`, for an unattended machine: a failure is logged and retried, and the machine's other services
+   * keep running.
+   */
   async keepTrying(
     use: (certificate: KeyAndCertificate) => void,
     pauseMs = RETRY_MS.first,
@@ -158,7 +170,7 @@ export class Certificate {
     }
   }
 
-  /** Whether the authority is expected at this path. */
+  /** Returns true if this path belongs to a pending challenge. */
   knows(path: string): boolean {
     return this.#answers.has(path);
   }
@@ -195,7 +207,7 @@ export class Certificate {
     return !this.#isDue(Date.now(), 0, [this.#options.host]);
   }
 
-  /** Whether there is no certificate for the hosts with more than this share of its lifetime left. */
+  /** Returns true unless a certificate covers all `hosts` and has more than this share of its lifetime left. */
   #isDue(nowMs: number, share: number, hosts = this.#hosts): boolean {
     const kept = this.#read();
     if (kept === undefined) return true;
@@ -208,7 +220,7 @@ export class Certificate {
 
   async #obtain(): Promise<void> {
     const { host, authority } = this.#options;
-    // Authorities allow few failures an hour, so do not ask in vain.
+    // The DNS lookup comes first to avoid an order that must fail, because authorities allow few failures an hour.
     await lookup(host);
     mkdirSync(this.#directory, { recursive: true, mode: 0o700 });
     const [accountKey, key] = [await this.#keyIn('account.pem'), await this.#keyIn('key.pem')];
@@ -224,7 +236,10 @@ export class Certificate {
     await this.#store();
   }
 
-  /** Leaves out the former names that fail. There is no order if the present certificate serves the other names long enough. */
+  /**
+   * Creates an order and completes its challenges, omitting former names that fail. Returns no order if the current
+   * certificate covers the remaining names for long enough.
+   */
   async #provenOrder(client: Client) {
     const { host, authority, say } = this.#options;
     const lapses: string[] = [];
@@ -260,7 +275,10 @@ export class Certificate {
     }
   }
 
-  /** It does not first try the name itself, because behind many routers a machine cannot reach its own public address. */
+  /**
+   * Completes one HTTP-01 challenge. The machine does not test the name itself first, because behind many routers a
+   * machine cannot reach its own public address.
+   */
   async #prove(client: Client, { status, challenges }: Authorization): Promise<void> {
     if (status === 'valid') return;
     const challenge = challenges.find(({ type }) => type === 'http-01');
@@ -279,7 +297,7 @@ export class Certificate {
     }
   }
 
-  /** Says why it fails, and tries again by itself. */
+  /** Writes the certificate to disk. On failure, logs the reason and retries later. */
   async #store(): Promise<void> {
     const { host, say } = this.#options;
     const unstored = this.#unstored;
@@ -305,7 +323,8 @@ export class Certificate {
       createPrivateKey(kept);
       return kept;
     } catch {
-      // It is missing or damaged. If the cause is the folder, the write says so.
+      // The key is missing or damaged, so a new key is created. If the folder itself is the problem, the write reports
+      // that.
       const key = String(await (await loadAcme()).crypto.createPrivateEcdsaKey());
       await this.#write(name, key);
       return key;
@@ -334,19 +353,21 @@ export class Certificate {
   }
 }
 
-/** Throws if one of them is damaged. */
+/** Returns true if the key matches the certificate. Throws if the key or the certificate is damaged. */
 function fits(pair: KeyAndCertificate): boolean {
-  // Only this reads the whole chain, but it accepts empty texts.
+  // Only createSecureContext parses the whole certificate chain, but it accepts empty strings, so the next line is
+  // needed too.
   createSecureContext(pair);
   return new X509Certificate(pair.cert).checkPrivateKey(createPrivateKey(pair.key));
 }
 
-/** It is large, and most starts do not need it. */
+/** acme-client is imported on demand, because it is large and most starts do not need it. */
 async function loadAcme() {
   const acme = (await import('acme-client')).default;
   const { defaults, interceptors } = acme.axios;
   defaults.timeout = REQUEST_TIMEOUT_MS;
-  // The library's own interceptors wait silently, also for days, and lose the reason of a failed connection.
+  // The library's own interceptors are removed, because they wait silently, even for days, and lose the reason for a
+  // failed connection.
   interceptors.request.clear();
   interceptors.response.clear();
   interceptors.response.use(
@@ -366,7 +387,7 @@ async function loadAcme() {
   return acme;
 }
 
-/** The header has seconds or a date (RFC 9110, 10.2.3). */
+/** The Retry-After header has seconds or a date (RFC 9110, 10.2.3). */
 function retryAfterMsOf(header: string): number {
   const ms = /^\d+$/.test(header) ? Number(header) * 1000 : Date.parse(header) - Date.now();
   return Math.min(ms || 0, RETRY_AFTER_MAX_MS);

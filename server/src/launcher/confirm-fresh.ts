@@ -5,7 +5,7 @@ import type { CommandContext } from '@rockpool/cli';
 import { askOperator } from '../ask-operator.ts';
 import { isNodeDirectory } from '../node-directory.ts';
 
-/** True if there is nothing to lose, or if the operator agrees. */
+/** Resolves to true if there is nothing to lose, or if the operator agrees. */
 export async function confirmFresh(
   { terminal, stopped }: Pick<CommandContext, 'terminal' | 'stopped'>,
   dataDir: string,

@@ -1,4 +1,5 @@
-// `--demo`: a child process opens two browser windows and acts as two people in them. When it ends, Rockpool keeps running.
+// Runs `--demo`: a child process opens two browser windows and acts as two people in them. When the demo ends, Rockpool
+// keeps running.
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -10,19 +11,19 @@ import { askChildToStop } from '@rockpool/system/stopping';
 
 const DEMO = join(INSTALLATION, ...(IS_CLONE ? ['e2e', 'demo.ts'] : ['dist', 'demo.js']));
 const STOP_TIMEOUT_MS = 5000;
-/** Exit code of a demo that could not start and changed nothing. */
+/** The demo exits with this code if it could not start and changed nothing. */
 const CANNOT_START = 2;
 
 export interface DemoProcessOptions {
   readonly origin: string;
-  /** Creates the first account; undefined if there is one. */
+  /** The link that creates the first account, or undefined if an account exists already. */
   readonly link: string | undefined;
   say(words: string): void;
-  /** The demo could not start, so the link has not been used. */
+  /** Is called if the demo could not start, so that the link has not been used. */
   linkUnused(): void;
 }
 
-/** Resolves to the reason why this machine cannot show the demo, if there is one. */
+/** Resolves to the reason why this machine cannot show the demo, or to undefined if it can. */
 export async function whyNoDemo(script = DEMO): Promise<string | undefined> {
   const child = spawn(process.execPath, [script, '--check'], {
     stdio: ['ignore', 'ignore', 'pipe'],

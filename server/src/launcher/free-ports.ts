@@ -1,7 +1,8 @@
-// Finds free ports on the loopback interface that stay free until the caller listens on them. The kernel assigns ports from its
-// ephemeral range to outgoing connections and to sockets without a fixed port, so a free port from that range may be taken a moment
-// later. The ports here are below it (Linux: 32,768 to 60,999; elsewhere from 49,152, RFC 6335 section 6), and each process starts
-// its search at a different one. Port 10,080 is left out: browsers and fetch refuse it ("bad port" in the Fetch Standard).
+// Finds free ports on the loopback interface that stay free until the caller listens on them. The kernel assigns ports
+// from its ephemeral range to outgoing connections and to sockets without a fixed port, so a free port from that range
+// may be taken a moment later. This file picks ports below that range (Linux: 32,768 to 60,999; elsewhere from 49,152,
+// RFC 6335 section 6), and each process starts its search at a different port. Port 10,080 is skipped: browsers and
+// fetch refuse it ("bad port" in the Fetch Standard).
 
 import { createSocket } from 'node:dgram';
 import { createServer } from 'node:net';
@@ -9,7 +10,7 @@ import { createServer } from 'node:net';
 export const LOOPBACK = '127.0.0.1';
 const PORT_FIRST = 10_081;
 const PORTS = 22_687;
-/** Distance between the first ports of processes with consecutive ids, which often run at the same time. */
+/** Processes with consecutive ids often run at the same time, so they start their searches this many ports apart. */
 const PORTS_PER_PROCESS = 64;
 const TRIES_MAX = 1_000;
 
@@ -53,8 +54,9 @@ export function isUdpPortFree(port: number): Promise<boolean> {
 }
 
 /**
- * A caller may need seconds until it listens, and the searches of two processes can overlap. So on Linux a process holds a name
- * for each port that it has found, until it ends (unix(7), "abstract"). Resolves to false if another one holds that name.
+ * Reserves a port against other processes, because a caller may need seconds until it listens, and the searches of two
+ * processes can overlap. On Linux the process binds an abstract socket name (unix(7)) for the port until it exits.
+ * Resolves to false if another process has bound that name.
  */
 function reserve(port: number): Promise<boolean> {
   if (process.platform !== 'linux') return Promise.resolve(true);

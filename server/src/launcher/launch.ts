@@ -37,7 +37,7 @@ export async function launch(
     write: (text) => void process.stdout.write(text),
   });
   const stopped = stopRequested.then(() => board.say('Stopping …'));
-  // It fails if somebody else has made a directory of this name.
+  // `mkdir` is not recursive, so that it fails if somebody else has created a directory of this name.
   if (options.isTemporary) await mkdir(options.dataDir, { mode: 0o700 });
   try {
     if (IS_CLONE) {
@@ -88,7 +88,7 @@ async function supervise(
   }
 }
 
-/** Waits for all nodes, but only for a while: a node that cannot start must not delay the announcement for ever. */
+/** Waits for all nodes to be ready, but only for a while: a node that cannot start must not delay the announcement for ever. */
 function mayAnnounce(cluster: LocalCluster, startedMs: number): boolean {
   const ready = cluster.readyNodes();
   const waitsForAll = performance.now() - startedMs < ALL_READY_WAIT_MS;

@@ -1,5 +1,5 @@
-// launcher.json in the data directory: the ports of the nodes on this machine. It also marks the directory as created by the launcher,
-// so that --fresh never deletes anything else.
+// Reads and writes launcher.json in the data directory, which stores the ports of the nodes on this machine. The file
+// also marks the directory as created by the launcher, so that --fresh never deletes anything else.
 
 import { randomUUID } from 'node:crypto';
 import { existsSync, readdirSync, writeFileSync } from 'node:fs';
@@ -22,11 +22,14 @@ export interface LocalNode {
 export interface LauncherFile {
   readonly version: 1;
   readonly nodes: readonly LocalNode[];
-  /** Whether a start that says nothing runs the mailbox. The file that releases up to 0.3.0 stored lacks it, which means no. */
+  /**
+   * Says whether a start without a mailbox option runs the mailbox. Releases up to 0.3.0 did not store this field, and
+   * a missing field means no.
+   */
   readonly mailbox?: boolean;
 }
 
-/** Undefined if there is no such file. Throws an OperatorFailure if another version wrote it. */
+/** Returns undefined if there is no launcher.json. Throws an OperatorFailure if another version wrote the file. */
 export function readLauncherFile(dataDir: string): LauncherFile | undefined {
   const path = join(dataDir, FILE);
   if (!existsSync(path)) return undefined;
@@ -47,7 +50,7 @@ export function writeLauncherFile(dataDir: string, file: LauncherFile): void {
   renameSync(draft, path);
 }
 
-/** Whether --fresh may delete this directory: only if a launcher created it, or if it is empty or missing. */
+/** Returns true if --fresh may delete this directory: a launcher must have created it, or it must be empty or missing. */
 export function isLauncherDirectory(dataDir: string): boolean {
   if (!existsSync(dataDir)) return true;
   return existsSync(join(dataDir, FILE)) || readdirSync(dataDir).length === 0;

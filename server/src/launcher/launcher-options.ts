@@ -1,4 +1,4 @@
-// The options of `rockpool up`, which `npm start` runs in a clone.
+// Parses the options of `rockpool up`, which `npm start` runs in a git clone.
 
 import { randomBytes } from 'node:crypto';
 import { networkInterfaces, tmpdir } from 'node:os';
@@ -22,13 +22,16 @@ export interface LauncherOptions {
   readonly dataDir: string;
   readonly fresh: boolean;
   readonly demo: boolean;
-  /** The data directory is the demo's own, and is deleted at the end. Nobody has its administrator's passkey afterwards. */
+  /**
+   * The data directory belongs to the demo and is deleted at the end, because nobody has the administrator's passkey
+   * afterwards.
+   */
   readonly isTemporary?: true;
-  /** If it is left out, the data directory decides. */
+  /** If the option is absent, the choice stored in the data directory applies. */
   readonly mailbox?: boolean;
-  /** The name under which people of other machines open this Rockpool. */
+  /** The public host name under which people on other machines open this Rockpool. */
   readonly host?: string;
-  /** URL of the ACME directory of the authority that certifies this name. */
+  /** The URL of the ACME directory of the authority that issues the certificate for `host`. */
   readonly authority?: string;
   /** The IP address at which phones on the local network open this Rockpool. */
   readonly phoneAddress?: string;
@@ -76,13 +79,16 @@ export const LAUNCHER_OPTIONS = {
   },
 } as const;
 
-/** Where `rockpool up` keeps its data by default: in a clone beside the sources, else in the data directory of the user. */
+/**
+ * Returns the default data directory of `rockpool up`: next to the sources in a git clone, and otherwise in the user's
+ * data directory.
+ */
 export function launcherData(env: Environment): string {
   if (IS_CLONE) return join(INSTALLATION, '.data');
   return dataDirectory('rockpool', env);
 }
 
-/** Throws a UsageError. */
+/** Throws a UsageError if an option is invalid. */
 export function readLauncherOptions(args: readonly string[], env: Environment): LauncherOptions {
   const { values } = readDeclared(args, LAUNCHER_OPTIONS);
   const nodes = values.nodes === '1' ? 1 : values.nodes === '3' ? 3 : undefined;
@@ -95,7 +101,7 @@ export function readLauncherOptions(args: readonly string[], env: Environment): 
     throw new UsageError('With --host, phones open that name. Leave out --phone.');
   }
   const mailbox = readMailboxChoice(values.mailbox, values['no-mailbox'], env);
-  // A mistake in the mailbox's variables should be told here, and not only in its log.
+  // The mailbox's variables are checked here, so that a mistake is reported at once and not only in the mailbox's log.
   if (mailbox !== false) readMailboxSizes(env);
   const usualPort = host === undefined || isLocalhost(host) ? '8080' : '443';
   const isTemporary = demo && values.data === undefined;
@@ -115,14 +121,17 @@ export function readLauncherOptions(args: readonly string[], env: Environment): 
   };
 }
 
-/** npm turns the options before `--` into variables, and .npmrc silences its warning about that. */
+/**
+ * Refuses options that were given to `npm start` without `--`. npm turns such options into variables, and .npmrc
+ * silences its warning about that.
+ */
 export function refuseOptionsKeptByNpm(env: Environment): void {
   if (env['npm_lifecycle_event'] !== 'start' || env['npm_package_name'] !== 'rockpool') return;
   for (const name of Object.keys(LAUNCHER_OPTIONS)) {
     const value = env[`npm_config_${name.replaceAll('-', '_')}`];
-    // npm has a setting `yes` of its own, which people keep in their environment.
+    // `yes` is skipped, because npm has its own setting of that name, which people keep in their environment.
     if (value === undefined || name === 'yes') continue;
-    // An empty value is how npm writes --no-NAME.
+    // npm represents --no-NAME as an empty value.
     const option = value === '' ? `--no-${name}` : `--${name}`;
     throw new UsageError(
       `npm has kept ${option} for itself. Put -- before the options: npm start -- ${option} …`,

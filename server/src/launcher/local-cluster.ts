@@ -1,4 +1,5 @@
-// A cluster on one machine: the directories, ports, settings and processes of its nodes, and the proxy in front of them.
+// Runs a cluster on one machine: the directories, ports, settings and processes of its nodes, and the reverse proxy in
+// front of the nodes.
 
 import { randomBytes, X509Certificate } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
@@ -41,10 +42,9 @@ export interface LocalCluster {
   readonly phone: PhoneAccess | undefined;
   readonly dataDir: string;
   dataDirOf(node: LocalNode): string;
-  /** The number of nodes that are ready. */
   readyNodes(): number;
   lines(): Promise<readonly NodeLine[]>;
-  /** Undefined without a mailbox. */
+  /** Returns undefined if no mailbox runs. */
   mailboxLine(): MailboxLine | undefined;
   stop(): Promise<void>;
 }
@@ -52,7 +52,7 @@ export interface LocalCluster {
 export interface LocalClusterOptions extends Omit<LauncherOptions, 'demo'> {
   readonly webDir: string;
   say?(words: string): void;
-  /** A node started, stopped, became ready or stopped being ready. */
+  /** Is called when a node has started, stopped, become ready or stopped being ready. */
   changed(): void;
 }
 
@@ -69,7 +69,7 @@ export async function startLocalCluster(options: LocalClusterOptions): Promise<L
     );
   }
   const nodes = await choosePorts(count, former?.nodes ?? []);
-  // Open the port first: do not create a cluster that nobody can reach.
+  // The public port is opened before the cluster is created, so that a failure leaves no cluster that nobody can reach.
   const certificate = certificateFor(options);
   const mailbox = former === undefined ? (options.mailbox ?? true) : (former.mailbox ?? false);
   const mailboxPort = (options.mailbox ?? mailbox) ? await otherPort(nodes) : undefined;
@@ -87,13 +87,13 @@ export async function startLocalCluster(options: LocalClusterOptions): Promise<L
 
 type PlacedOptions = LocalClusterOptions & { readonly mailboxPort: number | undefined };
 
-/** A free port that none of the nodes is about to take. */
+/** Returns a free port that none of the nodes is about to use. */
 async function otherPort(nodes: readonly LocalNode[]): Promise<number> {
   const port = await freeTcpPort();
   return nodes.some((node) => Object.values(node).includes(port)) ? otherPort(nodes) : port;
 }
 
-/** The mailbox needs the secret to ask the nodes. */
+/** The mailbox needs the cluster's secret to send requests to the nodes. */
 function secretFileIn(dataDir: string): string {
   return join(dataDir, 'cluster-secret');
 }
@@ -221,7 +221,7 @@ class RunningLocalCluster implements LocalCluster {
   }
 }
 
-/** Browsers accept passkeys without a certificate on localhost only. */
+/** Localhost gets no certificate, because it is the only host on which browsers accept passkeys without HTTPS. */
 function certificateFor(options: LocalClusterOptions): Certificate | undefined {
   const { host, authority, dataDir, say = () => {} } = options;
   if (host === undefined || authority === undefined || isLocalhost(host)) return undefined;
@@ -293,7 +293,8 @@ async function openPublicPort(
   }
 }
 
-// Write the launcher's file first: it lets --fresh delete the directory if this start fails.
+// The launcher's file is written before the cluster's data, so that --fresh can delete the directory if this start
+// fails.
 async function initialise(
   { dataDir, fresh, say }: LocalClusterOptions,
   file: LauncherFile,

@@ -1,5 +1,5 @@
-// Chooses the ports of the nodes on this machine. A node keeps its previous ports if they are free, so that bookmarks, scripts and
-// firewall rules stay valid.
+// Chooses the ports of the nodes on this machine. A node keeps its previous ports if they are free, so that bookmarks,
+// scripts and firewall rules stay valid.
 
 import { createServer, type Server } from 'node:net';
 import { SHARES_UDP_PORTS } from '@rockpool/system/abilities';
@@ -8,12 +8,12 @@ import { freeTcpPort, isTcpPortFree, isUdpPortFree, LOOPBACK } from './free-port
 import type { LocalNode } from './launcher-file.ts';
 
 const STUN_PORT_FIRST = 3478;
-/** Number of STUN ports to try. */
+/** At most this many STUN ports are tried. */
 const STUN_PORTS_MAX = 200;
-/** On Linux the nodes can share one STUN port, which then answers while at least one of them runs. */
+/** On Linux the nodes can share one STUN port, which then answers while at least one node runs. */
 export const STUN_PORT_SHARED = SHARES_UDP_PORTS;
 
-/** Ports for nodes named 1 to `count`: the previous ones if they are still free. */
+/** Chooses ports for the nodes named 1 to `count`, keeping the previous ports if they are still free. */
 export async function choosePorts(
   count: number,
   former: readonly LocalNode[],
@@ -45,7 +45,8 @@ async function tcpPort(wanted: number | undefined, taken: Set<number>): Promise<
 
 async function stunPort(taken: Set<number>): Promise<number> {
   for (let port = STUN_PORT_FIRST; port < STUN_PORT_FIRST + STUN_PORTS_MAX; port += 1) {
-    // Reserve first: trying the UDP port takes it for a moment, in which another launcher's node could not start.
+    // The port is reserved before it is tested, because the test binds the UDP port for a moment, in which another
+    // launcher's node could not start.
     const holder = taken.has(port) ? undefined : await reserve(port);
     if (holder !== undefined && (await isUdpPortFree(port))) {
       taken.add(port);
@@ -60,8 +61,9 @@ async function stunPort(taken: Set<number>): Promise<number> {
 }
 
 /**
- * Reserves a STUN port for as long as this process runs, by listening on the TCP port of the same number. While a killed node is down
- * its UDP port is free, and another launcher would otherwise choose it, although clients still use it.
+ * Reserves a STUN port for as long as this process runs, by listening on the TCP port of the same number. While a
+ * killed node is down its UDP port is free, and another launcher would otherwise choose that port, although clients
+ * still use it.
  */
 function reserve(port: number): Promise<Server | undefined> {
   return new Promise((resolve) => {

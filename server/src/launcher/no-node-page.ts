@@ -1,4 +1,4 @@
-// The page that browsers get while no node is ready. It reloads itself.
+// Defines the page that browsers get while no node is ready. The page reloads itself.
 
 export const NO_NODE_PAGE = `<!doctype html>
 <html lang="en">

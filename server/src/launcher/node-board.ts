@@ -6,7 +6,7 @@ export interface NodeLine {
   readonly name: string;
   readonly pid: number | undefined;
   readonly lastEndReason: string | undefined;
-  /** Undefined while the node does not answer. */
+  /** The status is undefined while the node does not answer. */
   readonly status: NodeStatus | undefined;
 }
 
@@ -24,7 +24,10 @@ export function renderNodeLine({ name, pid, lastEndReason, status }: NodeLine): 
   return `${head}  leads ${leads} of ${groups.length} Raft groups  ${sockets} socket${plural}${state}`;
 }
 
-/** Whether the first account is still to be made. Undefined until a ready node has answered, because others may not know. */
+/**
+ * Returns true if the first account has not been created yet. Returns undefined until a ready node has answered,
+ * because a node that is not ready may not know.
+ */
 export function isUnclaimed(lines: readonly NodeLine[]): boolean | undefined {
   const answers = lines.flatMap(({ status }) => (status?.ready ? [status.unclaimed] : []));
   return answers.length === 0 ? undefined : answers.includes(true);
@@ -42,7 +45,7 @@ export function renderMailboxLine({ pid, lastEndReason, isReady }: MailboxLine):
 
 export interface BoardOutput {
   readonly isTTY: boolean;
-  /** Width of the terminal. Lines are cut to it, because a wrapped line could not be redrawn in place. */
+  /** The width of the terminal. Lines are truncated to this width, because a wrapped line could not be redrawn in place. */
   readonly columns?: number | undefined;
   write(text: string): void;
 }
@@ -77,12 +80,12 @@ export class NodeBoard {
   }
 
   #draw(lines: readonly string[]): void {
-    const width = this.#output.columns || Number.POSITIVE_INFINITY; // 0: a terminal of unknown size
+    const width = this.#output.columns || Number.POSITIVE_INFINITY; // a terminal of unknown size reports 0
     for (const line of lines) this.#output.write(`${line.slice(0, width)}\n`);
     this.#shown = lines;
   }
 
-  // Up by as many lines as are shown, then clear to the end of the screen (ECMA-48 CUU and ED).
+  // Moves the cursor up by as many lines as are shown, then clears to the end of the screen (ECMA-48 CUU and ED).
   #erase(): void {
     if (this.#output.isTTY && this.#shown.length > 0) {
       this.#output.write(`\u001b[${this.#shown.length}A\u001b[0J`);

@@ -21,21 +21,21 @@ const INHERITED_SETTINGS = [
   'ROCKPOOL_PUSH_SERVICES',
 ];
 const RESTART_AFTER_MS = 5000;
-/** A node that has not stopped by then is killed. It loses no acknowledged data. */
+/** A node that has not stopped within this time is killed, which loses no acknowledged data. */
 const STOP_TIMEOUT_MS = 10_000;
 
-/** How much of the last error output is kept, to show why a node ended. */
+/** This much of the last error output is kept, to show why a node ended. */
 const LAST_OUTPUT_CHARACTERS_MAX = 300;
 
 export interface NodeProcessOptions {
   readonly name: string;
-  /** The arguments of `rockpool`; by default those of a node. */
+  /** The arguments for `rockpool`. The default runs a node. */
   readonly args?: readonly string[];
-  /** The ROCKPOOL_ settings of the node. It inherits only those of its disk, log, backups, pushes and installers from the launcher. */
+  /** The node's ROCKPOOL_ settings. Of the launcher's own settings, the node inherits only INHERITED_SETTINGS. */
   readonly settings: Environment;
-  /** Without it, the process writes to the launcher's own output. */
+  /** Without a log path, the process writes to the launcher's own output. */
   readonly logPath?: string;
-  /** Called when the process has started or ended. */
+  /** Is called when the process has started or ended. */
   changed(): void;
 }
 
@@ -46,7 +46,6 @@ export class NodeProcess {
   #child: ChildProcess | undefined;
   #restart: NodeJS.Timeout | undefined;
   #stopping = false;
-  /** Why the process last ended. */
   lastEndReason: string | undefined;
 
   constructor(options: NodeProcessOptions) {
@@ -86,7 +85,7 @@ export class NodeProcess {
     clearTimeout(this.#restart);
     const child = this.#child;
     if (child !== undefined) {
-      // Not `exit`: that event may have fired already while the pipes are still open.
+      // The code waits for `close`, because `exit` may have fired already while the pipes are still open.
       const gone = new Promise<void>((resolve) => child.once('close', () => resolve()));
       askChildToStop(child, 'SIGTERM');
       const timer = setTimeout(() => child.kill('SIGKILL'), STOP_TIMEOUT_MS);

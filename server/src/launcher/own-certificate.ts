@@ -1,4 +1,5 @@
-// A certificate that the operator provides: one PEM file with key and chain, or a folder as certbot, acme.sh or Kubernetes make it.
+// Reads a certificate that the operator provides: one PEM file with key and chain, or a folder as certbot, acme.sh or
+// Kubernetes create it.
 
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { readdirSync, statSync } from 'node:fs';
@@ -8,7 +9,10 @@ import { OperatorFailure } from '../operator-errors.ts';
 import type { KeyAndCertificate } from './certificate.ts';
 
 const CHECK_EVERY_MS = 10_000;
-/** Another certificate may have become valid meanwhile. */
+/**
+ * The certificate is chosen again at this interval even if no file has changed, because another certificate may have
+ * become valid.
+ */
 const CHOSEN_ANEW_MS = 600_000;
 const FILES_MAX = 100;
 const FILE_BYTES_MAX = 1_000_000;
@@ -16,10 +20,13 @@ const FILE_NAME = /\.(pem|crt|cer|key)$/i;
 const KEY = /-----BEGIN (?:RSA |EC )?PRIVATE KEY-----[^-]+-----END [A-Z ]+-----/g;
 const CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
 
-/** Parsing the same keys again and again would be most of a resting front door's work. */
+/** The last choice is cached, because parsing the same keys repeatedly would be most of an idle reverse proxy's work. */
 let last: { readonly input: string; readonly chosen: KeyAndCertificate } | undefined;
 
-/** Of several that fit, it takes the one that is valid now and longest, with its longest chain. Throws an OperatorFailure. */
+/**
+ * If several certificates cover the hosts, chooses the currently valid one that expires last, with its longest chain.
+ * Throws an OperatorFailure.
+ */
 export function readOwnCertificate(path: string, hosts: readonly string[]): KeyAndCertificate {
   try {
     const files = statSync(path).isDirectory()
@@ -30,7 +37,8 @@ export function readOwnCertificate(path: string, hosts: readonly string[]): KeyA
       try {
         return readShortFile(file, FILE_BYTES_MAX);
       } catch (cause) {
-        // Certificate authorities often send a binary copy beside the PEM files.
+        // Binary files in a folder are skipped, because certificate authorities often send a binary copy beside the PEM
+        // files.
         if (cause instanceof UndecodableFileError && file !== path) return '';
         throw cause;
       }
@@ -66,7 +74,10 @@ function isValid({ validFromDate, validToDate }: X509Certificate): boolean {
   return +validFromDate <= Date.now() && Date.now() < +validToDate;
 }
 
-/** A start is not refused for this, because the node's vote and mailbox serve the other machines. */
+/**
+ * Returns a message if the certificate is not currently valid. A start is not refused for this reason, because the
+ * other machines still need this node's vote and mailbox.
+ */
 export function wrongDates(path: string, { cert }: KeyAndCertificate): string | undefined {
   const leaf = new X509Certificate(cert);
   if (isValid(leaf)) return undefined;
@@ -74,7 +85,10 @@ export function wrongDates(path: string, { cert }: KeyAndCertificate): string | 
   return `The certificate in ${path} is valid only from ${from} to ${to}.`;
 }
 
-/** Calls `use` now, and when the files have changed. Only the first reading throws. Returns a function that stops. */
+/**
+ * Calls `use` at once, and again when the certificate has changed. Only the first reading throws. Returns a function
+ * that stops watching.
+ */
 export function watchOwnCertificate(
   path: string,
   hosts: readonly string[],
@@ -85,7 +99,7 @@ export function watchOwnCertificate(
   let current = readOwnCertificate(path, hosts);
   let lastProblem = '';
   use(current);
-  // Events of the file system miss replaced links and mounts.
+  // The files are polled, because file system events miss replaced symbolic links and mounts.
   const timer = setInterval(() => {
     try {
       const next = readOwnCertificate(path, hosts);

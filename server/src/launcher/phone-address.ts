@@ -3,15 +3,18 @@
 import { BlockList, isIPv4 } from 'node:net';
 import type { NetworkInterfaceInfo } from 'node:os';
 
-/** RFC 1918, the most likely ones for a home network first. */
+/** These are the private networks of RFC 1918, with the most likely home networks first. */
 const PRIVATE_NETWORKS = [
   subnet('192.168.0.0', 16),
   subnet('10.0.0.0', 8),
   subnet('172.16.0.0', 12),
 ];
-/** Shared by the members of a VPN (RFC 6598), and loopback. These are used only if they are named. */
+/**
+ * These networks are the shared address space that VPNs use (RFC 6598), and loopback. An address in them is used only
+ * if the user names it.
+ */
 const OTHER_NETWORKS = [subnet('100.64.0.0', 10), subnet('127.0.0.0', 8)];
-/** Interfaces of containers, virtual machines and tunnels, which no phone is on. */
+/** Matches the interfaces of containers, virtual machines and tunnels, which no phone is on. */
 const VIRTUAL = /^(docker|br-|veth|virbr|vmnet|vboxnet|lxc|lxd|cni|podman|u?tun|tap|wg|bridge)/i;
 
 export function findPhoneAddress(
@@ -23,7 +26,7 @@ export function findPhoneAddress(
   return PRIVATE_NETWORKS.flatMap((network) => addresses.filter((it) => network.check(it)))[0];
 }
 
-/** Not a public address, and not the one at which this machine itself opens Rockpool. */
+/** Refuses public addresses, and 127.0.0.1, at which this machine itself opens Rockpool. */
 export function isPhoneAddress(address: string): boolean {
   if (!isIPv4(address) || address === '127.0.0.1') return false;
   return [...PRIVATE_NETWORKS, ...OTHER_NETWORKS].some((network) => network.check(address));

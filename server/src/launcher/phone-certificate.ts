@@ -1,5 +1,6 @@
-// The TLS certificate of `rockpool up --phone`, kept in the data directory. Phones can only install the certificate of an
-// authority, so one is made for this certificate alone. Its key is never stored: trusting it trusts nothing else.
+// Creates the TLS certificate of `rockpool up --phone`, and keeps it in the data directory. Phones can only install the
+// certificate of an authority, so an authority is created for this certificate alone. The authority's key is never
+// stored, so a phone that trusts the authority trusts no other certificate.
 
 import { X509Certificate } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -12,14 +13,14 @@ const DAY_MS = 86_400_000;
 const VALID_DAYS = 800;
 const RENEWAL_DAYS = 30;
 const PEM_BLOCK = /-----BEGIN [^-]+-----[^-]+-----END [^-]+-----/g;
-/** The type of an IP address among alternative names (RFC 5280, 4.2.1.6). */
+/** The type number of an IP address among subject alternative names (RFC 5280, 4.2.1.6). */
 const IP_ADDRESS = 7;
 
 export interface PhoneCertificate extends KeyAndCertificate {
   readonly authority: X509Certificate;
 }
 
-/** The stored certificate if it fits, because phones ask again about a new one. */
+/** Reuses the stored certificate unless it is about to expire, because phones warn again about every new certificate. */
 export async function phoneCertificate(
   dataDir: string,
   address: string,
@@ -39,7 +40,7 @@ function remainingDays({ authority }: PhoneCertificate, nowMs: number): number {
   return (authority.validToDate.getTime() - nowMs) / DAY_MS;
 }
 
-/** Undefined if the file is damaged. */
+/** Returns undefined if the file is damaged. */
 function read(path: string): PhoneCertificate | undefined {
   const [key = '', cert = '', authority = ''] = readFileSync(path, 'utf8').match(PEM_BLOCK) ?? [];
   try {
@@ -50,7 +51,7 @@ function read(path: string): PhoneCertificate | undefined {
 }
 
 async function make(address: string, nowMs: number): Promise<PhoneCertificate> {
-  // Loaded here, because it takes longer to load than most commands run.
+  // The package is imported on demand, because it takes longer to load than most commands run.
   const { generate } = await import('selfsigned');
   const common = {
     keyType: 'ec',

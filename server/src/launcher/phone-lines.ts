@@ -1,13 +1,13 @@
-// What `rockpool up` prints about phones.
+// Builds the instructions for phones that `rockpool up` prints.
 
 import { qrCode } from '@rockpool/cli';
 import { AUTHORITY_PATH } from './reverse-proxy-routes.ts';
 
 export interface PhoneAccess {
   readonly origin: string;
-  /** SHA-256 of the authority's certificate, as phones show it. */
+  /** The SHA-256 of the authority's certificate, as phones show it. */
   readonly fingerprint: string;
-  /** The same of the server's own certificate, which a browser's warning shows. */
+  /** The SHA-256 of the server's own certificate, which a browser's warning shows. */
   readonly serverFingerprint: string;
 }
 

@@ -1,4 +1,4 @@
-// Decides where the front door (the proxy of `rockpool up`) sends a request. Pure.
+// Decides where the reverse proxy of `rockpool up` sends a request. All functions are pure.
 
 import { NOTIFY_PATH, NOTIFY_REQUEST_BYTES_MAX } from '@rockpool/protocol/push';
 import { isLocalhost } from '../host-name.ts';
@@ -7,14 +7,17 @@ import { BODY_BYTES_MAX } from '../mailbox/requests.ts';
 import { ENDED_BYTES_MAX, ENDED_PATH } from '../node-messages/ended-backups.ts';
 
 export type ReverseProxyRoute =
-  /** WebAuthn works with the name localhost only, so requests to an IP address are redirected to it. */
+  /**
+   * Requests to a loopback IP address are redirected to localhost, because WebAuthn works with that name but not with
+   * an address.
+   */
   | { readonly kind: 'redirect'; readonly location: string }
-  /** Another name that resolves to this machine. */
+  /** The request names another host that resolves to this machine. */
   | { readonly kind: 'foreign' }
   | { readonly kind: 'node'; readonly name: string; readonly path: string }
   | { readonly kind: 'any'; readonly path: string };
 
-/** Where a phone fetches the certificate of `--phone`, to install it. */
+/** A phone downloads the certificate of `--phone` from this path, to install it. */
 export const AUTHORITY_PATH = '/rockpool.crt';
 
 const NODE_PATH = /^\/n\/([A-Za-z0-9-]{1,16})(\/.*)?$/s;
@@ -26,7 +29,8 @@ export function routeRequest(
   publicHost = 'localhost',
 ): ReverseProxyRoute {
   const name = hostName(host ?? 'localhost');
-  // Exactly one slash at the start: "//evil.example" in a Location header would lead to another origin.
+  // The path gets exactly one leading slash, because "//evil.example" in a Location header would lead to another
+  // origin.
   const path = `/${url.replace(/^\/+/, '')}`;
   const isLocal = isLocalhost(publicHost);
   if (isLocal && isLoopbackAddress(name)) {
@@ -42,7 +46,7 @@ export function isMailboxPath(path: string): boolean {
   return /^\/mailbox([/?]|$)/.test(path);
 }
 
-/** The largest body that a node or the mailbox takes at this URL, which may begin with /n/NAME. */
+/** Returns the size of the largest body that a node or the mailbox accepts at this URL, which may begin with /n/NAME. */
 export function bodyBytesMaxOf(url: string): number {
   const [path = ''] = (NODE_PATH.exec(url)?.[2] ?? url).split('?', 1);
   if (path === NOTIFY_PATH) return NOTIFY_REQUEST_BYTES_MAX;

@@ -1,7 +1,8 @@
-// A proxy that gives the nodes of `rockpool up` one public origin. It is not a node, so it keeps working when a node is killed.
-// /n/NAME/… goes to the node with that name; other requests go to a ready node, and to the next one if that cannot be reached.
-// Sockets take the ready nodes in turn. Pages and their scripts all come from the first one: during an upgrade, other nodes may
-// not have the same files. /mailbox goes to the mailbox, if there is one.
+// Runs the reverse proxy that gives the nodes of `rockpool up` one public origin. The proxy is not a node, so it keeps
+// working when a node is killed. /n/NAME/… goes to the node with that name; other requests go to a ready node, and to
+// the next node if the first cannot be reached. WebSockets go to the ready nodes round-robin. Pages and their scripts
+// all come from the first ready node, because during an upgrade other nodes may not have the same files. /mailbox goes
+// to the mailbox, if there is one.
 
 import {
   Agent,
@@ -41,18 +42,18 @@ import { redirectingPlainHttp, type SecurePort, securePort } from './secure-port
 
 const LOOPBACK_ADDRESSES = ['127.0.0.1', '::1'];
 const ALL_ADDRESSES = ['0.0.0.0', '::'];
-/** Where authorities look for what proves that a host name leads here (RFC 8555, 8.3). */
+/** Certificate authorities fetch HTTP-01 challenges from this port (RFC 8555, 8.3). */
 const CHALLENGE_PORT = 80;
 const HTTPS_PORT = 443;
 const PROBE_EVERY_MS = 500;
 const PROBE_TIMEOUT_MS = 1000;
-/** Each WebSocket takes one of about 28,000 local ports. */
+/** The limit exists because each proxied WebSocket takes one of about 28,000 local ports. */
 const CONNECTIONS_MAX = 25_000;
 const UPGRADE_TIMEOUT_MS = 5000;
-/** After Node's own 5 seconds, almost every message would wait two round trips for a new connection. */
+/** With Node's default of 5 seconds, almost every message would wait two round trips for a new connection. */
 const IDLE_CONNECTION_MS = 120_000;
 
-/** The mailbox's name for `ready`. No node can have it. */
+/** `ready` knows the mailbox by this name, which no node can have. */
 export const MAILBOX_UPSTREAM = '/mailbox';
 
 export interface Upstream {
@@ -64,9 +65,9 @@ export interface ReverseProxy {
   readonly port: number;
   readonly origin: string;
   ready(name: string): boolean;
-  /** Until the first call, connections by HTTPS fail. */
+  /** HTTPS connections fail until this method has been called. */
   useCertificate(certificate: KeyAndCertificate): void;
-  /** Also listens on this IP address, with HTTPS. Resolves to the origin there, or rejects with the listen error. */
+  /** Also listens on this IP address, with HTTPS. Resolves to the origin at that address, or rejects with the listen error. */
   openForPhones(address: string, certificate: PhoneCertificate): Promise<string>;
   close(): Promise<void>;
 }
@@ -75,27 +76,30 @@ export interface ReverseProxyOptions {
   readonly port: number;
   readonly upstreams: readonly Upstream[];
   readonly mailboxPort?: number | undefined;
-  /** The name under which other machines reach Rockpool. Without it only this machine does, as localhost. */
+  /**
+   * The host name under which other machines reach Rockpool. Without a host name, only this machine reaches Rockpool,
+   * as localhost.
+   */
   readonly host?: string | undefined;
-  /** Answers on port 80. With it, the front door itself speaks HTTPS. */
+  /** This listener answers plain HTTP on port 80. If it is given, the reverse proxy serves HTTPS on its own port. */
   readonly plain?: RequestListener | undefined;
-  /** A node became ready or stopped being ready. */
+  /** Is called when a node has become ready or stopped being ready. */
   changed?(): void;
   readonly machine?: MachineProxyOptions;
 }
 
-/** For a machine with one node, which stands in for the nodes of all other names. */
+/** These options are for a machine with one node, which also answers requests for /n/NAME of any other node. */
 interface MachineProxyOptions {
   readonly formerHosts: readonly string[];
-  /** The only address to listen on. */
+  /** If an address is given, the proxy listens only on that address. */
   readonly address: string | undefined;
-  /** X-Forwarded-For is then kept, and the node decides whom to believe. */
+  /** Behind another proxy, the incoming X-Forwarded-For header is kept, and the node decides which proxies to trust. */
   readonly isBehindProxy: boolean;
-  /** Where TURN that arrives at the HTTPS port goes. */
+  /** TURN traffic that arrives at the HTTPS port is forwarded to this port. */
   readonly relayPort: number | undefined;
-  /** They get the visitors while the node here is not ready. */
+  /** The other machines get this machine's clients while its node is not ready. */
   readonly others: OtherMachines | undefined;
-  /** How often to ask what is ready. */
+  /** The proxy checks at this interval whether the node and the mailbox are ready. */
   readonly probeEveryMs: number;
 }
 
@@ -111,7 +115,7 @@ class NodeProxy implements ReverseProxy {
   readonly #options: ReverseProxyOptions;
   readonly #servers: Server[] = [];
   readonly #securePorts: SecurePort[] = [];
-  /** With a timeout, it closes idle connections before their server does, as that announces. */
+  /** With a timeout set, the agent closes an idle connection before the keep-alive time that the server announces runs out. */
   readonly #agent = new Agent({ keepAlive: true, timeout: IDLE_CONNECTION_MS });
   readonly #proxy = createProxyServer({ xfwd: true });
   readonly #open = new OpenRequests();
@@ -123,7 +127,7 @@ class NodeProxy implements ReverseProxy {
 
   constructor(options: ReverseProxyOptions) {
     this.#options = options;
-    // This header is about the inner connection, and HTTP/2 forbids it.
+    // The Keep-Alive header applies only to the connection to the node, and HTTP/2 forbids the header.
     this.#proxy.on('proxyRes', ({ headers }) => delete headers['keep-alive']);
   }
 
@@ -191,7 +195,7 @@ class NodeProxy implements ReverseProxy {
     );
   }
 
-  /** Resolves to the port. */
+  /** Resolves to the port that the server listens on. */
   async #listen(server: Server, port: number, host: string): Promise<number> {
     server.maxConnections = CONNECTIONS_MAX;
     server.on('connection', (socket) => {
@@ -205,7 +209,7 @@ class NodeProxy implements ReverseProxy {
       });
     } catch (error) {
       const code = error instanceof Error && 'code' in error ? error.code : undefined;
-      // The machine has no IPv6: listen on IPv4 only.
+      // On a machine without IPv6, the proxy listens on IPv4 only.
       const isAbsent = code === 'EADDRNOTAVAIL' || code === 'EAFNOSUPPORT';
       if (host.includes(':') && isAbsent) return port;
       throw error;
@@ -215,7 +219,7 @@ class NodeProxy implements ReverseProxy {
     return typeof address === 'object' && address !== null ? address.port : port;
   }
 
-  /** `served`: the name or address that the listener of this request serves. */
+  /** `served` is the host name or address that this request's listener serves. */
   #route({ headers, url = '/' }: IncomingMessage, served: string | undefined): ReverseProxyRoute {
     const { machine, upstreams } = this.#options;
     const host = headers[':authority']?.toString() ?? headers.host;
@@ -234,14 +238,15 @@ class NodeProxy implements ReverseProxy {
     if (before) headers['x-forwarded-for'] = `${before}, ${socket.remoteAddress}`;
   }
 
-  /** A ready node of another machine, if this one cannot serve the request, which is then addressed to it. */
+  /** If this machine cannot serve the request, returns a ready node of another machine and rewrites the request for that node. */
   async #elsewhere(
     request: IncomingMessage,
     route: ReverseProxyRoute,
   ): Promise<RemoteNode | undefined> {
     const { machine, upstreams } = this.#options;
     if (route.kind !== 'any' || upstreams.some(({ name }) => this.ready(name))) return undefined;
-    // Without a majority no node is ready, yet known devices still meet through the one here.
+    // If no other node is ready, as without a majority, the request stays with the local node, through which known
+    // devices can still connect to each other.
     const node = await machine?.others?.readyNode().catch(() => undefined);
     if (node === undefined) return undefined;
     request.url = `${node.prefix}${route.path}`;
@@ -260,7 +265,7 @@ class NodeProxy implements ReverseProxy {
     } catch {
       const fault = await bodyFault();
       if (fault) return refuseBody(request, response, fault);
-      // That machine has just stopped. The client tries again.
+      // The other machine has just stopped. The client will try again.
       this.#options.machine?.others?.forget();
       answerNotReady(response);
     }
@@ -295,7 +300,8 @@ class NodeProxy implements ReverseProxy {
         await this.#proxy.web(request, response, { target, agent: this.#agent });
         return;
       } catch (error) {
-        // A visitor can cause other failures, so the next probe decides about those.
+        // Only a refused connection marks the node as not ready. A client can cause other failures, so the next probe
+        // decides about those.
         if ((error as NodeJS.ErrnoException).code === 'ECONNREFUSED')
           this.#setReady(upstream.name, false);
         this.#probedMs = -Infinity;
@@ -312,7 +318,8 @@ class NodeProxy implements ReverseProxy {
     response: ServerResponse,
     port: number,
   ): Promise<void> {
-    // The mailbox would close the connection, which looks from here as if it were down.
+    // The proxy refuses such a large body itself, because the mailbox would close the connection, which would look as
+    // if the mailbox were down.
     if (Number(request.headers['content-length']) > DISCARDED_BYTES_MAX) {
       if (request.httpVersionMajor < 2) response.setHeader('connection', 'close');
       return answerTooLarge(response);
@@ -326,7 +333,7 @@ class NodeProxy implements ReverseProxy {
     } catch {
       const fault = await bodyFault();
       if (fault) return refuseBody(request, response, fault);
-      // The mailbox is down, which the launcher shows. Its devices are told by the status.
+      // The mailbox is down, which the launcher shows. Devices learn of it from the status 502.
       if (response.headersSent) response.destroy();
       else response.writeHead(502, { 'content-type': 'text/plain' }).end('The mailbox is down.\n');
     }
@@ -360,13 +367,16 @@ class NodeProxy implements ReverseProxy {
       const inner = await proxyUpgrade(target, request, socket, head, options);
       socket.once('close', () => inner.destroy());
     } catch {
-      // The refusal of the node has been forwarded, or the node has just died. The client retries.
+      // Either the node's refusal has been forwarded, or the node has just died. The client retries.
       if (remote) this.#options.machine?.others?.forget();
       socket.destroySoon();
     }
   }
 
-  /** The first candidate that accepts a connection. This is tested first, because a failed upgrade cannot be repeated with another node. */
+  /**
+   * Returns the first candidate that accepts a connection. The connection is tested first, because a failed upgrade
+   * cannot be repeated with another node.
+   */
   async #reachable(route: ReverseProxyRoute): Promise<Upstream | undefined> {
     if (route.kind !== 'node' && route.kind !== 'any') return undefined;
     const candidates = this.#candidates(route);
@@ -379,7 +389,10 @@ class NodeProxy implements ReverseProxy {
     return undefined;
   }
 
-  /** The named node, or all ready nodes. If none is ready, all nodes: one may have become ready since. */
+  /**
+   * Returns the named node, or else all ready nodes. If no node is ready, returns all nodes, because a node may have
+   * become ready since the last probe.
+   */
   #candidates(route: { readonly kind: 'any' } | { readonly kind: 'node'; readonly name: string }) {
     const { upstreams } = this.#options;
     if (route.kind === 'node') return upstreams.filter(({ name }) => name === route.name);
@@ -408,7 +421,7 @@ class NodeProxy implements ReverseProxy {
   }
 }
 
-/** `fetch` would load a second HTTP client into this process. */
+/** The probe uses node:http, because `fetch` would load a second HTTP client into this process. */
 function isReady(port: number, agent: Agent): Promise<boolean> {
   const signal = AbortSignal.timeout(PROBE_TIMEOUT_MS);
   return new Promise((resolve) => {
@@ -431,7 +444,10 @@ function acceptsConnection(port: number): Promise<boolean> {
   });
 }
 
-/** A request body can be forwarded only once. Rockpool's own requests have none, but other clients may send one. */
+/**
+ * Only GET and HEAD are retried with another node, because a request body can be forwarded only once. Rockpool's own
+ * requests have no body, but other clients may send one.
+ */
 function isRepeatable(request: IncomingMessage): boolean {
   return request.method === 'GET' || request.method === 'HEAD';
 }

@@ -1,4 +1,4 @@
-// Runs coturn. It is started again when it ends, and when the public address has changed, as it does at home.
+// Runs coturn, and restarts it when it exits or when the public address has changed, as happens on home connections.
 
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -21,15 +21,15 @@ import { isTcpPortFree, isUdpPortFree, LOOPBACK } from './free-ports.ts';
 const PROGRAM = 'turnserver';
 const LOOKUP_EVERY_MS = 60_000;
 const RESTART_AFTER_MS = 5_000;
-/** Its other lines are a long greeting, or are about single clients. */
+/** Only coturn's errors are logged. Its other lines are a long banner, or are about single clients. */
 const WORTH_LOGGING = /^(?!.*(A peer IP|check_stun_auth|session \d)).*\b(error|cannot bind)/i;
 
 export interface RelayOptions {
   readonly host: string;
-  /** The public IPv4 address of this machine, if the host name does not tell it. */
+  /** The public IPv4 address of this machine, if it cannot be looked up from the host name. */
   readonly address: string | undefined;
   readonly port: number;
-  /** It needs `useCertificate` before the start. */
+  /** With a TLS port, `useCertificate` must be called before `start`. */
   readonly tlsPort?: number | undefined;
   readonly secret: string;
   say(words: string): void;
@@ -53,7 +53,8 @@ export class Relay {
     const { host, port, tlsPort, secret } = this.#options;
     if (spawnSync(PROGRAM, ['--version']).error !== undefined)
       throw new OperatorFailure('RELAY_NO_COTURN', `The relay needs ${PROGRAM}. Install coturn.`);
-    // Coturn would share a port with another one, and each would get some of the clients.
+    // The ports are checked first, because coturn would share a port with another coturn, and each process would get
+    // some of the clients.
     for (const each of new Set([port, tlsPort ?? port])) {
       if ((await isTcpPortFree(each, LOOPBACK)) && (await isUdpPortFree(each))) continue;
       const words = `The relay cannot listen on port ${each}. Stop the program that has it, or choose another port (docs/operating/relay-and-stun.md).`;
@@ -78,12 +79,12 @@ export class Relay {
     clearInterval(this.#lookups);
     clearTimeout(this.#restart);
     const child = this.#child;
-    // It has nothing to save.
+    // Coturn is killed at once, because it has no state to save.
     if (child) await new Promise((resolve) => child.once('close', resolve).kill('SIGKILL'));
     rmSync(this.#dir, { recursive: true, force: true });
   }
 
-  /** Undefined while DNS fails, which changes nothing. */
+  /** Resolves to undefined while DNS fails, so that the relay keeps its current address. */
   async #lookUp(): Promise<readonly string[] | undefined> {
     const { host, address } = this.#options;
     return address === undefined ? addressesByDns(host).catch(() => undefined) : [address];
@@ -101,13 +102,13 @@ export class Relay {
   #run(): void {
     const { say } = this.#options;
     const lines = ['log-file=stdout', 'pidfile=relay.pid', 'userdb=relay.db'];
-    // Coturn would not start on a machine that has only loopback.
+    // On a machine that has only loopback addresses, coturn starts only if it is told to listen on loopback.
     if (localAddresses().every((it) => /^(127\.|::1$|fe80:)/.test(it)))
       lines.push(`listening-ip=${LOOPBACK}`);
     const args = [...lines, ...addressLines(this.#address)].map((line) => `--${line}`);
     const child = spawn(PROGRAM, ['-c', join(this.#dir, 'turnserver.conf'), ...args], {
       cwd: this.#dir,
-      // The other variables have secrets.
+      // Coturn gets only PATH, because the other variables contain secrets.
       env: { PATH: process.env['PATH'] },
       stdio: ['ignore', 'pipe', 'pipe'],
     });

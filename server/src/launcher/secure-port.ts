@@ -1,5 +1,6 @@
-// The HTTPS port of the front door. Some networks allow no other port, so it also takes TURN, with or without TLS, and passes
-// that to the relay. The first byte tells them apart (RFC 7983, section 7).
+// Serves the HTTPS port of the reverse proxy. Some networks allow no other port, so this port also accepts TURN, with
+// or without TLS, and forwards it to the relay. The first byte of a connection tells the protocols apart (RFC 7983,
+// section 7).
 
 import type { EventEmitter } from 'node:events';
 import type { Server as HttpServer } from 'node:http';
@@ -15,12 +16,15 @@ const FIRST_BYTE_TIMEOUT_MS = 30_000;
 const STREAMS_MAX = 256;
 
 export interface SecurePort {
-  /** It does not listen yet. */
+  /** The caller must make the server listen. */
   readonly server: Server;
   useCertificate(certificate: KeyAndCertificate): void;
 }
 
-/** `http` gets all requests and upgrades, and must not listen itself. `relayPort` is a TCP port on loopback. */
+/**
+ * Creates a port that passes all requests and upgrades to `http`, which must not listen itself. `relayPort` is a TCP
+ * port on loopback.
+ */
 export function securePort(http: HttpServer, relayPort: number | undefined): SecurePort {
   const http2 = createHttp2Server({ settings: { maxConcurrentStreams: STREAMS_MAX } });
   http2.on('request', (request, response) =>
@@ -30,7 +34,7 @@ export function securePort(http: HttpServer, relayPort: number | undefined): Sec
     session.setTimeout(http.keepAliveTimeout, () => session.destroy());
   });
   const tls = createTlsServer({
-    // RFC 7443 names the last one.
+    // RFC 7443 defines `stun.turn`.
     ALPNProtocols: ['h2', 'http/1.1', 'stun.turn'],
     handshakeTimeout: FIRST_BYTE_TIMEOUT_MS,
   });
@@ -49,7 +53,10 @@ export function securePort(http: HttpServer, relayPort: number | undefined): Sec
   return { server, useCertificate: (certificate) => tls.setSecureContext(certificate) };
 }
 
-/** Browsers try plain HTTP when somebody types an address with a port. `https` must not listen itself. */
+/**
+ * Redirects plain HTTP on an HTTPS port, because browsers try plain HTTP when somebody types an address with a port.
+ * The `https` server must not listen itself.
+ */
 export function redirectingPlainHttp(https: Server, origin: string): Server {
   const server = createServer({ noDelay: true }, (socket) => {
     onFirstByte(socket, (byte) => {
@@ -64,7 +71,10 @@ export function redirectingPlainHttp(https: Server, origin: string): Server {
   return standingIn(server, https);
 }
 
-/** Node enforces the time limits of requests only between these two events. */
+/**
+ * Forwards the `listening` and `close` events to `http`, because Node enforces request timeouts only between these two
+ * events.
+ */
 function standingIn(server: Server, http: Server): Server {
   return server.on('listening', () => http.emit('listening')).on('close', () => http.close());
 }
@@ -85,7 +95,7 @@ function unlessTurn(socket: Socket, relayPort: number | undefined, otherwise: ()
   onFirstByte(socket, (byte) => {
     if (relayPort === undefined || byte > STUN_FIRST_BYTE_MAX) return otherwise();
     const relay = createConnection({ host: LOOPBACK, port: relayPort, noDelay: true });
-    // A failure closes both sockets, and the client then tries its other paths.
+    // A failure of the relay closes both sockets, and the client then tries its other paths.
     relay.on('error', () => socket.destroy());
     socket.once('close', () => relay.destroy());
     socket.pipe(relay).pipe(socket);

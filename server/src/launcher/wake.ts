@@ -1,3 +1,5 @@
+// Paces a polling loop of the launcher.
+
 const REFRESH_MS = 1000;
 
 /** Lets a loop continue when something has changed, and every second in any case. */

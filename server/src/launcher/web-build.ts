@@ -1,6 +1,6 @@
-// Builds the web client if it is missing or was built from other sources. It compares contents, not times: a fresh clone has new
-// times and the same files. The build is written to a separate directory and then moved into place, so that a running cluster never
-// serves half of it.
+// Builds the web client if the build is missing or was made from other sources. Contents are compared instead of times,
+// because a fresh clone has the same files with new times. The build is written to a separate directory and then moved
+// into place, so that a running cluster never serves half a build.
 
 import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -25,7 +25,7 @@ const SOURCES = [
 ];
 const OUTPUT_CHARACTERS_MAX = 20_000;
 
-/** True if a build was needed. Rejects with the output of a failed build. */
+/** Resolves with true if a build was needed. Rejects with the output of a failed build. */
 export async function buildWebClient(root: string, starting: () => void): Promise<boolean> {
   const dist = join(root, 'clients', 'web', 'dist');
   const wanted = sourceHash(root);
@@ -44,7 +44,7 @@ export async function buildWebClient(root: string, starting: () => void): Promis
   mkdirSync(join(root, 'node_modules', '.cache'), { recursive: true });
   try {
     await runVite(root, draft);
-    // Another start may have finished the same build meanwhile, and its nodes are reading those files.
+    // Another launcher may have finished the same build meanwhile, and its nodes are serving the files in `dist`.
     if (isBuilt()) return true;
     writeFileSync(join(draft, STAMP), `${wanted}\n`);
     rmSync(dist, { recursive: true, force: true });
@@ -55,7 +55,7 @@ export async function buildWebClient(root: string, starting: () => void): Promis
   return true;
 }
 
-/** A hash of the names and contents of all files that the build reads. */
+/** Returns a hash of the names and contents of all files that the build reads. */
 export function sourceHash(root: string): string {
   const hash = createHash('sha256');
   for (const source of SOURCES) {
@@ -77,7 +77,7 @@ function filesOf(root: string, path: string): readonly string[] {
       .map((entry) => join(entry.parentPath, entry.name).slice(root.length + 1))
       .sort();
   } catch {
-    return [path]; // a file, not a directory
+    return [path]; // The path names a file, which cannot be listed.
   }
 }
 

@@ -1,17 +1,23 @@
-// Does work for many sockets in short parts, one in each turn of the event loop, so that the frames of other clients are handled in
-// between. In one piece, a heartbeat for 20,000 sockets would stop the node for half a second.
+// Splits work for many sockets into short time slices, one per event-loop turn, so that the frames of other clients are
+// handled in between. Without slices, a heartbeat to 20,000 sockets would block the node for half a second.
 
-/** The length of a part. On a busy node it grows with the rest of the turn, so that the work still ends. */
+/**
+ * These values bound the length of a time slice. On a busy node the slice grows with the time that the rest of the
+ * event-loop turn took, so that the queued work still finishes.
+ */
 export const PART_MS = { min: 0.25, max: 4, shareOfRest: 0.25 } as const;
 
-/** Each call of `next` does a step. One that resolves a promise yields 'resolved', so that what follows from it counts as its work. */
+/**
+ * Each call of `next` runs one step of a job. A step that resolves a promise yields 'resolved', so that the time of the
+ * promise's continuations is charged to the step.
+ */
 type Steps = Iterator<'resolved' | undefined, void>;
 
-/** Callers limit its length: they add one job for each connection, pending request or pool. */
+/** The queue has no length limit of its own, because callers add only one job per connection, pending request or pool. */
 export class PacedQueue {
   readonly #monotonicMs: () => number;
   readonly #jobs: Steps[] = [];
-  /** What is left of this turn's part. Jobs that are added one by one within a turn share it. */
+  /** The time that remains of the current slice is shared by all jobs added within the same event-loop turn. */
   #leftMs = 0;
   #hasPart = false;
   #isWorking = false;
@@ -21,14 +27,20 @@ export class PacedQueue {
     this.#monotonicMs = monotonicMs;
   }
 
-  /** Jobs run one after the other. If this turn has time left, this one begins before the call returns. Steps must not throw. */
+  /**
+   * Queues a job behind the earlier jobs. If the current time slice is not used up, the job may begin before this call
+   * returns. The job's steps must not throw.
+   */
   add(job: Steps): void {
     this.#jobs.push(job);
     if (!this.#hasPart) this.#beginPart(0);
     else if (!this.#isWorking && this.#leftMs > 0) this.#work(this.#monotonicMs());
   }
 
-  /** Resolves when it is the caller's turn. Its work counts until it waits for input or output. */
+  /**
+   * Resolves when the caller reaches the head of the queue. The caller's work is charged to the time slice until the
+   * caller waits for I/O.
+   */
   wait(): Promise<void> {
     return new Promise((resolve) => this.add(oneStep(resolve)));
   }
@@ -58,7 +70,7 @@ export class PacedQueue {
     this.#isWorking = false;
   }
 
-  /** Takes the time since the step before from the part, and returns the clock's time. */
+  /** Subtracts the time since the previous step from the time slice, and returns the current time. */
   #countStep(): number {
     const nowMs = this.#monotonicMs();
     this.#leftMs -= nowMs - this.#workedAtMs;
@@ -72,7 +84,10 @@ function* oneStep(resolve: () => void): Steps {
   yield 'resolved';
 }
 
-/** Node runs a tick that a microtask has queued when no microtask is left. */
+/**
+ * Calls `run` after all promise continuations: Node runs a tick that was queued from a microtask only once the
+ * microtask queue is empty.
+ */
 function afterPromises(run: () => void): void {
   queueMicrotask(() => process.nextTick(run));
 }

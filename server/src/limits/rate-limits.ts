@@ -1,5 +1,5 @@
-// Rate limits by client address and by device, in this node's memory. IPv6 addresses are cut to their /64 network, which one household or
-// server gets, so that a client cannot use a new address for each request.
+// Keeps rate limits by client address and by device, in this node's memory. An IPv6 address is cut to its /64 network,
+// which one household or server gets, so that a client cannot use a new address for each request.
 
 import { isIPv6 } from 'node:net';
 import { RateLimiterMemory, RateLimiterRes } from 'rate-limiter-flexible';
@@ -9,49 +9,61 @@ interface Allowance {
   readonly seconds: number;
 }
 
-/** GW-10 in docs/internals/protocol/server.md. They are high enough for a whole office behind one address. */
+/**
+ * These limits are rule GW-10 in docs/internals/protocol/server.md. They are high enough for a whole office behind one
+ * address.
+ */
 export const RATE_LIMITS = {
-  /** WebSockets opened, by address. */
+  /** Limits new WebSockets per address. */
   sockets: { points: 240, seconds: 60 },
-  /** Requests before a device is known (register, enrol, prove, recover, auth, rendezvous, offer), by address. */
+  /**
+   * Limits, per address, the requests that come before a device is known (register, enrol, prove, recover, auth,
+   * rendezvous, offer).
+   */
   ceremonies: { points: 240, seconds: 60 },
-  /** The same, by invite key: a leaked link cannot be used to fill the log. */
+  /** Limits unauthenticated requests per invite key, so that a leaked invite link cannot be used to fill the Raft log. */
   invite: { points: 30, seconds: 60 },
-  /** Accounts that no link or invite admits, by address: nothing removes them. */
+  /** Limits, per address, the accounts that are created without a link or invite, because nothing removes such accounts. */
   accounts: { points: 100, seconds: 3600 },
-  /** Links for chains, by device. */
+  /** Limits new chain entries per device. */
   statements: { points: 120, seconds: 60 },
-  /** Reads of chains and pool lists, and watch lists, by device. */
+  /** Limits, per device, watch lists and reads of chains and pool lists. */
   reads: { points: 1200, seconds: 60 },
-  /** Signals, by device: ICE candidates of many peers at once come in bursts. */
+  /** Limits signals per device. The limit is high because the ICE candidates for many peers come in bursts. */
   signals: { points: 3000, seconds: 60 },
-  /** Invites to the cluster's always-on device, by user: each takes one of its few places. */
+  /** Limits, per user, invites to the cluster's always-on device, because each invite uses one of that device's few places. */
   anchorInvites: { points: 10, seconds: 3600 },
-  /** Reports of failed connections, by user. */
+  /** Limits reports of failed connections per user. */
   unconnected: { points: 12, seconds: 3600 },
-  /** Signals of people with a link to a file, by address. A visit takes about ten. */
+  /** Limits, per address, the signals of visitors who open a file link. One anonymous session needs about ten signals. */
   visits: { points: 600, seconds: 60 },
-  /** Codes of six digits that are tried, by address. */
+  /** Limits attempts at six-digit codes per address. */
   takeOvers: { points: 20, seconds: 60 },
-  /** Sockets of apps, by address. Any page can open one, so they must not use up those of devices. */
+  /**
+   * Limits the sockets of apps per address. Any web page can open such a socket, so apps must not use up the allowance
+   * of devices.
+   */
   appSockets: { points: 240, seconds: 60 },
-  /** What apps ask, by the member whose passes they have: entries into rooms, updates of chains, and signals. */
+  /** The next three limits count apps' room joins, chain updates and signals, per member whose passes the apps use. */
   appEntries: { points: 120, seconds: 60 },
   appReads: { points: 1200, seconds: 60 },
   appSignals: { points: 6000, seconds: 60 },
-  /** Requests to /notify, by address. Behind one may be an office, or a cluster that uses `rockpool notify`. */
+  /**
+   * Limits requests to /notify per address. One address may stand for an office, or for a cluster that uses `rockpool
+   * notify`.
+   */
   notifyAddresses: { points: 3000, seconds: 60 },
-  /** The same, by the device that signed. */
+  /** Limits requests to /notify per signing device. */
   notifyDevices: { points: 240, seconds: 60 },
-  /** Pushes, by the browser that gets them. */
+  /** Limits push messages per receiving browser. */
   pushes: { points: 60, seconds: 60 },
-  /** Requests for the list of installers, by address. Each window of the app asks when it connects. */
+  /** Limits requests for the list of installers per address. Each window of the app asks for the list when it connects. */
   installerLists: { points: 240, seconds: 60 },
-  /** Requests for an installer, by address. Each may cost tens of megabytes, and needs no account. */
+  /** Limits downloads of installers per address. A download may cost tens of megabytes and needs no account. */
   installerDownloads: { points: 100, seconds: 3600 },
-  /** Requests to the mailbox, by address. */
+  /** Limits mailbox requests per address. */
   mailboxAddresses: { points: 10_000, seconds: 10 },
-  /** The same, by the device in the ticket. That is enough to upload 400 MB a second. */
+  /** Limits mailbox requests per device, as named in the ticket. The allowance is enough to upload 400 MB a second. */
   mailboxDevices: { points: 2000, seconds: 10 },
 } as const satisfies Readonly<Record<string, Allowance>>;
 
@@ -60,7 +72,7 @@ export type Allowances = Readonly<Record<RateLimitName, Allowance>>;
 
 export class RateLimits {
   readonly #limiters: ReadonlyMap<RateLimitName, RateLimiterMemory>;
-  /** By limit and key: until when `consumeWithoutWaiting` refuses. */
+  /** Maps a limit's name and key to the time until which `consumeWithoutWaiting` refuses. */
   readonly #refusedUntilMs = new Map<string, number>();
 
   constructor(allowances: Partial<Allowances> = {}) {
@@ -73,7 +85,7 @@ export class RateLimits {
     );
   }
 
-  /** Undefined if the request is allowed, else the milliseconds to wait. */
+  /** Resolves with undefined if the request is allowed, and otherwise with the milliseconds to wait. */
   async consume(name: RateLimitName, key: string, points = 1): Promise<number | undefined> {
     try {
       await this.#limiters.get(name)?.consume(key, points);
@@ -84,7 +96,10 @@ export class RateLimits {
     }
   }
 
-  /** For requests that must stay in order. The limiter answers later, so those that arrive together with the last allowed one pass. */
+  /**
+   * Is the synchronous form of `consume`, for requests that must stay in order. The limiter answers asynchronously, so
+   * requests that arrive together with the last allowed request also pass.
+   */
   consumeWithoutWaiting(name: RateLimitName, key: string, points = 1): number | undefined {
     const id = `${name}/${key}`;
     const untilMs = this.#refusedUntilMs.get(id);
@@ -99,10 +114,10 @@ export class RateLimits {
   }
 }
 
-/** Some proxies append the port, which differs for each connection and must not count. */
+/** Some proxies append the client's port, which differs for each connection and so must not be part of the key. */
 const ADDRESS_WITH_PORT = /^(?:(\d+\.\d+\.\d+\.\d+)|\[([0-9a-f:.]+)\])(?::\d+)?$/i;
 
-/** The key of a client in the limits by address. */
+/** Returns the key under which the per-address limits count a client. */
 export function addressKey(text: string): string {
   const [, ipv4, ipv6] = ADDRESS_WITH_PORT.exec(text) ?? [];
   const address = ipv4 ?? ipv6 ?? text;

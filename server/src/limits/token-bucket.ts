@@ -1,8 +1,8 @@
-// A synchronous rate limit for a single object, for example for the frames of one socket. rate-limits.ts has the limits by address and
-// by device.
+// Provides a synchronous rate limit for a single object, for example for the frames of one socket. rate-limits.ts has
+// the limits by address and by device.
 
 export interface BucketLimit {
-  /** How many calls in a row succeed after a pause. */
+  /** This many calls in a row succeed after a pause. */
   readonly burst: number;
   readonly perSecond: number;
 }
@@ -17,7 +17,7 @@ export class TokenBucket {
     this.#remaining = limit.burst;
   }
 
-  /** False if the limit is reached. */
+  /** Returns false if the limit is reached. */
   consume(nowMs: number): boolean {
     const { burst, perSecond } = this.#limit;
     const gained = (Math.max(0, nowMs - this.#atMs) / 1000) * perSecond;

@@ -1,5 +1,5 @@
-// The items of files, one file each. In LevelDB, compactions would copy them several times, and free their space late.
-// A file ends with the CRC-32 of the item.
+// Stores each item of kind `file` in a file of its own, which ends with the item's CRC-32. In LevelDB, compactions
+// would copy these items several times and free their space late.
 
 import { access, constants, mkdir, open, opendir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -9,11 +9,11 @@ import { syncDirectory } from '@rockpool/storage';
 import { keepOthersOut } from '@rockpool/system/directories';
 
 const NAME = /^(\d{1,16})\.block$/;
-/** Node has four threads for all files. A message should not wait for them behind an upload. */
+/** Node has only four threads for all file operations. One stays free, so that a message does not wait behind an upload. */
 const CHANGES_AT_ONCE_MAX = 3;
 const CRC_BYTES = 4;
 const UNREADABLE: readonly unknown[] = ['ENOENT', 'EIO'];
-/** No item has this id, except by a chance of 2^-52. */
+/** No real item has the probe's id, except by a chance of 2^-52. */
 const PROBE = { id: 0, data: Uint8Array.of(0) };
 
 export class BlockFiles {
@@ -25,7 +25,7 @@ export class BlockFiles {
     this.#dir = dir;
   }
 
-  /** The ids of all files. */
+  /** Resolves with the ids of all block files. */
   async list(): Promise<Set<number>> {
     await mkdir(this.#dir, { recursive: true, mode: 0o700 });
     await keepOthersOut(this.#dir);
@@ -37,7 +37,7 @@ export class BlockFiles {
     return ids;
   }
 
-  /** Resolves when all are durable. If it rejects, no write is still under way. */
+  /** Resolves when all blocks are durable. Rejects only after every write has finished. */
   async write(
     blocks: readonly { readonly id: number; readonly data: Uint8Array }[],
   ): Promise<void> {
@@ -52,14 +52,17 @@ export class BlockFiles {
     await syncDirectory(this.#dir);
   }
 
-  /** Rejects unless files can be written. It writes one only after a failure, so that an idle disk can rest. */
+  /** Rejects unless files can be written. A test file is written only after a failure, so that an idle disk can rest. */
   async probe(): Promise<void> {
     await mkdir(this.#dir, { recursive: true, mode: 0o700 });
     await access(this.#dir, constants.W_OK);
     if (this.#hasFailed) await this.write([PROBE]).finally(() => this.remove([PROBE.id]));
   }
 
-  /** Undefined if the file is missing or damaged. Those of 0.5.0 and earlier have no checksum, and expire within 30 days. */
+  /**
+   * Resolves with undefined if the file is missing or damaged. Files written by version 0.5.0 or earlier have no
+   * checksum, and expire within 30 days.
+   */
   async read(id: number, bytes: number): Promise<Uint8Array | undefined> {
     try {
       const file = await open(this.#path(id));

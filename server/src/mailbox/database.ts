@@ -1,4 +1,5 @@
-// The mailbox's LevelDB: it loads the rows, and writes changes in their order, several in one synced batch.
+// Wraps the mailbox's LevelDB: loads the rows, and writes changes in order, combining several changes into one synced
+// batch.
 
 import { mkdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -43,7 +44,7 @@ export class Database {
     this.#dir = dir;
   }
 
-  /** Rejects with a DatabaseFailure. `damaged` is called whenever LevelDB meets a damaged file of its own. */
+  /** Rejects with a DatabaseFailure. `damaged` is called whenever LevelDB finds one of its files damaged. */
   static async open(dir: string, damaged: () => void): Promise<Database> {
     await mkdir(dir, { recursive: true, mode: 0o700 });
     await keepOthersOut(dir);
@@ -65,19 +66,25 @@ export class Database {
     }
   }
 
-  /** To be called before `open`. Resolves to undefined if it was whole, and otherwise to the number of places that lost rows. */
+  /**
+   * Must be called before `open`. Resolves with undefined if the database was intact, and otherwise with the number of
+   * places where rows were lost.
+   */
   static repair(dir: string, checksTables: boolean): Promise<number | undefined> {
     const failWith: FailWith = (...failure) => new DatabaseFailure(...failure);
     return repairDatabase(dir, { checksTables, failWith });
   }
 
-  /** Its directory was deleted or replaced. LevelDB does not notice, and goes on writing to files that no longer have a name. */
+  /**
+   * Resolves with whether the database's directory was deleted or replaced. LevelDB does not notice, and goes on
+   * writing to unlinked files.
+   */
   async isGone(): Promise<boolean> {
     const lockId = await lockIdIn(this.#dir);
     return lockId === undefined || lockId !== this.#lockId;
   }
 
-  /** A damaged row counts as missing, and so do all if one is in a table that cannot be read. */
+  /** A damaged row counts as missing. If any requested row is in an unreadable table, all requested rows count as missing. */
   async get(keys: readonly Uint8Array[]): Promise<(Uint8Array | undefined)[]> {
     const values = await this.#level.getMany(keys).catch((error: unknown) => {
       if (error instanceof DatabaseFailure && error.code === 'STORE_DAMAGED') return [];
@@ -105,7 +112,7 @@ export class Database {
     }
   }
 
-  /** The first keys of a range, after all writes so far. */
+  /** Resolves with the first `max` keys of a range, once all earlier writes have finished. */
   async keys(range: KeyRange, max: number): Promise<readonly Uint8Array[]> {
     await this.#last;
     const [cursor, keys] = [this.#level.cursor(range), [] as Uint8Array[]];
@@ -141,7 +148,7 @@ export class Database {
     return this.#next.written;
   }
 
-  /** Rewrites the files in which rows of the range were deleted. No row may have the key of one of its ends. */
+  /** Rewrites the files in which rows of the range were deleted. No row may have `from` or `to` as its key. */
   async erase({ from, to }: KeyRange): Promise<void> {
     await this.#last;
     // Compacting an empty range only replaces the log by a table.
@@ -167,7 +174,7 @@ export class Database {
   }
 }
 
-/** LevelDB holds this file open, so no other file can get its number. */
+/** Resolves with the inode number of the LOCK file. LevelDB keeps that file open, so no other file can get the same number. */
 async function lockIdIn(dir: string): Promise<bigint | undefined> {
   try {
     return (await stat(join(dir, 'LOCK'), { bigint: true })).ino;

@@ -1,4 +1,5 @@
-// [STBY-9] Remembers what devices have dropped, so that no mailbox that was away brings it back. Each drop is a row without a payload.
+// [STBY-9] Remembers what devices have dropped, so that a mailbox that was offline does not bring the items back. Each
+// drop is stored as a row without a payload.
 
 import { createHash } from 'node:crypto';
 import { MAILBOX_KEY_LIFE_MAX_MS } from '@rockpool/protocol/limits';
@@ -7,19 +8,22 @@ import type { Slice } from './catalog/catalog.ts';
 import { type ItemRow, type StreamName, streamKey } from './catalog/entries.ts';
 import { type Drop, decodeDrop, dropKey, MARK, WHOLE_NAMESPACE } from './rows.ts';
 
-/** Past these counts, a drop only stops the handover of the older items of its box or stream. So no member can fill the disk with drops. */
+/**
+ * Beyond these counts, a drop is stored without its range, and only stops the handover of older items of its namespace
+ * or stream. No member can therefore fill the disk with drops.
+ */
 const DROPS_MAX = { all: 200_000, ofStream: 256 };
 const NO_RANGE = { from: -1, to: -1 };
 
 type Named = Pick<ItemRow, 'pool' | 'from' | 'to' | 'order' | 'isUnordered'> & StreamName;
 
 export class Drops {
-  /** The highest that any drop has. */
+  /** This field is the highest `order` of any drop. */
   lastOrder = 0;
   readonly #byPool = new Map<string, Map<string, readonly Drop[]>>();
   #count = 0;
 
-  /** Without a part, the whole box is dropped. Returns what to write. */
+  /** Without a slice, the whole namespace is dropped. Returns the database operations to write. */
   record(pool: string, slice: Slice | undefined, order: number, nowMs: number): Operation[] {
     const when = { pool, order, endMs: nowMs + MAILBOX_KEY_LIFE_MAX_MS };
     if (slice === undefined)
@@ -31,7 +35,7 @@ export class Drops {
     return this.add({ ...when, stream, from, to });
   }
 
-  /** Returns what to write: the drop, and the deletion of those that it includes. */
+  /** Returns the database operations that store the drop and delete the earlier drops that it covers. */
   add(drop: Drop): Operation[] {
     const { pool, stream } = drop;
     const before = this.#of(pool, stream);
@@ -61,7 +65,7 @@ export class Drops {
     );
   }
 
-  /** No item outlives these drops. Returns the rows to delete. */
+  /** Forgets the drops that no item can outlive any more. Returns the rows to delete. */
   expire(nowMs: number): Operation[] {
     const ended: Drop[] = [];
     for (const [pool, streams] of this.#byPool)

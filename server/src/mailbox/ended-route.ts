@@ -1,5 +1,5 @@
-// [BKP-18] A node tells a mailbox which pools and accounts have ended. What it does not know has not ended: the cluster may have
-// been restored from an earlier day.
+// [BKP-18] Serves the route on which a node tells a mailbox which pools and accounts have ended. An id that the node
+// does not know counts as not ended, because the cluster may have been restored from an earlier day.
 
 import { ClusterError } from '@rockpool/cluster';
 import {
@@ -18,7 +18,7 @@ import { ENDED_BYTES_MAX, ENDED_PATH, endedSchema } from '../node-messages/ended
 import { isMailboxToken } from '../node-messages/mailbox-heartbeat.ts';
 import { acceptOnlyCbor, readBody, sendCbor } from '../push/cbor-routes.ts';
 
-/** A round has many questions, so all accounts are listed at most once in this time. */
+/** A mailbox sends many requests in one round, so the list of all accounts is cached for this long. */
 const SLOTS_KEPT_MS = 600_000;
 const BARRIER_TIMEOUT_MS = 2_000;
 
@@ -34,7 +34,8 @@ export async function endedRoute(app: FastifyInstance, deps: Deps): Promise<void
     const pool = await commands.view.pool(poolRef(id));
     if (pool !== undefined) {
       if (!(await isDeserted(commands, pool))) return false;
-      // An account never comes back, but a node that is behind may have missed a join.
+      // A deleted account never comes back, but a lagging node may have missed a new member, so the pool is read again
+      // after a barrier.
       await commands.cluster.barrier(pool.ref[0], { timeoutMs: BARRIER_TIMEOUT_MS });
       return isDeserted(commands, (await commands.view.pool(pool.ref)) ?? pool);
     }
@@ -56,14 +57,14 @@ export async function endedRoute(app: FastifyInstance, deps: Deps): Promise<void
     try {
       for (const id of all.values()) if (await hasEnded(id)) ids.push(id);
     } catch (error) {
-      // Without a majority the rest waits for the next round.
+      // Without a Raft majority, the remaining ids wait for the next round.
       if (!(error instanceof ClusterError)) throw error;
     }
     return sendCbor(reply, { ids });
   });
 }
 
-/** By user id (hex). Unlike that of a pool, it does not tell the slot. */
+/** Maps user ids in hex to slots. Unlike a pool id, a user id does not reveal its slot. */
 async function slotsOfUsers(commands: CommandContext): Promise<ReadonlyMap<string, number>> {
   const slots = new Map<string, number>();
   for await (const users of accountPages(commands))
@@ -73,7 +74,7 @@ async function slotsOfUsers(commands: CommandContext): Promise<ReadonlyMap<strin
 
 async function isGone({ view }: CommandContext, user: Ref): Promise<boolean> {
   if ((await view.account(user)).deleted) return true;
-  // A branch that is collected after a restore may still replace the link that has closed it.
+  // A branch that is collected after a restore may still replace the chain entry that closed the account.
   return (await view.user(user))?.credentials.length === 0 && !(await view.branches(user));
 }
 
@@ -83,6 +84,6 @@ async function isDeserted(commands: CommandContext, pool: PoolState): Promise<bo
   if (pool.invites.some(({ expiry, usesLeft }) => usesLeft > 0 && expiry > earliestMs))
     return false;
   for (const { user } of pool.members) if (!(await isGone(commands, user))) return false;
-  // A lost link may yet bring a further member.
+  // A chain entry that was lost in a restore may still add a member.
   return (await view.graceEndMs()) === undefined && !(await view.branches(pool.ref));
 }

@@ -1,10 +1,10 @@
-// [STBY-2] What keeps a mailbox that answers from doing its job.
+// [STBY-2] Reports the problems that keep a reachable mailbox from doing its job.
 
 import type { MailboxHealth } from '../observability/service-health.ts';
 import type { Backups } from './backup/backups.ts';
 import type { StoreKeeper } from './store-keeper.ts';
 
-/** The backups take no files from 90 % of their quota on, and the operator should hear of it before. */
+/** Backups refuse files from 90 % of their quota on, so the operator is warned earlier. */
 const QUOTA_SHARE_MAX = 0.8;
 
 export function healthOf(

@@ -9,9 +9,9 @@ import { dataKeyIn, decodeItem, decodeSwitch, rowRange, tableOf } from './rows.t
 
 export interface Loaded {
   readonly lastOrder: number;
-  /** The keys of rows that were damaged, and of items whose file was missing. */
+  /** These keys belong to damaged rows and to items whose file was missing. */
   readonly lost: readonly Buffer[];
-  /** Files without a row. */
+  /** Counts the block files that had no row. */
   readonly orphans: number;
 }
 
@@ -30,7 +30,8 @@ export async function loadCatalog(
   });
   await database.each(rowRange('i'), (key, payload) => {
     const row = payload && decodeItem(key, payload);
-    // A standby keeps its surplus while the active mailbox has no room for it, and so misses its drop.
+    // A standby keeps its surplus items while the active mailbox has no space for them, and so may have missed their
+    // drop.
     if (row !== undefined && drops.ends(row)) dropped.push(key);
     else if (row !== undefined && (row.kind !== 'file' || orphans.delete(row.id))) {
       catalog.add(row);

@@ -1,15 +1,18 @@
-// [STBY-6] The rows that a mailbox has lost by damage, until a standby has handed them over.
+// [STBY-6] Tracks the rows that a mailbox has lost through damage, until a standby has handed them over.
 
 import type { Replica } from './standby/replica.ts';
 
-/** Devices upload an item again under a new key, so nothing tells when its loss is made good. */
+/**
+ * A loss is reported only for this long, because devices upload an item again under a new key, so that nothing shows
+ * when the loss is made good.
+ */
 const REPORTED_MS = 24 * 3600_000;
 const CHECKED_AT_ONCE = 256;
-/** It stands for rows whose keys were lost with them. */
+/** This key stands for lost rows whose keys are unknown. */
 const UNKNOWN_KEY = Buffer.from('?');
 
 export class Losses {
-  /** When each was lost, by its key in hex. */
+  /** Maps the key of each lost row, in hex, to the time of the loss. */
   readonly #sinceMs = new Map<string, number>();
 
   get count(): number {
@@ -27,7 +30,10 @@ export class Losses {
     this.#sinceMs.clear();
   }
 
-  /** Forgets some of those that are back or old, and takes the next ones at the next call. */
+  /**
+   * Checks one batch of losses, and forgets the rows that are back or were lost long ago. The next call checks the next
+   * batch.
+   */
   async review(replica: Replica, nowMs: number): Promise<void> {
     const some = this.#sinceMs.entries().take(CHECKED_AT_ONCE).toArray();
     if (some.length === 0) return;

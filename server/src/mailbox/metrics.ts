@@ -1,4 +1,4 @@
-// The metrics of a mailbox. No label names a pool, an account or an address.
+// Defines the metrics of a mailbox. No label names a pool, an account or an address.
 
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
 import { withProcessMetrics } from '../observability/metrics.ts';

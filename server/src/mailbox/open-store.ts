@@ -8,9 +8,9 @@ import { Store, type StoreOptions } from './store.ts';
 
 export interface OpenOptions extends StoreOptions {
   readonly dataDir: string;
-  /** Mail was lost while the store was closed: these rows, or unknown ones. */
+  /** Is called if mail was lost while the store was closed. `keys` is undefined if the lost rows are unknown. */
   lost(keys: readonly Buffer[] | undefined): void;
-  /** LevelDB has met a damaged file of its own, so the store must be opened anew. */
+  /** Is called when LevelDB finds one of its files damaged. The store must then be reopened. */
   corrupted(): void;
 }
 
@@ -18,7 +18,7 @@ export function databaseIn(dataDir: string): string {
   return join(dataDir, 'mailbox.leveldb');
 }
 
-/** A damaged database is first rebuilt. Checking its tables takes seconds for each gigabyte, which a takeover should not wait for. */
+/** A damaged database is rebuilt first. Checking the tables takes seconds per gigabyte, so a takeover should skip the check. */
 export async function openStore(options: OpenOptions, checksTables = true): Promise<Store> {
   const dir = databaseIn(options.dataDir);
   const gaps = await Database.repair(dir, checksTables);
@@ -37,7 +37,7 @@ export async function openStore(options: OpenOptions, checksTables = true): Prom
   }
 }
 
-/** No deletion would ever reach the bytes of an item whose row is lost. */
+/** Deletes the data of items whose rows are lost, because no other deletion would ever reach that data. */
 async function removeOrphanedData(rows: Database): Promise<void> {
   const [named, orphans] = [new Set<string>(), [] as Buffer[]];
   await rows.each(rowRange('i'), (key) => named.add(dataKeyIn(key).toString('hex')));

@@ -1,4 +1,5 @@
-// [BOX-4] Why the mailbox refuses a request. Devices go by the status; the sentence is for people who try it by hand.
+// [BOX-4] Lists the reasons for which the mailbox refuses a request. Devices use only the HTTP status; the sentence is
+// for people who send requests by hand.
 
 /** A refused body up to this size is discarded as it arrives. Closing the connection instead would hide the status from a browser. */
 export const DISCARDED_BYTES_MAX = 16 * 1024 * 1024;

@@ -1,5 +1,5 @@
-// [BOX-2] [BOX-4] The limits of requests, and their translation to and from the catalog. It needs neither a disk nor HTTP, so the
-// mailbox of the clients' tests answers by the same code.
+// [BOX-2] [BOX-4] Defines the limits of requests, and translates requests to and from the catalog. This file needs
+// neither a disk nor HTTP, so the mailbox in the clients' tests answers with the same code.
 
 import {
   BLOCK_BYTES,
@@ -22,8 +22,8 @@ import type { ItemRow } from './catalog/entries.ts';
 import { Refusal } from './refusal.ts';
 
 /**
- * `items` bounds the memory. A box lists at most one range for each item, so with `namespaceItems` and `namespaceStreams` a `look` fits
- * into MAILBOX_ANSWER_BYTES_MAX.
+ * `items` bounds the memory use. A namespace lists at most one range per item, so `namespaceItems` and
+ * `namespaceStreams` keep the answer to a `look` within MAILBOX_ANSWER_BYTES_MAX.
  */
 export const COUNTS_MAX = {
   items: 1_000_000,
@@ -41,13 +41,13 @@ export const BODY_BYTES_MAX = {
   undo: 1024,
   people: 32 * 1024,
 } as const;
-/** Each is a request to the store. */
+/** Each item that is read costs one request to the store, so the number is limited. */
 export const BACKUP_READ_ITEMS_MAX = 1024;
 
 export type Asker = Pick<MailboxTicket, 'pool' | 'user' | 'owner'>;
 export type NewRow = ItemRow & { readonly data: Uint8Array };
 
-/** The size of the items together. */
+/** Returns the total size of the items. Throws a Refusal if an item is malformed or a size limit is exceeded. */
 export function checkedBytes(
   items: readonly (MailboxItem | BackupItem)[],
   fileBytesMax: number,
@@ -90,7 +90,7 @@ export function answerOf(listing: Listing): MailboxAnswer<'look'> {
   return { v: 1, cursor: encodeCursor(listing.cursor), whole, streams, ...switched };
 }
 
-/** As many items of the parts as one answer has room for. */
+/** Chooses as many of the slices' items as fit into one answer. */
 export function chooseToRead<Asked, Found extends { readonly bytes: number }>(
   slices: readonly Asked[],
   itemsMax: number,

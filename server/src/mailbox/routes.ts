@@ -1,4 +1,5 @@
-// [BOX-2] [BOX-4] The mailbox's requests over HTTP. All that can be refused without the body is refused before it is read.
+// [BOX-2] [BOX-4] Serves the mailbox's requests over HTTP. Every check that does not need the body runs before the body
+// is read.
 
 import { randomUUID } from 'node:crypto';
 import { stringify } from 'node:querystring';
@@ -37,9 +38,9 @@ import type { StoreKeeper } from './store-keeper.ts';
 import type { TicketChecker } from './ticket-checker.ts';
 import type { Waits } from './waits.ts';
 
-/** In the rate limits, a ticket that does not fit and a hundred listed streams each count like this many requests. */
+/** In the rate limits, an invalid ticket and a hundred listed streams each count as this many requests. */
 const POINTS = { badTicket: 5, hundredStreams: 1 } as const;
-/** An item in the answer to `people` is read from the store, so it counts like this many listed streams. */
+/** An item in the answer to `people` is read from the store, so it counts as this many listed streams. */
 const STREAMS_PER_PERSON = 20;
 const DONE = { v: 1 } as const;
 
@@ -51,26 +52,26 @@ export interface RouteDeps {
   readonly limits: RateLimits;
   readonly fileBytesMax: number;
   health(): MailboxHealth;
-  /** The key of a request in the limits by address. */
+  /** Returns the key under which the per-address limits count the request. */
   addressOf(request: FastifyRequest): string;
-  /** `withCopy`: a standby must also have copied all that it can. */
+  /** With `withCopy`, a standby is ready only once it has copied all that it can. */
   isReady(withCopy: boolean): boolean;
-  /** Runs a request. With standbys, it resolves once they have all that the answer shows. */
+  /** Runs a request. With standbys, resolves only once the standbys have every change that the answer reflects. */
   serve<T>(request: () => Promise<T>): Promise<T>;
-  /** With standbys: answers the request in place of this mailbox, unless it is the active one. */
+  /** With standbys, this hook forwards the request to the active mailbox, unless this mailbox is the active one. */
   readonly passOn: ((request: FastifyRequest, reply: FastifyReply) => Promise<void>) | undefined;
 }
 
-/** A request that was let in. */
+/** Describes a request that has passed the checks of its ticket and of the limits. */
 interface AdmittedRequest {
   readonly ticket: MailboxTicket;
-  /** Counts bytes against the budget until the answer is sent. */
+  /** Charges bytes to the memory budget until the answer is sent. */
   hold(bytes: number): void;
 }
 
 type RequestName = keyof typeof BODY_BYTES_MAX;
 
-/** Returns a function that adds a route below this path, which needs a ticket. */
+/** Returns a function that adds a route below `path`. Every such route requires a ticket. */
 function ticketedRoutes(
   app: FastifyInstance,
   { tickets, limits, addressOf, serve }: RouteDeps,
@@ -109,7 +110,7 @@ function ticketedRoutes(
   };
 }
 
-/** [BKP-1] They have a budget of memory of their own, so that a store that hangs takes none from mail. */
+/** [BKP-1] The backup routes have their own memory budget, so that a store that hangs cannot use up the budget for mail. */
 function backupRoutes(app: FastifyInstance, deps: RouteDeps, backups: Backups): void {
   const add = ticketedRoutes(app, deps, BACKUP_PATH);
   const route = <Name extends BackupRequestName>(
@@ -140,7 +141,7 @@ function backupRoutes(app: FastifyInstance, deps: RouteDeps, backups: Backups): 
   route('undo', (_, { ticket }) => backups.change(ticket, (it) => it.undo()));
 }
 
-/** Encodes an answer that lists this many streams, and counts it in the limits. */
+/** Encodes an answer, and charges the number of listed streams to the device's rate limit. */
 async function paidList(
   { limits }: RouteDeps,
   { ticket, hold }: AdmittedRequest,
@@ -171,14 +172,15 @@ export async function mailboxRoutes(app: FastifyInstance, deps: RouteDeps): Prom
   });
   if (deps.passOn) app.addHook('onRequest', deps.passOn);
   app.setErrorHandler(refuse);
-  // This gives unknown paths the hook above, which refuses them before their body is read.
+  // A handler for unknown paths makes the `onRequest` hook above run for them too, so they are refused before their
+  // body is read.
   app.setNotFoundHandler((request, reply) => refuse(new Refusal('unknown'), request, reply));
   app.get<{ Querystring: { copy?: string } }>('/readyz', async ({ query }) => {
     if (!deps.isReady(query.copy !== undefined)) throw new Refusal('noActive');
     return { status: 'ready' };
   });
   app.get(MAILBOX_PATH, async (_request, reply) => {
-    // Otherwise `rockpool doctor` would call a mailbox well that refuses every device.
+    // Without this check, `rockpool doctor` would report a mailbox as healthy although it refuses every device.
     if (!(await tickets.hasKey())) throw new Refusal('noKey');
     const { usedPercent } = keeper;
     const backup = backups && { usedPercent: backups.usedPercent, up: Number(backups.isUp) };
@@ -209,7 +211,7 @@ export async function mailboxRoutes(app: FastifyInstance, deps: RouteDeps): Prom
     await keeper.use(true, (store) => store.switch(ticket, body));
     return DONE;
   });
-  // Its tickets are in its body, so it needs none in its header.
+  // A `wait` request carries its tickets in the body, so it needs no ticket in the header.
   const onRequest = async (request: FastifyRequest) => void announcedBytes('wait', request);
   const options = { bodyLimit: BODY_BYTES_MAX.wait, onRequest };
   app.post(`${MAILBOX_PATH}/wait`, options, async (request, reply) =>
@@ -250,14 +252,14 @@ async function wait(
   const gone = new AbortController();
   whenClosed(reply, () => gone.abort());
   const pools = waited.flatMap(({ ticket }) => (ticket ? [hex(ticket.pool)] : []));
-  // The wait begins in the same turn as the check, so that no change falls between them.
+  // The wait begins in the same event-loop turn as the check, so that no change can happen in between.
   await keeper.use(false, (store) =>
     changedIn(store).length > 0 ? undefined : waits.until(pools, address, waitMs, gone.signal),
   );
   return { v: 1, changed: await keeper.use(false, changedIn), ...(list && { listed: 1 }) };
 }
 
-/** The most that the body can have. */
+/** Returns an upper bound for the size of the body. */
 function announcedBytes(name: RequestName, { headers }: FastifyRequest): number {
   const bytes = Number(headers['content-length'] ?? BODY_BYTES_MAX[name]);
   if (bytes > BODY_BYTES_MAX[name]) throw new Refusal('tooLarge');

@@ -1,29 +1,29 @@
-// The rows of the mailbox's database. Each key begins with a letter for its table.
-// The rows of items have a fixed layout, because a start reads all of them, and CBOR would take several times as long.
+// Encodes the rows of the mailbox's database. Each key begins with a letter that names its table. Item rows have a
+// fixed layout, because all of them are read at start-up, and CBOR would take several times as long.
 
 import { MAILBOX_NAME_BYTES_MAX } from '@rockpool/protocol/limits';
 import type { KeyRange } from '@rockpool/storage';
 import type { Position } from '../node-messages/mailbox-heartbeat.ts';
 import type { ItemFacts, ItemRow, Switch } from './catalog/entries.ts';
 
-/** The version of all rows and of the block files. */
+/** This format version covers all rows and the block files. */
 export const FORMAT = 1;
 export const FORMAT_KEY = Buffer.from('f');
-/** Of a mailbox with standbys. */
+/** Only a mailbox with standbys stores its replication position. */
 export const POSITION_KEY = Buffer.from('p');
 
-/** The payload of a row whose key says it all. */
+/** This payload is used for rows whose key contains all the information. */
 export const MARK = Uint8Array.of(1);
-/** In a drop, this stands for the hash of a stream's name. */
+/** In a drop of a whole namespace, this value takes the place of the hash of a stream's name. */
 export const WHOLE_NAMESPACE = Buffer.alloc(16).toString('hex');
 
 /**
- * `i`: an item's metadata. `d`: its bytes, unless they are in a file. `s`: a box's switch. `g`: a drop.
- * `e`: the erasure of a backup's object.
+ * Table `i` has the items' metadata, `d` the bytes of items that are not in a block file, `s` the namespaces' switches,
+ * `g` the drops, and `e` the erasures of backup objects.
  */
 type Table = 'i' | 'd' | 's' | 'g' | 'e';
 
-/** It ends the items of a stream that overlap its range, and whose order is not above its own. */
+/** A drop removes those items of a stream that overlap the drop's range and whose `order` is not above the drop's `order`. */
 export interface Drop {
   readonly pool: string;
   readonly stream: string;
@@ -34,15 +34,24 @@ export interface Drop {
 }
 
 const KINDS = ['key', 'status', 'records', 'file'] as const;
-/** An item's key has its order, so that a start gets the oldest first, and then the key of its bytes. */
+/**
+ * An item's key starts with the item's `order`, so that the oldest items are loaded first. The key of the item's bytes
+ * follows at this offset.
+ */
 const DATA_KEY_AT = 9;
 const POOL_END = 33;
 const DATA_KEY_BYTES = POOL_END + 8;
 const DROP_NUMBERS_AT = POOL_END + WHOLE_NAMESPACE.length / 2;
-/** An item's row has four numbers, its kind, whether it has a reader, the account, the reader, and the name. */
+/**
+ * An item's row consists of four numbers, the kind, a flag for whether there is a reader, the account, the reader and
+ * the name.
+ */
 const AT = { kind: 32, hasReader: 33, account: 34, reader: 66, name: 98 } as const;
 
-/** The row has no room for a flag that 0.5.0 would ignore, so an item is marked as ordered by this fraction of its expiry. */
+/**
+ * The row has no space for a flag that version 0.5.0 would ignore, so an ordered item is marked by subtracting this
+ * fraction from its expiry time.
+ */
 const ORDERED_MARK = 0.5;
 
 export function switchKey(pool: string): Buffer {
@@ -66,17 +75,17 @@ export function dataKeyIn(key: Buffer): Buffer {
   return key.subarray(DATA_KEY_AT);
 }
 
-/** The id of an item, from its key. */
+/** Returns the id in an item's key. */
 export function idIn(key: Buffer): number {
   return key.readDoubleBE(DATA_KEY_AT + POOL_END);
 }
 
-/** The pool of a drop, or of the key of an item's bytes. */
+/** Returns the pool id in the key of a drop or of an item's bytes. */
 export function poolIn(key: Buffer): string {
   return key.toString('hex', 1, POOL_END);
 }
 
-/** The period comes first, so that old erasures lie together. */
+/** The period comes first in the key, so that old erasures form one range. */
 export function erasureKey(period: number, hash: Buffer): Buffer {
   const start = Buffer.alloc(5, 'e');
   start.writeUInt32BE(period, 1);
@@ -97,12 +106,12 @@ export function decodeDrop(key: Buffer): Drop {
   return { pool, stream, from: at(0), to: at(1), order: at(2), endMs: at(3) };
 }
 
-/** Undefined for a row that stands alone. */
+/** Returns undefined for the one-letter keys, which belong to no table. */
 export function tableOf(key: Uint8Array): string | undefined {
   return key.length > 1 ? String.fromCharCode(key[0] ?? 0) : undefined;
 }
 
-/** The keys of a table. With a pool, those of its items' bytes. */
+/** Returns the key range of a table. With `pool`, the range covers only the bytes of that pool's items. */
 export function rowRange(table: Table, pool?: string): KeyRange {
   const from = pool === undefined ? Buffer.from(table) : poolKey(table, pool, POOL_END);
   return { from, to: Buffer.concat([from, Buffer.alloc(DATA_KEY_BYTES, 0xff)]) };
@@ -168,7 +177,7 @@ export function decodePosition(bytes: Buffer): Position {
   return { term: bytes.readDoubleBE(0), index: bytes.readDoubleBE(8) };
 }
 
-/** The same memory, with the methods of a Buffer. */
+/** Returns a Buffer that shares the memory of `bytes`. */
 export function asBuffer(bytes: Uint8Array): Buffer {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
 }

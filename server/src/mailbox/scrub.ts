@@ -1,12 +1,13 @@
-// [STBY-6] Reads all tables, rows and block files again and again, so that damage is found while another mailbox still has a good copy.
+// [STBY-6] Reads all tables, rows and block files repeatedly, so that damage is found while another mailbox still has a
+// good copy.
 
 import { asBuffer } from './rows.ts';
 import { COMPARED } from './standby/replica.ts';
 import type { Store } from './store.ts';
 
-/** A step is made each second. */
+/** One step runs each second, and reads at most this much. */
 const STEP = { bytes: 2 * 1024 * 1024, rows: 256 };
-/** A large store rests longer, so that the scrub runs for a twentieth of the time. */
+/** The pause grows with the duration of a pass, so that the scrub of a large store runs for a twentieth of the time. */
 const PAUSE = { minMs: 60_000, perPassMs: 20 };
 
 export class Scrub {
@@ -19,7 +20,7 @@ export class Scrub {
     this.#beginMs = nowMs();
   }
 
-  /** The store discards a damaged item, and rejects for a damaged table. */
+  /** Reading is enough: the store discards a damaged item, and rejects if a table is damaged. */
   async step(store: Store): Promise<void> {
     if (this.#nowMs() < this.#beginMs) return;
     if (this.#from === COMPARED.from) await store.verify();

@@ -1,4 +1,5 @@
-// The settings of `rockpool mailbox`. Its sizes have variables too, so that they can be set where another program starts it.
+// Reads the settings of `rockpool mailbox`. The sizes can also be set by environment variables, for cases where another
+// program starts the mailbox.
 
 import { join } from 'node:path';
 import { type Environment, type OptionValues, parseSize, UsageError } from '@rockpool/cli';
@@ -26,42 +27,42 @@ import { isServiceLink, normalise } from '../settings.ts';
 export interface Bucket {
   readonly endpoint: string;
   readonly bucket: string;
-  /** Empty, or with a slash at its end. */
+  /** The prefix is empty or ends with a slash. */
   readonly prefix: string;
   readonly region: string;
   readonly credentials: { readonly accessKeyId: string; readonly secretAccessKey: string };
 }
 
 export interface BackupSettings {
-  /** A directory, or a bucket. */
+  /** The place is the path of a directory, or a bucket. */
   readonly place: string | Bucket;
   readonly quotaBytes: number;
   readonly poolBytes: number;
   readonly accountBytes: number;
 }
 
-/** The free bytes below which a disk takes no files, and below which it takes nothing. */
+/** With fewer free bytes than `files`, the mailbox accepts no files. With fewer than `all`, it accepts nothing. */
 export interface FreeMin {
   readonly files: number;
   readonly all: number;
 }
 
 export interface MailboxSettings {
-  /** Without it, it keeps no backups of pools. */
+  /** Without these settings, the mailbox keeps no pool backups. */
   readonly backup?: BackupSettings | undefined;
-  /** The folder of the daily backups, which gets a copy of the backups of pools. */
+  /** The folder of the daily backups also gets a copy of the pool backups. */
   readonly backupDir?: string | undefined;
   readonly dataDir: string;
   readonly nodes: readonly string[];
   readonly http: ListenAddress;
-  /** Port 0 turns them off. */
+  /** Port 0 turns the metrics off. */
   readonly metrics: ListenAddress;
   readonly trustedProxies: readonly string[];
-  /** The host name that leads to all machines of a cluster of several. */
+  /** In a cluster of several machines, this host name resolves to all of them. */
   readonly machinesHost: string | undefined;
-  /** That of the nodes. Without it, they do not say which backups have ended. */
+  /** This secret is the cluster secret of the nodes. Without it, the nodes do not tell which backups have ended. */
   readonly secret?: string | undefined;
-  /** With standbys: where the other mailboxes reach this one, as HOST:PORT, and the cluster's secret. */
+  /** A mailbox with standbys needs the cluster secret, and the address (HOST:PORT) at which the other mailboxes reach it. */
   readonly peer?: { readonly address: string; readonly secret: string } | undefined;
   readonly diskBytes: number;
   readonly namespaceBytes: number;
@@ -72,7 +73,10 @@ export interface MailboxSettings {
   readonly logFormat: LogFormat;
 }
 
-/** By their options. No node may get one of these: a node refuses to start with a variable that it does not know. */
+/**
+ * Maps each option to its environment variable. These variables must not be passed to a node, because a node refuses to
+ * start with an unknown variable.
+ */
 export const MAILBOX_VARIABLES = {
   quota: 'ROCKPOOL_MAILBOX_QUOTA',
   'pool-quota': 'ROCKPOOL_MAILBOX_POOL_QUOTA',
@@ -85,7 +89,7 @@ export const MAILBOX_VARIABLES = {
   'backup-store': 'ROCKPOOL_MAILBOX_BACKUP_STORE',
 } as const;
 
-/** They have no options, because every user of a machine can read those. */
+/** These variables have no command-line options, because every user of a machine can read a command line. */
 export const BUCKET_VARIABLES = {
   region: 'ROCKPOOL_MAILBOX_S3_REGION',
   keyId: 'ROCKPOOL_MAILBOX_S3_KEY_ID',
@@ -95,7 +99,7 @@ export const BUCKET_VARIABLES = {
 const DEFAULT_BYTES = { quota: 20e9, file: 1e9, free: 1e9 };
 const NODES_MAX = 16;
 const MEGABYTE = 1e6;
-/** These tell `rockpool up` and the compose file whether and where to start it. */
+/** These variables tell `rockpool up` and the compose file whether and where to start the mailbox. */
 const PLACE_VARIABLES = ['ROCKPOOL_MAILBOX', 'ROCKPOOL_MAILBOX_MACHINE'];
 
 export const MAILBOX_OPTIONS = {
@@ -163,7 +167,7 @@ export const MAILBOX_OPTIONS = {
 
 type Options = OptionValues<typeof MAILBOX_OPTIONS>;
 
-/** Throws a UsageError. */
+/** Throws a UsageError if a setting is invalid. */
 export function readMailboxSettings(options: Options, env: Environment): MailboxSettings {
   if (!options.data) throw new UsageError('--data must name a directory for the items');
   const address = valid('--address', parseAddress(options.address));
@@ -189,7 +193,7 @@ export function readMailboxSettings(options: Options, env: Environment): Mailbox
   };
 }
 
-/** What a mailbox would refuse in these variables. */
+/** Returns the problems that a mailbox would report for the given environment. */
 export function mailboxProblems(env: Environment): readonly string[] {
   try {
     isMailboxWanted(env);
@@ -201,12 +205,12 @@ export function mailboxProblems(env: Environment): readonly string[] {
   }
 }
 
-/** Throws a UsageError. */
+/** Throws a UsageError if the value is invalid. */
 export function isMailboxWanted(env: Environment): boolean {
   return valid('ROCKPOOL_MAILBOX', parseYesNo(variableIn(env, 'ROCKPOOL_MAILBOX') ?? 'no'));
 }
 
-/** An option wins over its variable. Throws a UsageError. */
+/** An option overrides its environment variable. Throws a UsageError if a value is invalid. */
 export function readMailboxSizes(env: Environment, options: Partial<Options> = {}) {
   refuseUnknownVariables(env);
   const size = (option: keyof typeof MAILBOX_VARIABLES, initial: number) => {
@@ -238,7 +242,10 @@ export function readMailboxSizes(env: Environment, options: Partial<Options> = {
   };
 }
 
-/** A node may share the disk. The mailbox stops first, so that members can still be removed when they have filled it. */
+/**
+ * A node may share the disk. The mailbox stops writing before the node would, so that members who have filled the disk
+ * can still be removed.
+ */
 function bytesReservedForNodes(env: Environment): number {
   const name = 'ROCKPOOL_DISK_FREE_MIN';
   const text = variableIn(env, name) ?? VARIABLES[name].initial;
@@ -268,7 +275,7 @@ function readBackupPlace(env: Environment, options: Partial<Options>): string | 
   };
 }
 
-/** A misspelt quota would silently become the default. */
+/** Without this check, a misspelt quota would silently get its default. */
 function refuseUnknownVariables(env: Environment): void {
   const sizes: readonly string[] = Object.values({ ...MAILBOX_VARIABLES, ...BUCKET_VARIABLES });
   for (const [name, value] of Object.entries(env)) {
@@ -280,7 +287,7 @@ function refuseUnknownVariables(env: Environment): void {
   }
 }
 
-/** Reads it as a node reads its own. Undefined if it is empty. */
+/** Reads a variable the way a node does. Returns undefined if the variable is empty. */
 function variableIn(env: Environment, name: string): string | undefined {
   return normalise(env[name] ?? '') || undefined;
 }

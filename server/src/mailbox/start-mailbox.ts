@@ -33,11 +33,11 @@ import { StoreKeeper } from './store-keeper.ts';
 import { TicketChecker } from './ticket-checker.ts';
 import { Waits } from './waits.ts';
 
-/** The part of a quota that a file can fill, since its blocks grow by proofs and padding. */
+/** A file may fill only this share of a quota, because proofs and padding enlarge its blocks. */
 const FILE_SHARE_MAX = 0.85;
 /** A full `put` takes this long at 60 kbit/s. */
 const REQUEST_TIMEOUT_MS = 300_000;
-/** Longer than a `wait`. */
+/** This timeout must be longer than a `wait` request. */
 const SILENCE_TIMEOUT_MS = 60_000;
 
 export interface MailboxOptions extends MailboxSettings {
@@ -113,7 +113,7 @@ export async function startMailbox(options: MailboxOptions): Promise<RunningMail
     stopWatching?.();
     await role?.stop();
     waits.close();
-    // The waits are answered before their connections are closed.
+    // Yielding here lets the `wait` requests be answered before their connections are closed.
     await new Promise(setImmediate);
     await Promise.all([app.close(), closePeerPort?.(), closeMetrics?.(), backups?.close()]);
     await keeper.close();
@@ -156,7 +156,7 @@ function makeRole(
   );
 }
 
-/** Returns a function that names the address of a request's visitor, whom another machine may have passed on. */
+/** Returns a function that finds the client's address for a request, even if another machine has forwarded the request. */
 function watchClientAddresses(app: FastifyInstance, machinesHost: string | undefined) {
   const machines = new MachineAddresses(machinesHost ?? '');
   const lookUp = () => void (machinesHost === undefined || machines.lookUp());

@@ -1,4 +1,5 @@
-// Keeps the store of a mailbox usable: it opens it anew after a failed write or a lost directory, sweeps and scrubs it, and watches its disk.
+// Keeps the store of a mailbox usable: reopens the store after a failed write or a lost directory, sweeps and scrubs
+// it, and watches its disk.
 
 import { freeBytesAt } from '@rockpool/cluster';
 import { MAILBOX_PUT_BYTES_MAX } from '@rockpool/protocol/limits';
@@ -17,16 +18,16 @@ const WARN_EVERY_MS = 60_000;
 
 export interface KeeperOptions extends Omit<OpenOptions, 'discarded' | 'lost' | 'corrupted'> {
   readonly freeMin: FreeMin;
-  /** The store was opened anew, so that no cursor fits any more. */
+  /** Is called when the store has been reopened, which invalidates all cursors. */
   reopened(): void;
-  /** Single rows were damaged, which another mailbox may have. */
+  /** Is called when single damaged rows were discarded. Another mailbox may still have these rows. */
   discarded(): void;
-  /** The store has lost more than a comparison should bring back while it serves. */
+  /** Is called when the store has lost too much to be repaired by a comparison while it serves. */
   damaged(): void;
 }
 
 export class StoreKeeper {
-  /** As of the last sweep, less what has been accepted since. */
+  /** This is the free disk space at the last sweep, minus the bytes accepted since. */
   freeBytes = 0;
   readonly #options: KeeperOptions;
   readonly #opening: OpenOptions;
@@ -76,7 +77,10 @@ export class StoreKeeper {
     return this.#store.hasFailed || !this.#isWritable;
   }
 
-  /** How many rows it has lost, and not got back. A standby fetches again all that the active mailbox has. */
+  /**
+   * Counts the rows that the store has lost and not got back. A standby reports 0, because it fetches everything from
+   * the active mailbox again.
+   */
   get damaged(): number {
     return this.#store.isCopy ? 0 : this.#losses.count;
   }
@@ -89,7 +93,7 @@ export class StoreKeeper {
     return { ...this.#store.catalog.all.total, boxes: this.#store.catalog.namespaces.size };
   }
 
-  /** Of the quota, or of what the disk has room for if that is less. */
+  /** Returns the used percentage of the quota, or of the space that the disk can offer if that is smaller. */
   get usedPercent(): number {
     const { quotas, freeMin } = this.#options;
     const { bytes, items } = this.total;
@@ -102,7 +106,10 @@ export class StoreKeeper {
     return Math.min(100, Math.floor(100 * share));
   }
 
-  /** Runs a request. One that `writes` is told of a disk that is full. */
+  /**
+   * Runs a request against the store. If the disk fails, a request that `writes` is refused as `full`, and any other as
+   * `noDisk`.
+   */
   async use<T>(writes: boolean, request: (store: Store) => Promise<T> | T): Promise<T> {
     if (this.#store.hasFailed) throw new Refusal(writes ? 'full' : 'noDisk');
     const store = this.#store;
@@ -115,31 +122,34 @@ export class StoreKeeper {
     }
   }
 
-  /** Throws a Refusal unless they fit. */
+  /** Throws a Refusal unless the bytes fit. */
   reserveSpace(bytes: number, isFile: boolean): void {
     if (!this.hasSpace(bytes, isFile)) throw new Refusal('full');
   }
 
-  /** Counts the bytes if they fit. Nodes may share the disk, and must not find it full. Nothing is evicted for that, since others may have filled it. */
+  /**
+   * Reserves the bytes if they fit. Nodes may share the disk and must not find it full. No item is evicted to free disk
+   * space, because other programs may have filled the disk.
+   */
   hasSpace(bytes: number, isFile: boolean): boolean {
     const fits = this.freeBytes - bytes >= this.#options.freeMin[isFile ? 'files' : 'all'];
     if (fits) this.freeBytes -= bytes;
     return fits;
   }
 
-  /** Whether it would refuse a full upload. */
+  /** Returns whether an upload of the maximum size would be refused. */
   lacksSpaceFor(kind: keyof FreeMin): boolean {
     return this.freeBytes - MAILBOX_PUT_BYTES_MAX < this.#options.freeMin[kind];
   }
 
-  /** [STBY-9] Throws a Refusal. */
+  /** [STBY-9] Adopts the rows that a standby offers. Throws a Refusal if the rows cannot be stored. */
   adopt(rows: readonly StoredRow[]): Promise<OfferAnswer> {
     const bytes = rows.reduce((sum, { data }) => sum + (data?.length ?? 0), 0);
     if (bytes > 0) this.reserveSpace(bytes, false);
     return this.use(true, (store) => store.adopt(rows, this.#losses.has));
   }
 
-  /** This standby has all that the active mailbox has. */
+  /** Is called once this standby has everything that the active mailbox has. */
   forgetLosses(): void {
     this.#losses.clear();
   }
@@ -150,7 +160,7 @@ export class StoreKeeper {
     return this.replica;
   }
 
-  /** Loads the catalog of a copy. */
+  /** Prepares the store for serving. A standby's store is reopened, which loads its catalog. */
   async serve(): Promise<Replica> {
     while (this.#sweeping !== undefined) await this.#sweeping;
     this.#store.hasFailed ||= this.#store.isCopy;
@@ -169,7 +179,7 @@ export class StoreKeeper {
   }
 
   async #tick(): Promise<void> {
-    // A compaction can take minutes, in which the free space must still be known.
+    // A sweep with a compaction can take minutes, and the free space must still be measured meanwhile.
     if (this.#sweeping !== undefined) return this.#measure().catch((err) => this.#warn(err));
     this.#sweeping = this.#sweep();
     await this.#sweeping;
@@ -208,7 +218,7 @@ export class StoreKeeper {
     if (probe.status === 'rejected') this.#warn(probe.reason);
   }
 
-  /** Not each time, because a full disk fails each request. */
+  /** Warnings are throttled, because a full disk fails every request. */
   #warn(err: unknown): void {
     if (performance.now() - this.#warnedAtMs < WARN_EVERY_MS) return;
     this.#warnedAtMs = performance.now();

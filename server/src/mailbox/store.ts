@@ -1,5 +1,6 @@
-// The open data directory of a mailbox. A change goes into the catalog at once and to the disk with the next batch, and no answer shows
-// it before it is durable. After a failed write the catalog is ahead of the disk, so the store must be opened anew.
+// The store is the open data directory of a mailbox. A change enters the catalog at once and reaches the disk with the
+// next batch, and no answer reflects a change before it is durable. After a failed write the catalog is ahead of the
+// disk, so the store must be reopened.
 
 import { randomBytes } from 'node:crypto';
 import { ConcurrencyLimit } from '@rockpool/cluster';
@@ -49,19 +50,25 @@ import {
 import type { OfferAnswer, StoredRow } from './standby/changes.ts';
 import { type Block, Replica } from './standby/replica.ts';
 
-/** Switches never expire, so their number needs a limit of its own. */
+/** Switches never expire, so the number of namespaces needs a limit of its own. */
 const NAMESPACES_MAX = 100_000;
-/** How often a `read` chooses anew because items were replaced or found damaged meanwhile. */
+/** A `read` chooses its items at most this many times, if items are replaced or found damaged meanwhile. */
 const READ_TRIES_MAX = 8;
-/** LevelDB frees the space of deleted rows only in a compaction. One is asked for when this much, and a quarter of the tables, is deleted. */
+/**
+ * LevelDB frees the space of deleted rows only in a compaction. A compaction is requested when the deleted rows reach
+ * this size and a quarter of the tables.
+ */
 const GARBAGE_BYTES_MIN = 64_000_000;
-/** Deleted items are erased from LevelDB's files this often. A large database is given longer, so that it takes a twentieth of the time. */
+/**
+ * Deleted items are erased from LevelDB's files this often. A large database gets a longer interval, so that erasing
+ * takes a twentieth of the time.
+ */
 export const ERASE_EVERY_MS = 60_000;
 const PAUSES_PER_ERASING = 20;
 const EXPIRE_DROPS_EVERY_MS = 3600_000;
-/** About what the row of an item and its deletion take. */
+/** An item's row and its deletion take about this many bytes. */
 const ROW_BYTES = 300;
-/** [STBY-9] Each term has this many orders. */
+/** [STBY-9] Each term has a range of this many `order` values. */
 const ORDERS_PER_TERM = 2 ** 36;
 const MS_PER_ORDER = 100;
 
@@ -71,10 +78,10 @@ export interface StoreOptions {
   readonly quotas: Quotas;
   readonly log: Record<'info' | 'warn', (details: object, message: string) => void>;
   nowMs(): number;
-  /** A change of this pool's box has become durable. The pool is in hex. */
+  /** Is called when a change to a pool's namespace has become durable. `pool` is the pool id in hex. */
   changed(pool: string): void;
   ended(why: RemovalReason, items: number): void;
-  /** Damaged rows have been deleted here, which no standby repeats. */
+  /** Is called when damaged rows have been deleted locally. Standbys do not apply such deletions. */
   discarded(keys: readonly Buffer[]): void;
 }
 
@@ -87,19 +94,25 @@ export class Store {
   catalog: Catalog;
   readonly replica: Replica;
   hasFailed = false;
-  /** It is a standby's, which changes only through `replica` and has no catalog. To serve, it must be opened anew. */
+  /**
+   * Is true for a standby's store, which changes only through `replica` and has no catalog. The store must be reopened
+   * before it can serve.
+   */
   isCopy = false;
   readonly #options: StoreOptions;
   readonly #database: StoreDisk['rows'];
   readonly #blocks: StoreDisk['blocks'];
-  /** Two standbys may offer the same item at once. */
+  /** Adoptions run one at a time, because two standbys may offer the same item at once. */
   readonly #adoptions = new ConcurrencyLimit(1);
   #drops = new Drops();
-  /** By pool: its newest write, until that is durable. */
+  /** Maps a pool id to the pool's newest write, until that write is durable. */
   readonly #writes = new Map<string, Promise<void>>();
   #lastOrder = 0;
   #garbageBytes = 0;
-  /** The keys among which deleted items may still be in the files. Nothing tells what was left before the start. */
+  /**
+   * Deleted items in this key range may still be in LevelDB's files. At start-up the range covers all items, because
+   * nothing records what the previous run left unerased.
+   */
   #unerased: KeyRange | undefined = rowRange('d');
   #eraseAtMs: number;
   #expireDropsAtMs = 0;
@@ -113,7 +126,7 @@ export class Store {
     this.catalog = new Catalog(options.quotas, newId);
   }
 
-  /** `lost`: the keys of the rows that it could not load. */
+  /** In the result, `lost` has the keys of the rows that could not be loaded. */
   static async load(options: StoreOptions, disk: StoreDisk) {
     const deleted = (key: Buffer) => {
       store.#garbageBytes += ROW_BYTES;
@@ -153,7 +166,7 @@ export class Store {
     return !encodeCursor(this.catalog.cursor(pool)).equals(cursor);
   }
 
-  /** `reserve` is told the size of the answer before it is read, and may throw. */
+  /** Calls `reserve` with the size of the answer before reading any item. `reserve` may throw. */
   async read(
     asker: Asker,
     parts: readonly MailboxSlice[],
@@ -172,7 +185,7 @@ export class Store {
         return found === undefined ? [] : [[place, item.from, item.to, found] as const];
       });
       if (items.length === chosen.length) return { v: 1, items, more };
-      // One damaged table fails the read of all items, so each is read alone before it is discarded.
+      // One damaged table fails the read of all items, so each item is read on its own before it is discarded.
       for (const [item, found] of data)
         if (!found && this.catalog.has(item)) await this.replica.read(itemKey(pool, item));
       if (tries === READ_TRIES_MAX) return { v: 1, items, more: 1 };
@@ -191,7 +204,7 @@ export class Store {
     if (files.length > 0) {
       try {
         await this.#blocks.write(files);
-        // Other requests may have changed the box meanwhile.
+        // Other requests may have changed the namespace meanwhile.
         planned = plan();
       } catch (error) {
         await this.#blocks.remove(files.map(({ id }) => id));
@@ -221,7 +234,7 @@ export class Store {
     await this.#switch(pool, { on, setting: new Uint8Array(setting) });
   }
 
-  /** [STBY-9] Takes the rows that only a standby has. `wasLost` tells of those that this mailbox has discarded. */
+  /** [STBY-9] Accepts the rows that only a standby has. `wasLost` tells whether this mailbox has discarded a row as damaged. */
   adopt(rows: readonly StoredRow[], wasLost: (key: Buffer) => boolean): Promise<OfferAnswer> {
     return this.#adoptions.run(() => this.#adopt(rows, wasLost));
   }
@@ -244,7 +257,7 @@ export class Store {
     return answer;
   }
 
-  /** Deletes what has expired in boxes that nobody asks for, and frees the space of deleted rows. */
+  /** Deletes expired items in namespaces that get no requests, and frees the space of deleted rows. */
   async sweep(): Promise<void> {
     for (const pool of [...this.catalog.namespaces.keys()]) this.#expire(pool);
     if (this.#options.nowMs() >= this.#expireDropsAtMs) {
@@ -252,7 +265,7 @@ export class Store {
       const ended = this.#drops.expire(this.#options.nowMs());
       if (ended.length > 0) await this.#commit([], ended);
     }
-    // The writes of a copy do not pass here.
+    // A standby's writes bypass this class, so their failures are picked up from the database.
     this.hasFailed ||= this.#database.hasFailed;
     await this.#eraseIfDue();
     if (this.#garbageBytes < GARBAGE_BYTES_MIN) return;
@@ -261,7 +274,10 @@ export class Store {
     for (const table of ['d', 'i'] as const) await this.#erase(rowRange(table));
   }
 
-  /** [BOX-3] Members keep the keys for weeks, so whoever gets the disk and a device could read what was deleted. */
+  /**
+   * [BOX-3] Deleted items must be erased from the files, because members keep the keys for weeks: whoever gets the disk
+   * and a device could otherwise read the items.
+   */
   async #eraseIfDue(): Promise<void> {
     const { nowMs } = this.#options;
     const [range, startMs] = [this.#unerased, nowMs()];
@@ -280,7 +296,7 @@ export class Store {
     };
   }
 
-  /** It writes, and a failed write ends the use of this store. */
+  /** Erasing writes to the database, and a failed write makes this store unusable. */
   #erase(range: KeyRange): Promise<void> {
     return this.#database.erase(range).catch((error: unknown) => {
       this.hasFailed = true;
@@ -306,7 +322,7 @@ export class Store {
     return this.#database.close();
   }
 
-  /** The asker's pool in hex. No item that has ended is left in its box. */
+  /** Removes the expired items from the namespace of the asker's pool, and returns the pool id in hex. */
   #current(asker: Asker): string {
     if (this.isCopy) throw new Refusal('noActive');
     const pool = hex(asker.pool);
@@ -340,7 +356,7 @@ export class Store {
       operations.push({ key: itemKey(pool, row), payload: encodeItem(row) });
       if (row.kind !== 'file') operations.push({ key: dataKey(pool, row.id), payload: row.data });
     }
-    // The new items come first, so that a stream whose only item is replaced does not count as gone.
+    // The new items were added first, so that a stream whose only item is replaced does not count as removed.
     const gone = [...plan.replaced, ...plan.evicted];
     this.catalog.remove(gone);
     this.#options.ended('replaced', plan.replaced.size);
@@ -380,7 +396,7 @@ export class Store {
 
   async #adoptItem(item: ItemRow, data: Uint8Array | undefined, wasLost: boolean) {
     const isOver = () =>
-      // An old status would undo a receipt.
+      // An old `status` item would undo a receipt.
       item.kind === 'status' ||
       item.expiryMs <= this.#options.nowMs() ||
       (wasLost ? this.#drops.ends(item) : this.#drops.mayEnd(item));
@@ -394,7 +410,7 @@ export class Store {
     if (item.kind === 'file') {
       await this.#blocks.remove([item.id]);
       await this.#blocks.write([{ id: item.id, data }]);
-      // Devices may have changed the box meanwhile.
+      // Devices may have changed the namespace meanwhile.
       replaced = plan();
       if (this.isCopy) throw new Refusal('noActive');
       if (replaced === 'unwanted') await this.#blocks.remove([item.id]);
@@ -411,12 +427,13 @@ export class Store {
     this.catalog.remove(items);
     this.#options.ended('lost', 1);
     await this.replica.prune([key]);
-    // The key itself is damaged, so the catalog has an item that the disk lacks.
+    // If no item matches, the key itself is damaged. The catalog then has an item that the disk lacks, so the store
+    // must be reopened.
     this.hasFailed ||= pool !== undefined && items.length === 0 && !this.isCopy;
     this.#options.discarded([key]);
   }
 
-  /** The clock keeps it rising if the newest rows were lost, which a standby may still have. */
+  /** Mixing in the clock keeps `order` rising even if the newest rows were lost here while a standby still has them. */
   #nextOrder(): number {
     const ofClock = Math.floor(this.#options.nowMs() / MS_PER_ORDER);
     const first = this.replica.position.term * ORDERS_PER_TERM + ofClock;
@@ -424,7 +441,10 @@ export class Store {
     return this.#lastOrder;
   }
 
-  /** Writes what the catalog has just been told: `gone` was removed, and the `operations` and `blocks` are of the box of `pool`. */
+  /**
+   * Writes a change that the catalog has just applied. `gone` are the removed items. `operations` and `blocks` belong
+   * to the namespace of `pool`.
+   */
   async #commit(
     gone: readonly Item[],
     operations: Operation[] = [],
@@ -441,7 +461,8 @@ export class Store {
       operations.push({ key: itemKey(namespace.pool, item), payload: null });
       if (kind === 'file') files.push(id);
       else operations.push({ key: dataKey(namespace.pool, id), payload: null });
-      // Each visit replaces a status, which has nothing that a person wrote.
+      // A deleted `status` item needs no erasing: every sync run replaces one, and it contains nothing that a person
+      // wrote.
       if (kind === 'records' || kind === 'key') withContent.add(namespace.pool);
       this.#garbageBytes += ROW_BYTES + (kind === 'file' ? 0 : bytes);
     }
@@ -456,7 +477,7 @@ export class Store {
       if (this.#writes.get(changed) === written) this.#writes.delete(changed);
       this.#options.changed(changed);
     }
-    // Files that a crash leaves here are removed at the next start.
+    // If a crash prevents this removal, the files are removed at the next start.
     await this.#blocks.remove(files);
   }
 
@@ -465,7 +486,7 @@ export class Store {
   }
 }
 
-/** 52 random bits. */
+/** Returns 52 random bits. */
 function newId(): number {
   return Number(randomBytes(8).readBigUInt64BE() >> 12n);
 }

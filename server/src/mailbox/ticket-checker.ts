@@ -1,5 +1,5 @@
-// [BOX-1] Checks tickets with the key that the nodes give out. A restore or renewal makes a new key, so a signature that does not fit
-// makes the mailbox ask again.
+// [BOX-1] Checks tickets with the public key that the nodes give out. A restore or renewal creates a new key, so an
+// invalid signature makes the mailbox ask the nodes again.
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createSignatureVerifier } from '@rockpool/auth';
@@ -13,20 +13,23 @@ import {
 import { readShortBody } from '../http/short-body.ts';
 import { Refusal } from './refusal.ts';
 
-/** A node is asked at most this often, however many tickets do not fit. */
+/** A node is asked at most this often, however many tickets are invalid. */
 const ASK_EVERY_MS = 1000;
-/** Tickets of a replaced key are accepted this long at most, even if no device shows one of the new key. */
+/**
+ * Tickets signed with a replaced key are accepted for at most this long, even if no device presents a ticket with the
+ * new key.
+ */
 const FOLLOW_EVERY_MS = 10_000;
 const ASK_TIMEOUT_MS = 3000;
 const ANSWER_BYTES_MAX = 1024;
-/** The tickets of a thousand devices with many pools each are verified only once. */
+/** The cache is large enough that the tickets of a thousand devices with many pools each are verified only once. */
 const VERIFIED_MAX = 65_536;
-/** Nodes start together with the mailbox, and may take longer. */
+/** Nodes start together with the mailbox and may take longer, so a missing key causes a warning only after this time. */
 const NODE_START_MS = 60_000;
 const NO_KEY = 'a node gave no key: unless it is just starting, check that --nodes names it';
 
 export interface CheckerOptions {
-  /** The origins of nodes. */
+  /** Each node is given by its origin. */
   readonly nodes: readonly string[];
   readonly log: Record<'info' | 'warn', (details: object, message: string) => void>;
   nowMs(): number;
@@ -36,7 +39,7 @@ export class TicketChecker {
   readonly #options: CheckerOptions;
   readonly #verify = createSignatureVerifier({ cacheEntriesMax: VERIFIED_MAX });
   readonly #answers = new Map<string, Promise<Bytes>>();
-  /** For each node whose last answer was a failure: resolves when it may be asked again. */
+  /** Maps each node whose last request failed to a promise that resolves when the node may be asked again. */
   readonly #pauses = new Map<string, Promise<void>>();
   readonly #warnedOf = new Set<string>();
   readonly #startedMs: number;
@@ -47,17 +50,20 @@ export class TicketChecker {
     this.#startedMs = options.nowMs();
   }
 
-  /** Asks the nodes unless one has told its key before. Without a key no device can be served. */
+  /** Asks the nodes for the key unless it is known already. Without a key no device can be served. */
   async hasKey(): Promise<boolean> {
     if (this.#key !== undefined) return true;
-    // Those that do not answer are logged by #keyOf.
+    // The error can be dropped, because #keyOf logs the nodes that do not answer.
     const told = Promise.any(this.#options.nodes.map((node) => this.#keyOf(node)));
     const key = await told.catch(() => undefined);
     this.#key ??= key;
     return this.#key !== undefined;
   }
 
-  /** Asks the nodes now, so that a wrong --nodes is logged early, and then regularly. Returns a function that stops. */
+  /**
+   * Asks the nodes at once, so that a wrong --nodes is logged early, and then regularly. Returns a function that stops
+   * the polling.
+   */
   follow(everyMs = FOLLOW_EVERY_MS): () => void {
     void this.hasKey();
     const timer = setInterval(() => void this.#dropReplacedKey(), everyMs).unref();
@@ -65,14 +71,14 @@ export class TicketChecker {
   }
 
   async #dropReplacedKey(): Promise<void> {
-    // Those that do not answer are logged by #keyOf.
+    // Failures can be ignored, because #keyOf logs the nodes that do not answer.
     const answers = await Promise.allSettled(this.#options.nodes.map((node) => this.#keyOf(node)));
     const keys = answers.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value] : []));
     const known = this.#key;
     if (!keys.some((key) => known && equalBytes(key, known))) this.#key = keys[0] ?? known;
   }
 
-  /** Undefined if the ticket is not valid. Throws a Refusal if no node has ever told its key. */
+  /** Resolves with undefined if the ticket is not valid. Rejects with a Refusal if no node has ever supplied its key. */
   async check(signed: Bytes): Promise<MailboxTicket | undefined> {
     const decoded = decodeMailboxTicket(signed);
     if (decoded === undefined || decoded.ticket.expiry <= this.#options.nowMs()) return undefined;
@@ -88,13 +94,16 @@ export class TicketChecker {
       this.#key = key;
       return ticket;
     });
-    // The first node whose key fits is enough. Those that do not answer are logged by #keyOf.
+    // The first node whose key verifies the ticket is enough. #keyOf logs the nodes that do not answer.
     const checked = await Promise.any(tries).catch(() => undefined);
     if (this.#key === undefined) throw new Refusal('noKey');
     return checked;
   }
 
-  /** A key is reused until the node may be asked again. A failure is not: the node may have started since. */
+  /**
+   * A node's key is cached until the node may be asked again. A failure is not cached, because the node may have
+   * started since.
+   */
   #keyOf(node: string): Promise<Bytes> {
     const known = this.#answers.get(node);
     if (known !== undefined) return known;

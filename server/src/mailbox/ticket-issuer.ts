@@ -1,4 +1,4 @@
-// [BOX-1] A node's part in the mailbox: it signs tickets, and gives out their public key. It never talks to the mailbox.
+// [BOX-1] Signs mailbox tickets on a node, and serves their public key. The issuer never talks to the mailbox.
 
 import { createPrivateKey, type KeyObject, sign } from 'node:crypto';
 import {
@@ -47,7 +47,7 @@ export class TicketIssuer {
     this.#secret = secret;
   }
 
-  /** A ticket for each pool; an empty one where the user is no member. */
+  /** Issues a ticket for each pool. The ticket is empty for a pool of which the user is not a member. */
   async issue(asker: Asker | undefined, pools: readonly Ref[]): Promise<Result<readonly Bytes[]>> {
     const checked = await this.#check(asker, pools);
     if (!checked.ok) return checked;
@@ -59,7 +59,10 @@ export class TicketIssuer {
     return accept(tickets);
   }
 
-  /** One ticket for all these pools, but for the places of those where the user is no member. */
+  /**
+   * Issues one ticket for a list of pools. `without` has the indexes of the pools that are left out because the user is
+   * not a member.
+   */
   async issueForList(asker: Asker | undefined, pools: readonly Ref[]) {
     const checked = await this.#check(asker, pools);
     if (!checked.ok) return checked;
@@ -88,14 +91,16 @@ export class TicketIssuer {
       const key = (await this.#key())?.point;
       return key === undefined ? sendError(reply, 'CLUSTER_UNAVAILABLE') : sendCbor(reply, { key });
     });
-    // The proxy sends these paths to the mailbox if there is one. Without these routes, a node would answer with the web page.
-    // Every page asks this, and browsers would log a 404 as an error.
+    // The reverse proxy sends these paths to the mailbox if there is one. Without these routes, a node would answer
+    // with the web page. The status is 204 because every page makes this request, and browsers would log a 404 as an
+    // error.
     app.get(MAILBOX_PATH, async (_request, reply) =>
       reply.code(204).header('cache-control', 'no-store').send(),
     );
     const none = async (_request: FastifyRequest, reply: FastifyReply) =>
       reply.code(404).send('This cluster has no mailbox.\n');
-    // As a hook it answers before a body is read, which would be refused with another status.
+    // As an `onRequest` hook, the handler answers before the body is read. Reading the body would cause a refusal with
+    // another status.
     app.all(`${MAILBOX_PATH}/*`, { onRequest: none }, none);
   }
 
@@ -107,7 +112,7 @@ export class TicketIssuer {
     if (!(await isMember())) await view.catchUp(pool);
     if (!(await isMember())) return undefined;
     const listed = (await view.pool(pool))?.members.find((member) => equalRefs(member.user, user));
-    // [DIR-33] The chain does not have a collected join yet.
+    // [DIR-33] A member whose join was collected but is not in the chain yet has no listed role.
     return listed?.role ?? 'member';
   }
 

@@ -1,9 +1,9 @@
-// The `wait` requests that are open. Each holds a connection, so their number is limited.
+// Tracks the open `wait` requests. Each request occupies a connection, so their number is limited.
 
 import { Refusal } from './refusal.ts';
 
 const WAITS_MAX = 50_000;
-/** As many as a node has sockets from one address. */
+/** This limit equals a node's limit on sockets from one address. */
 const WAITS_PER_ADDRESS_MAX = 500;
 
 export class Waits {
@@ -16,7 +16,7 @@ export class Waits {
     return this.#all.size;
   }
 
-  /** Resolves when one of the pools is woken, after `waitMs`, or at `gone`. */
+  /** Resolves when one of the pools is woken, when `waitMs` has passed, or when `gone` aborts. */
   async until(
     pools: readonly string[],
     address: string,
@@ -48,7 +48,7 @@ export class Waits {
     }
   }
 
-  /** Without a pool, it wakes all. */
+  /** Without a pool, all waiting requests are woken. */
   wake(pool?: string): void {
     for (const end of (pool === undefined ? this.#all : this.#byPool.get(pool)) ?? []) end();
   }

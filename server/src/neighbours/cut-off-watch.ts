@@ -1,10 +1,11 @@
-// A node that reaches some nodes, but not the leaders of all groups, can neither change everything nor see everybody who is
-// online. Another node may reach all. The front door knows which ones are ready, so clients are sent back to it.
+// Detects that this node reaches some nodes but not the leaders of all Raft groups. Such a node can neither make every
+// change nor see everybody who is online, while another node may reach all leaders. The reverse proxy knows which nodes
+// are ready, so clients are made to reconnect through it.
 
 import type { Cluster } from '@rockpool/cluster';
 
 const CHECK_EVERY_MS = 1_000;
-/** More than an election takes. */
+/** This many checks take longer than a Raft election. */
 const CUT_OFF_CHECKS = 3;
 
 type Watched = Pick<Cluster, 'ready'> & {
@@ -16,13 +17,13 @@ export class CutOffWatch {
   readonly #onCutOff: () => void;
   #checks = 0;
 
-  /** `onCutOff` is called once for each such time: if no node is ready, the clients come back and may stay. */
+  /** `onCutOff` is called only once each time the node is cut off, so that clients can come back and stay if no node is ready. */
   constructor(cluster: Watched, onCutOff: () => void) {
     this.#cluster = cluster;
     this.#onCutOff = onCutOff;
   }
 
-  /** Returns a function that stops. */
+  /** Returns a function that stops the checks. */
   start(): () => void {
     // If the cluster has failed, onFatal reports the reason.
     const timer = setInterval(() => this.check().catch(() => {}), CHECK_EVERY_MS).unref();

@@ -1,5 +1,6 @@
-// The public addresses of a cluster on several machines. Nodes name them to browsers, which send STUN and TURN requests to only one
-// address of a host name, and try no other one if that machine is gone. Nodes also know by them which requests another machine has passed on.
+// Looks up the public addresses of a cluster that runs on several machines. Nodes give these addresses to browsers,
+// because a browser sends STUN and TURN requests to only one address of a host name, even if that machine is gone.
+// Nodes also use the addresses to recognise requests that another machine has forwarded.
 
 import type { IncomingHttpHeaders } from 'node:http';
 import { isIP, isIPv4 } from 'node:net';
@@ -7,14 +8,14 @@ import { type Cluster, parseAddress } from '@rockpool/cluster';
 import { addressesByDns, CLIENT_ADDRESS_HEADER } from './other-machines.ts';
 
 export const LOOKUP_EVERY_MS = 15_000;
-/** Each costs every connection a request. */
+/** Each added address costs every connection a request, so the number is limited. */
 const NAMED_ADDRESSES_MAX = 3;
-/** Not `turns:`, whose certificate needs the name. */
+/** `turns:` URLs are left out, because their certificate needs the host name. */
 const NAMED_SERVER = /^(?:stun|turn):([a-z\d][^:]*):/i;
-/** What fits into a frame. */
+/** No more URLs fit into a frame. */
 const URLS_MAX = 16;
 
-/** The STUN servers and relays that clients are told. */
+/** Describes the STUN servers and relays that are announced to clients. */
 interface Servers {
   urls(): readonly string[];
   isSilent(url: string, address: string): boolean;
@@ -23,7 +24,7 @@ interface Servers {
 export class MachineAddresses {
   readonly #host: string;
   readonly #servers: Servers | undefined;
-  /** By host name; empty unless it has several. */
+  /** Maps a host name to its addresses. The list is empty unless the name has several addresses. */
   readonly #addresses = new Map<string, readonly string[]>();
 
   constructor(host: string, servers?: Servers) {
@@ -31,7 +32,10 @@ export class MachineAddresses {
     this.#servers = servers;
   }
 
-  /** Returns a function that stops. `addressesOf` may decline, and is passed over once nodes run on several machines. */
+  /**
+   * Returns a function that stops the lookups. `addressesOf` may decline a lookup, and is bypassed in favour of DNS
+   * once nodes run on several machines.
+   */
   start({ nodes }: Pick<Cluster, 'nodes'>, addressesOf: typeof addressesByDns): () => void {
     const refresh = () => {
       const machines = new Set(
@@ -45,18 +49,24 @@ export class MachineAddresses {
     return () => clearInterval(timer);
   }
 
-  /** Keeps the known addresses while DNS fails. Those of IPv6 are left out: containers and every network that needs help have IPv4. */
+  /**
+   * Keeps the known addresses while DNS fails. IPv6 addresses are left out, because containers and every network that
+   * needs STUN or TURN have IPv4.
+   */
   async lookUp(addressesOf = addressesByDns): Promise<void> {
     const named = this.#servers?.urls().flatMap((url) => NAMED_SERVER.exec(url)?.[1] ?? []) ?? [];
     for (const host of new Set([this.#host, ...named])) {
       const found = await addressesOf(host).catch(() => []);
-      // Sorted, so that all nodes name the same relays, and two devices meet in one.
+      // The addresses are sorted, so that all nodes name the same relays and two devices meet in the same relay.
       const addresses = [...new Set(found.filter(isIPv4))].sort();
       if (found.length > 0) this.#addresses.set(host, addresses.length > 1 ? addresses : []);
     }
   }
 
-  /** The address by which a request is limited. Only a machine of the cluster may name another one than its own. */
+  /**
+   * Returns the address under which a request is rate-limited. Only a machine of the cluster may name an address other
+   * than its own.
+   */
   clientAddressOf({
     ip,
     headers,
@@ -68,7 +78,10 @@ export class MachineAddresses {
     return isIP(named) !== 0 && this.#addresses.get(this.#host)?.includes(ip) ? named : ip;
   }
 
-  /** These URLs, and each again with living addresses of its name: one more than the machines that may fail. */
+  /**
+   * Returns the URLs, plus copies in which the host name is replaced by addresses that answer. One more address is
+   * added than machines may fail.
+   */
   addTo(urls: readonly string[]): readonly string[] {
     const added = urls.flatMap((url) => {
       const host = NAMED_SERVER.exec(url)?.[1] ?? '';

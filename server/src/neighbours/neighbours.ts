@@ -1,5 +1,6 @@
-// Passes visitors on to another machine while no node of this one is ready. The front door asks it last. It also lets any
-// machine answer the authority that one of them has asked for a certificate: the authority may come to any address of the name.
+// Forwards clients to another machine while no node on this machine is ready. The reverse proxy tries this service
+// last. The service also lets any machine answer an ACME challenge that another machine has started, because the
+// certificate authority may contact any address of the host name.
 
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
@@ -15,7 +16,10 @@ import {
 import { frameBody } from './proxied-requests.ts';
 
 const UPGRADE_TIMEOUT_MS = 5_000;
-/** Tells the front door that no machine has a ready node, so that it uses any living one of its own. */
+/**
+ * These headers tell the reverse proxy that no machine has a ready node, so that the proxy uses any running node of its
+ * own machine.
+ */
 const NOBODY = { 'rockpool-neighbours': 'none', 'content-length': 0 };
 const REFUSED_UPGRADE =
   'HTTP/1.1 503 Service Unavailable\r\nrockpool-neighbours: none\r\ncontent-length: 0\r\n\r\n';
@@ -32,7 +36,7 @@ export async function openNeighbours(
   const proxy = createProxyServer();
   const sockets = new Set<Socket>();
 
-  /** If the node that was found before has stopped since, another one is searched for. */
+  /** If the node that was found earlier has stopped since, the request is retried on another node. */
   const passOn = async (run: (node: RemoteNode) => Promise<void>, isSent: () => boolean) => {
     try {
       await run(await machines.readyNode());
@@ -105,7 +109,7 @@ export async function openNeighbours(
   };
 }
 
-/** Replaces what the visitor claims with what the front door has seen. */
+/** Overwrites the address that the client claims with the address that the reverse proxy has seen. */
 function setClientAddress({ headers }: IncomingMessage): void {
   headers[CLIENT_ADDRESS_HEADER] = String(headers['x-forwarded-for'] ?? '');
 }

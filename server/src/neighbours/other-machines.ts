@@ -4,36 +4,39 @@ import { lookup } from 'node:dns/promises';
 import { Agent, get, type RequestOptions } from 'node:http';
 import { get as getByTls, Agent as TlsAgent } from 'node:https';
 
-/** Nodes of one machine that its front door serves under /n/NAME/. */
+/** A machine's reverse proxy serves these nodes of its own under /n/NAME/. */
 const NODES = ['1', '2', '3'];
 export const CHALLENGE = /^\/\.well-known\/acme-challenge\/[\w-]{1,200}$/;
-/** A page and its files are asked for at once: search for a node only once. */
+/** A search result is reused for this long, because a page and its files are requested at the same time. */
 const REUSE_MS = 5_000;
 const PROBE_TIMEOUT_MS = 1_500;
 const ANSWER_BYTES_MAX = 1_024;
-/** Marks a question of a machine, which the others must not pass on again. */
+/** This header marks a request from another machine, which must not be forwarded again. */
 export const ASKED_HEADER = 'rockpool-asked';
-/** The address of a visitor whom a machine leads to another one. Front doors drop X-Forwarded-For. */
+/**
+ * This header carries the address of a client that one machine forwards to another, because the reverse proxies drop
+ * X-Forwarded-For.
+ */
 export const CLIENT_ADDRESS_HEADER = 'rockpool-visitor';
 
 export interface MachinesOptions {
-  /** The public host name. */
+  /** This is the cluster's public host name. */
   readonly host: string;
-  /** Former host names, whose certificates are renewed too. */
+  /** The certificates of these former host names are renewed too. */
   readonly formerHosts?: readonly string[];
-  /** The names under which each front door serves its own nodes. */
+  /** Each machine's reverse proxy serves its own nodes under these names. */
   readonly nodes?: readonly string[];
-  /** By default the ports of HTTP and HTTPS. Tests use others. */
+  /** The ports default to those of HTTP and HTTPS. Tests use other ports. */
   readonly plainPort?: number;
   readonly port?: number;
   readonly scheme?: 'https' | 'http';
   readonly addressesOf?: (host: string) => Promise<readonly string[]>;
 }
 
-/** A node of another machine, behind that machine's front door. */
+/** Describes a node on another machine, behind that machine's reverse proxy. */
 export interface RemoteNode {
   readonly origin: string;
-  /** What its front door expects at the start of each path. */
+  /** The machine's reverse proxy expects this prefix at the start of each path. */
   readonly prefix: string;
   readonly agent: Agent | TlsAgent;
 }
@@ -46,7 +49,7 @@ export class OtherMachines {
     this.#options = options;
   }
 
-  /** Like findReadyNode, but the outcome is used again for a few seconds, or until `forget`. */
+  /** Works like findReadyNode, but reuses the outcome for a few seconds, or until `forget` is called. */
   readyNode(): Promise<RemoteNode> {
     if (this.#found === undefined || performance.now() > this.#found.untilMs) {
       this.#found = { node: this.findReadyNode(), untilMs: performance.now() + REUSE_MS };
@@ -58,11 +61,11 @@ export class OtherMachines {
     this.#found = undefined;
   }
 
-  /** The first node that answers to be ready. Rejects if none does. */
+  /** Resolves with the first node that reports being ready. Rejects if no node does. */
   async findReadyNode(): Promise<RemoteNode> {
     const { host, scheme = 'https', port = scheme === 'https' ? 443 : 80 } = this.#options;
     const agents = (await this.#addresses(host)).map((address) => {
-      // The host name decides which certificate is asked for and accepted.
+      // `servername` decides which certificate is requested and accepted.
       const to = { host: address, port };
       return scheme === 'https' ? new TlsAgent({ ...to, servername: host }) : new Agent(to);
     });
@@ -80,7 +83,7 @@ export class OtherMachines {
     );
   }
 
-  /** What a machine answers to an authority that asks for this path. Rejects if none knows it. */
+  /** Asks all machines for the answer to the ACME challenge at `path`. Rejects if no machine knows the challenge. */
   async answerToChallenge(path: string, askedHost: string | undefined): Promise<string> {
     const { formerHosts = [], plainPort = 80 } = this.#options;
     const host = formerHosts.find((former) => former === askedHost) ?? this.#options.host;
@@ -98,7 +101,7 @@ export class OtherMachines {
     return addressesOf(host);
   }
 
-  /** The content at a URL. Rejects unless the status is 200. */
+  /** Resolves with the content at a URL. Rejects unless the status is 200. */
   #read(url: string, options: RequestOptions): Promise<string> {
     const asked = { ...options, signal: AbortSignal.timeout(PROBE_TIMEOUT_MS) };
     return new Promise((resolve, reject) => {

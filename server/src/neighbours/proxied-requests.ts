@@ -1,15 +1,16 @@
-// What the front door does to a visitor's request before it goes on over a connection that other visitors use too.
+// Prepares and limits clients' requests in the reverse proxy, before they are forwarded over connections that other
+// clients share.
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { Http2ServerRequest } from 'node:http2';
 import { addressKey } from '../limits/rate-limits.ts';
 
-/** Each takes one of about 28,000 local ports. A device keeps one open while it waits for mail. */
+/** Each open request uses one of about 28,000 local ports. A device keeps one request open while it waits for mail. */
 const REQUESTS_MAX = { all: 12_000, ofAddress: 1_000 };
-/** A body that stays silent this long after its server has hung up is taken for the cause. */
+/** If a request's body stays silent for this long after the server has hung up, the stalled body is assumed to be the cause. */
 const STALLED_MS = 1000;
 
-/** Makes sure that HTTP/1.1 can tell where its body ends. */
+/** Sets the headers so that an HTTP/1.1 server can tell where the request's body ends. */
 export function frameBody(request: IncomingMessage | Http2ServerRequest): void {
   const { headers } = request;
   // Trailers are not passed on, and Node throws if they are announced for a body without chunks.
@@ -21,8 +22,9 @@ export function frameBody(request: IncomingMessage | Http2ServerRequest): void {
 export type BodyFault = 'tooLarge' | 'stalled';
 
 /**
- * A server hangs up on a body that is too large or has stalled, and its refusal is then often lost. After a failure, the
- * returned function discards the rest of the body, and tells whether the body was at fault.
+ * Watches a request's body, because a server hangs up on a body that is too large or has stalled, and the server's
+ * refusal is then often lost. After a failure, the returned function discards the rest of the body, and tells whether
+ * the body was at fault.
  */
 export function measureBody(
   request: IncomingMessage,
@@ -32,7 +34,7 @@ export function measureBody(
   const { promise, resolve } = Promise.withResolvers<BodyFault | undefined>();
   if (chunked !== undefined) {
     let bytes = 0;
-    // Without the pause, the listener would take the first chunks before the proxy reads.
+    // Without the pause, the listener would consume the first chunks before the proxy starts reading.
     request.pause().on('data', (chunk: Buffer) => {
       bytes += chunk.length;
       if (bytes > bytesMax) resolve('tooLarge');
@@ -60,7 +62,10 @@ export class OpenRequests {
     this.#max = max;
   }
 
-  /** Counts a request until its response has closed. False if there are too many. A proxy's address is left out. */
+  /**
+   * Counts a request until its response has closed. Returns false if too many requests are open. For a request from a
+   * proxy, `address` is undefined and only the total limit applies.
+   */
   admit(address: string | undefined, response: Pick<ServerResponse, 'once'>): boolean {
     const key = address === undefined ? '' : addressKey(address);
     const isGreedy = key !== '' && (this.#byAddress.get(key) ?? 0) >= this.#max.ofAddress;

@@ -1,4 +1,4 @@
-// [STBY-1] What the mailboxes of several machines and their nodes tell each other.
+// [STBY-1] Defines the messages between the mailboxes of several machines and their nodes.
 
 import { createHmac, timingSafeEqual } from 'node:crypto';
 import { array, map, oneOf, type SchemaType, text, uint } from '@rockpool/protocol';
@@ -10,26 +10,26 @@ export const MAILBOXES_MAX = 64;
 export const HEARTBEAT_ANSWER_BYTES_MAX = 32 * 1024;
 
 /**
- * A mailbox that has served alone outranks the first choice among empty ones, so that a cluster grows without losing
- * mail. Takeovers count on from there.
+ * A mailbox that has served alone outranks the first choice among empty mailboxes, so that a cluster can grow without
+ * losing mail. Each takeover uses a higher term than `servedAlone`.
  */
 export const TERMS = { first: 1, servedAlone: 2 } as const;
 
 const address = text(262);
-/** The id belongs to the data directory, so a mailbox that has lost its disk is another one. */
+/** The id belongs to the data directory, so a mailbox that has lost its disk counts as a different mailbox. */
 const mailbox = { id: text(36), address };
 
 export const choiceSchema = map({ term: uint(), ...mailbox });
 export type Choice = SchemaType<typeof choiceSchema>;
 
-/** The term in which a mailbox's newest change was made, and the count of its changes. */
+/** A position consists of the term in which a mailbox's newest change was made, and the count of the mailbox's changes. */
 export const positionSchema = map({ term: uint(), index: uint() });
 export type Position = SchemaType<typeof positionSchema>;
 export const NO_POSITION: Position = { term: 0, index: 0 };
 
 /**
- * The mailboxes that have all that was acknowledged: the active one and the standbys in step. `since` is the position at which it
- * began to serve, and `count` numbers its reports from then on.
+ * Lists the mailboxes that have every acknowledged change: the active mailbox and the standbys in sync. `since` is the
+ * position at which the active mailbox began to serve, and `count` numbers its reports from then on.
  */
 export const holdersSchema = map({
   since: positionSchema,
@@ -39,9 +39,10 @@ export const holdersSchema = map({
 export type Holders = SchemaType<typeof holdersSchema>;
 
 /**
- * `percent`: how far a standby has compared. `needsLeader`: the leader must hear this heartbeat before it is answered.
- * `hasSurplus`: whether it has mail or objects for which the active mailbox had no room; absent until it has compared.
- * `isInDoubt`: it compares again, because it or the active mailbox has found damage. `isRefused`: the active mailbox's port is closed.
+ * `percent` is the progress of a standby's comparison. `needsLeader` means that the Raft leader must receive the
+ * heartbeat before it is answered. `hasSurplus` says whether the standby has mail or objects for which the active
+ * mailbox had no space, and is absent until the standby has compared. `isInDoubt` means that the standby is comparing
+ * again, because it or the active mailbox has found damage. `isRefused` means that the active mailbox's port is closed.
  */
 const copySchema = map(
   { position: positionSchema, percent: uint(100) },
@@ -57,9 +58,12 @@ const copySchema = map(
 export const heartbeatSchema = map(
   {
     ...mailbox,
-    /** `cutOff`: it does not reach the active mailbox. `behind`: it fails to copy. `broken`: its disk fails. */
+    /**
+     * `cutOff` means that the sender cannot reach the active mailbox, `behind` that it fails to copy, and `broken` that
+     * its disk fails.
+     */
     state: oneOf('well', 'cutOff', 'behind', 'broken', 'stopping'),
-    /** When it last had all the backups; 0 if never. */
+    /** This is the last time at which the sender had all the backups, or 0 if it never had. */
     copiedMs: uint(),
   },
   /** [STBY-8] A node of 0.5.0 may pass a heartbeat on without `copy`. */
@@ -87,7 +91,7 @@ export function keyFor(purpose: 'heartbeat' | 'link', clusterSecret: string): Bu
   return createHmac('sha256', clusterSecret).update(`rockpool/mailbox-${purpose}/v1`).digest();
 }
 
-/** The `authorization` with which a mailbox asks its nodes. */
+/** Returns the `authorization` header with which a mailbox calls its nodes. */
 export function mailboxToken(clusterSecret: string): string {
   return `Bearer ${keyFor('heartbeat', clusterSecret).toString('hex')}`;
 }

@@ -1,5 +1,6 @@
-// The messages between two nodes about their clients: presence, signals for a device that is connected to the other node, and pairing of
-// two devices at different nodes. Deterministic CBOR with a version and a size limit.
+// Defines the messages between two nodes about their clients: presence, signals for a device that is connected to the
+// other node, and pairing of two devices at different nodes. Messages are deterministic CBOR with a version and a size
+// limit.
 
 import {
   array,
@@ -28,27 +29,30 @@ import { KNOWN_PEERS_MAX, peerCardSchema } from '@rockpool/protocol/app';
 import { choiceSchema, heartbeatSchema, holdersSchema } from './mailbox-heartbeat.ts';
 
 export const NODE_MESSAGE_BYTES_MAX = 64 * 1024;
-/** Entries in one message: about 130 bytes each. */
+/** A presence entry takes about 130 bytes of a message. */
 export const PRESENCE_ENTRIES_PER_MESSAGE_MAX = 400;
-/** Messages that one full state may take: enough if every socket of a node watches 64 pools. */
+/** A `reset` may be split into this many messages, which is enough if every socket of a node watches 64 pools. */
 export const RESET_PARTS_MAX = 2048;
 
-/** The latest time that a Date can hold. */
+/** This is the latest time that a Date can represent. */
 const DATE_MAX_MS = 8.64e15;
 
-/** Accounts with failed connections that a node remembers. */
+/** A node remembers failed connections for at most this many accounts. */
 export const UNCONNECTED_MAX = 200;
 
 const v = oneOf(1);
 /** Identifies the sender's data directory (incarnation) and its current run (boot). */
 const source = { incarnation: bytes(16), boot: uint() };
-/** [pool, user, device, since]: a device is online in a pool, at the sender, since this time (ms). */
+/**
+ * The entry [pool, user, device, since] says that a device has been online in a pool, at the sending node, since the
+ * given time in ms.
+ */
 const onlineEntry = tuple(refSchema, refSchema, bytes(32), uint());
-/** The same, and 1 if the device came online or 0 if it went offline. */
+/** A change has the fields of an online entry, followed by 1 if the device came online or 0 if it went offline. */
 const changeEntry = tuple(refSchema, refSchema, bytes(32), uint(), oneOf(0, 1));
 
 const nodeMessageSchema = union('type', {
-  /** All devices that are online at the sender, after delta `seq`. Replaces what the receiver knew. */
+  /** Lists all devices that are online at the sender after delta `seq`, and replaces what the receiver knew. */
   reset: map({
     v,
     type: oneOf('reset'),
@@ -65,11 +69,11 @@ const nodeMessageSchema = union('type', {
     seq: uint(),
     changes: array(changeEntry, PRESENCE_ENTRIES_PER_MESSAGE_MAX, 1),
   }),
-  /** Renews the sender's lease. `seq` is its newest delta, so that the receiver notices a lost one. */
+  /** Renews the sender's lease. `seq` is the sender's newest delta, so that the receiver notices a lost delta. */
   lease: map({ v, type: oneOf('lease'), ...source, seq: uint() }),
   /** Asks the receiver for a reset. */
   ask: map({ v, type: oneOf('ask') }),
-  /** For a device that is connected to the receiver. The body is encrypted by the devices. */
+  /** Carries a signal for a device that is connected to the receiver. The devices encrypt the body. */
   signal: map({
     v,
     type: oneOf('signal'),
@@ -79,11 +83,11 @@ const nodeMessageSchema = union('type', {
     to: bytes(32),
     body: bytesUpTo(SIGNAL_BODY_BYTES_MAX, 1),
   }),
-  /** Asks whether a new device waits at the receiver under this code. The answer is `met`, or `part` for no. */
+  /** Asks whether a new device is waiting at the receiver under this code. The answer is `met` for yes, or `part` for no. */
   meet: map({ v, type: oneOf('meet'), id: bytes(16), code: text(PAIRING_CODE_CHARS) }),
   /** The devices are paired; `address` is that of the new device. */
   met: map({ v, type: oneOf('met'), id: bytes(16), address: text(64) }),
-  /** A message from one paired device to the other. */
+  /** Carries a message from one paired device to the other. */
   pass: map({
     v,
     type: oneOf('pass'),
@@ -92,14 +96,14 @@ const nodeMessageSchema = union('type', {
   }),
   /** The sender's device has left the pairing. */
   part: map({ v, type: oneOf('part'), id: bytes(16) }),
-  /** All peers of an app's room that are connected to the sender. */
+  /** Lists all peers of an app's room that are connected to the sender. */
   room: map({
     v,
     type: oneOf('room'),
     room: bytes(32),
     cards: array(peerCardSchema, KNOWN_PEERS_MAX),
   }),
-  /** Asks for that of each room. */
+  /** Asks the receiver to send a `room` message for each of its rooms. */
   askRooms: map({ v, type: oneOf('askRooms') }),
   roomSignal: map({
     v,
@@ -111,7 +115,10 @@ const nodeMessageSchema = union('type', {
   }),
   /** Asks for a report, for the administrators' page. Without `level`, a node of 0.5.0 leaves out `unconnected` and `alerts`. */
   askReport: map({ v, type: oneOf('askReport'), id: bytes(16) }, { level: uint() }),
-  /** `away`: peers that the sender does not reach. `committed` and `applied` are sums of the indexes of all groups. */
+  /**
+   * `away` counts the peers that the sender cannot reach. `committed` and `applied` are sums of the indexes of all Raft
+   * groups.
+   */
   report: map(
     {
       v,
@@ -126,11 +133,14 @@ const nodeMessageSchema = union('type', {
     },
     {
       unconnected: array(tuple(text(16), relayFaultSchema), UNCONNECTED_MAX),
-      /** Of a node with a webhook: what was open after the newest alert, and its own failed deliveries in a row. */
+      /**
+       * A node with a webhook reports the findings that were open after the newest alert, and its own consecutive
+       * failed deliveries.
+       */
       alerts: map({ sentMs: uint(), open: findingsSchema, failures: uint() }),
     },
   ),
-  /** A client has shown the sender a link of this chain that the cluster lacks. */
+  /** A client has shown the sender an entry of this chain that the cluster lacks. */
   lost: map({
     v,
     type: oneOf('lost'),
@@ -138,16 +148,19 @@ const nodeMessageSchema = union('type', {
     since: uint(DATE_MAX_MS),
     restore: oneOf(0, 1),
   }),
-  /** The operator wants to hear no more of the chains that were shown so far. */
+  /** The operator has dismissed the warning about the lost chains that were reported so far. */
   lostDismissed: map({ v, type: oneOf('lostDismissed') }),
-  /** A heartbeat that the sender has got from a mailbox, and the newest choice that it knows. With neither: the sender takes `copy` and `holders`. */
+  /**
+   * Carries a heartbeat that the sender received from a mailbox, and the newest choice that the sender knows. A message
+   * with neither announces that the sender understands `copy` and `holders`.
+   */
   mailbox: map(
     { v, type: oneOf('mailbox') },
     { beat: heartbeatSchema, choice: choiceSchema, holders: holdersSchema },
   ),
 });
 export type NodeMessage = SchemaType<typeof nodeMessageSchema>;
-/** What a node sends about the devices that are connected to it. */
+/** A node sends these updates about the devices that are connected to it. */
 export type PresenceUpdate = Extract<NodeMessage, { type: 'reset' | 'delta' | 'lease' }>;
 export type PresenceMessage = PresenceUpdate | Extract<NodeMessage, { type: 'ask' }>;
 export type SignalMessage = Extract<NodeMessage, { type: 'signal' }>;

@@ -1,4 +1,4 @@
-// Every message from another node arrives here, is decoded once, and goes to the part of the server that handles its type.
+// Decodes each message from another node once, and routes it to the handler for its type.
 
 import type { Bytes } from '@rockpool/protocol';
 import {
@@ -13,7 +13,7 @@ import {
 } from './node-messages.ts';
 import { readNodeSignals } from './signal-codec.ts';
 
-/** `node` is the id (hex) of the sender. */
+/** `node` is the sender's id in hex. */
 export interface NodeMessageHandlers {
   presence(node: string, message: PresenceMessage): void;
   signal(node: string, message: SignalMessage): void;
@@ -22,7 +22,7 @@ export interface NodeMessageHandlers {
   report(node: string, message: ReportMessage): void;
   lost(message: LostMessage): void;
   mailbox(node: string, message: MailboxMessage): void;
-  /** The message could not be decoded. */
+  /** Is called when a message cannot be decoded. */
   refused(node: string, code: string): void;
 }
 

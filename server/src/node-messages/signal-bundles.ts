@@ -4,10 +4,10 @@
 import type { Bytes } from '@rockpool/protocol';
 import { NODE_MESSAGE_BYTES_MAX } from './node-messages.ts';
 
-/** The longest time that a signal waits. */
+/** A signal is delayed by at most this long. */
 const BUNDLE_MS = 5;
 
-/** False if the node cannot be reached. */
+/** Returns false if the node cannot be reached. */
 type Send = (node: string, message: Bytes) => boolean;
 
 interface Bundle {

@@ -1,5 +1,6 @@
-// Reads and writes the three forms of a signal: from a client, between nodes, and to a client. The general CBOR codec takes a
-// quarter of a signal's time. Deterministic CBOR has one order of fields, so this one compares fixed bytes, and copies the body once.
+// Reads and writes the three forms of a signal: from a client, between nodes, and to a client. The general CBOR codec
+// would take a quarter of the time spent on a signal. Deterministic CBOR fixes the order of fields, so this codec
+// compares fixed bytes, and copies the body only once.
 
 import {
   type Bytes,
@@ -14,9 +15,9 @@ import { NODE_MESSAGE_BYTES_MAX, type SignalMessage } from './node-messages.ts';
 export type SignalFrame = Extract<ClientFrame, { type: 'signal' }>;
 
 const ID_BYTES = 32;
-/** The first byte of a CBOR item, without its argument (RFC 8949 section 3). */
+/** Each value is the first byte of a CBOR item of that major type, without its argument (RFC 8949 section 3). */
 const MAJOR = { uint: 0x00, bytes: 0x40, array: 0x80, map: 0xa0 } as const;
-/** More than all fields but the body take. */
+/** All fields except the body together take fewer bytes than this. */
 const FIELDS_BYTES_MAX = 200;
 
 const items = (...values: readonly (string | number)[]) =>
@@ -31,7 +32,7 @@ const POOL = [...items('pool'), MAJOR.array + 2];
 const TYPE = items('type', 'signal');
 const USER = [...TYPE, ...items('user'), MAJOR.array + 2];
 
-/** Undefined for anything but a valid signal with exactly the known fields. The result shares the memory of `bytes`. */
+/** Returns undefined for anything but a valid signal with exactly the known fields. The result shares the memory of `bytes`. */
 export function readClientSignal(bytes: Bytes): SignalFrame | undefined {
   const reader = new Reader(bytes).skip(FROM_CLIENT);
   const re = reader.argument(MAJOR.uint, 2 ** 32 - 1);
@@ -41,7 +42,7 @@ export function readClientSignal(bytes: Bytes): SignalFrame | undefined {
   return reader.skip(TYPE).isComplete ? { type: 'signal', re, pool, to, body } : undefined;
 }
 
-/** Like readClientSignal, for one or more signals in a row. */
+/** Works like readClientSignal, for one or more concatenated signals from a node. */
 export function readNodeSignals(bytes: Bytes): readonly SignalMessage[] | undefined {
   if (bytes.length > NODE_MESSAGE_BYTES_MAX) return undefined;
   const reader = new Reader(bytes);
@@ -65,7 +66,7 @@ export function writeSignal(signal: SignalMessage, receiver: 'client' | 'node'):
   return writer.bytes(body).put(FROM).bytes(from).put(POOL).ref(pool).put(USER).ref(user).written;
 }
 
-/** How many bytes the shortest form of an argument below 2^32 takes after the item's first byte. */
+/** Returns how many bytes the shortest form of a CBOR argument below 2^32 takes after the item's first byte. */
 function argumentBytes(value: number): number {
   if (value < 24) return 0;
   if (value < 0x100) return 1;
@@ -76,7 +77,7 @@ function firstByte(major: number, value: number): number {
   return major + (value < 24 ? value : 24 + (argumentBytes(value) >> 1));
 }
 
-/** What it returns has no meaning unless `isComplete` is true in the end. */
+/** The values that a Reader returns are valid only if `isComplete` is true at the end. */
 class Reader {
   readonly #bytes: Bytes;
   #at = 0;

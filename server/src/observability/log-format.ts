@@ -1,5 +1,5 @@
-// Log entries as JSON for programs, or as one line of text for people. Ready-made printers for pino write errors over several lines,
-// and pass on control characters that a client may have sent.
+// Formats log entries as JSON for programs, or as one line of text for people. Ready-made printers for pino are not
+// used, because they write errors over several lines and pass on control characters that a client may have sent.
 
 import { LOG_LEVELS, type LogFormat, type LogLevel } from '../setting-values.ts';
 
@@ -10,7 +10,7 @@ interface Entry {
   readonly fields: object;
 }
 
-/** Options of pino. `time` and the numeric `level` are what tools for pino's logs read. */
+/** Returns the options for pino. `time` and the numeric `level` are kept, because tools for pino's logs read them. */
 export function pinoFormat(format: LogFormat) {
   const timestamp = () => {
     const now = new Date();

@@ -1,10 +1,14 @@
-// The metrics of a node. They are served on a private port only, and no label names a user, device, pool or address.
+// Defines the metrics of a node. They are served on a private port only, and no label names a user, device, pool or
+// address.
 
 import { VERSION } from '@rockpool/cli';
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client';
 import { type MetricSources, stateGauges } from './state-gauges.ts';
 
-/** Gauges of prom-client that are named like counters. The metrics without `_total` have the same numbers by type. */
+/**
+ * These gauges of prom-client are removed because they are named like counters. The metrics without `_total` give the
+ * same numbers by type.
+ */
 const MISNAMED = [
   'nodejs_active_handles_total',
   'nodejs_active_requests_total',
@@ -12,7 +16,10 @@ const MISNAMED = [
 ];
 const COMMIT_BUCKETS_SECONDS = [0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10];
 
-/** Adds what every program of Rockpool reports. It waits for the first request, because it wakes the process every 10 ms. */
+/**
+ * Adds the metrics that every Rockpool program reports. They are added only at the first request, because collecting
+ * them wakes the process every 10 ms.
+ */
 export function withProcessMetrics(registry: Registry): Registry {
   if (registry.getSingleMetric('rockpool_build_info') !== undefined) return registry;
   collectDefaultMetrics({ register: registry });
@@ -28,7 +35,10 @@ export function withProcessMetrics(registry: Registry): Registry {
 
 export class Metrics {
   readonly #registry = new Registry();
-  /** Plain sums, which the counters read when they are collected: `inc` for each frame would take a tenth of a signal's time. */
+  /**
+   * The counters read these plain sums when they are collected, because calling `inc` for each frame would take a tenth
+   * of the time spent on a signal.
+   */
   readonly #sums = { local: 0, remote: 0, signalBytes: 0, received: 0, sent: 0 };
   readonly #refused: Counter<'code'>;
   readonly #connectionsRefused: Counter;
@@ -139,7 +149,7 @@ export class Metrics {
     return this.#registry.contentType;
   }
 
-  /** In the text format of Prometheus. */
+  /** Resolves with the metrics in the Prometheus text format. */
   async text(): Promise<string> {
     await this.#readGauges();
     return await withProcessMetrics(this.#registry).metrics();

@@ -1,30 +1,36 @@
-// The state of a service that clients use, as operators see it.
+// Describes the state of a service that clients use, as operators see it.
 
 import { decodeKnownFields, encodeCbor, map, oneOf, uint } from '@rockpool/protocol';
 
-/** Differs for each running mailbox, so that `rockpool doctor` notices two under one host name. */
+/** This header's value differs for each running mailbox, so that `rockpool doctor` notices two mailboxes under one host name. */
 export const INSTANCE_HEADER = 'rockpool-mailbox';
-/** A mailbox sends it while its bucket keeps versions. Only operators need that, so it is not in the devices' answer. */
+/**
+ * A mailbox sends this header while its bucket keeps old versions. Only operators need to know, so the fact is not in
+ * the answer for devices.
+ */
 export const VERSIONS_HEADER = 'rockpool-bucket-versions';
 
-/** A mailbox without standbys sends no heartbeats, so it tells its health in this header, written like a URL's query. */
+/** A mailbox without standbys sends no heartbeats, so it reports its health in this header, formatted like a URL's query. */
 export const ERROR_HEADER = 'rockpool-mailbox-trouble';
 
 export const mailboxHealthFields = {
-  /** Its disk takes nothing, fails, or takes no files; the store of backups fails; their quota is nearly used. */
+  /**
+   * In order, the values mean: the disk is full, the disk fails, the disk has no space for files, the store of backups
+   * fails, and the quota of backups is nearly used up.
+   */
   trouble: oneOf('full', 'cannotWrite', 'noFiles', 'noStore', 'quota'),
-  /** Items and objects that it has lost, and has not got back. */
+  /** Counts the items and objects that the mailbox has lost and not got back. */
   damaged: uint(),
 };
 
 export interface MailboxHealth {
-  /** Of a mailbox that runs, and cannot do all of its job. */
+  /** Is set for a mailbox that is running but cannot do all of its job. */
   readonly trouble?: 'full' | 'cannotWrite' | 'noFiles' | 'noStore' | 'quota';
-  /** How many damaged items of a mailbox no copy has replaced. */
+  /** Counts the mailbox's damaged items that no copy has replaced. */
   readonly damaged?: number;
 }
 
-/** Undefined if the header is missing or cannot be read. */
+/** Returns undefined if the header is missing or cannot be parsed. */
 export function readHealthHeader(header: unknown): MailboxHealth | undefined {
   const { trouble: error, damaged } = Object.fromEntries(new URLSearchParams(String(header ?? '')));
   const given = {
@@ -37,18 +43,24 @@ export function readHealthHeader(header: unknown): MailboxHealth | undefined {
 
 export interface ServiceHealth extends MailboxHealth {
   readonly kind: 'front-door' | 'certificate' | 'stun' | 'relay' | 'mailbox' | 'standby';
-  /** As clients are told. Of a mailbox with standbys, its peer address. */
+  /** This is the URL that clients are given. For a mailbox with standbys, it is the peer address. */
   readonly url: string;
-  /** unknown: it has never answered this node, which may just have no way there. A certificate is down once it is overdue. */
+  /**
+   * `unknown` means that the service has never answered this node, which may simply have no route to it. A certificate
+   * is `down` once its renewal is overdue.
+   */
   readonly state: 'up' | 'down' | 'unknown';
-  /** The end of a certificate; missing if it is for another name. */
+  /** This is a certificate's expiry time. The field is missing if the certificate is for another name. */
   readonly endMs?: number;
-  /** If its name has several addresses, and only some of them have fallen silent: those. */
+  /** Lists the addresses that no longer answer, if the service's host name has several addresses and only some are silent. */
   readonly silent?: readonly string[];
-  /** Of a standby that runs: it does not reach the active mailbox, or fails to copy. `vacant`: standbys run, and none is chosen yet. */
+  /**
+   * For a running standby, `cutOff` means that it cannot reach the active mailbox, and `behind` that it fails to copy.
+   * `vacant` means that standbys are running but none has been chosen as active yet.
+   */
   readonly fault?: 'cutOff' | 'behind' | 'vacant';
-  /** Of a standby that runs: how much it has copied; 100 while it is in step. */
+  /** Says how much a running standby has copied. The value is 100 while the standby is in sync. */
   readonly copiedPercent?: number;
-  /** It has mail or backups that no running mailbox has, although the cluster has several machines. */
+  /** Is set if the mailbox has mail or backups that no other running mailbox has, although the cluster has several machines. */
   readonly isOnlyCopy?: true;
 }

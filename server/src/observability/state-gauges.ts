@@ -1,4 +1,4 @@
-// The gauges of a node. Their values are read at each request.
+// Defines the gauges of a node. Their values are read at each request.
 
 import type { ClusterStatus } from '@rockpool/cluster';
 import type { StunMetrics } from '@rockpool/stun';
@@ -8,10 +8,10 @@ import type { GraceStatus } from '../directory/grace-queries.ts';
 import type { ServiceHealth } from './service-health.ts';
 
 export interface MetricSources {
-  /** The answer of /readyz. */
+  /** Resolves with the same answer as /readyz. */
   ready(): Promise<boolean>;
   status(): Promise<ClusterStatus>;
-  /** Free space on the disk of the data directory, and with how much less changes are refused. */
+  /** Resolves with the free space on the data directory's disk, and the minimum below which changes are refused. */
   disk(): Promise<{ readonly freeBytes: number; readonly freeBytesMin: number }>;
   sockets(): { readonly anonymous: number; readonly device: number };
   presence(): { readonly local: number; readonly remote: number };
@@ -19,7 +19,7 @@ export interface MetricSources {
   services(): readonly ServiceHealth[];
   grace(): Promise<GraceStatus | undefined>;
   lostChains(): number;
-  /** Undefined if this node makes no daily backups. */
+  /** Returns undefined if this node makes no daily backups. */
   backup(status: ClusterStatus): BackupState | undefined;
 }
 
@@ -35,7 +35,7 @@ function gaugeMaker(registry: Registry) {
     new Gauge({ name, help, labelNames, registers: [registry] });
 }
 
-/** Registers the gauges. Returns what sets them to their present values. */
+/** Registers the gauges. Returns a function that sets them to their current values. */
 export function stateGauges(registry: Registry, sources: MetricSources): () => Promise<void> {
   const gauge = gaugeMaker(registry);
   const sockets = gauge('rockpool_sockets', 'Open WebSockets', ['state']);
@@ -69,7 +69,7 @@ export function stateGauges(registry: Registry, sources: MetricSources): () => P
   const showServices = serviceGauges(gauge);
   const showStun = stunGauges(gauge);
   return async () => {
-    // Wait for everything first, so that all gauges are set at the same moment.
+    // All sources are awaited first, so that all gauges are set at the same moment.
     const [status, grace, isReady, disk, stun] = await Promise.all([
       sources.status(),
       sources.grace(),
@@ -100,7 +100,7 @@ export function stateGauges(registry: Registry, sources: MetricSources): () => P
     full.set(status.full.length);
     level.set({ of: 'cluster' }, status.level.cluster);
     level.set({ of: 'node' }, status.level.newest);
-    // Otherwise the gauges of a node that has left would remain, and trigger alarms.
+    // Without the reset, the gauges of a node that has left would remain and trigger alarms.
     peers.reset();
     behind.reset();
     for (const { node, connected, isBehind } of status.peers) {

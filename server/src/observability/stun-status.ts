@@ -1,4 +1,4 @@
-// The state of a node's STUN server, as operators see it.
+// Describes the state of a node's STUN server, as operators see it.
 
 import type { StunServer } from '@rockpool/stun';
 
@@ -7,7 +7,7 @@ export interface StunStatus {
   readonly port: number;
   readonly sinceMs: number;
   readonly answers: number;
-  /** Datagrams and messages that got an error or no answer, for any reason. */
+  /** Counts the datagrams and messages that got an error or no answer, for any reason. */
   readonly refused: number;
 }
 

@@ -18,59 +18,62 @@ import { HAND_OVER_CODE_DIGITS } from '@rockpool/protocol/limits';
 import { encodeNodeMessage, type PairingMessage } from '../node-messages/node-messages.ts';
 import { bytesOf } from '../node-states.ts';
 
-/** RFC 1918. */
+/** Matches the private IPv4 ranges of RFC 1918. */
 const PRIVATE_ADDRESS = /^(::ffff:)?(10|192\.168|172\.(1[6-9]|2\d|3[01]))\./;
 
-/** Codes that may be open at one node, and for one client address at this node. */
+/** These two limits bound the open pairing codes at one node, in total and per client address. */
 export const CODES_MAX = 1000;
 export const CODES_PER_ADDRESS_MAX = 100;
-/** Devices end a pairing before it expires. If they do not, the node removes it this much later. */
+/** Devices end a pairing before it expires. If they do not, the node removes the pairing this long after its expiry. */
 const CLEANUP_DELAY_MS = 10_000;
-/** How long another node may take to answer whether a code is open there. */
+/** Another node has this long to answer whether a code is open there. */
 export const MEET_TIMEOUT_MS = 2000;
-/** A broken connection between nodes is back within seconds. Until then messages are retried, for as long as clients wait for an answer. */
+/**
+ * A broken connection between nodes comes back within seconds, so messages are retried for as long as clients wait for
+ * an answer.
+ */
 export const PASS_RETRY_MS = 250;
 export const PASS_TRIES_MAX = 20;
 const CODE_TRIES_MAX = 8;
 
-/** The part of a client's socket that pairing uses. */
+/** Pairing needs only these members of a client's socket. */
 export interface PairingSocket {
   readonly from: { readonly address: string };
-  /** An encoded server frame. */
+  /** Sends an encoded server frame to the client. */
   push(frame: Bytes): void;
 }
 
 export interface PairingsPorts {
-  /** Id (hex) of this node. */
+  /** This is the node's own id in hex. */
   readonly self: string;
-  /** Ids (hex) of the other nodes that are connected. */
+  /** Returns the ids, in hex, of the other nodes that are connected. */
   connected(): readonly string[];
-  /** False: not connected, or the peer's queue is full. */
+  /** Returns false if the node is not connected or its queue is full. */
   send(node: string, message: Bytes): boolean;
   randomBytes(length: number): Bytes;
-  /** Wall clock in milliseconds. */
+  /** Returns the wall-clock time in milliseconds. */
   nowMs(): number;
-  /** Runs once after the delay; the returned function cancels. */
+  /** Calls `run` once after the delay. The returned function cancels the timer. */
   after(delayMs: number, run: () => void): () => void;
 }
 
-/** To add a new device, or to hand something to a page nearby. */
+/** A code serves either to add a new device, or to hand something over to a nearby page. */
 type CodeUse = 'device' | 'handOver';
 
-/** The other device: a socket of this node, or a pairing id at another node. */
+/** The other device is either a socket of this node, or a pairing id at another node. */
 type OtherSide = { readonly socket: PairingSocket } | { readonly node: string; readonly id: Bytes };
 
-/** A new device waits under its code. */
+/** In this state, a new device waits under its code. */
 interface Waiting {
   readonly step: 'waiting';
   readonly code: string;
   readonly cancel: () => void;
 }
-/** A device sent a code that is not open here, and other nodes were asked. */
+/** In this state, a device has sent a code that is not open at this node, and other nodes have been asked. */
 interface Asking {
   readonly step: 'asking';
   readonly id: Bytes;
-  /** Nodes that have not answered yet. */
+  /** These nodes have not answered yet. */
   readonly nodes: Set<string>;
   readonly settle: (met: Result<NewDevice>) => void;
 }
@@ -81,10 +84,10 @@ interface Paired {
 }
 type PairingState = Waiting | Asking | Paired;
 
-/** What the device of the account learns about the new device. */
+/** The account's existing device learns these facts about the new device. */
 export interface NewDevice {
   readonly address: string;
-  /** Both devices connect from the same address. */
+  /** Is true if both devices connect from the same address. */
   readonly nearby: boolean;
 }
 
@@ -92,14 +95,14 @@ export class Pairings {
   readonly #ports: PairingsPorts;
   readonly #states = new Map<PairingSocket, PairingState>();
   readonly #byCode = new Map<string, PairingSocket>();
-  /** Sockets that are paired with a device at another node, by pairing id (hex). */
+  /** Maps a pairing id in hex to the local socket that is paired with a device at another node. */
   readonly #byId = new Map<string, PairingSocket>();
 
   constructor(ports: PairingsPorts) {
     this.#ports = ports;
   }
 
-  /** Whether the socket waits under a code, has sent one, or is paired. */
+  /** Returns whether the socket waits under a code, has sent a code, or is paired. */
   has(socket: PairingSocket): boolean {
     return this.#states.has(socket);
   }
@@ -131,7 +134,7 @@ export class Pairings {
     return accept(newDeviceAt(newDevice.from.address, socket.from.address));
   }
 
-  /** Sends a message to the other device. Retries while its node is not connected. */
+  /** Sends a message to the other device. Retries while the other device's node is not connected. */
   async pass(socket: PairingSocket, body: Bytes): Promise<Result<void>> {
     const state = this.#states.get(socket);
     for (let tries = 1; ; tries += 1) {
@@ -170,7 +173,7 @@ export class Pairings {
     if (socket !== undefined && state?.step === 'asking' && state.nodes.has(node)) {
       this.#answered(socket, state, node, message);
     } else if (message.type === 'met' || (message.type === 'pass' && socket === undefined)) {
-      // The device here gave up, or this node restarted: end the pairing at the other node.
+      // The local device gave up, or this node restarted, so the other node is told to end the pairing.
       this.#sendTo(node, { v: 1, type: 'part', id: message.id });
     } else if (socket !== undefined && state?.step === 'paired' && isPairedWith(state, node)) {
       if (message.type === 'part') this.#endFor(socket);
@@ -182,7 +185,7 @@ export class Pairings {
     for (const socket of [...this.#states.keys()]) this.#forget(socket);
   }
 
-  /** False if the other device's node is not connected. */
+  /** Returns false if the other device's node is not connected. */
   #passOnce(other: OtherSide, body: Bytes): boolean {
     if ('node' in other)
       return this.#sendTo(other.node, { v: 1, type: 'pass', id: other.id, body });
@@ -191,7 +194,8 @@ export class Pairings {
   }
 
   #askOthers(socket: PairingSocket, code: string): Promise<Result<NewDevice>> {
-    // The first character of a device's code identifies its node, though several nodes may share one.
+    // The first character of a device's code identifies the node that issued it, though several nodes may share a
+    // character.
     const mayKnow = (node: string) =>
       code.length === HAND_OVER_CODE_DIGITS || code[0] === codeCharOfNode(bytesOf(node));
     const nodes = this.#ports.connected().filter(mayKnow);
@@ -298,12 +302,13 @@ function isPairedWith({ other }: Paired, node: string): boolean {
 }
 
 function newDeviceAt(address: string, from: string): NewDevice {
-  // Somebody at the node's own machine is near what is on its local network, such as the phone of `rockpool up --phone`.
+  // A client on the node's own machine counts as near any device on the local network, such as the phone of `rockpool
+  // up --phone`.
   const isBesideNode = isLoopback(from) && (isLoopback(address) || PRIVATE_ADDRESS.test(address));
   return { address, nearby: address === from || isBesideNode };
 }
 
-/** A machine reaches itself under several addresses. */
+/** The whole loopback range counts, because a machine reaches itself under several addresses. */
 function isLoopback(address: string): boolean {
   return address === '::1' || /^(::ffff:)?127\./.test(address);
 }

@@ -1,4 +1,5 @@
-// Requests and answers of /notify are CBOR. A page of another origin cannot send that type without asking first.
+// Reads and sends the CBOR bodies of /notify. A page of another origin cannot send that content type without a CORS
+// preflight.
 
 import { decodeCbor, encodeCbor, type Result, type Schema } from '@rockpool/protocol';
 import { NOTIFY_REQUEST_BYTES_MAX } from '@rockpool/protocol/push';

@@ -1,18 +1,18 @@
-// [PUSH-11] Keeps pushes in memory until their time has come, so that their senders may stop at once.
+// [PUSH-11] Keeps delayed pushes in memory until they are due, so that their senders can go offline at once.
 
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 
-/** About 40 MB. Further pushes are sent at once. */
+/** This many pushes take about 40 MB. Further pushes are sent without delay. */
 const DELAYED_MAX = 16_384;
-/** The same for pushes that wait for a join. Further ones are not kept. */
+/** At most this many pushes wait for somebody to join a pool. Further such pushes are dropped. */
 const AWAITING_JOIN_MAX = 8_192;
-/** How long a node that stops waits for push services. */
+/** A node that is stopping waits this long for the push services. */
 const DRAIN_WAIT_MS = 3_000;
 
-/** Never rejects. */
+/** A send function never rejects. */
 type Send = () => Promise<void>;
 
-/** Node runs a timer at once if it is set for longer than this, which is less than 25 days. */
+/** Node fires a timer at once if its delay exceeds this value, which is less than 25 days. */
 const TIMEOUT_MAX_MS = 2 ** 31 - 1;
 
 interface DelayedPush {
@@ -22,14 +22,14 @@ interface DelayedPush {
 
 export class DelayedPushes {
   readonly #delayed = new Map<string, DelayedPush>();
-  /** By pool, and then by device. */
+  /** The outer map's keys are pool ids, and the inner map's keys are device ids. */
   readonly #awaitingJoin = new Map<string, Map<string, DelayedPush>>();
   readonly #underWay = new Set<Promise<void>>();
   #lastStart = Promise.resolve();
   #awaitingCount = 0;
   #isDraining = false;
 
-  /** Replaces the push that is held under this key. */
+  /** Delays a push by `holdMs`, replacing any delayed push with the same key. */
   hold(key: string, holdMs: number, send: Send): void {
     this.cancel(key);
     if (holdMs === 0 || this.#isDraining || this.#delayed.size >= DELAYED_MAX) this.#start(send);
@@ -63,7 +63,7 @@ export class DelayedPushes {
     for (const { send } of this.#awaitingJoin.get(pool)?.values() ?? []) this.#start(send);
   }
 
-  /** Sends all that waits for its time. */
+  /** Sends all delayed pushes at once, and drops the pushes that wait for a join. */
   async drain(): Promise<void> {
     this.#isDraining = true;
     for (const [key, { send }] of this.#delayed) this.hold(key, 0, send);
@@ -80,7 +80,7 @@ export class DelayedPushes {
     if (ofPool?.size === 0) this.#awaitingJoin.delete(pool);
   }
 
-  /** One in each turn of the event loop, so that answers and further requests do not wait behind hundreds of pushes. */
+  /** Starts one push per event-loop turn, so that answers and further requests do not wait behind hundreds of pushes. */
   #start(send: Send): void {
     this.#lastStart = this.#lastStart.then(() => nextTurn());
     const sent = this.#lastStart.then(send).finally(() => this.#underWay.delete(sent));

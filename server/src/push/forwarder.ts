@@ -7,7 +7,7 @@ import { isListed } from '../push-services.ts';
 import type { Answer, Message, Signer } from './signers.ts';
 
 const UNDER_WAY_MAX = 256;
-/** The pauses before further attempts, unless the service names a longer one. */
+/** These pauses precede the retries, unless the push service asks for a longer pause. */
 const RETRY_PAUSES_MS = [2_000, 20_000];
 const RETRY_PAUSE_MAX_MS = 5 * 60_000;
 /** Microsoft's service throttles with 406. The status 0 means that there was no answer. */
@@ -16,7 +16,10 @@ const WAITING_MAX = 1_024;
 const GONE_KEPT_MAX = 10_000;
 const WARNING_PAUSE_MS = 60_000;
 
-/** `unlisted`: no push service of the list has the endpoint. `limited`: too many for one browser, or at once. */
+/**
+ * `unlisted` means that the endpoint belongs to no listed push service. `limited` means that there were too many pushes
+ * for one browser, or too many at once.
+ */
 export type Forwarded = 'sent' | 'gone' | 'unlisted' | 'limited' | 'failed';
 
 export interface ForwarderDeps {
@@ -28,9 +31,9 @@ export interface ForwarderDeps {
 
 export class Forwarder {
   readonly #deps: ForwarderDeps;
-  /** Hashes of endpoints, the oldest first. */
+  /** The set has the hashes of endpoints whose subscriptions have ended, the oldest first. */
   readonly #gone = new Set<string>();
-  /** By topic (hex): the newest message, while it is under way or waits for another attempt. */
+  /** Maps a topic in hex to its newest message, while that message is in flight or waits for a retry. */
   readonly #newest = new Map<string, Message>();
   #underWay = 0;
   #warnedMs = Number.NEGATIVE_INFINITY;
@@ -43,7 +46,7 @@ export class Forwarder {
     return this.#gone.has(hashOf(endpoint));
   }
 
-  /** Tries again while the service is busy, out of order (RFC 8030, section 8.4) or silent, or a limit here is reached. */
+  /** Retries while the push service is busy, failing (RFC 8030, section 8.4) or silent, or while a local limit is reached. */
   async forward(signer: Signer, message: Message): Promise<Forwarded> {
     const { pause = (ms: number) => sleep(ms, undefined, { ref: false }) } = this.#deps;
     const topic = toHex(message.topic);
@@ -56,7 +59,7 @@ export class Forwarder {
       const isPassing = isBusy && retryAfterMs <= RETRY_PAUSE_MAX_MS;
       if (!isPassing || this.#newest.size > WAITING_MAX) break;
       await pause(Math.max(leastMs, retryAfterMs));
-      // If it came after a newer message, it would replace that one's notification.
+      // A retry that arrived after a newer message would replace the newer message's notification.
       if (!isNewest()) break;
       last = await this.attempt(signer, message);
     }
@@ -93,7 +96,7 @@ export class Forwarder {
     return { outcome: 'gone' };
   }
 
-  /** Names the host only: whoever knows the whole endpoint can tell the browser from others. */
+  /** Logs only the endpoint's host, because the whole endpoint identifies the browser. */
   #warn(endpoint: string, message: string, fields: object = {}): void {
     if (performance.now() - this.#warnedMs < WARNING_PAUSE_MS) return;
     this.#warnedMs = performance.now();

@@ -1,4 +1,5 @@
-// /notify on a node: a member's device asks to wake others of its pool (docs/internals/protocol/push.md).
+// Serves /notify on a node, where a member's device asks to wake other devices of its pool
+// (docs/internals/protocol/push.md).
 
 import {
   type Bytes,
@@ -51,7 +52,7 @@ export interface NotifyRouteOptions {
   readonly limits: RateLimits;
   readonly pushSecret: PushSecret;
   readonly addressOf: (request: FastifyRequest) => string;
-  /** `unwanted`: in quiet hours, from somebody ignored, or for a device that is not in the pool. */
+  /** `unwanted` means that the push came in quiet hours, from an ignored person, or for a device that is not in the pool. */
   readonly counted: (outcome: Forwarded | 'unwanted') => void;
 }
 
@@ -154,7 +155,10 @@ async function isMember(commands: CommandContext, pool: Ref, user: Ref): Promise
   return holds(commands, pool, isListed);
 }
 
-/** A device or member may just have been added through another node, so this node catches up before it says no. */
+/**
+ * Runs `check`, and on failure catches up and runs it again, because a device or member may just have been added
+ * through another node.
+ */
 async function holds(
   { view }: CommandContext,
   chain: Ref,
@@ -166,8 +170,8 @@ async function holds(
 }
 
 /**
- * False if the address will never work again. Does not wait for the push service: the time of the answer would tell the
- * sender that it is ignored.
+ * Resolves with false if the push address will never work again. Does not wait for the push service, because the
+ * response time would tell senders that they are ignored.
  */
 async function start(push: Push, request: NotifyRequest, deps: Deps): Promise<boolean> {
   const { keys, forwarder, delayed, counted } = deps;
@@ -183,9 +187,10 @@ async function start(push: Push, request: NotifyRequest, deps: Deps): Promise<bo
     return false;
   }
   const { endpoint, zone } = address.value;
-  // A newer message of the pool replaces one that still waits. The push service cannot compare the topics of two browsers.
+  // With one topic per pool, a newer message replaces a message that still waits. The endpoint is hashed in, so that
+  // the push service cannot compare the topics of two browsers.
   const topic = sha256Bytes(concatBytes(pool[1], utf8(endpoint))).subarray(0, 16);
-  // Copies, because a part of the request would keep all of it in memory.
+  // The bytes are copied, because a view into the request would keep the whole request in memory.
   const message = { endpoint, topic, body: push.body.slice() };
   const copy = ([slot, id]: Ref): Ref => [slot, id.slice()];
   const ids = { pool: copy(pool), from: copy(request.user), user: copy(push.user) };
@@ -200,7 +205,7 @@ async function start(push: Push, request: NotifyRequest, deps: Deps): Promise<bo
   return true;
 }
 
-/** Only its sender can replace or cancel a push. */
+/** The key includes the sender, so that only the sender can replace or cancel a push. */
 function keyOf({ pool, device: sender }: NotifyRequest, recipient: Bytes): string {
   return toHex(concatBytes(pool[1], sender, recipient));
 }
@@ -213,7 +218,7 @@ interface Delivery extends PushRules {
   readonly zone: string;
 }
 
-/** Whether a push is wanted is decided when it leaves, because the recipient may be removed while it is held. */
+/** Whether a push is wanted is decided when it is sent, because the recipient may be removed while the push is delayed. */
 function sendLater(deps: Deps, message: Message, delivery: Delivery): () => Promise<void> {
   const { commands, keys, forwarder, counted, log } = deps;
   const { pool, from, user, device, ignored, quiet, zone } = delivery;

@@ -1,4 +1,5 @@
-// The service of `rockpool notify`: it signs and forwards for the nodes of any cluster, and keeps nothing but its key.
+// Implements `rockpool notify`, which signs and forwards pushes for the nodes of any cluster, and stores nothing but
+// its key.
 
 import type { Bytes } from '@rockpool/protocol';
 import { forwardRequestSchema, NOTIFY_PATH } from '@rockpool/protocol/push';
@@ -43,7 +44,7 @@ export function createNotifyService(
   app.post(NOTIFY_PATH, WITH_BODY, async (request, reply) => {
     const read = readBody(request, forwardRequestSchema);
     if (!read.ok) return sendError(reply, read.code);
-    // The node that asks would not wait for further attempts, so it makes them itself.
+    // Only one attempt is made: the calling node would not wait for retries, so that node retries itself.
     const { outcome, retryAfterMs } = await forwarder.attempt(signer, read.value);
     if (retryAfterMs !== undefined) reply.header('retry-after', Math.ceil(retryAfterMs / 1000));
     return sendCbor(reply.code(STATUS[outcome]), { outcome });

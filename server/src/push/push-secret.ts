@@ -1,7 +1,7 @@
-// The cluster's secret for Web Push and the mailbox's tickets.
-// The first node that needs it makes it. A node that cannot open a copy names its public
-// key in the row, and one that can seals a copy to that. If no listed node has one, as after a restore, a new secret is made.
-// The keys for Web Push then come from the backup if it is encrypted, because a browser that is never notified may never come to subscribe again.
+// Manages the cluster's secret for Web Push and for mailbox tickets. The first node that needs the secret creates it. A
+// node that cannot decrypt any copy adds its public key to the row, and a node that has the secret encrypts a copy to
+// that key. If no listed node has a copy, as after a restore, a new secret is created. The keys for Web Push then come
+// from the cluster's backup, if that is encrypted, because a browser that is never notified may never subscribe again.
 
 import { createPrivateKey, randomBytes } from 'node:crypto';
 import { type Cluster, META, readNodeFiles } from '@rockpool/cluster';
@@ -15,21 +15,21 @@ import { bytesOf } from '../node-states.ts';
 import { deriveKeyPair, encrypt, type KeyPair, keyPairOf, open } from './seals.ts';
 
 const INFO = utf8('rockpool/push-secret/v1');
-/** Events start a check at once. This repeats one that failed. */
+/** Events start a check at once, so this interval only repeats a check that has failed. */
 const CHECK_EVERY_MS = 60_000;
 const COMMIT_TIMEOUT_MS = 3_000;
 
 export interface Holder {
-  /** Hex, like those in `listed`. */
+  /** The node's id is in hex, like the ids in `listed`. */
   readonly id: string;
   readonly key: KeyPair;
-  /** The other nodes of the cluster. */
+  /** Lists the ids of the cluster's other nodes. */
   readonly listed: readonly string[];
-  /** What this node has opened before, perhaps with a key that it has renewed since. */
+  /** This is the secret that the node decrypted earlier, perhaps with a key that it has renewed since. */
   readonly known: Bytes | undefined;
 }
 
-/** The secret, if this node can have it, and the row that it should write, if any. */
+/** Resolves with the secret, if this node can get it, and with the row that this node should write, if any. */
 export async function nextStep(
   row: PushKeyRow | undefined,
   { id, key, listed, known }: Holder,
@@ -84,7 +84,10 @@ export class PushSecret {
     this.#onFailure = onFailure;
   }
 
-  /** `onRenewed` is called when another secret replaces the one that this node had. Returns a function that stops. */
+  /**
+   * `onRenewed` is called when another secret replaces the secret that this node had. Returns a function that stops the
+   * checks.
+   */
   start(onRenewed: () => void): () => void {
     this.#onRenewed = onRenewed;
     const check = () => void this.check();
@@ -99,12 +102,12 @@ export class PushSecret {
     return () => clearInterval(timer);
   }
 
-  /** Resolves once the row has what this node can add, such as a copy for its renewed key, or that has failed. */
+  /** Resolves once this node has added what it can to the row, such as a copy for its renewed key, or has failed to do so. */
   check(): Promise<void> {
     return this.#enqueueCheck(false);
   }
 
-  /** Undefined while this node waits for its copy, or cannot write the first one. */
+  /** Resolves with undefined while this node waits for its copy of the secret, or cannot write the first copy. */
   async get(): Promise<Bytes | undefined> {
     if (this.#secret !== undefined) return this.#secret;
     this.#making ??= this.#enqueueCheck(true).finally(() => {
@@ -114,7 +117,7 @@ export class PushSecret {
     return this.#secret;
   }
 
-  /** Undefined like `get()`. The same object until the secret changes. */
+  /** Resolves with undefined whenever `get()` does. Otherwise the result is the same object until the secret changes. */
   async pushKeys(): Promise<PushKeys | undefined> {
     const secret = await this.get();
     if (secret === undefined) return undefined;
@@ -127,7 +130,7 @@ export class PushSecret {
     return this.#keys.keys;
   }
 
-  /** A backup of the cluster. Only one that will be encrypted gets the keys for Web Push. */
+  /** Makes a backup of the cluster. The keys for Web Push are included only if the backup will be encrypted. */
   async backup(isEncrypted: boolean): Promise<AsyncGenerator<Bytes>> {
     if (!isEncrypted) return this.#cluster.backup([RESTORED_PUSH_KEYS_KEY, null]);
     await this.check();
@@ -146,7 +149,10 @@ export class PushSecret {
     return this.backup(isEncrypted);
   }
 
-  /** The command that replaces the secret, and with it all keys. Nodes that are down get a copy too. Rejects with ClusterError. */
+  /**
+   * Builds the command that replaces the secret, and with it all derived keys. Nodes that are down get a copy too.
+   * Rejects with ClusterError.
+   */
   async renewal(): Promise<Omit<CommandOf<'renewPushKey'>, 'v'>> {
     await this.#cluster.barrier(META, { timeoutMs: COMMIT_TIMEOUT_MS });
     const row = await this.#row();
@@ -167,7 +173,7 @@ export class PushSecret {
     if (cluster.clusterVersion < PUSH_CLUSTER_VERSION) return;
     if (!isNeeded && (await cluster.get(META, PUSH_KEY_KEY)) === undefined) return;
     if ((await this.#read()) === undefined) return;
-    // An old list of nodes would drop the copy of a new one.
+    // The row is read again after a barrier, because an outdated list of nodes would drop a new node's copy.
     const limit = { timeoutMs: COMMIT_TIMEOUT_MS };
     await cluster.barrier(META, limit);
     const next = await this.#read();
@@ -176,7 +182,7 @@ export class PushSecret {
     await this.#read();
   }
 
-  /** Takes the secret from the row, and returns the row that should replace it. */
+  /** Reads the secret from the row, and returns the row that should be written instead, if any. */
   async #read(): Promise<PushKeyRow | undefined> {
     const { secret, next } = await nextStep(await this.#row(), await this.#holder());
     const former = this.#secret;

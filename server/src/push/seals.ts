@@ -1,4 +1,5 @@
-// HPKE (RFC 9180) with the suite that devices use. A sealed message is the encapsulated key followed by the ciphertext.
+// Implements HPKE (RFC 9180) with the suite that devices use. An encrypted message is the encapsulated key followed by
+// the ciphertext.
 
 import {
   createDecipheriv,
@@ -22,11 +23,11 @@ const suite = new CipherSuite({
 export interface KeyPair {
   readonly point: Bytes;
   readonly ecdh: ECDH;
-  /** With the private part. */
+  /** The JWK includes the private key. */
   readonly jwk: Readonly<Record<'kty' | 'crv' | 'x' | 'y' | 'd', string>>;
 }
 
-/** A P-256 key for one purpose. */
+/** Derives a separate P-256 key pair for each purpose. */
 export function deriveKeyPair(secret: Bytes, purpose: 'vapid' | 'seal' | 'ticket'): KeyPair {
   const wide = Buffer.from(hkdfSync('sha256', secret, '', `rockpool/push-${purpose}-key/v1`, 48));
   const scalar = (BigInt(`0x${wide.toString('hex')}`) % (P256_ORDER - 1n)) + 1n;
@@ -41,7 +42,7 @@ export function keyPairOf(scalar: Bytes): KeyPair {
   return { point, ecdh, jwk: { kty: 'EC', crv: 'P-256', x, y, d: toBase64url(scalar) } };
 }
 
-/** The library expects whole buffers. */
+/** The HPKE library expects whole ArrayBuffers, so a view is copied. */
 const bufferOf = (bytes: Bytes) => new Uint8Array(bytes).buffer;
 
 export async function encrypt(point: Bytes, plain: Bytes, info: Bytes): Promise<Bytes> {
@@ -57,12 +58,13 @@ const NOTHING = new Uint8Array(0);
 const TAG_BYTES = 16;
 const KEM = labeledKdf('KEM\x00\x10');
 const SCHEDULE = labeledKdf('HPKE\x00\x10\x00\x01\x00\x02');
-/** The base mode, which has no pre-shared key. */
+/** HPKE's base mode is used, which has no pre-shared key. */
 const MODE = concatBytes(Uint8Array.of(0), SCHEDULE.extract(NOTHING, 'psk_id_hash', NOTHING));
 
 /**
- * Undefined if the message was not sealed to this key with this info. Follows sections 4.1 and 5.1 without the library, whose
- * calls of WebCrypto take nine times as long: a sender waits while a node opens two seals for each member.
+ * Resolves with undefined if the message was not encrypted to this key with this `info`. Follows RFC 9180, sections 4.1
+ * and 5.1, without the library, whose WebCrypto calls take nine times as long: a sender waits while the node decrypts
+ * two messages for each member.
  */
 export async function open(
   pair: KeyPair,
@@ -90,10 +92,10 @@ export async function open(
   }
 }
 
-/** LabeledExtract and LabeledExpand of section 4, for up to 32 bytes. */
+/** Implements LabeledExtract and LabeledExpand (RFC 9180, section 4) for outputs of up to 32 bytes. */
 function labeledKdf(suiteId: string) {
   const labeled = (label: string) => Buffer.from(`HPKE-v1${suiteId}${label}`);
-  // Node 24 takes several times as long with a key that is plain bytes.
+  // The key is wrapped in a KeyObject, because Node 24 takes several times as long with plain bytes.
   const hmac = (key: Bytes, ...parts: Bytes[]) =>
     createHmac('sha256', createSecretKey(key)).update(Buffer.concat(parts)).digest();
   return {

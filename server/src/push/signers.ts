@@ -1,5 +1,5 @@
-// Hands an encrypted message to a push service (RFC 8030), signed with a VAPID key (RFC 8292): this program's own, or that of
-// a `rockpool notify` somewhere else.
+// Sends an encrypted message to a push service (RFC 8030), signed with a VAPID key (RFC 8292). The key belongs either
+// to this program or to a remote `rockpool notify`.
 
 import { sign } from 'node:crypto';
 import { type Bytes, decodeKnownFields, encodeCbor, toBase64url, utf8 } from '@rockpool/protocol';
@@ -10,9 +10,12 @@ import type { KeyPair } from './seals.ts';
 
 export const CBOR_TYPE = 'application/cbor';
 const TIMEOUT_MS = 10_000;
-/** How long the push service keeps a message for a browser that is switched off. */
+/** The push service keeps a message this long for a browser that is switched off. */
 const LIFE_SECONDS = 24 * 3600;
-/** RFC 8292 lets a token last up to 24 hours. Apple forbids renewing it more often than hourly, so it is renewed each hour. */
+/**
+ * RFC 8292 lets a token last up to 24 hours. Apple forbids renewing a token more often than hourly, so tokens are
+ * renewed once an hour.
+ */
 const TOKEN_LIFE_HOURS = 12;
 const TOKENS_KEPT_MAX = 256;
 const SERVICE_KEY_LIFE_MS = 60_000;
@@ -22,22 +25,22 @@ const REASON_CHARACTERS_MAX = 200;
 export type Message = Omit<ForwardRequest, 'v'>;
 
 export interface Answer {
-  /** The HTTP status; 0 if there was no answer. */
+  /** The HTTP status is 0 if there was no answer. */
   readonly status: number;
-  /** The beginning of a refusal's explanation, without anything as long as an endpoint's token. */
+  /** The reason is the beginning of a refusal's text, with every word removed that is as long as an endpoint's token. */
   readonly reason?: string;
-  /** From Retry-After. */
+  /** The delay comes from the Retry-After header. */
   readonly retryAfterMs?: number;
 }
 
 export interface Signer {
-  /** The key with which browsers subscribe. Undefined if it cannot be had now. */
+  /** Resolves with the public key with which browsers subscribe, or with undefined if the key is unavailable at the moment. */
   key(): Promise<Bytes | undefined>;
-  /** The caller has checked the endpoint. */
+  /** The caller must have checked the endpoint against the list of push services. */
   send(message: Message): Promise<Answer>;
 }
 
-/** `contact`: an https: or mailto: URL, at which a push service can complain. */
+/** `contact` is an https: or mailto: URL at which a push service can reach the operator. */
 export function ownSigner({ point, jwk }: KeyPair, contact: string, request = fetch): Signer {
   const tokens = new Map<string, string>();
   const tokenFor = (aud: string) => {
@@ -63,10 +66,10 @@ export function ownSigner({ point, jwk }: KeyPair, contact: string, request = fe
         'content-encoding': 'aes128gcm',
         'content-type': 'application/octet-stream',
         ttl: String(LIFE_SECONDS),
-        // Google takes a topic as a collapse key, and after 20 such pushes delivers only one in three minutes
-        // (firebase.google.com/docs/cloud-messaging/throttling-and-quotas).
+        // Google gets no topic, because it treats a topic as a collapse key, and after 20 such pushes delivers only one
+        // in three minutes (firebase.google.com/docs/cloud-messaging/throttling-and-quotas).
         ...(isListed(endpoint, MOZILLA_AND_APPLE) && { topic: toBase64url(topic) }),
-        // Else a phone that sleeps gets it minutes later.
+        // With a lower urgency, a sleeping phone would get the push minutes later.
         urgency: 'high',
       }),
   };
@@ -88,7 +91,8 @@ export function serviceSigner(origin: string, request = fetch): Signer {
     async send(message) {
       const body = encodeCbor({ v: 1, ...message });
       const answer = await post(request, url, body, { 'content-type': CBOR_TYPE });
-      // The service says 410 for a subscription that has ended. 404 comes from a proxy before it.
+      // The notify service answers 410 for a subscription that has ended, so a 404 can only come from a proxy in front
+      // of it.
       return answer.status === 404 ? { ...answer, status: 502 } : answer;
     },
   };
@@ -102,7 +106,7 @@ async function serviceKey(request: typeof fetch, url: string): Promise<Bytes | u
   return keys?.ok ? keys.value.vapid : undefined;
 }
 
-/** Drops errors, because their messages may contain the endpoint. */
+/** Turns every error into status 0, because an error's message may contain the endpoint. */
 async function post(
   request: typeof fetch,
   url: string,
@@ -134,7 +138,7 @@ async function reasonIn({ body, headers }: Response): Promise<string> {
   return line.trim().slice(0, REASON_CHARACTERS_MAX);
 }
 
-/** Seconds or a date (RFC 9110, section 10.2.3). NaN for anything else. */
+/** Parses Retry-After, which is a number of seconds or a date (RFC 9110, section 10.2.3). Returns NaN for anything else. */
 function delayOf(header: string): number {
   return /^\d+$/.test(header)
     ? 1000 * Number(header)

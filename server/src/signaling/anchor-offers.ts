@@ -1,5 +1,5 @@
-// The always-on devices that offer to join anybody's pool. They are present in ANCHOR_POOL, so that every node knows them, and get
-// invites as signals there.
+// Tracks the always-on devices that offer to join anybody's pool. These devices are present in ANCHOR_POOL, so that
+// every node knows them, and they receive invites as signals in that pool.
 
 import { ANCHOR_POOL, type Bytes, equalRefs, toHex } from '@rockpool/protocol';
 import type { SignalMessage } from '../node-messages/node-messages.ts';
@@ -9,7 +9,7 @@ import type { PresentDevice } from './presence.ts';
 import type { PresenceExchange } from './presence-exchange.ts';
 
 export interface AnchorPorts {
-  /** Id (hex) of this node. */
+  /** This is the node's own id in hex. */
   readonly self: string;
   send(node: string, signal: Bytes): boolean;
   nowMs(): number;
@@ -18,7 +18,7 @@ export interface AnchorPorts {
 export class AnchorOffers {
   readonly #ports: AnchorPorts;
   readonly #exchange: PresenceExchange;
-  /** The newest socket of each device (hex) that offers itself at this node. */
+  /** Maps the id, in hex, of each device that offers itself at this node to the device's newest socket. */
   readonly #sockets = new Map<string, HubSocket>();
 
   constructor(ports: AnchorPorts, exchange: PresenceExchange) {
@@ -41,12 +41,12 @@ export class AnchorOffers {
     this.#exchange.changed();
   }
 
-  /** At all nodes. */
+  /** Returns the devices that offer themselves at any node. */
   all(): readonly PresentDevice[] {
     return this.#exchange.presence.devices(ANCHOR_POOL);
   }
 
-  /** False if the node of the device cannot be reached. */
+  /** Returns false if the device's node cannot be reached. */
   invite(
     { user, device: from }: HubSocket,
     { device: to, node }: PresentDevice,
@@ -58,7 +58,7 @@ export class AnchorOffers {
       : this.#ports.send(node, writeSignal(signal, 'node'));
   }
 
-  /** False if the signal is no invite for a socket of this node. */
+  /** Returns false if the signal is not an invite for a socket of this node. */
   deliver(signal: SignalMessage): boolean {
     if (!equalRefs(signal.pool, ANCHOR_POOL)) return false;
     const socket = this.#sockets.get(toHex(signal.to));

@@ -1,5 +1,6 @@
-// Passes sealed signals between a visitor, who has a link to a file but no account, and the devices of the link's user
-// (docs/internals/protocol/file-links.md). A visitor's address begins with the id of its node, so no other node keeps anything about it.
+// Passes encrypted signals between a visitor, who has a file link but no account, and the devices of the user who made
+// the link (docs/internals/protocol/file-links.md). A visitor's address begins with the id of the visitor's node, so no
+// other node stores anything about the visitor.
 
 import { randomBytes } from 'node:crypto';
 import { type Bytes, concatBytes, equalRefs, type Ref, toHex } from '@rockpool/protocol';
@@ -15,10 +16,10 @@ const NODE_ID_BYTES = 16;
 type VisitorSocket = Pick<HubSocket, 'push'>;
 
 export interface AnonymousSessionPorts {
-  /** Id (hex) of this node. */
+  /** This is the node's own id in hex. */
   readonly self: string;
   send(node: string, signal: Bytes): boolean;
-  /** The socket at this node with which a device (hex) is online in its user's own pool. */
+  /** Returns the local socket with which a device is online in its user's own pool. `device` is an id in hex. */
   ownSocket(user: Ref, device: string): HubSocket | undefined;
 }
 
@@ -26,7 +27,7 @@ export class AnonymousSessions {
   readonly #ports: AnonymousSessionPorts;
   readonly #exchange: PresenceExchange;
   readonly #addresses = new Map<VisitorSocket, Bytes>();
-  /** By address (hex). */
+  /** The map's keys are the visitors' addresses in hex. */
   readonly #visitors = new Map<string, VisitorSocket>();
 
   constructor(ports: AnonymousSessionPorts, exchange: PresenceExchange) {
@@ -41,7 +42,7 @@ export class AnonymousSessions {
     this.#addresses.set(socket, from);
     this.#visitors.set(toHex(from), socket);
     for (const present of this.#exchange.presence.devices(user)) {
-      // `user` may name a pool, whose members must not get this.
+      // A visitor could pass a pool's id as `user`, and that pool's members must not get the signal.
       if (equalRefs(present.user, user))
         this.#route(present.node, { user, from, to: present.device, body });
     }
@@ -58,7 +59,7 @@ export class AnonymousSessions {
     if (address !== undefined) this.#visitors.delete(toHex(address));
   }
 
-  /** False if the signal belongs to no visit at this node. */
+  /** Returns false if the signal belongs to no anonymous session at this node. */
   deliver(signal: SignalMessage): boolean {
     if (!equalRefs(signal.pool, ANONYMOUS_SESSION_POOL)) return false;
     const to = toHex(signal.to);

@@ -1,5 +1,6 @@
-// Tells sockets that a link was added to a chain. They get the link itself and, if it makes a user a member, that user's
-// chain, so that thousands of clients need not request them at the same moment. Clients verify these links like those they request.
+// Tells sockets that an entry was added to a chain. The sockets get the entry itself and, if the entry makes a user a
+// member, that user's chain, so that thousands of clients need not request both at the same moment. Clients verify
+// pushed entries just like requested entries.
 
 import {
   encodeCbor,
@@ -11,11 +12,14 @@ import {
 import type { ChainName, ChainPage } from '../directory/queries.ts';
 import type { HubSocket } from './hub-socket.ts';
 
-/** Longest chain of a new member that is sent. Clients request a longer one themselves: many already have most of it. */
+/**
+ * A new member's chain is pushed only up to this size. Clients request a longer chain themselves, since many already
+ * have most of it.
+ */
 const EVIDENCE_BYTES_MAX = 16 * 1024;
 
 export interface ChainReader {
-  /** The links of a chain, starting at seq `from`. */
+  /** Resolves with the entries of a chain, starting at seq `from`. */
   page(chain: ChainName, ref: Ref, from: number): Promise<ChainPage | undefined>;
 }
 
@@ -23,7 +27,7 @@ interface NewChainEntry {
   readonly chain: ChainName;
   readonly ref: Ref;
   readonly head: Head;
-  /** The user that the link made a member. */
+  /** The chain entry made this user a member. */
   readonly joined?: Ref | undefined;
 }
 
@@ -42,7 +46,7 @@ export async function pushChainUpdate(
   for (const socket of sockets) socket.push(frame);
 }
 
-/** Empty if the links are too large to send to everybody. */
+/** Resolves with an empty list if the entries are too large to send to everybody. */
 async function chainEntriesFrom(
   reader: ChainReader,
   chain: ChainName,

@@ -1,5 +1,5 @@
-// Connects signaling hub, presence and pairing to the cluster: to messages between nodes, to changes of the nodes, and to the events of
-// applied commands.
+// Connects the signalling hub, presence and pairing to the cluster's messages between nodes, its changes of nodes, and
+// the events of applied commands.
 
 import { randomBytes } from 'node:crypto';
 import type { Cluster, ClusterEvent, PeerState } from '@rockpool/cluster';
@@ -31,7 +31,7 @@ export interface SignalingOptions {
   readonly report: NodeMessageHandlers['report'];
   readonly lost: NodeMessageHandlers['lost'];
   readonly mailbox: NodeMessageHandlers['mailbox'];
-  /** Wall clock in milliseconds. */
+  /** Returns the wall-clock time in milliseconds. */
   readonly nowMs: () => number;
 }
 
@@ -155,7 +155,8 @@ export async function notifyHub(
     case 'memberJoined': {
       await view.catchUp(event.pool);
       const pool = await view.pool(event.pool);
-      // If this node still lags behind, it knows no head. Clients ask for the chain until it has the pool.
+      // A node that still lags behind does not know the pool's head. Clients then keep asking for the chain until the
+      // node has the pool.
       const head: Head = pool === undefined ? [0, event.pool[1]] : [pool.seq, pool.head];
       hub.userJoinedPool(event.user, event.pool, head);
       return;

@@ -1,10 +1,11 @@
+// Defines what the signalling hub needs from an authenticated socket.
+
 import type { Bytes, Ref } from '@rockpool/protocol';
 
-/** The part of an authenticated socket that the hub uses. */
 export interface HubSocket {
   readonly user: Ref;
   readonly device: Bytes;
-  /** An encoded server frame. */
+  /** Sends an encoded server frame to the client. */
   push(frame: Bytes): void;
   end(code: 'AUTH_DEVICE_UNKNOWN' | 'AUTH_SUSPENDED' | 'CLUSTER_DRAINING'): void;
 }

@@ -1,5 +1,6 @@
-// The devices online in a pool, as last sent to the sockets that watch it here. All these sockets get the same changes at the same time,
-// so each change is encoded once. A new socket gets this whole list, and then the same changes.
+// Tracks the devices online in a pool, as last sent to the local sockets that watch the pool. All these sockets get the
+// same changes at the same time, so each change is encoded once. A new socket gets the whole list, and then the same
+// changes.
 
 import {
   type Bytes,
@@ -11,7 +12,10 @@ import {
 } from '@rockpool/protocol';
 import type { HubSocket } from './hub-socket.ts';
 
-/** Longer lists are seldom equal, and are encoded once for all sockets. */
+/**
+ * Only lists up to this length are compared between pools. Longer lists are seldom equal, and are encoded once for all
+ * sockets.
+ */
 const COMPARED_DEVICES_MAX = 8;
 
 export interface OnlineDevice {
@@ -21,17 +25,20 @@ export interface OnlineDevice {
 
 export class OnlineList {
   readonly #pool: Ref;
-  /** By device id (hex). The device that has been online longest comes first. */
+  /** The map's keys are device ids in hex. The device that has been online longest comes first. */
   readonly #devices = new Map<string, OnlineDevice>();
   #all: readonly Bytes[] | undefined;
-  /** How often the list has changed. */
+  /** Counts how often the list has changed. */
   changes = 0;
 
   constructor(pool: Ref) {
     this.#pool = pool;
   }
 
-  /** [HUB-17] In most pools of a person, only their own devices are online. */
+  /**
+   * [HUB-17] Sends equal lists of several pools in one frame, because in most of a person's pools only that person's
+   * devices are online.
+   */
   static pushAll(lists: readonly OnlineList[], socket: HubSocket): void {
     const groups = Map.groupBy(lists, (list) =>
       list.size > COMPARED_DEVICES_MAX
@@ -53,7 +60,7 @@ export class OnlineList {
     return this.#devices.size;
   }
 
-  /** Replaces the list. Returns the frames to send to the sockets; undefined if nothing changed. */
+  /** Replaces the list. Returns the frames to send to the sockets, or undefined if nothing has changed. */
   update(present: readonly OnlineDevice[]): readonly Bytes[] | undefined {
     const gone = new Map(this.#devices);
     const up: OnlineDevice[] = [];

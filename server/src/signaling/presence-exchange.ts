@@ -11,18 +11,21 @@ import { PRESENCE_RENEW_MS, Presence, type PresenceIdentity } from './presence.t
 
 /** Leases are checked twice as often as they are renewed. */
 const TICK_MS = PRESENCE_RENEW_MS / 2;
-/** Shortest time between two messages with changes. Each message wakes two threads of every node, however few changes it has. */
+/**
+ * Messages with changes are sent at least this far apart, because each message wakes two threads on every node, however
+ * few changes it carries.
+ */
 export const DELTA_GAP_MS = 25;
 
 export interface PresenceExchangePorts {
   readonly self: PresenceIdentity;
-  /** False: not connected, or the peer's queue is full. */
+  /** Returns false if the node is not connected or its queue is full. */
   send(node: string, message: Bytes): boolean;
-  /** Ids (hex) of the connected nodes. */
+  /** Returns the ids, in hex, of the connected nodes. */
   connected(): readonly string[];
-  /** Another node's message or expired lease changed who is online in these pools (ids in hex). */
+  /** Is called when another node's message or expired lease has changed who is online in the given pools (ids in hex). */
   touched(pools: ReadonlySet<string>): void;
-  /** Monotonic milliseconds. */
+  /** Returns a monotonic time in milliseconds. */
   nowMs(): number;
 }
 
@@ -49,13 +52,13 @@ export class PresenceExchange {
     clearTimeout(this.#flush);
   }
 
-  /** Presence changed at this node: sends the changes to the others soon. */
+  /** Schedules sending this node's presence changes to the other nodes. */
   changed(): void {
     const waitMs = this.#flushedAtMs + DELTA_GAP_MS - this.#ports.nowMs();
     this.#flush ??= setTimeout(() => this.flush(), Math.max(0, waitMs));
   }
 
-  /** Sends the changes now. A node that misses them notices it at the next lease and asks for the full state. */
+  /** Sends the changes at once. A node that misses them notices the gap at the next lease, and asks for the full state. */
   flush(): void {
     if (this.#flush === undefined) return;
     clearTimeout(this.#flush);

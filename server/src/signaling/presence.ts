@@ -1,6 +1,6 @@
-// Who is online in which pool. Each node is the authority for its own sockets. Data from another node is kept under that node's
-// incarnation and boot number, and only while the node renews its lease, so that the devices of a dead or paused node disappear. Pure:
-// callers pass the time.
+// Tracks who is online in which pool. Each node is the authority for its own sockets. Data from another node is kept
+// under that node's incarnation and boot number, and only while the node renews its lease, so that the devices of a
+// dead or paused node disappear. The class is pure: callers pass in the time.
 
 import { type Bytes, equalBytes, type Ref, toHex } from '@rockpool/protocol';
 import {
@@ -13,9 +13,9 @@ import {
 } from '../node-messages/node-messages.ts';
 
 export const PRESENCE_LEASE_MS = 3000;
-/** How often a node renews its lease. Two renewals may get lost. */
+/** A node renews its lease this often, so that the lease survives two lost renewals. */
 export const PRESENCE_RENEW_MS = 1000;
-/** Shortest time between two requests to one node for its full state. */
+/** A node is asked for its full state at most this often. */
 export const PRESENCE_ASK_GAP_MS = 500;
 const ENTRIES_PER_NODE_MAX = PRESENCE_ENTRIES_PER_MESSAGE_MAX * RESET_PARTS_MAX;
 
@@ -23,21 +23,21 @@ export interface PresentDevice {
   readonly user: Ref;
   readonly device: Bytes;
   readonly sinceMs: number;
-  /** Id (hex) of the node that the device is connected to. */
+  /** This is the id, in hex, of the node to which the device is connected. */
   readonly node: string;
 }
 
 export interface PresenceIdentity {
-  /** Node id, hex. */
+  /** The node id is in hex. */
   readonly node: string;
   readonly incarnation: Bytes;
   readonly boot: number;
 }
 
 export interface Received {
-  /** Pools (hex id) whose set of devices may have changed. */
+  /** The set of devices may have changed in these pools (ids in hex). */
   readonly touched: ReadonlySet<string>;
-  /** The caller must send an `ask` to the sender of the message. */
+  /** If true, the caller must send an `ask` to the sender of the message. */
   readonly ask: boolean;
 }
 
@@ -52,7 +52,7 @@ interface RemoteNode {
   entries: number;
 }
 
-/** A full state of which some parts have not arrived yet. */
+/** Collects the parts of another node's full state until all have arrived. */
 interface Staging {
   readonly boot: number;
   readonly seq: number;
@@ -75,19 +75,22 @@ export class Presence {
     this.#self = self;
   }
 
-  /** A device at this node came online in a pool. Called again for each of its sockets; the newest one counts. */
+  /**
+   * Records that a device at this node came online in a pool. The method is called for each of the device's sockets,
+   * and the newest socket wins.
+   */
   enter(pool: Ref, user: Ref, device: Bytes, sinceMs: number): void {
     put(this.#local, [pool, user, device, sinceMs]);
     this.#pending.push([pool, user, device, sinceMs, 1]);
   }
 
-  /** The last socket of a device at this node left a pool. */
+  /** Records that a device's last socket at this node has left a pool. */
   leave(pool: Ref, device: Bytes): void {
     const gone = remove(this.#local, pool, device);
     if (gone !== undefined) this.#pending.push([...gone, 0]);
   }
 
-  /** The changes since the last call, as messages for all other nodes. */
+  /** Returns the changes since the last call, as messages for all other nodes. */
   applyDeltas(): readonly NodeMessage[] {
     const messages: NodeMessage[] = [];
     for (const changes of chunks(this.#pending)) {
@@ -102,7 +105,7 @@ export class Presence {
     return { v: 1, type: 'lease', ...this.#source(), seq: this.#seq };
   }
 
-  /** The full state of this node. Call applyDeltas first: a reset includes all deltas. */
+  /** Returns this node's full state as messages. Call applyDeltas first, because a reset includes all deltas. */
   reset(): readonly NodeMessage[] {
     const all = [...this.#local.values()].flatMap((devices) => [...devices.values()]);
     const parts = chunks(all);
@@ -141,7 +144,7 @@ export class Presence {
     return touched;
   }
 
-  /** The devices online in a pool. A device with several sockets is listed once, at the node of its newest socket. */
+  /** Returns the devices online in a pool. A device with several sockets is listed once, at the node of its newest socket. */
   devices(pool: Ref): readonly PresentDevice[] {
     const key = toHex(pool[1]);
     const found = new Map<string, PresentDevice>();
@@ -154,7 +157,7 @@ export class Presence {
     return [...found.values()];
   }
 
-  /** The newest socket of a device in a pool; both ids in hex. */
+  /** Finds a device's newest socket in a pool. Both ids are in hex. */
   find(pool: string, device: string): PresentDevice | undefined {
     let found = newer(undefined, this.#local.get(pool)?.get(device), this.#self.node);
     for (const [node, { pools }] of this.#remote)
@@ -162,7 +165,7 @@ export class Presence {
     return found;
   }
 
-  /** Numbers of (pool, device) entries, for metrics. */
+  /** Returns the numbers of (pool, device) entries, for metrics. */
   counts(): { readonly local: number; readonly remote: number } {
     let local = 0;
     let remote = 0;
@@ -237,7 +240,7 @@ function applyChange(held: RemoteNode, change: ChangeEntry, touched: Set<string>
   }
 }
 
-/** True if the device was not in the pool before. */
+/** Returns true if the device was not in the pool before. */
 function put(pools: Pools, entry: OnlineEntry): boolean {
   const key = toHex(entry[0][1]);
   let devices = pools.get(key);

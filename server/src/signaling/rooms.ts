@@ -1,5 +1,6 @@
-// [APP-8] Who is in which room, at this node and at the others, and the signals between them. A node sends the others its whole part of
-// a room at each change, and again with each heartbeat, so a lost message needs no repair.
+// [APP-8] Tracks who is in which app room, at this node and at the others, and routes the signals between these peers.
+// A node sends the other nodes all its peers of a room at each change and again with each heartbeat, so a lost message
+// needs no repair.
 
 import { type Bytes, toHex } from '@rockpool/protocol';
 import {
@@ -11,11 +12,11 @@ import {
 import { ROOM_PEERS_MAX } from '@rockpool/protocol/limits';
 import { encodeNodeMessage, type RoomMessage } from '../node-messages/node-messages.ts';
 
-/** The part of another node is dropped after this many heartbeats without news. */
+/** Another node's peers are dropped after this many heartbeats without an update from that node. */
 const MISSED_HEARTBEATS_MAX = 3;
 
 export interface Occupant {
-  /** In hex, like `id`. It stands for pool, origin and name. */
+  /** The room's key is in hex, like `id`, and stands for the pool, the origin and the room's name. */
   readonly room: string;
   readonly id: string;
   readonly card: PeerCard;
@@ -28,9 +29,9 @@ export interface RoomPorts {
 }
 
 interface Room {
-  /** By peer id. `told`: the peers of which it knows. */
+  /** The map's keys are peer ids. `told` lists the other peers about which the occupant has been told. */
   readonly local: Map<string, { readonly occupant: Occupant; told: ReadonlySet<string> }>;
-  /** By node. */
+  /** The map's keys are node ids. */
   readonly remote: Map<string, { readonly cards: ReadonlyMap<string, PeerCard>; missed: number }>;
 }
 
@@ -42,7 +43,7 @@ export class Rooms {
     this.#ports = ports;
   }
 
-  /** Messages that came before this node listened are lost. */
+  /** Asks the other nodes for their rooms, because messages that came before this node listened are lost. */
   start(): void {
     const ask = encodeNodeMessage({ v: 1, type: 'askRooms' });
     for (const node of this.#ports.connected()) this.#ports.send(node, ask);
@@ -57,7 +58,7 @@ export class Rooms {
     return new Map([...local, ...remote].slice(0, KNOWN_PEERS_MAX));
   }
 
-  /** False if the room is full. A peer that comes back takes the place of its earlier socket. */
+  /** Returns false if the room is full. A peer that comes back replaces its earlier socket. */
   enter(occupant: Occupant): boolean {
     const cards = this.cardsIn(occupant.room);
     if (cards.size >= ROOM_PEERS_MAX && !cards.has(occupant.id)) return false;
@@ -75,7 +76,10 @@ export class Rooms {
     this.#tell(occupant.room);
   }
 
-  /** After a change of network a peer may have a dead socket at another node too, so each gets the signal. */
+  /**
+   * Every node that lists the peer gets the signal, because after a change of network the peer may still have a dead
+   * socket at another node.
+   */
   signal({ room: key, id }: Occupant, to: Bytes, body: Bytes): void {
     const message = {
       v: 1,

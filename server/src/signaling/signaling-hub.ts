@@ -1,5 +1,5 @@
-// The signaling hub: knows which sockets watch which pools, tells them who is online there, and passes encrypted signals from one device
-// to another, at this node or another. Nothing here is stored or replicated.
+// The signalling hub knows which sockets watch which pools, tells the sockets who is online there, and passes encrypted
+// signals from one device to another, at this node or another. Nothing here is stored or replicated.
 
 import {
   accept,
@@ -27,30 +27,30 @@ import { type OnlineDevice, OnlineList } from './online-list.ts';
 import type { PresenceExchange } from './presence-exchange.ts';
 import { type Members, WatchedPool } from './watched-pool.ts';
 
-/** The part of this node's applied state that the hub reads. Reads need no quorum. */
+/** Gives the hub read access to this node's applied state. Reads need no quorum. */
 export interface HubDirectory extends ChainReader {
-  /** User ids (hex) of a pool's members; undefined for an unknown pool. */
+  /** Resolves with the user ids, in hex, of a pool's members, or with undefined for an unknown pool. */
   poolMembers(pool: Ref): Promise<Members | undefined>;
   wasMember(pool: Ref, user: Ref): Promise<boolean>;
-  /** Whether any member has this device. Read only for signals to a device that is not online. */
+  /** Resolves with whether any member has the device. The hub asks only for signals to a device that is not online. */
   poolHasDevice(pool: Ref, device: Bytes): Promise<boolean>;
   deviceActive(user: Ref, device: Bytes): Promise<boolean>;
-  /** Waits for a moment until this node has applied what others committed. Never rejects for lack of a quorum. */
+  /** Waits briefly until this node has applied what other nodes have committed. Never rejects for lack of a quorum. */
   catchUp(pool: Ref): Promise<void>;
 }
 
 export interface HubPorts {
   readonly directory: HubDirectory;
-  /** Id (hex) of this node. */
+  /** This is the node's own id in hex. */
   readonly self: string;
   send(node: string, signal: Bytes): boolean;
   relayed(route: 'local' | 'remote', bodyBytes: number): void;
-  /** Wall clock in milliseconds; orders the sockets of one device across nodes. */
+  /** Returns the wall-clock time in milliseconds, which orders the sockets of one device across nodes. */
   nowMs(): number;
   readonly monotonicMs?: () => number;
 }
 
-/** Users share this many counters of changes. */
+/** All users share this many change counters, which are picked by the user's slot. */
 const CHANGE_COUNTERS = 1024;
 
 export class SignalingHub {
@@ -61,10 +61,10 @@ export class SignalingHub {
   readonly #pushes: PacedQueue;
   readonly #pools = new Map<string, WatchedPool>();
   readonly #watching = new Map<HubSocket, readonly WatchedPool[]>();
-  /** By user id in hex. */
+  /** The map's keys are user ids in hex. */
   readonly #byUser = new Map<string, Set<HubSocket>>();
   readonly #changes = new Uint32Array(CHANGE_COUNTERS);
-  /** Lists are numbered as they arrive, because a later one may be checked sooner. */
+  /** Watch lists are numbered as they arrive, because the check of a later list may finish sooner. */
   #listsReceived = 0;
   readonly #listNumbers = new WeakMap<HubSocket, number>();
 
@@ -84,7 +84,7 @@ export class SignalingHub {
     this.#byUser.set(user, sockets.add(socket));
   }
 
-  /** As long as this number stays the same, nothing has happened for which the hub closes sockets of the user. */
+  /** Returns a counter that stays the same as long as nothing happens for which the hub closes the user's sockets. */
   changesOf([slot]: Ref): number {
     return this.#changes[slot % CHANGE_COUNTERS] ?? 0;
   }
@@ -104,8 +104,8 @@ export class SignalingHub {
   }
 
   /**
-   * Replaces the pools that a socket watches. If it may not watch one of them, nothing changes; but pools that the user has left are
-   * skipped, because the client may not know yet that it left.
+   * Replaces the pools that a socket watches. If the socket may not watch one of the pools, nothing changes. Pools that
+   * the user has left are skipped instead, because the client may not know yet that the user has left.
    */
   async watch(socket: HubSocket, refs: readonly Ref[]): Promise<Result<void>> {
     const number = ++this.#listsReceived;
@@ -146,7 +146,7 @@ export class SignalingHub {
     const { user, device: from } = socket;
     const signal: SignalMessage = { v: 1, type: 'signal', pool: ref, user, from, to, body };
     const local = target.node === this.#ports.self;
-    // The receiver's node must know the sender before the answer comes.
+    // The receiver's node must learn of the sender's presence before the receiver answers.
     if (!local) this.#exchange.flush();
     const sent = local
       ? pushSignal(pool, receiver, signal)
@@ -157,7 +157,7 @@ export class SignalingHub {
     return accept(undefined);
   }
 
-  /** Sends a signal to a socket of this node. False if the device is not connected here. */
+  /** Sends a signal to a socket of this node. Returns false if the device is not connected to this node. */
   deliver(signal: SignalMessage): boolean {
     if (this.anchors.deliver(signal) || this.anonymousSessions.deliver(signal)) return true;
     const pool = this.#pools.get(toHex(signal.pool[1]));
@@ -168,11 +168,11 @@ export class SignalingHub {
     for (const key of pools) this.#schedulePush(this.#pools.get(key));
   }
 
-  /** A link was added to a pool's chain. `joined` is the user that it made a member. */
+  /** Handles a new entry in a pool's chain. `joined` is the user whom the entry made a member. */
   async poolChanged(ref: Ref, head: Head, joined?: Ref): Promise<void> {
     const pool = this.#pools.get(toHex(ref[1]));
     if (pool === undefined) return;
-    // Former members too: they learn from the link that their membership has ended.
+    // The audience includes former members, who learn from the chain entry that their membership has ended.
     const audience = pool.sockets();
     await this.membersChanged(ref);
     const chainEntry = { chain: 'pool', ref, head, joined } as const;
@@ -192,7 +192,7 @@ export class SignalingHub {
     }
   }
 
-  /** A link was added to a user's chain, or the account was deleted (no head). */
+  /** Handles a new entry in a user's chain, or the deletion of the account, in which case `head` is undefined. */
   async userChanged(ref: Ref, head: Head | undefined): Promise<void> {
     this.#countChange(ref[0]);
     const user = toHex(ref[1]);
@@ -212,7 +212,7 @@ export class SignalingHub {
     for (const socket of this.#audienceOf(toHex(user[1]))) socket.push(frame);
   }
 
-  /** The sockets of a user (hex), and those that watch one of the user's pools. */
+  /** Returns the sockets of a user (id in hex), and the sockets that watch one of the user's pools. */
   #audienceOf(user: string): readonly HubSocket[] {
     const audience = new Set(this.#byUser.get(user));
     for (const pool of this.#pools.values()) {
@@ -227,7 +227,7 @@ export class SignalingHub {
       socket.end('AUTH_SUSPENDED');
   }
 
-  /** A user joined a pool: notifies the user's other devices, which do not know the pool yet. */
+  /** Notifies the user's other devices, which do not know the pool yet, that the user has joined it. */
   userJoinedPool(user: Ref, pool: Ref, head: Head): void {
     const frame = encodeFrame({ type: 'changed', chain: 'pool', ref: pool, head });
     for (const socket of this.#byUser.get(toHex(user[1])) ?? []) {
@@ -235,19 +235,22 @@ export class SignalingHub {
     }
   }
 
-  /** A device of the user tried the code of a new device: notifies all devices of the user. */
+  /** Notifies all of a user's devices that one of them has tried the pairing code of a new device. */
   userMeets(user: Ref, device: Bytes): void {
     const frame = encodeFrame({ type: 'meets', device });
     for (const socket of this.#byUser.get(toHex(user[1])) ?? []) socket.push(frame);
   }
 
-  /** A snapshot replaced the state without an event for each change: disconnects all clients, so that they read their chains again. */
+  /**
+   * Disconnects all clients so that they read their chains again, because a Raft snapshot has replaced the state
+   * without an event for each change.
+   */
   stateReplaced(): void {
     for (const slot of this.#changes.keys()) this.#countChange(slot);
     for (const socket of this.#watching.keys()) socket.end('CLUSTER_DRAINING');
   }
 
-  /** A node joined, left, connected or disconnected. */
+  /** Tells all clients that a node has joined, left, connected or disconnected. */
   nodesChanged(nodes: readonly NodeState[]): void {
     this.#pushes.add(pushToEach([...this.#watching.keys()], encodeFrame({ type: 'nodes', nodes })));
   }
@@ -303,7 +306,7 @@ export class SignalingHub {
 
   #replaceWatched(socket: HubSocket, pools: readonly WatchedPool[]): void {
     const watched = this.#watching.get(socket);
-    if (watched === undefined) return; // the socket closed meanwhile
+    if (watched === undefined) return; // The socket has closed meanwhile.
     const wanted = [...new Set(pools)];
     for (const pool of watched) if (!wanted.includes(pool)) this.#leave(socket, pool);
     const nowMs = this.#ports.nowMs();
@@ -360,7 +363,8 @@ export class SignalingHub {
     const { changes } = pool.online;
     for (const socket of pool.sockets()) {
       yield;
-      // All sockets have left meanwhile, and one that came back has a newer list.
+      // The list can change meanwhile only if all sockets have left the pool. A socket that came back already has the
+      // newer list.
       if (pool.online.changes !== changes) return;
       if (this.#watching.get(socket)?.includes(pool))
         for (const frame of updates) socket.push(frame);

@@ -1,30 +1,30 @@
-// A pool that sockets of this node watch, and its members as far as this node has applied the log. A change of presence is pushed at once, but
-// further changes only after a gap that grows with the pool: otherwise each of the many clients that reconnect after a node's restart
-// would cause a push to all others.
+// Tracks a pool that sockets of this node watch, and the pool's members as far as this node has applied the Raft log. A
+// change of presence is pushed at once, but further changes only after a gap that grows with the pool. Otherwise each
+// of the many clients that reconnect after a node's restart would cause a push to all others.
 
 import { type Ref, toHex } from '@rockpool/protocol';
 import { type BucketLimit, TokenBucket } from '../limits/token-bucket.ts';
 import type { HubSocket } from './hub-socket.ts';
 import { OnlineList } from './online-list.ts';
 
-/** Longest gap between two presence pushes of a large pool. */
+/** The gap between two presence pushes of a large pool is at most this long. */
 const PUSH_GAP_MAX_MS = 1000;
 const PUSH_GAP_MS_PER_DEVICE = 2;
 /** Limits the searches for devices that are not online: each search reads the chains of all members. */
 const LOOKUP_LIMIT: BucketLimit = { burst: 20, perSecond: 1 };
-/** Members are read again if they changed during the read, at most this often. */
+/** The members are read again if they changed during the read, at most this many times. */
 const LOAD_TRIES_MAX = 10;
 
 export type Members = ReadonlySet<string>;
 
 export class WatchedPool {
   readonly ref: Ref;
-  /** In hex. */
+  /** The pool id is in hex. */
   readonly id: string;
   readonly online: OnlineList;
-  /** User ids (hex); undefined until they are read, or if there is no such pool. */
+  /** The set has the members' user ids in hex. It is undefined until the members are read, or if there is no such pool. */
   members: Members | undefined;
-  /** Requests that are waiting for this pool's members. */
+  /** Counts the requests that are waiting for this pool's members. */
   pendingReads = 0;
   readonly #byDevice = new Map<string, HubSocket[]>();
   #version = 0;
@@ -38,7 +38,7 @@ export class WatchedPool {
     this.online = new OnlineList(ref);
   }
 
-  /** Reads the members, and again if the pool changed meanwhile. */
+  /** Reads the members, and reads them again if the pool changed meanwhile. */
   async load(read: (pool: Ref) => Promise<Members | undefined>): Promise<void> {
     for (let tries = 0; tries < LOAD_TRIES_MAX; tries += 1) {
       const version = this.#version;
@@ -65,7 +65,7 @@ export class WatchedPool {
     this.#byDevice.set(id, (this.#byDevice.get(id) ?? []).concat(socket));
   }
 
-  /** True if it was the device's last socket here. */
+  /** Returns true if the socket was the device's last one in this pool at this node. */
   remove(socket: HubSocket): boolean {
     const id = toHex(socket.device);
     const rest = (this.#byDevice.get(id) ?? []).filter((other) => other !== socket);
@@ -74,7 +74,7 @@ export class WatchedPool {
     return rest.length === 0;
   }
 
-  /** The device's newest socket, because an older connection may already be dead. */
+  /** Returns the device's newest socket, because an older connection may already be dead. */
   socketOf(deviceHex: string): HubSocket | undefined {
     return this.#byDevice.get(deviceHex)?.at(-1);
   }
@@ -91,7 +91,7 @@ export class WatchedPool {
     return this.#byDevice.size === 0;
   }
 
-  /** Runs `push` at the end of this turn, or when the gap after the last push is over. */
+  /** Runs `push` after the current event-loop turn, or when the gap after the last push is over. */
   schedule(nowMs: number, push: () => void): void {
     if (this.#push !== undefined) return;
     const gapMs = Math.min(PUSH_GAP_MAX_MS, this.online.size * PUSH_GAP_MS_PER_DEVICE);
@@ -103,7 +103,7 @@ export class WatchedPool {
     }, waitMs);
   }
 
-  /** Changes from now on need another push. */
+  /** Clears the pending push, so that any later change schedules another one. */
   pushBegins(): void {
     this.#push = undefined;
   }

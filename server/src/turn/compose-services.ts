@@ -1,5 +1,6 @@
-// Reads where the STUN server and the relay of deploy/docker-compose.yml are. These names do not start with ROCKPOOL_, because
-// the compose file of 0.5.0 passes them so. Other programs use them too, so they count only in those containers.
+// Reads the addresses of the STUN server and the relay of deploy/docker-compose.yml. The variables' names do not start
+// with ROCKPOOL_, because the compose file of version 0.5.0 passes them without the prefix. Other programs use the same
+// names, so the variables are read only inside those containers.
 
 import { isIPv4 } from 'node:net';
 import type { Environment } from '@rockpool/cli';
@@ -8,19 +9,19 @@ import { isPort } from '../setting-values.ts';
 import { RELAY_PORT, type RelayPorts } from './relay-configuration.ts';
 
 const STUN_PORT = 3478;
-/** The containers have no right to the ports below. */
+/** The containers may not listen on lower ports. */
 const PORT_MIN = 1024;
 const PORT_FORM = `a port from ${PORT_MIN} to 65535`;
 const HOST_FORM = 'a host name or an IPv4 address, without a port';
 
 export interface ComposeServices {
-  /** What differs from the relay's defaults. */
+  /** Contains only the settings that differ from the relay's defaults. */
   readonly relay: RelayPorts & { readonly host?: string };
-  /** Corrects the first URL, by which the compose file names its own server at the usual place. */
+  /** Corrects the first URL, which the compose file sets to its own STUN server at the default host and port. */
   stunUrls(listed: readonly string[]): readonly string[];
 }
 
-/** Whether this process runs in a container of deploy/docker-compose.yml. */
+/** Returns whether this process runs in a container of deploy/docker-compose.yml. */
 export function isInCompose(env: Environment): boolean {
   return env['STARTED_BY'] === 'rockpool-compose';
 }

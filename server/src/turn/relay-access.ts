@@ -1,3 +1,8 @@
+// Creates the credentials with which clients use the operator's TURN servers, by the usual convention
+// (draft-uberti-behave-turn-rest-00): the username is an expiry time and a label, and the password is the username's
+// HMAC with a secret that the nodes and TURN servers share. Clients never get the secret. The label is random, so that
+// a TURN server cannot recognise users.
+
 /*
  * Creates the credentials with which clients use the operator's TURN servers, by the usual convention
  * (draft-uberti-behave-turn-rest-00): the username is an expiry time and a label, and the password is its HMAC with a
@@ -9,9 +14,9 @@ import { FileTooLongError, readShortFile, UndecodableFileError } from '@rockpool
 import { OperatorFailure } from '../operator-errors.ts';
 
 export interface TurnConfig {
-  /** `turn:` and `turns:` URLs. Empty if there is no relay. */
+  /** Lists `turn:` and `turns:` URLs. The list is empty if there is no relay. */
   readonly urls: readonly string[];
-  /** How clients authenticate: with credentials derived from a shared secret, or with one password for all. */
+  /** Clients authenticate either with credentials derived from a shared secret, or with one password for all. */
   readonly access:
     | { readonly kind: 'secret'; readonly file: string; readonly isOfCluster?: true }
     | { readonly kind: 'password'; readonly username: string; readonly file: string }
@@ -22,16 +27,16 @@ export interface RelayAccess {
   readonly urls: readonly string[];
   readonly username: string;
   readonly credential: string;
-  /** Expiry time by this node's clock. Missing if the credentials do not expire. */
+  /** The expiry time is by this node's clock, and is missing if the credentials do not expire. */
   readonly expiry?: number;
 }
 
-/** Lifetime of credentials. Clients renew them much earlier. */
+/** Credentials are valid for this long. Clients renew them much earlier. */
 const RELAY_ACCESS_LIFE_MS = 12 * 60 * 60 * 1000;
 const LABEL_BYTES = 8;
 const SECRET_CHARACTERS_MAX = 200;
 export const SECRET_FORM = `one word of at most ${SECRET_CHARACTERS_MAX} characters`;
-/** More than the longest secret, because there may be blank lines around it. */
+/** The file may be larger than the longest secret, because there may be blank lines around the secret. */
 const SECRET_FILE_BYTES_MAX = 4_096;
 const NO_RELAY: RelayAccess = { urls: [], username: '', credential: '' };
 
@@ -53,12 +58,15 @@ export function openRelayAccess(turn: TurnConfig, nowMs: () => number): () => Re
   };
 }
 
-/** The relay faces the internet, so it is not given the secret that admits nodes. */
+/** Derives the relay's secret. The relay faces the internet, so it is not given the cluster secret, which admits nodes. */
 export function relaySecretOf(clusterSecret: string): string {
   return createHmac('sha256', clusterSecret).update('rockpool relay').digest('hex');
 }
 
-/** Tells secrets apart. It shows less of one than the credentials that every member gets. */
+/**
+ * Returns a short digest that tells secrets apart. The digest reveals less about a secret than the credentials that
+ * every member gets.
+ */
 export function secretDigest(path: string, isOfCluster = false): string {
   const secret = isOfCluster ? relaySecretOf(readText(path)) : readSecret(path);
   return createHmac('sha256', secret).update('digest').digest('hex').slice(0, 8);

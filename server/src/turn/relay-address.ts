@@ -1,4 +1,4 @@
-// Finds the IPv4 address at which a relay sends and receives, and the one that it tells its clients.
+// Finds the IPv4 address at which a relay sends and receives, and the address that the relay announces to its clients.
 
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
@@ -6,13 +6,16 @@ import { isIPv4 } from 'node:net';
 import { networkInterfaces } from 'node:os';
 
 export interface RelayAddress {
-  /** An address of this machine. */
+  /** This address belongs to a network interface of this machine. */
   readonly own: string;
-  /** It differs behind address translation, as in most clouds. Undefined if the host name does not tell. */
+  /**
+   * The public address differs from `own` behind NAT, as in most clouds. It is undefined if it cannot be derived from
+   * the host name.
+   */
   readonly public: string | undefined;
 }
 
-/** `named`: the addresses of the host name. Undefined if this machine has no IPv4. */
+/** `named` has the addresses to which the host name resolves. Resolves with undefined if this machine has no IPv4 address. */
 export async function findRelayAddress(
   named: readonly string[],
   local = localAddresses(),
@@ -28,7 +31,10 @@ export async function findRelayAddress(
   return { own, public: addresses.length === 1 ? first : undefined };
 }
 
-/** Lines of turnserver.conf. Two clients of the relay meet at its own address, which the other lines deny if it is private. */
+/**
+ * Returns lines for turnserver.conf. Two clients of the relay meet at the relay's own address, so that address is
+ * allowed explicitly: the rest of the configuration denies private addresses.
+ */
 export function addressLines(address: RelayAddress | undefined): readonly string[] {
   if (address === undefined) return [];
   const { own, public: outer = own } = address;
@@ -48,7 +54,7 @@ async function sourceTowards(address: string): Promise<string | undefined> {
     await once(socket, 'connect');
     return socket.address().address;
   } catch {
-    return undefined; // there is no route
+    return undefined; // There is no route to the address.
   } finally {
     socket.close();
   }

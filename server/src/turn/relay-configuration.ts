@@ -1,41 +1,42 @@
-// The configuration of the relay (coturn) that runs beside the nodes. It forwards only to public addresses, and where its
-// start allows that, to its own.
+// Builds the configuration of the relay (coturn) that runs beside the nodes. The relay forwards only to public
+// addresses, and to its own address if that is allowed when the relay is started.
 
-/** Next to the port of the node's STUN server, 3478. */
+/** The relay's port follows the port of the node's STUN server, 3478. */
 export const RELAY_PORT = 3479;
 /** Each relayed connection uses one of these ports, or two if both devices use the relay. */
 const RELAYED_PORTS = { first: 49_152, last: 53_247 };
-/** For one connection, in each direction: 10 Mbit/s. */
+/** Each connection may use 10 Mbit/s in each direction. */
 const BYTES_PER_SECOND_MAX = 1_250_000;
-/** For one device, which opens one connection for each peer and transport protocol. */
+/** The limit applies to one device, which opens one connection for each peer and transport protocol. */
 const CONNECTIONS_PER_USER_MAX = 256;
 
 /**
- * Addresses of the machine itself, of private networks and of a cloud's internal services (RFC 6890). Without this list a
- * member could use the relay to reach services behind the firewall.
+ * The relay never forwards to addresses of the machine itself, of private networks or of a cloud's internal services
+ * (RFC 6890). Without this list a member could use the relay to reach services behind the firewall.
  */
 const DENIED = [
-  // "This network" and loopback
+  // These ranges are "this network" and loopback.
   '0.0.0.0-0.255.255.255',
   '127.0.0.0-127.255.255.255',
-  // Private networks
+  // These ranges are private networks.
   '10.0.0.0-10.255.255.255',
   '172.16.0.0-172.31.255.255',
   '192.168.0.0-192.168.255.255',
-  // Shared by the customers of a provider
+  // This range is shared by a provider's customers (carrier-grade NAT).
   '100.64.0.0-100.127.255.255',
-  // Link-local, which includes the metadata services of clouds
+  // The link-local range includes the metadata services of clouds.
   '169.254.0.0-169.254.255.255',
-  // Assigned to protocols, for benchmarks, and reserved
+  // These ranges are for protocol assignments, for benchmarks, and reserved.
   '192.0.0.0-192.0.0.255',
   '198.18.0.0-198.19.255.255',
   '240.0.0.0-255.255.255.255',
-  // Loopback of IPv6, and IPv4 addresses written as IPv6. (A range from "::" would deny every address of IPv4 too.)
+  // This range covers IPv6 loopback, and IPv4 addresses written as IPv6. A range starting at "::" would deny every IPv4
+  // address too.
   '::1-::ffff:ffff:ffff',
-  // IPv4 addresses behind a translator or a tunnel
+  // These ranges contain IPv4 addresses behind a translator or a tunnel.
   '64:ff9b::-64:ff9b:1:ffff:ffff:ffff:ffff:ffff',
   '2002::-2002:ffff:ffff:ffff:ffff:ffff:ffff:ffff',
-  // Private networks, link-local, and what was once called site-local
+  // These IPv6 ranges are private, link-local, and what was once called site-local.
   'fc00::-fdff:ffff:ffff:ffff:ffff:ffff:ffff:ffff',
   'fe80::-feff:ffff:ffff:ffff:ffff:ffff:ffff:ffff',
 ];
@@ -45,12 +46,12 @@ export interface RelayPorts {
   readonly relayedPorts?: { readonly first: number; readonly last: number };
 }
 
-/** The URLs that clients get. The one with TCP is for networks that block UDP. */
+/** Returns the URLs that clients get. The TCP URL is for networks that block UDP. */
 export function relayUrls(host: string, port = RELAY_PORT): readonly string[] {
   return [`turn:${host}:${port}`, `turn:${host}:${port}?transport=tcp`];
 }
 
-/** The text of turnserver.conf. */
+/** Returns the text of turnserver.conf. */
 export function relayConfiguration(
   host: string,
   secret: string,

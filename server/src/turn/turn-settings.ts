@@ -1,4 +1,4 @@
-// Reads the settings of relays: either of the one that `rockpool init` configures, or of other TURN servers.
+// Reads the settings either of the relay that `rockpool init` configures, or of other TURN servers.
 
 import { join } from 'node:path';
 import type { VariableName } from '../config-variables.ts';
@@ -7,13 +7,13 @@ import type { TurnConfig } from './relay-access.ts';
 import { type RelayPorts, relayUrls } from './relay-configuration.ts';
 
 export interface OwnRelay extends RelayPorts {
-  /** Where clients find the relay: usually the public host name of the nodes. */
+  /** Clients find the relay at this host, which is usually the public host name of the nodes. */
   readonly host: string;
-  /** Directory of its secret and configuration. */
+  /** This directory contains the relay's secret and configuration. */
   readonly dir: string;
 }
 
-/** RFC 7065, but the port is required. */
+/** Matches a TURN URI of RFC 7065, except that the port is required. */
 const TURN_URL = /^turns?:[A-Za-z0-9.[\]:-]{1,255}:(\d{1,5})(\?transport=(udp|tcp))?$/;
 const TURN_URLS_MAX = 16;
 
@@ -42,7 +42,7 @@ export function readRelays(
   return { turn: { urls: relayUrls(place.host, place.port), access }, relay };
 }
 
-/** The servers of ROCKPOOL_TURN_URLS and how clients authenticate to them. */
+/** Reads the servers of ROCKPOOL_TURN_URLS, and how clients authenticate to them. */
 function readTurnServers(
   values: ReadonlyMap<VariableName, string>,
   problems: string[],
@@ -52,7 +52,8 @@ function readTurnServers(
   const username = values.get('ROCKPOOL_TURN_USERNAME');
   const password = values.get('ROCKPOOL_TURN_PASSWORD_FILE');
   const lacksAccess = urls.length > 0 && (secret ?? username ?? password) === undefined;
-  // `rockpool relay` derives its secret from the same file.
+  // Without other credentials the cluster secret is used, because `rockpool relay` derives its secret from the same
+  // file.
   const file = lacksAccess ? values.get('ROCKPOOL_CLUSTER_SECRET_FILE') : undefined;
   const wrong = turnProblem(urls, secret ?? file, username, password);
   if (wrong !== undefined) problems.push(wrong);

@@ -1,4 +1,5 @@
-// Clients learn of a grace period from `hello`. When one opens while they are connected, they are asked to connect anew.
+// Asks connected clients to reconnect when a grace period opens, because clients learn of a grace period only from
+// `hello`.
 
 import type { Cluster } from '@rockpool/cluster';
 import { toHex } from '@rockpool/protocol';
@@ -16,7 +17,8 @@ export function announceGrace(
   return async () => {
     const shards = [...slotsOfGroups(cluster).keys()];
     const graces = await Promise.all(shards.map((group) => graceOf(cluster, group)));
-    // A client offers its links once for each socket, so all shards must be collecting by then.
+    // A client offers its chain entries only once per socket, so all shards must be collecting before clients
+    // reconnect.
     if (!graces.every((grace) => isCollecting(grace, nowMs()))) return;
     const ids = graces.map(({ id }) => toHex(id)).join();
     if (ids !== announced) reconnectClients();

@@ -21,7 +21,7 @@ export function readClientFrame(message: Bytes): Result<ClientFrame> {
   return signal ? accept(signal) : readFrame(message, clientFrameSchema, FRAME_BYTES_MAX);
 }
 
-/** The number of a request that this node does not know. */
+/** Reads the request number from a frame whose type this node does not know. */
 export function requestNumber(message: Bytes): number | undefined {
   const decoded = decodeKnownFields(message, map({ re: uint(2 ** 32 - 1) }), FRAME_BYTES_MAX);
   return decoded.ok ? decoded.value.re : undefined;

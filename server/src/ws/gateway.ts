@@ -15,10 +15,13 @@ import {
   type SocketPort,
 } from './session.ts';
 
-/** Client sockets that may be open at one node, and from one client address at this node. */
+/** These two limits bound the open client sockets at one node, in total and per client address. */
 const SOCKETS_MAX = 50_000;
 const SOCKETS_PER_ADDRESS_MAX = 500;
-/** How long a socket may stay open without authentication: longer than the 2 minutes that browsers allow for a passkey prompt. */
+/**
+ * A socket may stay open this long without authentication, which is longer than the 2 minutes that browsers allow for a
+ * passkey prompt.
+ */
 export const ANONYMOUS_LIFE_MS = 180_000;
 /** A socket that stays silent between two heartbeats is closed. */
 export const HEARTBEAT_MS = 15_000;
@@ -33,16 +36,15 @@ export interface GatewayPorts {
   readonly route: Route;
   readonly log: SessionLog;
   readonly counters: SessionCounters;
-  /** The part of the hello frame that is the same for all sockets. */
+  /** Resolves with the fields of the hello frame that are the same for all sockets. */
   hello(): Promise<Omit<Hello, 'type' | 'version' | 'nonce' | 'time'>>;
-  /** The cluster's level. */
   clusterVersion(): number;
-  /** Names of the other nodes that are up. */
+  /** Returns the names of the other nodes that are up. */
   otherNodes(): readonly string[];
   deviceActive(session: Session): Promise<boolean>;
-  /** Stores that the account is in use today. */
+  /** Records that the account is in use today. */
   trackUse(user: Ref): Promise<void>;
-  /** Wall clock in milliseconds. */
+  /** Returns the wall-clock time in milliseconds. */
   nowMs(): number;
   readonly monotonicMs?: () => number;
 }
@@ -72,7 +74,7 @@ export class Gateway {
     return this.#draining;
   }
 
-  /** Whether one more socket from this address is allowed. */
+  /** Returns whether one more socket from this address is allowed. */
   mayAccept(address: string): boolean {
     const own = this.#byAddress.get(address) ?? 0;
     return this.#sessions.size < SOCKETS_MAX && own < SOCKETS_PER_ADDRESS_MAX;
@@ -86,7 +88,7 @@ export class Gateway {
 
   accept(socket: SocketPort, origin: string, address: string): Session {
     const { route, log, counters, nowMs } = this.#ports;
-    // The copy is on the heap, where it takes half the memory.
+    // The random bytes are copied onto the heap, where they take half the memory.
     const nonce = new Uint8Array(randomBytes(32));
     const from = { origin, address, nonce, openedAtMs: nowMs() };
     const session = new Session(socket, from, route, log, counters);
@@ -95,7 +97,10 @@ export class Gateway {
     return session;
   }
 
-  /** `version` is the one that the client has named, if any. Even a client that is refused gets `hello`, and learns from it who must update. */
+  /**
+   * `version` is the wire version that the client has named, if any. Even a client that is refused gets `hello`, from
+   * which it learns which side must update.
+   */
   async greet(session: Session, version = WIRE_VERSION): Promise<void> {
     const { moved, ...shared } = await this.#ports.hello();
     const { nonce, origin } = session.from;
@@ -153,7 +158,10 @@ export class Gateway {
     }
   }
 
-  /** Asks clients to connect anew, so that they read the cluster's time and keys again and repeat what a lower level has refused. */
+  /**
+   * Asks clients to reconnect, so that they read the cluster's time and keys again, and repeat the requests that a
+   * lower cluster version refused.
+   */
   greetAnew(ownName: string): void {
     for (const session of this.#sessions) session.send({ type: 'drain', to: [ownName] });
   }
@@ -163,7 +171,10 @@ export class Gateway {
     this.#sweeps.add(this.#forEach((session) => session.send({ type: 'drain', to: [] })));
   }
 
-  /** This machine was cut off, and may have missed that clients left. Those that do not answer before the next sweep are closed. */
+  /**
+   * Pings all sockets after this machine was cut off, because it may have missed that clients left. Sockets that do not
+   * answer before the next sweep are closed.
+   */
   checkSockets(): void {
     this.#sweeps.add(this.#forEach((session) => session.ping()));
     this.#heartbeatAtMs = Number.NEGATIVE_INFINITY;
@@ -177,13 +188,16 @@ export class Gateway {
     }
   }
 
-  /** Whether the time for authentication is over. A new device that is being paired has another time limit. */
+  /** Returns whether the time for authentication is over. A new device that is being paired has a different time limit. */
   #isTooLate(session: Session, nowMs: number): boolean {
     const late = nowMs - session.from.openedAtMs > ANONYMOUS_LIFE_MS;
     return late && !this.#ports.pairings.has(session);
   }
 
-  /** One account after the other, so that the first minutes of a day do not fill the log. The next sweep continues after a failure. */
+  /**
+   * Records the accounts in use one at a time, so that the first minutes of a day do not flood the Raft log. After a
+   * failure, the next sweep continues.
+   */
   async #trackUses(day: number): Promise<void> {
     if (this.#isNotingUses || this.#ports.clusterVersion() < ACCOUNTS_CLUSTER_VERSION) return;
     this.#isNotingUses = true;
@@ -200,7 +214,8 @@ export class Gateway {
     }
   }
 
-  // The expiry in the session was read when the device authenticated; the device may have extended it since.
+  // The device is checked again, because the session's expiry was read at authentication and the device may have
+  // extended it since.
   async #endExpired(session: Session): Promise<void> {
     try {
       if (!(await this.#ports.deviceActive(session))) session.end('AUTH_DEVICE_UNKNOWN');

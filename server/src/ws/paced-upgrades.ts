@@ -1,14 +1,14 @@
-// Lets upgrade requests wait before Fastify sees them. Hundreds arrive in one turn when a crowd returns, and routing and checking a
-// request takes several times as long as reading it.
+// Queues upgrade requests before Fastify sees them. Hundreds arrive in one event-loop turn when many clients reconnect,
+// and routing and checking a request takes several times as long as reading it.
 
 import { Server } from 'node:http';
 import { PacedQueue } from '../limits/paced-queue.ts';
 
-/** Returns a server that never listens, and only emits the upgrades of the real one, a few in each turn of the event loop. */
+/** Returns a server that never listens, and only re-emits the upgrades of the real server, a few per event-loop turn. */
 export function pacedUpgrades(server: Server, queue = new PacedQueue()): Server {
   const paced = new Server();
   server.on('upgrade', (request, socket, head) => {
-    // Node has removed its own listener, and an error without one would end the process.
+    // Node has removed its own error listener from the socket, and an error without a listener would end the process.
     const destroy = () => socket.destroy();
     socket.on('error', destroy);
     void queue.wait().then(() => {

@@ -35,16 +35,16 @@ import type { Outcome, Route, Session } from './session.ts';
 type Request = Exclude<ClientFrame, { type: 'signal' | 'ping' }>;
 type Cost = readonly [limit: RateLimitName, key: string, points?: number];
 
-/** The signatures of these are verified in one piece, while other clients wait. */
+/** The signatures of this many `auth` frames are verified without yielding, while other clients wait. */
 export const AUTHS_AT_ONCE_MAX = 8;
-/** Counting each signal would take a tenth of its time. */
+/** Signals are charged to the rate limit in batches, because charging each signal would take a tenth of its handling time. */
 const SIGNALS_COUNTED_AT_ONCE = 10;
 /** In the rate limits, this many chains of one request count as one read. */
 const CHAINS_PER_READ = 25;
 const POOLS_PER_READ = 100;
 
 export function createRoute(context: GatewayContext, limits: RateLimits): Route {
-  // After a failure thousands of clients return at once.
+  // Authentications are queued, because thousands of clients reconnect at once after a failure.
   const auths = new ConcurrencyLimit(AUTHS_AT_ONCE_MAX);
   const watches = new PacedQueue();
   const request = async (session: Session, frame: Request): Promise<Outcome> => {
@@ -93,7 +93,7 @@ function costsOf(session: Session, frame: Request): readonly Cost[] {
     case 'prove':
       return [['ceremonies', address], inviteCost(frame.key)];
     case 'offer':
-      // No authentication needed: links are signed, so any client may submit them.
+      // An offer needs no authentication: chain entries are signed, so any client may submit them.
       return [[session.state.device === undefined ? 'ceremonies' : 'statements', device]];
     case 'statement':
     case 'meet':

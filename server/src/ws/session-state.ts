@@ -1,4 +1,5 @@
-// What a client has proved on its socket, and which frames it may therefore send. Pure.
+// Tracks what a client has proved on its socket, and decides which frames the client may therefore send. The functions
+// are pure.
 
 import {
   type ClientFrame,
@@ -15,20 +16,20 @@ export interface AuthenticatedDevice {
 
 export interface SessionState {
   readonly device?: AuthenticatedDevice;
-  /** The user whose passkey or paper key signed on this socket. The client may then add its device to that user's chain. */
+  /** This user's passkey or paper key has signed on this socket, so the client may add its device to the user's chain. */
   readonly enrolled?: Ref;
-  /** Pools for which the client proved that it has an invite. */
+  /** The client has proved that it has an invite to these pools. */
   readonly proved: readonly Ref[];
-  /** Pools that the client created or joined on this socket. */
+  /** The client has created or joined these pools on this socket. */
   readonly joined: readonly Ref[];
 }
 
 export const NEW_SESSION: SessionState = { proved: [], joined: [] };
 
-/** Length of the lists `proved` and `joined`; the oldest pools are dropped. */
+/** The lists `proved` and `joined` keep at most this many pools, and drop the oldest. */
 const POOLS_REMEMBERED_MAX = 16;
 
-/** Undefined if the client may send the frame. */
+/** Returns undefined if the client may send the frame. */
 export function refusalFor(state: SessionState, frame: ClientFrame): ErrorCode | undefined {
   switch (frame.type) {
     case 'ping':
@@ -79,7 +80,7 @@ function mayAccess(
   return frame.type === 'fetch' && state.proved.some((pool) => equalRefs(pool, frame.ref));
 }
 
-/** The user on whose behalf the socket acts. */
+/** Returns the user on whose behalf the socket acts. */
 export function userOf(state: SessionState): Ref | undefined {
   return state.device?.user ?? state.enrolled;
 }

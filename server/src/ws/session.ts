@@ -1,5 +1,5 @@
-// One client's socket: reads frames, sends answers and notifications, and limits both. Decisions about users and pools are made by the
-// router's handlers.
+// A session wraps one client's socket: it reads frames, sends answers and notifications, and limits both. The router's
+// handlers make all decisions about users and pools.
 
 import { randomUUID } from 'node:crypto';
 import {
@@ -23,17 +23,17 @@ import {
   type SessionState,
 } from './session-state.ts';
 
-/** Requests of one socket that may be pending at the same time. */
+/** At most this many requests of one socket may be pending at the same time. */
 export const REQUESTS_PENDING_MAX = 32;
 /** A socket with more unsent bytes is too slow and is closed. */
 export const SOCKET_BUFFER_BYTES_MAX = 4 * 1024 * 1024;
-/** Time for a socket that is being closed to receive its last bytes. */
+/** A socket that is being closed has this long to receive its last bytes. */
 const CLOSE_GRACE_MS = 1000;
-/** WebSocket close code for errors without one in the error table: policy violation (RFC 6455 7.4.1). */
+/** Errors without a close code in the error table use the WebSocket code for a policy violation (RFC 6455 7.4.1). */
 const CLOSE_POLICY = 1008;
 const PENDING_RETRY_AFTER_MS = 1000;
 
-/** The part of a WebSocket that a session uses. */
+/** A session needs only these members of a WebSocket. */
 export interface SocketPort {
   readonly bufferedAmount: number;
   send(data: Bytes): void;
@@ -53,30 +53,33 @@ export interface SessionCounters {
   refused(code: string): void;
 }
 
-/** Properties of a socket that are known from its upgrade request. */
+/** These properties of a socket are known from its upgrade request. */
 export interface SessionOrigin {
   readonly origin: string;
-  /** The client's address in the form that the rate limits use. */
+  /** The client's address is in the form that the rate limits use. */
   readonly address: string;
-  /** The nonce of its hello frame. */
+  /** This nonce is sent in the socket's hello frame. */
   readonly nonce: Bytes;
   readonly openedAtMs: number;
 }
 
 type WithoutRe<F> = F extends { readonly re: number } ? Omit<F, 're'> : never;
-/** An answer; the session adds the number of its request. */
+/** Handlers return an answer without `re`; the session adds the request's number. */
 export type Answer = WithoutRe<ServerFrame>;
 export type RefusedAnswer = Refusal & { readonly retryAfterMs?: number };
 export type Outcome = Answer | RefusedAnswer;
-/** Returns no promise if it need not wait: such a request is cheaper, and never counts as pending. */
+/** A route returns no promise if it need not wait, because such a request is cheaper and never counts as pending. */
 export type Route = (session: Session, frame: ClientFrame) => Outcome | Promise<Outcome>;
 
 /**
- * How many frames one socket may send, of any kind: the rate limits count accepted requests only, but reading and refusing frames has a
- * cost too. Signing in and reading a long chain takes some dozens of frames.
+ * Limits the frames of any kind on one socket. The rate limits count only accepted requests, but reading and refusing
+ * frames has a cost too. Signing in and reading a long chain takes some dozens of frames.
  */
 export const ANONYMOUS_FRAME_LIMIT: BucketLimit = { burst: 240, perSecond: 4 };
-/** Higher than the rate limits by device, so that a client reaches those first: they answer with an error, while this limit closes the socket. */
+/**
+ * This limit is higher than the rate limits by device, so that a client reaches those first: they answer with an error,
+ * while this limit closes the socket.
+ */
 const DEVICE_FRAME_LIMIT: BucketLimit = { burst: 6000, perSecond: 100 };
 
 export class Session implements HubSocket {
@@ -86,11 +89,11 @@ export class Session implements HubSocket {
   readonly #log: SessionLog;
   readonly #counters: SessionCounters;
   state: SessionState = NEW_SESSION;
-  /** The client has sent something since the last heartbeat. */
+  /** Is true if the client has sent something since the last heartbeat. */
   alive = true;
-  /** The last day (from 1970) of which it is stored that the account was in use. */
+  /** This is the last day, counted from 1970, on which the account was recorded as in use. */
   usedDay: number | undefined;
-  /** Signals that the rate limit has counted in advance. */
+  /** The rate limit has already been charged for this many further signals. */
   remainingSignals = 0;
   readonly #anonymousFrames = new TokenBucket(ANONYMOUS_FRAME_LIMIT);
   readonly #deviceFrames = new TokenBucket(DEVICE_FRAME_LIMIT);
@@ -123,13 +126,16 @@ export class Session implements HubSocket {
     return this.#authenticated().entry.id;
   }
 
-  /** For every frame of the client, also the WebSocket's pings and pongs. False if it must be ignored. */
+  /**
+   * Must be called for every frame from the client, including WebSocket pings and pongs. Returns false if the frame
+   * must be ignored.
+   */
   countFrame(): boolean {
     if (this.#ended) return false;
     this.alive = true;
     const frames = this.state.device === undefined ? this.#anonymousFrames : this.#deviceFrames;
     if (!frames.consume(performance.now())) this.end('LIMIT_RATE');
-    // The WebSocket library answers pings by itself.
+    // The buffer is checked here too, because the WebSocket library answers pings by itself.
     else if (this.#socket.bufferedAmount > SOCKET_BUFFER_BYTES_MAX) this.end('LIMIT_BACKPRESSURE');
     return !this.#ended;
   }
@@ -186,7 +192,7 @@ export class Session implements HubSocket {
     setTimeout(() => this.#socket.terminate(), CLOSE_GRACE_MS).unref();
   }
 
-  /** The connection has closed. */
+  /** Records that the connection has closed. */
   closed(): void {
     this.#ended = true;
   }
@@ -198,7 +204,7 @@ export class Session implements HubSocket {
     else this.#socket.terminate();
   }
 
-  /** The client must send something before the next heartbeat. */
+  /** Pings the client, which must then send something before the next heartbeat. */
   ping(): void {
     if (this.#ended) return;
     this.alive = false;

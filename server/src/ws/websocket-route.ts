@@ -1,5 +1,5 @@
-// The WebSocket upgrade at /ws. Checks the Origin header, the number of sockets and the rate limit before the upgrade; a refusal is an
-// HTTP answer with an error code.
+// Serves the WebSocket upgrade at /ws. The Origin header, the number of sockets and the rate limit are checked before
+// the upgrade; a refusal is an HTTP answer with an error code.
 
 import websocket, { type WebSocket } from '@fastify/websocket';
 import { type ErrorCode, FRAME_BYTES_MAX } from '@rockpool/protocol';
@@ -11,17 +11,17 @@ import { pacedUpgrades } from './paced-upgrades.ts';
 import type { Session, SessionLog, SocketPort } from './session.ts';
 
 /**
- * For larger messages the WebSocket library closes the connection with code 1009. The limit is above FRAME_BYTES_MAX, so that a frame
- * that is only a little too large gets our own code, 4413.
+ * For larger messages the WebSocket library closes the connection with code 1009. The limit is above FRAME_BYTES_MAX,
+ * so that a frame that is only a little too large gets Rockpool's own code, 4413.
  */
 const PAYLOAD_BYTES_MAX = 2 * FRAME_BYTES_MAX;
 /**
- * A proxy that does not know the nodes' names, such as an Ingress, sends the second path to any node. That node takes the socket,
- * because the client goes by the name in `hello`, and a refusal would only make it wait.
+ * A proxy that does not know the nodes' names, such as an Ingress, sends the second path to any node. That node accepts
+ * the socket, because the client relies on the name in `hello`, and a refusal would only make the client wait.
  */
 const PATHS = ['/ws', '/n/:name/ws'];
 
-/** Takes the sockets of apps, which never become sessions. */
+/** Accepts the sockets of apps, which never become sessions. */
 export interface Apps {
   mayAccept(address: string): boolean;
   accept(
@@ -41,7 +41,7 @@ export interface WebSocketRouteOptions {
   readonly apps: Apps;
   readonly limits: RateLimits;
   readonly origins: readonly string[];
-  /** The client's address. */
+  /** Returns the client's address. */
   addressOf(request: FastifyRequest): string;
   refused(code: string): void;
 }
@@ -56,7 +56,8 @@ export async function websocketRoute(
       maxPayload: PAYLOAD_BYTES_MAX,
       perMessageDeflate: false,
       clientTracking: false,
-      // One message of a socket in each turn of the event loop, so that a flood does not keep others waiting.
+      // Each socket delivers only one message per event-loop turn, so that a flood from one client does not keep the
+      // others waiting.
       allowSynchronousEvents: false,
     },
     errorHandler: (error, socket, request) => {
@@ -66,7 +67,8 @@ export async function websocketRoute(
     // The gateway closes the sockets itself, after telling the clients where to reconnect.
     preClose: (done) => done(),
   });
-  // With a callback, no other upgrade comes between counting the sockets and adding this one.
+  // The hook uses a callback instead of a promise, so that no other upgrade can run between counting the sockets and
+  // adding the new socket.
   const mayOpen = (request: FastifyRequest, reply: FastifyReply, upgrade: () => void) => {
     const address = addressKey(addressOf(request));
     void refusal(request, address).then((code) => {
@@ -74,7 +76,7 @@ export async function websocketRoute(
       if (gateway.draining) return refuse(reply, 'CLUSTER_DRAINING');
       if (!(isOfApp(request) ? apps : gateway).mayAccept(address))
         return refuse(reply, 'LIMIT_SOCKETS');
-      // The connection would keep the unused HTTP answer, and with it the request, in memory.
+      // Without this call, the connection would keep the unused HTTP response, and with it the request, in memory.
       if (request.ws) reply.raw.detachSocket(request.socket);
       upgrade();
     });
@@ -107,7 +109,10 @@ export async function websocketRoute(
   }
 }
 
-/** Not within the route: functions that live as long as the socket would keep its whole upgrade request in memory. */
+/**
+ * This function is outside the route's handler, because closures that live as long as the socket would keep the whole
+ * upgrade request in memory.
+ */
 function serve(
   socket: WebSocket,
   session: Session,
@@ -115,7 +120,7 @@ function serve(
   log: SessionLog,
   version: number | undefined,
 ): void {
-  // So would the plugin's listener.
+  // The plugin's error listener is replaced, because it would keep the upgrade request in memory.
   socket.removeAllListeners('error').on('error', (error) => {
     log.debug({ err: error }, 'the WebSocket of a client failed');
     socket.terminate();
@@ -143,7 +148,7 @@ function serveApp(socket: WebSocket, own: AcceptedApp, log: SessionLog): void {
   socket.on('close', () => own.closed());
 }
 
-/** Apps use the same paths, so that no reverse proxy needs another rule. */
+/** Apps use the same paths as devices and differ only in the query, so that no reverse proxy needs another rule. */
 function isOfApp({ query }: FastifyRequest): boolean {
   return typeof query === 'object' && query !== null && 'app' in query;
 }

@@ -1,4 +1,5 @@
-// What `rockpool config` also checks on an all-in-one machine, because operators run it before a restart.
+// Makes the additional checks of `rockpool config` on an all-in-one machine, because operators run that command before
+// a restart.
 
 import { once } from 'node:events';
 import { accessSync, constants } from 'node:fs';
@@ -11,7 +12,10 @@ import { readOwnCertificate, wrongDates } from '../own-certificate.ts';
 import { ownPeerAddress } from './machine-data.ts';
 import type { MachineSettings } from './machine-settings.ts';
 
-/** The files and addresses that the settings name, and this machine lacks. The node's own problems are left to its command. */
+/**
+ * Reports the files and addresses that the settings name but this machine lacks. Problems in the node's own
+ * configuration are left to the `config` command.
+ */
 export async function missingOnMachine(settings: MachineSettings): Promise<readonly string[]> {
   const { nodeEnv, certificate, dataDir, behindProxy } = settings;
   const loaded = loadConfig(nodeEnv);

@@ -1,4 +1,5 @@
-// What an all-in-one machine checks before its node starts: whose data this is, and its own place among several machines.
+// Makes the checks of an all-in-one machine before its node starts: which cluster the data belongs to, and which of the
+// listed machines this is.
 
 import { mkdirSync } from 'node:fs';
 import { initCluster, isInitialised, parseAddress } from '@rockpool/cluster';
@@ -16,8 +17,9 @@ import { readLauncherFile } from '../launcher-file.ts';
 import type { MachineSettings } from './machine-settings.ts';
 
 /**
- * Makes the cluster of a single machine, unless there are signs of a lost one. One of several machines never makes a cluster:
- * its empty node joins the others, or waits for `rockpool form`. Resolves to a message if the machine must not start.
+ * Creates the cluster of a single machine, unless there are signs of a lost cluster. A machine in a group of machines
+ * never creates a cluster: its empty node joins the others, or waits for `rockpool form`. Resolves to a message if the
+ * machine must not start.
  */
 export async function prepareData(
   { dataDir, nodeEnv }: MachineSettings,
@@ -28,7 +30,8 @@ export async function prepareData(
     return operatorMessage('LAUNCHER_NODE_COUNT', words);
   }
   const { directory } = config.backup;
-  // A missing folder elsewhere may be a disk that is not mounted.
+  // The backup folder is created only inside the data directory, because a missing folder elsewhere may be a disk that
+  // is not mounted.
   if (directory?.startsWith(`${dataDir}/`)) mkdirSync(directory, { recursive: true, mode: 0o700 });
   if (await isInitialised(config.dataDir)) return passkeysProblem(nodeEnv, [config.dataDir]);
   if (config.forming.nodes.length > 0) return undefined;
@@ -46,7 +49,10 @@ export async function prepareData(
   return undefined;
 }
 
-/** HOST:PORT at which the other machines reach this one's node; empty for a single machine. Rejects with an OperatorFailure. */
+/**
+ * Resolves to the HOST:PORT at which the other machines reach this machine's node, or to an empty string for a single
+ * machine. Rejects with an OperatorFailure.
+ */
 export async function ownPeerAddress(
   { forming: { nodes }, peer }: Pick<Config, 'forming' | 'peer'>,
   local = localAddresses(),
@@ -54,7 +60,7 @@ export async function ownPeerAddress(
   if (nodes.length === 0) return '';
   if (peer.announced !== '') return peer.announced;
   for (const node of nodes) {
-    // The name of a lost machine may be gone.
+    // A failed lookup is ignored, because the DNS name of a lost machine may be gone.
     const addresses = await addressesByDns(parseAddress(node)?.host ?? '').catch(() => []);
     if (addresses.some((address) => local.includes(address))) return node;
   }

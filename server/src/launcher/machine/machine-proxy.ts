@@ -1,4 +1,4 @@
-// The front door of an all-in-one machine, with its certificate.
+// Opens the reverse proxy of an all-in-one machine, and manages its certificate.
 
 import type { RequestListener } from 'node:http';
 import type { Config } from '../../config.ts';
@@ -11,18 +11,18 @@ import { watchOwnCertificate } from '../own-certificate.ts';
 import { openReverseProxy, type ReverseProxy } from '../reverse-proxy.ts';
 import type { MachineSettings } from './machine-settings.ts';
 
-/** Under /n/THIS_MACHINE/ a front door serves its own node and mailbox, and passes nothing on. */
+/** Under /n/THIS_MACHINE/ a reverse proxy serves only its own node and mailbox, and forwards nothing to other machines. */
 export const THIS_MACHINE = 'this-machine';
-/** A single machine has nowhere else to send visitors, so it need not know soon. */
+/** A single machine probes rarely, because it has nowhere else to send clients while its node is not ready. */
 const PROBE_EVERY_MS = { single: 30_000, several: 1_000 };
 
 export interface MachineProxy {
   readonly proxy: ReverseProxy;
-  /** Where the node checks it. */
+  /** The node checks the reverse proxy at this URL. */
   readonly innerUrl: string;
-  /** False while browsers cannot connect for lack of a certificate. */
+  /** Returns false while browsers cannot connect for lack of a certificate. */
   isOpen(): boolean;
-  /** Gets and renews the certificate, if there is one. Returns a function that stops. */
+  /** Obtains and renews the certificate, if the proxy serves TLS. Returns a function that stops the renewal. */
   keepCertificate(): () => void;
 }
 
@@ -87,7 +87,10 @@ export async function openMachineProxy(
   };
 }
 
-/** The authority may come to any address of the name, so a machine asks the others for a challenge that it does not know. */
+/**
+ * The certificate authority may connect to any address of the host name, so a machine asks the other machines for the
+ * answer to a challenge that it does not know.
+ */
 function servePlain(acme: Certificate, others: OtherMachines | undefined): RequestListener {
   return (request, response) => {
     const { url = '/', headers } = request;

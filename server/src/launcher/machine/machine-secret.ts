@@ -1,10 +1,15 @@
+// Creates the file with the cluster's secret on an all-in-one machine.
+
 import { randomBytes } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import type { MachineSettings } from './machine-settings.ts';
 
 export const SECRET_BYTES = 32;
 
-/** Makes the file of the secret if it is missing, because the node's configuration needs it. Returns all problems so far. */
+/**
+ * Creates the secret's file if it is missing, because the node's configuration needs the file. Returns all problems
+ * found so far.
+ */
 export function prepareMachine({ dataDir, secret, problems }: MachineSettings): readonly string[] {
   if (problems.length > 0 || secret === undefined) return problems;
   const { file, text = randomBytes(SECRET_BYTES).toString('hex') } = secret;

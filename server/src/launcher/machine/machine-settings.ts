@@ -1,5 +1,6 @@
-// The settings of a machine that runs all parts (ROCKPOOL_ALL_IN_ONE), and those that follow from them for its node. `rockpool up`
-// and the commands beside it read the same variables, so they agree without asking each other.
+// Reads the settings of a machine that runs all services (ROCKPOOL_ALL_IN_ONE), and derives the settings of its node.
+// `rockpool up` and the other commands on that machine read the same variables, so they agree without asking each
+// other.
 
 import { isIP, isIPv4 } from 'node:net';
 import { join, resolve } from 'node:path';
@@ -22,7 +23,7 @@ interface MachineVariable {
   readonly isValid: (text: string) => boolean;
 }
 
-/** The node gets none of these. */
+/** None of these variables is passed on to the node. */
 export const MACHINE_VARIABLES = {
   ROCKPOOL_ALL_IN_ONE: {
     means: 'yes or no: whether rockpool up runs one node, reverse proxy, STUN, relay and mailbox',
@@ -59,33 +60,36 @@ export const MACHINE_VARIABLES = {
   },
 } as const satisfies Readonly<Record<string, MachineVariable>>;
 
-/** Settings of other deployments, which would silently do nothing here. */
+/** Matches the settings of other kinds of deployment, which would silently do nothing here. */
 const FOREIGN =
   /^(ROCKPOOL_(CONFIG|MAILBOX_MACHINE|ALWAYS_ON)|CLUSTER_(SECRET|NODES)|MACHINE_(ADDRESS|PEERS)|RELAY_(ADDRESS|SECRET)|FRONT_DOOR_\w+)$/;
-/** The health check of deploy/Dockerfile has it too. */
+/** The health check in deploy/Dockerfile uses this port too. */
 const NODE_HTTP_PORT = '7480';
 
 export interface MachineSettings {
   readonly dataDir: string;
-  /** The variables of the node and the mailbox. */
+  /** The environment variables for the node and the mailbox. */
   readonly nodeEnv: Environment;
-  /** Where the cluster's secret is to be kept, unless the operator has a file. Without a text, it is a random one. */
+  /**
+   * Says where the cluster's secret is to be stored; undefined if the operator provides a file. Without `text`, a
+   * random secret is generated.
+   */
   readonly secret: { readonly file: string; readonly text: string | undefined } | undefined;
   readonly certificate: string | undefined;
   readonly authority: string;
-  /** Where the front door takes plain HTTP from the operator's proxy. */
+  /** The address at which the reverse proxy accepts plain HTTP from the operator's own proxy. */
   readonly behindProxy: { readonly host: string; readonly port: number } | undefined;
   readonly relay:
     | { readonly host: string; readonly port: number; readonly address: string | undefined }
     | undefined;
   readonly hasMailbox: boolean;
-  /** Without those that the node's own configuration has. */
+  /** The list omits problems in the node's own configuration. */
   readonly problems: readonly string[];
 }
 
 type Read = (name: string) => string | undefined;
 
-/** Also true for a wrong value, which is then reported. */
+/** Also returns true for an invalid value, so that the value is then reported. */
 export function isAllInOne(env: Environment): boolean {
   return parseYesNo(normalise(env['ROCKPOOL_ALL_IN_ONE'] ?? '') || 'no') !== false;
 }
@@ -122,7 +126,7 @@ export function readMachineSettings(env: Environment): MachineSettings {
         host === origin.hostname || stunPort === '0' ? '' : `stun:${host}:${stunPort}`,
       ROCKPOOL_TURN_URLS: hasRelay ? turnUrls.join() : '',
       ROCKPOOL_BACKUP_DIR: join(dataDir, 'backups'),
-      // Batches need a thread, and pay only at thousands of requests a second.
+      // Batching needs a thread, and pays off only at thousands of requests a second.
       ROCKPOOL_STUN_BATCHED: 'no',
       ROCKPOOL_LOG_FORMAT: 'text',
       ...Object.fromEntries(given),
@@ -160,7 +164,7 @@ export function readMachineSettings(env: Environment): MachineSettings {
   };
 }
 
-/** If the name is wrong, any origin will do, because the node's configuration reports it. */
+/** For an invalid host name the result is a placeholder origin, because the node's configuration reports the mistake. */
 function originOf(read: Read): URL {
   const host = read('ROCKPOOL_HOST')?.toLowerCase() ?? '';
   const isTrial =
@@ -169,7 +173,7 @@ function originOf(read: Read): URL {
   return URL.parse(read('ROCKPOOL_PUBLIC_ORIGIN') ?? usual) ?? new URL('https://unknown');
 }
 
-/** They do not quote the values, because one is a secret. */
+/** The messages do not quote the values, because one of the values is a secret. */
 function wrongValues(env: Environment, read: Read): readonly string[] {
   const variables: Readonly<Record<string, MachineVariable>> = MACHINE_VARIABLES;
   return Object.keys(env).flatMap((name) => {
@@ -189,7 +193,7 @@ function contradictions(read: Read, machines: number): readonly string[] {
   );
   if (machines > 0 && secrets.length === 0)
     problems.push('ROCKPOOL_CLUSTER_SECRET is missing: ROCKPOOL_CLUSTER_NODES needs it');
-  // An empty machine without the list would make a cluster of its own.
+  // Without the list of machines, an empty machine would create a separate cluster.
   if (machines < 2 && secrets.length > 0)
     problems.push('ROCKPOOL_CLUSTER_NODES must list the address of each machine, with commas');
   const listed = splitList(read('ROCKPOOL_CLUSTER_NODES') ?? '');
@@ -205,7 +209,7 @@ function contradictions(read: Read, machines: number): readonly string[] {
   return problems;
 }
 
-/** For the ports of one protocol, by the settings that name them. 0 stands for none. */
+/** Reports settings that use the same port. `ports` maps setting names to ports of one protocol, and 0 means no port. */
 function sharedPorts(ports: Readonly<Record<string, number>>): readonly string[] {
   const names = Map.groupBy(Object.keys(ports), (name) => ports[name]);
   return [...names].flatMap(([port, [one, other]]) =>

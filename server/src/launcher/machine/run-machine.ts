@@ -1,4 +1,5 @@
-// `rockpool up` with ROCKPOOL_ALL_IN_ONE: all that one machine of a deployment runs. The parts stop in reverse order.
+// Runs all services of one machine in a deployment, for `rockpool up` with ROCKPOOL_ALL_IN_ONE. The services stop in
+// the reverse order of their start.
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -62,7 +63,7 @@ async function loadNodeConfig(settings: MachineSettings) {
   const problems = prepareMachine(settings);
   if (problems.length > 0) return { ok: false, problems } as const;
   await refuseDataInUse(dataDir);
-  // A start with the same secret writes nothing, because the disk may be full.
+  // The file is rewritten only if the secret has changed, because the disk may be full.
   if (secret?.text && readFileSync(secret.file, 'utf8') !== secret.text)
     replaceFile(secret.file, secret.text);
   return loadConfig(nodeEnv);
@@ -100,7 +101,7 @@ async function startParts(settings: MachineSettings, config: Config, closers: Cl
       config.peer.address === '0.0.0.0' && { ROCKPOOL_PEER_ADDRESS: '::' }),
   };
   closers.push(supervise({ name: 'node', settings: env }, say));
-  // The mailbox stops first, so that it can tell the node that it will be back.
+  // The mailbox starts last and so stops first, which lets it tell the node that it will be back.
   if (mailboxPort !== undefined) {
     const args = ['mailbox', `--port=${mailboxPort}`, ...mailboxOptions(settings, config, own)];
     closers.push(supervise({ name: 'mailbox', args, settings: env }, say));

@@ -1,4 +1,5 @@
-// [BKP-1] The backups of all pools: answers their requests, reads their index from the objects, and sweeps them.
+// [BKP-1] Manages the backups of all pools: answers their requests, builds their index from the stored objects, and
+// sweeps them.
 
 import { randomInt } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -25,24 +26,24 @@ const WAITING_CHANGES_MAX = 256;
 const POOLS_LOADED_AT_ONCE = 16;
 const SWEEP_EVERY_MS = 60_000;
 const RETRY_AFTER_MS = 5_000;
-/** Mail waits no longer for the index. */
+/** Mail is served after this time even if the index of backups is still loading. */
 const INDEX_WAIT_MS = 2_000;
 
 interface Options extends BackupSettings, Pick<StoreOptions, 'log' | 'nowMs'> {
   readonly freeMin: FreeMin;
-  /** It keeps the progress of the scrub, and the names of damaged objects. */
+  /** This directory stores the progress of the scrub and the names of damaged objects. */
   readonly dataDir: string;
   readonly hasStandbys?: boolean;
   readonly mirror?: Mirror | undefined;
-  /** Makes the other mailboxes supply what this one does not list. */
+  /** Makes the other mailboxes supply the objects that this mailbox does not list. */
   compareAgain?(): void;
-  /** Whether any mailbox has recorded its erasure. */
+  /** Resolves with whether any mailbox has recorded the erasure of the named object. */
   isErased?(name: string): Promise<boolean>;
 }
 
 export class Backups {
   readonly usage: Usage;
-  /** Undefined unless standbys copy the objects. A bucket is shared with them. */
+  /** The journal exists only if standbys copy the objects. Standbys share a bucket, so a bucket needs no journal. */
   readonly journal: Journal | undefined;
   readonly scrub: Scrub;
   keepsVersions = false;
@@ -52,11 +53,14 @@ export class Backups {
   readonly #checked: CheckedObjects;
   readonly #pools = new Map<string, PoolBackup>();
   readonly #queues = new Map<string, { readonly queue: ConcurrencyLimit; length: number }>();
-  /** The pools whose objects are about to be listed again. */
+  /** The objects of these pools are about to be listed again, because a read found an object missing. */
   readonly #doubted = new Set<string>();
   #isLoaded = false;
   #isPaused = true;
-  /** The kinds of work that have failed the last time. A store may list and read well, and refuse each write. */
+  /**
+   * These kinds of work failed at their last attempt. Kinds are tracked separately because a store may list and read
+   * well, yet refuse every write.
+   */
   readonly #failing = new Set<'sweep' | 'read' | 'write'>();
   #freeBytes = Infinity;
   #timer: NodeJS.Timeout | undefined;
@@ -86,33 +90,36 @@ export class Backups {
     if (directory) mirror?.follow(directory, (name) => this.#restoreFromCopy(name));
   }
 
-  /** Requests are refused until `resume` has read the index. */
+  /** The returned instance refuses requests until `resume` has read the index. */
   static async open(options: Options): Promise<Backups> {
     const { place } = options;
     if (typeof place === 'string') return new Backups(options, new DirectoryObjects(place));
-    // Loaded here because the client of S3 is large.
+    // The module is imported on demand because the S3 client is large.
     return new Backups(options, (await import('./bucket-objects.ts')).bucketObjects(place));
   }
 
   /**
-   * The objects that were found damaged or missing in the last 7 days, and are not yet repaired, uploaded again or deleted.
-   * A takeover would not mend them, since standbys supply what they have.
+   * Counts the objects that were found damaged or missing in the last 7 days and are not yet repaired, uploaded again
+   * or deleted. A takeover would not repair these objects, since standbys already supply what they have.
    */
   get damaged(): number {
     return this.#checked.reported().length;
   }
 
-  /** Whether files would be refused for want of free disk. */
+  /** Returns whether files would be refused for lack of free disk space. */
   get lacksSpace(): boolean {
     return this.scrub.freeBytes - MAILBOX_PUT_BYTES_MAX < this.#options.freeMin.files;
   }
 
-  /** Whether its directory takes no writes. A bucket fails for all mailboxes alike. */
+  /**
+   * Returns whether writes to the store's directory fail. Returns false for a bucket, because a bucket fails for all
+   * mailboxes alike.
+   */
   get cannotWrite(): boolean {
     return this.#store instanceof DirectoryObjects && this.#checked.cannotWrite;
   }
 
-  /** A standby does not use its store, so it knows of no failure. */
+  /** A standby always counts as up, because it does not use its store and so knows of no failure. */
   get isUp(): boolean {
     return this.#isPaused || (this.#isLoaded && this.#failing.size === 0);
   }
@@ -121,7 +128,7 @@ export class Backups {
     return this.#pools.size;
   }
 
-  /** Of the quota, or of what the disk has room for if that is less. */
+  /** Returns the used percentage of the quota, or of the space that the disk can offer if that is smaller. */
   get usedPercent(): number {
     const { quotaBytes, freeMin } = this.#options;
     const [bytes, freeBytes] = [this.usage.of('bytes'), this.#freeBytes - freeMin.files];
@@ -130,7 +137,7 @@ export class Backups {
       : Math.min(100, Math.floor((100 * bytes) / Math.min(quotaBytes, bytes + freeBytes)));
   }
 
-  /** [BKP-18] The pools (hex) that are at this stage. A standby has none. */
+  /** [BKP-18] Returns the ids, in hex, of the pools whose backups are at the given stage. On a standby the list is empty. */
   pools(ending: NonNullable<PoolBackup['ending']>): readonly string[] {
     return [...this.#pools].flatMap(([pool, backup]) => (backup.ending === ending ? pool : []));
   }
@@ -142,7 +149,7 @@ export class Backups {
     return { ...answer, room: Math.max(0, Math.floor(Math.min(answer.room, onDisk))) };
   }
 
-  /** `reserve` is told the size of the answer before it is read, and may throw. */
+  /** Calls `reserve` with the size of the answer before reading any item. `reserve` may throw. */
   async read(
     { pool, user }: Asker,
     { parts }: BackupRequest<'read'>,
@@ -202,7 +209,7 @@ export class Backups {
     });
   }
 
-  /** Runs a write that the index does not see. `reload` must follow the last one. */
+  /** Runs a write that bypasses the index. The caller must call `reload` after the last such write. */
   adopt(pool: string, write: () => Promise<void>): Promise<void> {
     if (!this.#isLoaded) throw new Refusal('noStore');
     return this.#enqueue(pool, () => this.#watch('write', write()));
@@ -218,7 +225,7 @@ export class Backups {
     await Promise.race([this.sweep(), sleep(INDEX_WAIT_MS, undefined, { ref: false })]);
   }
 
-  /** Forgets the index, and leaves the objects to others. */
+  /** Drops the index and stops using the store, so that another mailbox can take over the objects. */
   async pause(): Promise<void> {
     this.#isPaused = true;
     clearTimeout(this.#timer);
@@ -230,7 +237,7 @@ export class Backups {
     this.#failing.clear();
   }
 
-  /** Reads the index unless that is done, and erases what is due. It never rejects, and repeats itself until `pause`. */
+  /** Loads the index if necessary, and erases what is due. The sweep never rejects, and repeats until `pause` is called. */
   sweep(): Promise<void> {
     this.#sweeping = this.#sweeping.then(async () => {
       const pauseMs = await this.#watch('sweep', this.#sweep()).then(
@@ -253,7 +260,8 @@ export class Backups {
 
   async #sweep(): Promise<void> {
     this.#freeBytes = await this.#deps.objects.freeBytes();
-    // The probe of a directory stands in for the next upload, which may never come.
+    // A successful probe of the directory clears the write failure, because the next upload, which would clear it too,
+    // may never come.
     if (this.#store instanceof DirectoryObjects && !this.cannotWrite && !this.lacksSpace)
       this.#failing.delete('write');
     if (!this.#isLoaded) {
@@ -266,7 +274,7 @@ export class Backups {
     for (const pool of [...this.#pools.keys()]) {
       for (let hasMore = true; hasMore && !this.#isPaused; )
         hasMore = await this.#enqueue(pool, () => this.#of(pool).sweep());
-      // A sweep that erases nothing never waits, and would hold up all requests.
+      // The loop yields here, because a sweep that erases nothing never waits for I/O and would block all requests.
       await new Promise(setImmediate);
     }
     for (const pool of new Set(this.#checked.reported().map(poolOf)))
@@ -275,14 +283,15 @@ export class Backups {
     this.keepsVersions = (await this.#store.keepsVersions?.()) ?? false;
   }
 
-  /** [BKP-20] Repairs what the operator's copy has, and brings the index up to date. */
+  /** [BKP-20] Repairs damaged and lost objects from the operator's copy, and brings the index up to date. */
   async #mend(): Promise<void> {
     await this.#sweeping;
     for (const [pool, names] of Map.groupBy(this.#checked.unlisted(ROOT), poolOf))
       await this.#enqueue(pool, async () => {
         try {
           for (const name of names) {
-            // A comparison does not see what a standby does not list.
+            // The erasure is applied here, because a comparison between mailboxes misses objects that a standby does
+            // not list.
             if (await this.#options.isErased?.(name)) await this.#checked.remove(name);
             const data = await this.#checked.mend(name);
             if (data) this.journal?.listener?.changed(name, data);
@@ -307,15 +316,18 @@ export class Backups {
     });
   }
 
-  /** [BKP-20] Only the operator's copy has this object. Without a recorded erasure, the store has lost it. */
+  /**
+   * [BKP-20] Handles an object that only the operator's copy has. Unless an erasure was recorded, the store has lost
+   * the object.
+   */
   async #restoreFromCopy(name: string): Promise<'erased' | undefined> {
     if (await this.#options.isErased?.(name)) return 'erased';
-    // A standby gets it from the active mailbox.
+    // Only the active mailbox tracks the loss. A standby gets the object from the active mailbox.
     if (this.#isLoaded && !this.#options.mirror?.isErasing(name)) this.#checked.trackLoss(name);
     return undefined;
   }
 
-  /** Reads the index of one pool, or of all. Resolves with the number of objects that it does not know. */
+  /** Reads the index of one pool, or of all pools. Resolves with the number of objects whose names are not recognised. */
   async #load(only?: string): Promise<number> {
     const found = new Map(only ? [[only, new PoolBackup(this.#deps, only)]] : []);
     const [prefix, listed] = [only ? `${ROOT}${only}/` : ROOT, new Set<string>()];
@@ -337,7 +349,8 @@ export class Backups {
         add(name, this.#checked.isUnlisted(name));
       }
       for (const name of unlisted) add(name, true);
-      // The index keeps what the store has lost, so that a copy can repair it, and a deletion reaches that copy.
+      // The index keeps the objects that the store has lost, so that a copy can repair them and a deletion reaches that
+      // copy.
       for (const name of this.#pools.get(only ?? '')?.names() ?? [])
         if (!listed.has(name) && !unlisted.has(name) && !(await this.#options.isErased?.(name))) {
           this.#checked.trackLoss(name);
@@ -358,7 +371,10 @@ export class Backups {
     return unknown;
   }
 
-  /** Where one object is missing, others may be. Devices upload again only what is not listed, so the pool is listed anew. */
+  /**
+   * Reads an item's data. If the object is missing, others may be missing too, so the pool's objects are listed again:
+   * devices upload again only what is not listed.
+   */
   async #dataOf(pool: string, item: Item): Promise<readonly Uint8Array[]> {
     const backup = this.#of(pool);
     const data = await this.#watch('read', backup.dataOf(item));
@@ -383,7 +399,7 @@ export class Backups {
     });
   }
 
-  /** Turns a failure of the store into a refusal, and logs the first of a series. */
+  /** Turns a failure of the store into a refusal, and logs only the first of consecutive failures. */
   async #watch<T>(kind: 'sweep' | 'read' | 'write', work: Promise<T>): Promise<T> {
     try {
       const result = await work;

@@ -1,4 +1,4 @@
-// [BKP-2] The objects of backups in an S3 bucket.
+// [BKP-2] Stores the objects of backups in an S3 bucket.
 
 import {
   DeleteObjectCommand,
@@ -18,25 +18,28 @@ import type { Objects } from './objects.ts';
 const REQUESTS_AT_ONCE_MAX = 32;
 const TIMEOUT_MS = 20_000;
 const PROBE_EVERY_MS = 3600_000;
-/** The key lacks the right, the version is locked, or the provider lacks the request. */
+/**
+ * These HTTP statuses mean that the access key lacks the permission, the version is locked, or the provider does not
+ * support the request.
+ */
 const REFUSED = [400, 403, 405, 501];
 
 export function bucketObjects(
   { bucket: Bucket, prefix, ...access }: Bucket,
   namesPerPage = 1000,
 ): Objects {
-  // With all of this given, the client asks no metadata service for credentials or a region.
+  // Credentials, region and defaults mode are all given, so that the client never contacts a metadata service.
   const client = new S3Client({
     ...access,
     defaultsMode: 'standard',
     forcePathStyle: true,
-    // Several providers refuse the newer checksums. The names of items have their own.
+    // Several providers refuse the newer S3 checksums, and an item's name contains a checksum anyway.
     requestChecksumCalculation: 'WHEN_REQUIRED',
     responseChecksumValidation: 'WHEN_REQUIRED',
   });
   const requests = new ConcurrencyLimit(REQUESTS_AT_ONCE_MAX);
   const closed = new AbortController();
-  // The time in the queue counts, so a bucket that hangs cannot make it grow.
+  // The timeout includes the time in the queue, so a bucket that hangs cannot make the queue grow without limit.
   const ask = <T>(request: (how: { abortSignal: AbortSignal }) => Promise<T>) => {
     const abortSignal = AbortSignal.any([closed.signal, AbortSignal.timeout(TIMEOUT_MS)]);
     return requests.run(() => request({ abortSignal }));
@@ -54,7 +57,8 @@ export function bucketObjects(
     const { Versions = [], DeleteMarkers = [] } = await ask((how) =>
       client.send(new ListObjectVersionsCommand({ Bucket, Prefix: Key }), how),
     );
-    // The markers go last, since a version without one would be the object again.
+    // The delete markers are erased last, because a version without a delete marker would make the object visible
+    // again.
     for (const { VersionId } of [...Versions, ...DeleteMarkers].filter((it) => it.Key === Key))
       await ask((how) => client.send(new DeleteObjectCommand({ Bucket, Key, VersionId }), how));
   };
@@ -69,7 +73,7 @@ export function bucketObjects(
     } catch (error) {
       const status = error instanceof S3ServiceException && error.$metadata.httpStatusCode;
       if (!REFUSED.includes(status || 0)) throw error;
-      // While versioning is suspended, the marker has this id and replaces the object.
+      // While versioning is suspended, the delete marker has the id 'null' and replaces the object.
       keepsVersions = VersionId !== 'null';
     }
   };
@@ -97,7 +101,8 @@ export function bucketObjects(
     put,
     remove,
     freeBytes: () => page('', 1).then(() => Infinity),
-    // A key need not be allowed to ask about versioning, but the answer to a deletion tells.
+    // Detects versioning by deleting a probe object, because the access key may lack the permission to ask about
+    // versioning.
     async keepsVersions() {
       if (performance.now() < probeAtMs) return keepsVersions;
       probeAtMs = performance.now() + PROBE_EVERY_MS;

@@ -1,11 +1,12 @@
-// [BKP-20] A store that checks each object that it reads. A damaged or lost one is not listed, so that other mailboxes and devices
-// supply it. It stays until it is overwritten or erased, because the fault may be in the reading.
+// [BKP-20] Wraps a store and checks each object that is read. A damaged or lost object is left out of listings, so that
+// other mailboxes and devices supply it. A damaged object stays in the store until it is overwritten or erased, because
+// the read itself may have been faulty.
 
 import { shortageOf } from '@rockpool/storage';
 import { isIntact } from './notes.ts';
 import { isUnreadable, type Objects } from './objects.ts';
 
-/** What no copy and no device has supplied in this time will not come back, so it is no longer reported. */
+/** An object that no copy or device has supplied within this time will not come back, so it is no longer reported. */
 const REPORTED_MS = 7 * 24 * 3600_000;
 
 export interface Damage {
@@ -14,16 +15,16 @@ export interface Damage {
 }
 
 interface Deps {
-  /** By the names of the objects. */
+  /** The map's keys are object names. */
   readonly damage: Map<string, Damage>;
   nowMs(): number;
-  /** An intact one from the operator's copy. */
+  /** Resolves with the object from the operator's copy, if the copy has it intact. */
   spare(name: string): Promise<Uint8Array | undefined>;
   onDamage(): void;
 }
 
 export class CheckedObjects implements Objects {
-  /** Whether the last write has failed, for another reason than a lack of room. */
+  /** Is true if the last write failed for a reason other than lack of space. */
   cannotWrite = false;
   readonly #objects: Objects;
   readonly #deps: Deps;
@@ -35,13 +36,16 @@ export class CheckedObjects implements Objects {
 
   readonly freeBytes = () => this.#objects.freeBytes();
 
-  /** The damaged and lost objects that somebody may still supply. */
+  /** Returns the names of the damaged and lost objects that a copy or a device may still supply. */
   reported(): string[] {
     const nowMs = this.#deps.nowMs();
     return [...this.#deps.damage].flatMap(([name, it]) => (it.reportedUntilMs > nowMs ? name : []));
   }
 
-  /** All damaged and lost objects. An index needs them, so that their erasure reaches the copies. */
+  /**
+   * Returns the names of all damaged and lost objects below `prefix`. The index needs these objects, so that their
+   * erasure reaches the copies.
+   */
   unlisted(prefix: string): string[] {
     return [...this.#deps.damage.keys().filter((name) => name.startsWith(prefix))];
   }
@@ -50,7 +54,7 @@ export class CheckedObjects implements Objects {
     return this.#deps.damage.has(name);
   }
 
-  /** The store lists this object. An operator may have restored one that was missing. */
+  /** Records that the store lists the object. An operator may have restored a missing object. */
   trackPresence(name: string): void {
     if (this.#deps.damage.get(name)?.isMissing) this.#deps.damage.delete(name);
   }
@@ -71,7 +75,7 @@ export class CheckedObjects implements Objects {
     for await (const name of this.#objects.list(prefix)) if (!this.isUnlisted(name)) yield name;
   }
 
-  /** Undefined unless the store or the operator's copy has it intact. */
+  /** Resolves with undefined unless the store or the operator's copy has the object intact. */
   async get(name: string): Promise<Uint8Array | undefined> {
     const data = await this.#read(name);
     if (data === 'damaged') this.trackLoss(name, false);
@@ -89,7 +93,10 @@ export class CheckedObjects implements Objects {
     this.#deps.damage.delete(name);
   }
 
-  /** Lists an object again if it can be read after all, or if the operator's copy has it. Resolves with its bytes then. */
+  /**
+   * Makes an object listed again if it is readable after all, or if the operator's copy has it. Resolves with the
+   * object's bytes if the repair succeeded.
+   */
   async mend(name: string): Promise<Uint8Array | undefined> {
     const own = this.#deps.damage.get(name)?.isMissing ? undefined : await this.#read(name);
     const data = own instanceof Uint8Array ? own : await this.#deps.spare(name);

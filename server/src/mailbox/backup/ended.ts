@@ -1,5 +1,6 @@
-// [BKP-18] Switches off the backups of pools and accounts that have ended. No device could: the last member gets no ticket once they
-// have left, and before that the backup is still needed. A restore can undo an end, so the nodes are asked again.
+// [BKP-18] Switches off the backups of pools and accounts that have ended. No device can do so: the last member gets no
+// ticket after leaving, and still needs the backup before leaving. Restoring the cluster can bring a pool or account
+// back, so the nodes are also asked about ended ones again.
 
 import { type Bytes, decodeKnownFields, encodeCbor } from '@rockpool/protocol';
 import { readShortBody } from '../../http/short-body.ts';
@@ -15,10 +16,10 @@ import { hex } from '../requests.ts';
 import type { Backups } from './backups.ts';
 
 const ROUND_EVERY_MS = 24 * 3_600_000;
-/** With one question in this time, a round over the most pools that a mailbox takes fits into a day. */
+/** At one request per interval, a round over the maximum number of pools in a mailbox fits into a day. */
 const ASK_EVERY_MS = 60_000;
 const ASK_TIMEOUT_MS = 10_000;
-/** After a restore, people wait for their backups. */
+/** The retry is quick, because people are waiting for their backups after a restore. */
 const RETRY_AFTER_MS = 5_000;
 
 const REFUSED =
@@ -33,7 +34,7 @@ interface Options {
   nowMs(): number;
 }
 
-/** Returns a function that stops it. */
+/** Returns a function that stops the polling. */
 export function watchEndings(backups: Backups, options: Options): () => void {
   const { log, nowMs } = options;
   let warnAtMs = 0;
@@ -72,7 +73,8 @@ export function watchEndings(backups: Backups, options: Options): () => void {
     return ASK_EVERY_MS;
   };
   const repeat = async () => {
-    // A node that does not answer is asked again later, and a failure of the store is logged where it happens.
+    // A failure needs only a debug line: a node that does not answer is asked again later, and a failure of the store
+    // is logged where it happens.
     const pauseMs = await askSome().catch((err) => {
       log.debug({ err }, 'ended backups are looked for later');
       if (!(err instanceof AggregateError && err.errors.some((it) => it instanceof Refused)))
@@ -92,7 +94,7 @@ export function watchEndings(backups: Backups, options: Options): () => void {
   };
 }
 
-/** Resolves with the ids (hex) that the first node to answer has named. */
+/** Resolves with the ids, in hex, that have ended according to the first node that answers. */
 function askNodes({ nodes, secret }: Options, ids: readonly Bytes[], stopped: AbortSignal) {
   const ask = async (node: string) => {
     const answer = await fetch(node + ENDED_PATH, {

@@ -1,4 +1,4 @@
-// [STBY-5] A directory of objects that tells of its changes, so that standbys can follow.
+// [STBY-5] Wraps a directory of objects and reports its changes, so that standbys can follow them.
 
 import type { CheckedObjects } from './checked-objects.ts';
 import type { DirectoryObjects, Objects } from './objects.ts';
@@ -8,12 +8,12 @@ type Directory = Pick<DirectoryObjects, 'folders' | 'move'>;
 
 interface Listener {
   willErase(name: string): Promise<void>;
-  /** Without data, it is erased. */
+  /** If `data` is missing, the object has been erased. */
   changed(name: string, data?: Uint8Array): void;
 }
 
 export class Journal implements Objects {
-  /** Of the active mailbox. */
+  /** Only the active mailbox sets a listener. */
   listener: Listener | undefined;
   readonly #store: Store;
   readonly #directory: Directory;
@@ -43,7 +43,10 @@ export class Journal implements Objects {
     this.listener?.changed(name);
   }
 
-  /** Stores an object of another mailbox. False if there is no room: a node may share the disk, and must not find it full. */
+  /**
+   * Stores an object from another mailbox. Resolves with false if too little space would remain, because a node may
+   * share the disk and must not find it full.
+   */
   async putCopy(name: string, data: Uint8Array): Promise<boolean> {
     const fits = (await this.freeBytes()) - data.length >= this.#freeBytesMin;
     if (fits) await this.put(name, data);

@@ -1,5 +1,5 @@
-// [BKP-13] [BKP-14] What a `look` lists of one pool's backup. Streams are kept in the order of their newest change, so a page
-// and a cursor are the same thing: a place in that order.
+// [BKP-13] [BKP-14] Builds the answers to `look` requests for one pool's backup. Streams are ordered by their newest
+// change, so a position in that order serves both for paging and as the cursor for later changes.
 
 import { BACKUP_PAGE_RANGES, MAILBOX_RANGES_MAX } from '@rockpool/protocol/limits';
 import { type BackupAnswer, type BackupRequest, mergeRanges } from '@rockpool/protocol/mailbox';
@@ -8,9 +8,9 @@ import type { Facts, StreamName } from './names.ts';
 
 export interface Item extends Facts {
   readonly stream: Stream;
-  /** The order of the object that names it as deleted. */
+  /** For a deleted item, this field is the `order` of the object that records the deletion. */
   deletion: number | undefined;
-  /** `unconfirmed`: its upload has failed, but the store may have it. */
+  /** `unconfirmed` means that the item's upload failed, but the store may have the item anyway. */
   fault: 'damaged' | 'unconfirmed' | undefined;
   isListed: boolean;
 }
@@ -22,12 +22,13 @@ export interface Stream extends StreamName {
 
 type Listing = Omit<BackupAnswer<'look'>, 'v' | 'switch' | 'limit'>;
 /**
- * The device knows the changes up to `after`. It holds no stream that had gone by `goneAfter`, which is later while it pages
- * through everything. `check` tells whether the device's listing can be continued.
+ * A cursor says that the device knows all changes up to `after`, and knows no stream that was erased by `goneAfter`.
+ * `goneAfter` is later than `after` while the device pages through a full listing. `check` is a checksum that shows
+ * whether the device's listing can be continued.
  */
 type Cursor = readonly [incarnation: number, after: number, goneAfter: number, check: number];
 
-/** The `check` of a page that is not the last. It equals no sum. */
+/** This value is the cursor's `check` on every page but the last. No real checksum equals it. */
 const UNFINISHED = -1;
 /** Even a small backup remembers this many erased streams. */
 const ERASED_KEPT_MIN = 64;
@@ -35,13 +36,13 @@ const ERASED_KEPT_MIN = 64;
 export class Listings {
   readonly #incarnation: number;
   readonly #streams: ReadonlyMap<string, Stream>;
-  /** Ascending. An entry counts only if it is the newest of its stream. */
+  /** The changes are in ascending order of time. Only the newest change of each stream is valid. */
   #changes: (readonly [at: number, Stream])[] = [];
-  /** It is never behind the orders of the objects, so that a cursor still has a meaning after a restart. */
+  /** The clock is never behind the `order` of any object, so that a cursor keeps its meaning after a restart. */
   #clock = 0;
-  /** The newest change of an erased stream that `#changes` has lost. */
+  /** This is the time of the newest change that was dropped from `#changes` for an erased stream. */
   #forgottenAt = 0;
-  /** Of the listed items. */
+  /** This checksum covers the listed items. */
   #sum = 0;
 
   constructor(incarnation: number, streams: ReadonlyMap<string, Stream>) {
@@ -58,7 +59,7 @@ export class Listings {
     for (const [order, stream] of changes.sort(([a], [b]) => a - b)) this.onChanged(stream, order);
   }
 
-  /** `order` is that of the object that has changed it, if one has. */
+  /** `order` belongs to the object that changed the stream, if an object caused the change. */
   onChanged(stream: Stream, order = 0): void {
     this.#clock = Math.max(this.#clock + 1, order);
     stream.changedAt = this.#clock;
@@ -73,7 +74,10 @@ export class Listings {
     this.onChanged(item.stream, item.deletion ?? item.order);
   }
 
-  /** Naming more erased streams than there are others would cost a device more than a whole listing. */
+  /**
+   * Drops outdated changes and the oldest erased streams. Naming more erased streams than there are live streams would
+   * cost a device more than a full listing.
+   */
   shorten(): void {
     const keptMax = this.#streams.size + ERASED_KEPT_MIN;
     if (this.#changes.length <= 3 * keptMax) return;
@@ -117,8 +121,8 @@ export class Listings {
   }
 
   /**
-   * Recomputes the checksum of the listing as it was at `at`. It differs from the one in a cursor of that time if items have been
-   * lost, restored, hidden or erased since.
+   * Recomputes the checksum of the listing as it was at time `at`. The result differs from the checksum in a cursor of
+   * that time if items have been lost, restored, hidden or erased since.
    */
   #sumAt(at: number): number {
     let sum = 0;
@@ -141,7 +145,7 @@ export class Listings {
   }
 }
 
-/** A stream with a reader exists only for that account and its uploader. */
+/** A stream that names a reader is visible only to that reader and to the uploading account. */
 export function isFor(viewer: string, { reader, account }: Stream): boolean {
   return !reader || viewer === reader || viewer === account;
 }
@@ -151,7 +155,7 @@ function isListed({ items }: Stream): boolean {
   return false;
 }
 
-/** Orders follow each other closely, so sums of them alone would often be equal. */
+/** The CRC is mixed in because `order` values lie close together, so that their sums alone would often collide. */
 function sumWith(sum: number, { order, crc }: Item, sign: 1 | -1): number {
   const part = (order + crc) % ID_END;
   return (sum + (sign > 0 ? part : ID_END - part)) % ID_END;

@@ -1,5 +1,6 @@
-// Says which objects the operator's copy should have, so that `verify` notices a missing one. Nothing is erased by it.
-// Each line adds (+) or removes (-) the hash of a name. The mailboxes that share a folder all append to it.
+// The manifest lists the objects that the operator's copy should have, so that `verify` notices a missing object. The
+// manifest never causes an erasure. Each line adds (+) or removes (-) the hash of a name. All mailboxes that share a
+// folder append to the same manifest.
 
 import { hash } from 'node:crypto';
 import { existsSync } from 'node:fs';
@@ -13,7 +14,7 @@ export class Manifest {
   readonly #path: string;
   readonly #draft: string;
 
-  /** `writer` keeps the drafts of several programs apart. */
+  /** `writer` keeps the temporary files of several processes apart. */
   constructor(copy: string, writer = '') {
     this.#path = join(copy, 'manifest');
     this.#draft = join(copy, `${writer}manifest.tmp`);
@@ -23,7 +24,7 @@ export class Manifest {
     return hash('sha256', name, 'base64url').slice(0, 16);
   }
 
-  /** The copies that 0.5.0 wrote have none. */
+  /** A copy that version 0.5.0 wrote has no manifest. */
   get exists(): boolean {
     return existsSync(this.#path);
   }
@@ -37,9 +38,9 @@ export class Manifest {
     return entries;
   }
 
-  /** An object is added after it is written, and removed before it is erased. */
+  /** Callers add an object after writing it, and remove an object before erasing it. */
   async note(sign: '+' | '-', name: string): Promise<void> {
-    // The line break comes first, because a crash may have cut the last line.
+    // The line break comes first, because a crash may have truncated the last line.
     if (this.exists) await appendFile(this.#path, `\n${sign}${Manifest.entryOf(name)}`);
   }
 

@@ -1,5 +1,6 @@
-// Keeps a copy of a directory store in the operator's folder of backups. It repeats the erasures that it has seen, and never
-// mere absence, because a lost store would otherwise empty it. Requests never wait for it.
+// Keeps a copy of a directory store in the operator's backup folder. The mirror erases only objects whose erasure it
+// has seen, never objects that are merely absent, because a lost store would otherwise empty the copy. Requests never
+// wait for the mirror.
 
 import { appendFileSync, existsSync } from 'node:fs';
 import { access, open, rename, rm, stat, writeFile } from 'node:fs/promises';
@@ -13,18 +14,18 @@ import { parseName, ROOT, withoutNames } from './names.ts';
 import { isIntact } from './notes.ts';
 import { DirectoryObjects, isUnreadable, type Objects } from './objects.ts';
 
-/** What is replaced within this time is never copied. */
+/** An object that is replaced within this delay is never copied. */
 const DELAY_MS = 5_000;
 const RETRY_AFTER_MS = 60_000;
 const COMPARE_EVERY_MS = 24 * 3600 * 1000;
-/** Further ones are found by a comparison. */
+/** Objects beyond this number are not queued. A full comparison finds them instead. */
 const WAITING_COPIES_MAX = 10_000;
 
 type Options = Pick<MailboxSettings, 'dataDir' | 'freeMin' | 'peer'> & {
   readonly log: Pick<FastifyBaseLogger, 'info' | 'warn'>;
 };
 
-/** Is told of an object that only the copy has. */
+/** The callback is called for an object that only the copy has. */
 type OnSurplus = (name: string) => Promise<'erased' | undefined>;
 
 export class Mirror {
@@ -35,15 +36,15 @@ export class Mirror {
   readonly #copy: DirectoryObjects;
   readonly #manifest: Manifest;
   readonly #toCopy = new Set<string>();
-  /** A comparison may see these before their writes have ended. */
+  /** These objects are being written to the store. A comparison may list them before their writes have finished. */
   readonly #storing = new Set<string>();
-  /** Lists the erasures that the copy may lack, so that they outlast a restart. */
+  /** This file lists the erasures that the copy may not have applied yet, so that they survive a restart. */
   readonly #erasuresFile: string;
-  /** The erasures that found no room in that file. */
+  /** These erasures could not be appended to `#erasuresFile`, for example because the disk was full. */
   readonly #unwritten = new Set<string>();
-  /** The erasures that the store has not finished. */
+  /** The store is still erasing these objects. */
   readonly #erasing = new Set<string>();
-  /** Those that have ended during this update. */
+  /** The store has finished erasing these objects since the latest update began. */
   readonly #erased = new Set<string>();
   #onSurplus: OnSurplus | undefined;
   #compareAtMs = 0;
@@ -53,7 +54,10 @@ export class Mirror {
   #timerAtMs = Infinity;
   #running: Promise<void> = Promise.resolve();
 
-  /** Undefined if there is nothing to copy. A bucket may be larger than any disk here, and standbys do not see its erasures. */
+  /**
+   * Returns undefined if there is nothing to copy. A bucket is never mirrored: it may be larger than any local disk,
+   * and standbys do not see its erasures.
+   */
   static of(options: Options & Pick<MailboxSettings, 'backup' | 'backupDir'>): Mirror | undefined {
     const [place, folder] = [options.backup?.place, options.backupDir];
     if (typeof place !== 'string' || folder === undefined) return undefined;
@@ -75,7 +79,7 @@ export class Mirror {
     this.#runIn(0);
   }
 
-  /** Changes `store` itself, so that it keeps its other methods, and no change can go around the mirror. */
+  /** Patches `store` in place, so that the store keeps its other methods and no change can bypass the mirror. */
   follow(store: DirectoryObjects, onSurplus?: OnSurplus): void {
     const [put, remove, move] = [
       store.put.bind(store),
@@ -103,7 +107,8 @@ export class Mirror {
         this.#erasing.delete(name);
       }
     };
-    // What stayed in its place there would pass for lost, and come back.
+    // The object is moved in the copy too. Otherwise the store would seem to have lost the object, and it would be
+    // restored.
     store.move = async (name, to) => {
       if ((await this.#sizeOf(name)) !== undefined) {
         await this.#manifest.note('-', name);
@@ -113,18 +118,18 @@ export class Mirror {
     };
   }
 
-  /** Undefined unless the copy has it intact. */
+  /** Resolves with undefined unless the copy has the object intact. */
   get(name: string): Promise<Uint8Array | undefined> {
-    // A folder that fails is reported by the next update.
+    // The error can be dropped, because the next update reports a failing folder.
     return intactIn(this.#copy, name).catch(() => void this.compareSoon());
   }
 
-  /** Reads an object of the copy, and writes it again unless it is intact. */
+  /** Reads an object from the copy, and queues it for copying again unless it is intact. */
   async check(name: string): Promise<void> {
     if ((await this.get(name)) === undefined) this.#copyLater(name);
   }
 
-  /** Whether the store has erased it since the copy last repeated the erasures. */
+  /** Returns whether the store has begun or finished erasing the object since the copy last applied the erasures. */
   isErasing(name: string): boolean {
     return this.#erasing.has(name) || this.#erased.has(name);
   }
@@ -134,7 +139,7 @@ export class Mirror {
     this.#changed();
   }
 
-  /** Brings the copy up to date. It never rejects, and repeats itself until `close`. */
+  /** Brings the copy up to date. The update never rejects, and repeats until `close` is called. */
   update(): Promise<void> {
     this.#running = this.#running.then(async () => {
       const faultFile = join(this.#folder, MIRROR_FAULT_FILE);
@@ -155,7 +160,7 @@ export class Mirror {
     return this.#running;
   }
 
-  /** Repeats the changes that wait, and gives up a comparison. */
+  /** Applies the pending changes to the copy, and abandons any comparison. */
   close(): Promise<void> {
     this.#isClosed = true;
     clearTimeout(this.#timer);
@@ -165,11 +170,11 @@ export class Mirror {
   /** Resolves with whether the copy is known to be complete. */
   async #update(): Promise<boolean> {
     this.#erased.clear();
-    // A missing folder may be a disk that is not mounted, so it is never made.
+    // A missing folder may be an unmounted disk, so the folder is never created.
     await access(this.#folder);
     if (!this.#manifest.exists) this.#compareAtMs = 0;
     try {
-      // These go first, because they may replace what is erased.
+      // New objects are copied before erasures are applied, because they may replace the erased objects.
       for (const name of [...this.#toCopy]) {
         await this.#copyOne(name);
         this.#toCopy.delete(name);
@@ -188,7 +193,7 @@ export class Mirror {
     }
   }
 
-  /** Copies what is missing, and writes the manifest anew. Resolves with whether it came to the end. */
+  /** Copies the missing objects and rewrites the manifest. Resolves with whether the comparison ran to the end. */
   async #compare(): Promise<boolean> {
     const entries = new Set<string>();
     let copied = 0;
@@ -198,7 +203,8 @@ export class Mirror {
       if (object === undefined || this.#toCopy.has(name) || this.#storing.has(name)) continue;
       const size = await this.#sizeOf(name);
       if (size === undefined || size !== (object.facts?.bytes ?? size)) {
-        // If it fails, the next attempt begins with it, and so does not list everything in vain.
+        // The name is queued first, so that after a failure the next attempt begins with this object and does not list
+        // the whole store in vain.
         this.#toCopy.add(name);
         const isCopied = await this.#copyOne(name);
         this.#toCopy.delete(name);
@@ -219,7 +225,7 @@ export class Mirror {
     return true;
   }
 
-  /** False if the store has lost or erased it. */
+  /** Resolves with false if the store has lost or erased the object. */
   async #copyOne(name: string): Promise<boolean> {
     const data = await intactIn(this.#store, name);
     if (data === undefined) return false;
@@ -228,7 +234,10 @@ export class Mirror {
     return true;
   }
 
-  /** The file may be larger than the memory. It gets another name first, so that further erasures begin a new one. */
+  /**
+   * Applies the recorded erasures to the copy. The file of erasures may be larger than the memory, so it is read line
+   * by line. It is renamed first, so that further erasures go into a new file.
+   */
   async #erase(): Promise<void> {
     const taken = `${this.#erasuresFile}.taken`;
     const eraseTaken = async () => {
@@ -250,17 +259,18 @@ export class Mirror {
 
   async #eraseOne(name: string): Promise<void> {
     if (!parseName(name) || (!this.#erasing.has(name) && this.#isStored(name))) return;
-    // Erasing must work on a full disk. A comparison writes the manifest anew, or reports why it cannot.
+    // Erasing must work on a full disk, so a failure here only schedules a comparison, which rewrites the manifest or
+    // reports why it cannot.
     await this.#manifest.note('-', name).catch(() => this.compareSoon());
     await this.#copy.remove(name);
   }
 
   #trackErasure(name: string): void {
     try {
-      // The line break comes first, because a crash may have cut the last line.
+      // The line break comes first, because a crash may have truncated the last line.
       appendFileSync(this.#erasuresFile, `\n${name}`, { mode: 0o600 });
     } catch {
-      // Erasing must work on a full disk.
+      // Erasing must work on a full disk, so the erasure is kept in memory instead.
       this.#unwritten.add(name);
     }
   }
@@ -278,7 +288,7 @@ export class Mirror {
   #sizeOf(name: string): Promise<number | undefined> {
     return stat(join(this.#folder, MIRROR_FOLDER, name)).then(
       ({ size }) => size,
-      // If it cannot be read for another reason, writing it will say why.
+      // An unreadable object counts as missing. The attempt to write it will report the cause.
       () => undefined,
     );
   }

@@ -1,4 +1,5 @@
-// [BKP-2] The names of objects. They have all that the index needs, in letters that every file system keeps apart.
+// [BKP-2] Builds and parses the names of objects. A name contains all that the index needs, in characters that every
+// file system tells apart.
 //
 //   v1/POOL/KIND/ACCOUNT[-READER]/STREAM/FROM-TO-BYTES-WRITTEN-ORDER-CRC   an item
 //   v1/POOL/state/ORDER-CRC                                                the switch and the limit
@@ -7,10 +8,10 @@
 import type { BackupItem } from '@rockpool/protocol/mailbox';
 
 export const ROOT = 'v1/';
-/** Written and removed at once, to see whether that works. */
+/** An object of this name is written and removed at once, to test whether the store accepts writes. */
 export const PROBE = 'probe';
 export const OBJECT_BYTES_MAX = 4 * 1024 * 1024;
-/** The items that one object names as deleted. Each takes 9 bytes there. */
+/** One `deleted` object names at most this many items, at 9 bytes per item. */
 export const DELETED_AT_ONCE_MAX = 200_000;
 
 export interface StreamName {
@@ -21,7 +22,10 @@ export interface StreamName {
 }
 
 const FACTS = ['from', 'to', 'bytes', 'writtenMs', 'order', 'crc'] as const;
-/** `writtenMs` is 0 if no time limit applies. `order` is the time of storing in microseconds, and unique in its pool. */
+/**
+ * `writtenMs` is 0 if no time limit applies. `order` is the time at which the object was stored, in microseconds, and
+ * is unique within the pool.
+ */
 export type Facts = Readonly<Record<(typeof FACTS)[number], number>>;
 
 const POOL = /^v1\/([\da-f]{64})\/(.*)$/;
@@ -30,18 +34,18 @@ const ITEM =
 const NOTE = /^(state|deleted)\/(\d{1,16})(?:-(\d{1,10}))?$/;
 
 export function itemName({ kind, account, reader, name }: StreamName, facts: Facts): string {
-  // The name of a directory has at most 255 bytes.
+  // A long stream name is split in two, because a directory name has at most 255 bytes.
   const stream = name.replace(/^.{240}(?=.)/, '$&/');
   const numbers = FACTS.map((fact) => facts[fact]).join('-');
   return `${kind}/${account}${reader ? `-${reader}` : ''}/${stream}/${numbers}`;
 }
 
-/** The notes that 0.5.0 stored have no checksum. */
+/** The `state` and `deleted` objects that version 0.5.0 stored have no checksum. */
 export function noteName(note: string, order: number, crc: number | undefined): string {
   return `${note}/${order}${crc === undefined ? '' : `-${crc}`}`;
 }
 
-/** Undefined for an object that this version does not know. */
+/** Returns undefined for a name that this version does not recognise. */
 export function parseName(whole: string) {
   const [, pool = '', rest = ''] = POOL.exec(whole) ?? [];
   const [, note, order, crc] = NOTE.exec(rest) ?? [];
@@ -56,7 +60,7 @@ export function parseName(whole: string) {
   return isValid ? { pool, stream, facts, order: facts.order } : undefined;
 }
 
-/** The name of an object has a pool and an account, which do not belong in the log. */
+/** Formats an error without object names, because they contain pool and account ids, which do not belong in the log. */
 export function withoutNames(error: unknown): string {
   return String(error).replace(/[\da-f]{64}[^\s']*/g, '...');
 }

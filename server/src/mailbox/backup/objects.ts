@@ -1,4 +1,5 @@
-// [BKP-2] Where backups rest: named objects that never change. This file has the directory; a bucket has the same names.
+// [BKP-2] Defines the store of backups, which consists of immutable named objects, and implements it as a directory. A
+// bucket uses the same names.
 
 import { mkdir, readdir, readFile, rename, rm, rmdir, writeFile } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
@@ -8,21 +9,21 @@ import { keepOthersOut } from '@rockpool/system/directories';
 import { PROBE } from './names.ts';
 
 export interface Objects {
-  /** The names below a prefix, which ends with a slash. */
+  /** Yields the names below `prefix`, which must end with a slash. */
   list(prefix: string): AsyncIterable<string>;
-  /** Undefined if there is none. */
+  /** Resolves with undefined if the object does not exist. */
   get(name: string): Promise<Uint8Array | undefined>;
-  /** Resolves once it is durable. */
+  /** Resolves once the object is durable. */
   put(name: string, data: Uint8Array): Promise<void>;
   remove(name: string): Promise<void>;
   /** Rejects if the store cannot be reached. */
   freeBytes(): Promise<number>;
-  /** Whether removed objects stay as former versions that cannot be erased. */
+  /** Resolves with whether the store keeps removed objects as old versions that cannot be erased. */
   keepsVersions?(): Promise<boolean>;
   close?(): void;
 }
 
-/** Node has four threads for all files, and mail must not wait for them. */
+/** Node has only four threads for all file operations, and backups must leave some free for mail. */
 const CHANGES_AT_ONCE_MAX = 2;
 const READS_AT_ONCE_MAX = 8;
 
@@ -30,10 +31,10 @@ export class DirectoryObjects implements Objects {
   readonly #dir: string;
   readonly #changes = new ConcurrencyLimit(CHANGES_AT_ONCE_MAX);
   readonly #reads = new ConcurrencyLimit(READS_AT_ONCE_MAX);
-  /** The same few names serve all writes, so that what a crash leaves there is overwritten. */
+  /** All writes reuse these few temporary file names, so that files left by a crash are overwritten. */
   readonly #drafts: string[];
 
-  /** `writer` keeps the drafts of several programs apart. */
+  /** `writer` keeps the temporary files of several processes apart. */
   constructor(dir: string, writer = '') {
     this.#dir = resolve(dir);
     this.#drafts = Array.from({ length: CHANGES_AT_ONCE_MAX }, (_, at) => `${writer}${at}.tmp`);
@@ -69,7 +70,7 @@ export class DirectoryObjects implements Objects {
     });
   }
 
-  /** Must not run beside a `put` of the same pool, whose directories it removes once they are empty. */
+  /** Also removes the directories that become empty, so this method must not run concurrently with a `put` for the same pool. */
   remove(name: string): Promise<void> {
     return this.#changes.run(async () => {
       await rm(join(this.#dir, name), { force: true });
@@ -83,7 +84,7 @@ export class DirectoryObjects implements Objects {
     await rename(join(this.#dir, name), join(this.#dir, to));
   }
 
-  /** Rejects unless the directory takes a write. */
+  /** Rejects unless the directory accepts a write. */
   async probe(): Promise<void> {
     await this.freeBytes();
     await writeFile(join(this.#dir, PROBE), Uint8Array.of(0), { mode: 0o600, flush: true });
@@ -95,14 +96,17 @@ export class DirectoryObjects implements Objects {
     return freeBytesAt(this.#dir);
   }
 
-  /** The directories that lead to an object, the deepest first. */
+  /** Returns the directories that lead to an object, the deepest first. */
   #above(name: string): readonly string[] {
     const parts = name.split('/');
     return parts.map((_, at) => join(this.#dir, ...parts.slice(0, at))).reverse();
   }
 }
 
-/** Whether the failure of a read lies in the file, and not in the process. Linux names a failed checksum EBADMSG or EUCLEAN. */
+/**
+ * Returns whether a read failed because of the file rather than the process. Linux reports a failed checksum as EBADMSG
+ * or EUCLEAN.
+ */
 export function isUnreadable(error: unknown): boolean {
   const { code = '', errno } = error as NodeJS.ErrnoException;
   return ['EIO', 'EACCES'].includes(code) || errno === -74 || errno === -117;

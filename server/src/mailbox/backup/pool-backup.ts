@@ -1,4 +1,5 @@
-// [BKP-2] to [BKP-5] The backup of one pool, with its index. A change reaches the index once it is durable. Changes must not overlap.
+// [BKP-2] to [BKP-5] Keeps the backup of one pool and its index. A change reaches the index once the change is durable.
+// Callers must not run changes concurrently.
 
 import { crc32 } from 'node:zlib';
 import { decodeCbor, encodeCbor, type Schema } from '@rockpool/protocol';
@@ -34,7 +35,7 @@ import {
 } from './usage.ts';
 
 export interface PoolDeps {
-  /** `get` resolves only with what is intact. */
+  /** `get` resolves only with intact objects. */
   readonly objects: Pick<Objects, 'get' | 'put' | 'remove'>;
   readonly usage: Usage;
   nowMs(): number;
@@ -42,26 +43,29 @@ export interface PoolDeps {
 }
 
 const HOUR_MS = 3_600_000;
-/** Other changes of the pool get their turn after this many. */
+/** A sweep erases at most this many items at a time, so that the pool's other queued changes can run in between. */
 const ERASED_AT_ONCE_MAX = 128;
-/** A bucket may still store an object some time after its request has failed. */
+/** A bucket may still store an object some time after the upload request has failed. */
 const UNCONFIRMED_KEPT_MS = 120_000;
-/** [BKP-18] Its setting is no record, so a device that ever sees it takes it for no owner's word. */
+/**
+ * [BKP-18] An ended backup reports this switch. Its `setting` is not a valid record, so a device that ever sees it
+ * cannot mistake it for an owner's decision.
+ */
 const ENDED = { v: 1, on: 0, setting: Uint8Array.of(0) } as const;
 
 export class PoolBackup {
   readonly #deps: PoolDeps;
   readonly #pool: string;
   readonly #streams = new Map<string, Stream>();
-  /** The names of the objects of these two kinds, by their orders. Of the states, the newest one counts. */
+  /** These two maps give the names of the `state` and `deleted` objects, keyed by `order`. Only the newest state is in force. */
   readonly #states = new Map<number, string>();
   readonly #deletions = new Map<number, string>();
   #stateOrder: number | undefined;
-  /** The nodes have named it as ended after the time for undoing that. */
+  /** Is true once the nodes have confirmed, after the undo period, that the pool has ended. */
   #isEndConfirmed = false;
   #state: State = {};
   #order = 0;
-  /** What was written before this time is hidden. */
+  /** Items written before this time are hidden. */
   #sinceMs = 0;
   readonly #listings: Listings;
 
@@ -71,7 +75,7 @@ export class PoolBackup {
     this.#listings = new Listings(deps.newId(), this.#streams);
   }
 
-  /** Takes in a listed object. `load` must follow the last one. */
+  /** Adds an object from the store's listing to the index. The caller must call `load` after the last object. */
   found(object: NonNullable<ReturnType<typeof parseName>>, isDamaged = false): void {
     const { stream, facts, note, order, crc } = object;
     this.#order = Math.max(this.#order, order);
@@ -87,7 +91,7 @@ export class PoolBackup {
     const [order, newest] = [...this.#states].sort(([a], [b]) => a - b).at(-1) ?? [];
     this.#stateOrder = order;
     if (newest) this.#state = (await this.#decode(newest, stateSchema)) ?? {};
-    // 0.5.0 stored an end in place of the owner's switch.
+    // Version 0.5.0 recorded the end of a pool by overwriting the owner's switch.
     const { switch: switched, ...others } = this.#state;
     if (switched?.on === 0 && hex(switched.setting) === hex(ENDED.setting))
       this.#state = { ...others, ended: 1 };
@@ -105,19 +109,22 @@ export class PoolBackup {
     this.#listings.onLoaded();
   }
 
-  /** Takes the pool out of the quotas, because its index is replaced. */
+  /** Removes the pool's items from the quota counters, because the index is being replaced. */
   unload(): void {
     for (const item of this.#items()) this.#forget(item);
   }
 
-  /** The objects that the store should have. */
+  /** Yields the names of the objects that the store should have. */
   *names(): Generator<string> {
     yield* this.#states.values();
     yield* this.#deletions.values();
     for (const item of this.#items()) if (item.fault !== 'unconfirmed') yield this.#nameOf(item);
   }
 
-  /** The damaged items that nobody misses, because they are deleted or hidden, or some account has uploaded them again. */
+  /**
+   * Yields the names of damaged items that nobody needs, because the items are deleted or hidden, or some account has
+   * uploaded them again.
+   */
   *superseded(): Generator<string> {
     const placeOf = ({ kind, name }: Stream) => `${kind} ${name}`;
     const places = Map.groupBy(this.#streams.values(), placeOf);
@@ -132,14 +139,20 @@ export class PoolBackup {
     }
   }
 
-  /** [BKP-18] `due`: it is erased as soon as the nodes confirm its end. Undefined if there is nothing to ask them. */
+  /**
+   * [BKP-18] `due` means that the backup is erased as soon as the nodes confirm that the pool has ended. Returns
+   * undefined if there is nothing to ask the nodes.
+   */
   get ending(): 'open' | 'ended' | 'due' | undefined {
     if (this.#state.ended !== 1) return this.#state.switch?.on === 0 ? undefined : 'open';
     if (this.#isEndConfirmed) return undefined;
     return this.#isFinal(this.#stateOrder) && this.#streams.size > 0 ? 'due' : 'ended';
   }
 
-  /** [BKP-18] Takes the nodes' word. Resolves with whether that is new. */
+  /**
+   * [BKP-18] Applies the nodes' answer on whether the pool has ended. Resolves with whether the answer changed the
+   * stored state.
+   */
   async setEnded(hasEnded: boolean): Promise<boolean> {
     const isNew = hasEnded !== (this.#state.ended === 1);
     if (isNew) await this.set({ ended: hasEnded ? 1 : 0 });
@@ -160,7 +173,10 @@ export class PoolBackup {
     };
   }
 
-  /** The listed items that overlap a part, in ascending order. A deletion also needs the faulty ones, which a copy may have. */
+  /**
+   * Returns the listed items that overlap a slice, in ascending order. A deletion passes `withFaulty`, because a copy
+   * may still have the faulty items.
+   */
   find(
     viewer: string,
     part: BackupRequest<'read'>['parts'][number],
@@ -173,7 +189,7 @@ export class PoolBackup {
       .sort((a, b) => a.from - b.from || a.order - b.order);
   }
 
-  /** [BKP-6] The first items of the newest `person` streams, the newest first. */
+  /** [BKP-6] Returns the first item of each of the newest `person` streams, the newest first. */
   personItems(viewer: string): readonly Item[] {
     const newestFirst = (items: readonly Item[]) => items.toSorted((a, b) => b.order - a.order);
     const firsts = [...this.#streams.values()]
@@ -182,7 +198,10 @@ export class PoolBackup {
     return newestFirst(firsts).slice(0, BACKUP_PERSON_STREAMS_MAX);
   }
 
-  /** An item that is `missing` is not listed from then on. `erased`: on purpose, during this call. */
+  /**
+   * Resolves with the item's bytes. `missing` means that the item is lost and is no longer listed. `erased` means that
+   * the item was erased on purpose during this call.
+   */
   async dataOf(item: Item): Promise<Uint8Array | 'missing' | 'erased'> {
     const data = await this.#deps.objects.get(this.#nameOf(item));
     if (data !== undefined) return data;
@@ -213,7 +232,10 @@ export class PoolBackup {
     await Promise.all(writes);
   }
 
-  /** Counts the rows before they are written, because other pools write meanwhile. Throws if they do not fit. */
+  /**
+   * Charges the rows to the quotas before the rows are written, because other pools write concurrently. Throws if the
+   * rows do not fit.
+   */
   #reserve(rows: readonly { stream: StreamName; facts: Facts }[]): readonly Charge[] {
     const { usage } = this.#deps;
     const charges: Charge[] = [];
@@ -230,7 +252,7 @@ export class PoolBackup {
       if (freed < facts.bytes) share = Math.min(share, SHARES[stream.kind]);
     }
     usage.add(charges, 1);
-    // A deletion replaces an item, which must work in a full backup too.
+    // A device deletes content by replacing an item, so replacing must work in a full backup too.
     const fit = (some: readonly Charge[]) =>
       usage.fit(some, share) && usage.fit(some.filter(countsDeleted), 1);
     if (fit(charges)) return charges;
@@ -255,11 +277,11 @@ export class PoolBackup {
       this.#deletions.set(deletion, await this.#putNote('deleted', deletion, orders));
       this.#mark(some, deletion);
     }
-    // As if they were deleted long ago, so that the next sweep erases them if this fails.
+    // The `values` items are marked as deleted long ago, so that the next sweep erases them if erasing fails here.
     this.#mark(values, 0);
     await this.#erase(values);
     if (!kept.some(({ stream }) => stream.kind === 'person')) return;
-    // The oldest stay, so a thief can neither push them out nor use up the allowance for a week.
+    // The oldest deleted items are kept, so that a thief can neither push them out nor use up the allowance for a week.
     const deleted = [...this.#items().filter((it) => it.stream.kind === 'person' && it.deletion)];
     await this.#erase(deleted.sort((a, b) => a.order - b.order).slice(DELETED_PERSON_ITEMS_MAX));
   }
@@ -273,7 +295,7 @@ export class PoolBackup {
   }
 
   async set(changed: State): Promise<void> {
-    // An owner who can switch shows that it has not ended.
+    // If an owner can still set the switch, the pool has not ended.
     const revived: State = changed.switch && this.#state.ended ? { ended: 0 } : {};
     const state = structuredClone({ ...this.#state, ...revived, ...changed });
     const order = this.#next();
@@ -284,7 +306,7 @@ export class PoolBackup {
       if (earlier !== order) await this.#endNote(this.#states, earlier, name);
   }
 
-  /** Erases some of what can no longer be undone. Resolves with whether more is due. */
+  /** Erases one batch of the items that can no longer be restored. Resolves with whether more items are due. */
   async sweep(): Promise<boolean> {
     this.#applyLimit();
     const hasStood = this.#isFinal(this.#stateOrder) && this.ending !== 'due';
@@ -311,7 +333,7 @@ export class PoolBackup {
     return order / 1000 <= this.#deps.nowMs() - afterMs;
   }
 
-  /** Resolves with its name. */
+  /** Resolves with the name of the stored object. */
   async #putNote(note: string, order: number, content: State | readonly number[]): Promise<string> {
     const data = encodeCbor(content);
     const name = this.#path(noteName(note, order, crc32(data)));
@@ -333,7 +355,7 @@ export class PoolBackup {
     await Promise.all(removals);
   }
 
-  /** Items have whole hours, so the listing changes only then. */
+  /** Items carry their time in whole hours, so the listing needs to change only on the hour. */
   #applyLimit(): void {
     const { keptMs = 0, beforeMs = 0 } = this.#state.limit ?? {};
     const ms = Math.max(beforeMs, keptMs && this.#deps.nowMs() - keptMs);
@@ -379,7 +401,7 @@ export class PoolBackup {
     stream.items.add(item);
     this.#count(item, 1);
     this.#relist(item);
-    // Its uploader takes it for listed until a look names its stream.
+    // The uploader assumes that the item is listed until the answer to a `look` request names the item's stream.
     if (!item.isListed) this.#listings.onChanged(stream, item.order);
   }
 
@@ -408,7 +430,10 @@ export class PoolBackup {
     usage.add(usage.chargesOfItem(this.#pool, stream, bytes, deletion !== undefined), sign);
   }
 
-  /** One that is damaged deletes and hides nothing. An owner's device sends the switch and the limit again. */
+  /**
+   * Resolves with undefined for a damaged object, which therefore deletes and hides nothing. An owner's device sends
+   * the switch and the limit again.
+   */
   async #decode<T>(name: string, schema: Schema<T>): Promise<T | undefined> {
     const data = await this.#deps.objects.get(name);
     const read = data && decodeCbor(data, schema, OBJECT_BYTES_MAX);

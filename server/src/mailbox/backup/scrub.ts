@@ -1,5 +1,5 @@
-// [BKP-20] Looks after the store in the background, on a standby too: it probes the disk, reads each object once a week, and has
-// damage mended.
+// [BKP-20] Checks the store in the background, also on a standby: probes the disk, reads each object once a week, and
+// starts the repair of damage.
 
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -13,18 +13,18 @@ import type { DirectoryObjects } from './objects.ts';
 
 const FILE = 'scrub.json';
 const ROUND_EVERY_MS = 7 * 24 * 3600_000;
-/** 4 MB a second. The default quota then takes under two hours. */
+/** At 4 MB a second, reading the default quota takes under two hours. */
 const BYTES_PER_MS = 4_000;
 /** A small object costs the disk as much as one of this size. */
 const SEEK_BYTES = 64_000;
 const TICK_MS = 2_000;
 const PROBE_EVERY_MS = 60_000;
 const MEND_EVERY_MS = 3600_000;
-/** Damage seldom comes alone, and each comparison lists all objects. */
+/** A repair waits this long to collect more damage, because damage seldom comes alone and each comparison lists all objects. */
 const GATHER_MS = 200;
 
 interface Saved {
-  /** The last pool that the round has finished. */
+  /** This field names the last pool that the current round has finished. */
   after: string;
   nextRoundMs: number;
   readonly damage: Map<string, Damage>;
@@ -33,10 +33,13 @@ interface Saved {
 interface Deps extends Pick<StoreOptions, 'log' | 'nowMs'> {
   readonly dataDir: string;
   readonly checked: CheckedObjects;
-  /** Undefined for a bucket, which is only listed. Its provider checks it, and charges for reads. */
+  /**
+   * The directory is undefined for a bucket. A bucket is only listed, because its provider checks the data and charges
+   * for reads.
+   */
   readonly directory: DirectoryObjects | undefined;
   readonly mirror?: Mirror | undefined;
-  /** Those of the index. */
+  /** Returns the ids of the pools in the index. */
   pools(): readonly string[];
   findLosses(pool: string): Promise<void>;
   mend(): Promise<void>;
@@ -65,7 +68,7 @@ export class Scrub {
   readonly #deps: Deps;
   readonly #closed = new AbortController();
   readonly #timer: NodeJS.Timeout;
-  /** Each kind of work runs once at a time. */
+  /** At most one run of each kind of work is active at a time. */
   readonly #running = new Map<string, Promise<void>>();
   readonly #failing = new Set<string>();
   #written: string;
@@ -80,11 +83,12 @@ export class Scrub {
     this.#timer = setInterval(() => void this.tick(), TICK_MS).unref();
   }
 
-  /** Does what is due. It never rejects. */
+  /** Runs the work that is due. Never rejects. */
   async tick(): Promise<void> {
     const { nowMs, checked } = this.#deps;
     const isDue = nowMs() >= this.#saved.nextRoundMs && performance.now() >= this.#roundAtMs;
-    // An operator may have restored even long lost objects before this start.
+    // The first repair covers even objects that were lost long ago, because an operator may have restored them before
+    // this start.
     const lost = this.#mendAtMs === 0 ? checked.unlisted(ROOT) : checked.reported();
     const mayMend = performance.now() >= this.#mendAtMs && lost.length > 0;
     await Promise.all([
@@ -141,7 +145,7 @@ export class Scrub {
     const { directory, checked, pools, findLosses, compareAgain, nowMs, log } = this.#deps;
     this.#roundAtMs = performance.now() + PROBE_EVERY_MS;
     const all = new Set([...pools(), ...((await directory?.folders(ROOT)) ?? [])]);
-    // A bucket is left to the active mailbox.
+    // Only the active mailbox checks a bucket.
     if (directory === undefined && all.size === 0) return;
     for (const pool of [...all].filter((it) => it > this.#saved.after).sort()) {
       this.#closed.signal.throwIfAborted();
@@ -156,7 +160,7 @@ export class Scrub {
     Object.assign(this.#saved, { after: '', nextRoundMs: nowMs() + ROUND_EVERY_MS });
     log.info({ damaged: checked.reported().length }, 'all objects of backups are checked');
     if (checked.unlisted(ROOT).length > 0) this.mendSoon();
-    // A standby has no index, so only a comparison shows what it has lost.
+    // A standby has no index, so only a comparison shows which objects the standby has lost.
     if (all.size > 0) compareAgain?.();
   }
 
@@ -189,7 +193,7 @@ export class Scrub {
     return running;
   }
 
-  /** Logs the first failure of a series. */
+  /** Runs `work`, and logs only the first of consecutive failures. */
   async #attempt(kind: string, work: () => Promise<void>): Promise<void> {
     try {
       await work();

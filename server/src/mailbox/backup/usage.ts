@@ -1,23 +1,26 @@
-// [BKP-3] [BKP-6] What items count in the quotas of backups, and whether more fit.
+// [BKP-3] [BKP-6] Charges items to the quotas of backups, and decides whether more items fit.
 
 import { BACKUP_ITEMS_MAX, BACKUP_STREAMS_MAX } from '@rockpool/protocol/limits';
 import type { StreamName } from './names.ts';
 
-/** How far each kind may fill a quota. So files keep no message out, and messages no grant or deletion. */
+/**
+ * Each kind of item may fill a quota up to this share. Files therefore never block messages, and messages never block
+ * wrapped keys or deletions.
+ */
 export const SHARES = { file: 0.9, records: 0.98, key: 1, person: 1, values: 1 } as const;
-/** [BKP-19] Shared folders stop here, and leave the rest to the files of conversations. */
+/** [BKP-19] Shared folders may fill only this share of a quota, which leaves the rest for the files of conversations. */
 const FOLDERS_SHARE = 0.7;
 const PERSONAL_ITEMS_MAX = 4096;
-/** They fit into the allowance, whatever their size. */
+/** This many deleted `person` items fit into the allowance, whatever their size. */
 export const DELETED_PERSON_ITEMS_MAX = 48;
 const PAGE_BYTES = 4096;
-/** They bound what a device must list and keep in memory. `streams` are those of keys and records. */
+/** These limits bound what a device must list and keep in memory. `streams` counts the streams of keys and records. */
 export const POOL_LIMITS = {
   items: BACKUP_ITEMS_MAX,
   files: BACKUP_STREAMS_MAX,
   streams: 100_000,
 } as const;
-/** The index is in memory, so a small item counts as this part of the quota, up to SMALL_BYTES_MAX. */
+/** The index is in memory, so even a small item is charged this share of the total quota, up to SMALL_BYTES_MAX. */
 const SMALL_SHARE = 1e-6;
 const SMALL_BYTES_MAX = 32_768;
 
@@ -29,7 +32,7 @@ export function countsDeleted([counter]: Charge): boolean {
   return counter.startsWith('stored ');
 }
 
-/** Whether its maximum is one of POOL_LIMITS, which no operator can raise. */
+/** Returns whether the charge's maximum is one of POOL_LIMITS, which no operator can raise. */
 export function countsLimit([counter]: Charge): boolean {
   return /^(stored )?(items|files|streams) /.test(counter);
 }
@@ -50,7 +53,10 @@ export class Usage {
     return this.#counters.get(counter) ?? 0;
   }
 
-  /** What an item counts. One that is deleted and not yet erased leaves room for as much again. */
+  /**
+   * Returns an item's charges. An item that is deleted but not yet erased counts only towards the `stored` counters,
+   * whose maximum is twice the quota.
+   */
   chargesOfItem(pool: string, stream: StreamName, size: number, isDeleted = false): Charge[] {
     const { quotaBytes, poolBytes, accountBytes } = this.#quotas;
     const smallBytes = isPersonal(stream) ? 0 : Math.min(SMALL_BYTES_MAX, quotaBytes * SMALL_SHARE);
@@ -97,7 +103,7 @@ export class Usage {
     }
   }
 
-  /** Whether the counters of these charges, which have been added, are within this share of their quotas. */
+  /** Returns whether the counters of the charges are within `share` of their quotas. The charges must have been added already. */
   fit(charges: readonly Charge[], share: number): boolean {
     return charges.every(
       ([counter, amount, max]) => amount === 0 || (this.#counters.get(counter) ?? 0) <= share * max,

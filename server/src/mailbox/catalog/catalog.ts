@@ -1,4 +1,5 @@
-// [BOX-2] The boxes, streams and items of a mailbox, and what each request means for them. Pure: the store keeps the disk equal to it.
+// [BOX-2] The catalog tracks the namespaces, streams and items of a mailbox, and works out how each request changes
+// them. The catalog does no I/O: the store keeps the disk in sync with it.
 
 import { MAILBOX_ITEM_SPAN_MAX, MAILBOX_RANGES_MAX } from '@rockpool/protocol/limits';
 import { mergeRanges, type Range } from '@rockpool/protocol/mailbox';
@@ -26,7 +27,7 @@ export interface Slice extends StreamName {
 }
 
 export interface PutPlan<Row> {
-  /** Without those that a later row of the same `put` replaces. */
+  /** Rows that a later row of the same `put` replaces are left out. */
   readonly rows: readonly Row[];
   readonly replaced: ReadonlySet<Item>;
   readonly evicted: readonly Item[];
@@ -71,7 +72,7 @@ export class Catalog {
     return { cursor: this.cursor(pool), isWhole, streams, switch: namespace?.switch };
   }
 
-  /** The items that overlap a part, in ascending order. */
+  /** Yields the items that overlap a slice, in ascending order. */
   *find(pool: string, viewer: string, slice: Slice): Generator<Item> {
     const stream = this.namespaces.get(pool)?.streams.get(streamKey(slice));
     if (stream === undefined || !existsFor(viewer, stream) || slice.to <= slice.from) return;
@@ -80,7 +81,10 @@ export class Catalog {
     }
   }
 
-  /** The items that overlap any of the parts. Parts that repeat each other cost no further work. */
+  /**
+   * Returns the items that overlap any of the slices. Overlapping slices are merged first, so repeating a slice costs
+   * no further work.
+   */
   findAll(pool: string, viewer: string, slices: readonly Slice[]): ReadonlySet<Item> {
     const found = new Set<Item>();
     for (const same of Map.groupBy(slices, streamKey).values()) {
@@ -93,13 +97,13 @@ export class Catalog {
     return found;
   }
 
-  /** Whether a part names numbers that the viewer may see. */
+  /** Returns whether the slice is non-empty and the viewer may see its stream. */
   isOpenTo(pool: string, viewer: string, slice: Slice): boolean {
     const stream = this.namespaces.get(pool)?.streams.get(streamKey(slice));
     return slice.from < slice.to && (stream === undefined || existsFor(viewer, stream));
   }
 
-  /** All rows are of this pool and account. */
+  /** All rows must belong to the given pool and account. */
   planPut<Row extends ItemRow>(
     pool: string,
     account: string,
@@ -125,7 +129,10 @@ export class Catalog {
     return evicted === undefined ? 'full' : { rows, replaced, evicted };
   }
 
-  /** [STBY-9] The items that a standby's row replaces. 'unwanted' if a later item has replaced it, or others would be evicted for it. */
+  /**
+   * [STBY-9] Returns the items that a standby's row replaces. Returns 'unwanted' if a later item has replaced the row,
+   * or if storing the row would evict other items.
+   */
   planAdoption(row: ItemRow): ReadonlySet<Item> | 'known' | 'unwanted' {
     const overlapping = [...this.find(row.pool, row.account, row)];
     if (overlapping.some(({ id }) => id === row.id)) return 'known';
@@ -184,7 +191,7 @@ export class Catalog {
     return [...(this.namespaces.get(pool)?.streams.values() ?? [])].flatMap(({ items }) => items);
   }
 
-  /** Removes the items of a box that have ended, and returns them. */
+  /** Removes the expired items of a namespace, and returns them. */
   expire(pool: string, nowMs: number): readonly Item[] {
     const namespace = this.namespaces.get(pool);
     if (namespace === undefined || nowMs < namespace.nextExpiryMs) return [];
@@ -232,7 +239,7 @@ export class Catalog {
   }
 }
 
-/** What `look` lists of a stream. */
+/** Returns the ranges of a stream that the answer to a `look` request lists. */
 export function rangesOf(stream: Stream): readonly Range[] {
   stream.ranges ??= mergeRanges(stream.items.map(({ from, to }) => [from, to])).slice(
     -MAILBOX_RANGES_MAX,

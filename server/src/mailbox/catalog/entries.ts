@@ -1,4 +1,5 @@
-// What the mailbox keeps in memory about its items. Their bytes are only on the disk. Ids and names are in hex.
+// Defines what the mailbox keeps in memory about its items. The items' bytes are only on disk. Ids and names are in
+// hex.
 
 import type { MailboxItem, Range } from '@rockpool/protocol/mailbox';
 
@@ -11,21 +12,24 @@ export interface StreamName {
 }
 
 export interface ItemFacts {
-  /** Random, and below ID_END. */
+  /** The id is random and below ID_END. */
   readonly id: number;
   readonly from: number;
   readonly to: number;
   readonly bytes: number;
   readonly expiryMs: number;
-  /** An item that was stored later has a higher number, also if a later active mailbox has stored it. */
+  /** An item that was stored later has a higher `order`, even if another mailbox has become active in between. */
   readonly order: number;
 }
 
-/** An item with all that names its stream, as it arrives and as it is stored. */
+/** Describes an item together with the full name of its stream, as the item arrives and as it is stored. */
 export interface ItemRow extends StreamName, ItemFacts {
   readonly pool: string;
   readonly reader: string | undefined;
-  /** A mailbox of 0.5.0 or earlier has stored it. Those record no drops, and their orders may go back. */
+  /**
+   * Is true if a mailbox of version 0.5.0 or earlier stored the item. Those versions record no drops, and their `order`
+   * values may decrease.
+   */
   readonly isUnordered?: boolean;
 }
 
@@ -36,13 +40,13 @@ export interface Item extends ItemFacts {
 export interface Stream extends StreamName {
   readonly namespace: Namespace;
   readonly reader: string | undefined;
-  /** Sorted by `from`, and then by `to`. */
+  /** The items are sorted by `from`, and then by `to`. */
   items: Item[];
-  /** The sum of its items' random ids. So it differs whenever the items do, and a restart keeps it. */
+  /** The version is the sum of the items' random ids, so it changes whenever the items change, and survives a restart. */
   version: number;
-  /** The box's count of changes after the last change of this stream. */
+  /** This field is the namespace's `changes` counter after the stream's last change. */
   changedAt: number;
-  /** Computed when it is needed. */
+  /** The ranges are computed on demand and cached. */
   ranges: readonly Range[] | undefined;
 }
 
@@ -53,14 +57,14 @@ export interface Switch {
 
 export interface Namespace extends Scope {
   readonly pool: string;
-  /** Drawn when the box is made or loaded, so that no cursor from before that fits. */
+  /** The incarnation is chosen at random when the namespace is created or loaded, so that no earlier cursor matches. */
   readonly incarnation: number;
   readonly streams: Map<string, Stream>;
   switch: Switch | undefined;
   changes: number;
-  /** The count of changes after a stream has last gone. */
+  /** This field is the `changes` counter after the last removal of a stream. */
   goneAt: number;
-  /** No item ends before this time. */
+  /** No item expires before this time. */
   nextExpiryMs: number;
 }
 
@@ -68,18 +72,18 @@ export type Measure = 'bytes' | 'items' | 'streams';
 export type Amounts = Record<Measure, number>;
 
 export interface Holding extends Amounts {
-  /** The items in the order of eviction: by their rank, and within a rank the oldest first. */
+  /** The items are in eviction order: by rank, and within a rank the oldest first. */
   readonly ranks: readonly [Set<Item>, Set<Item>, Set<Item>];
 }
 
-/** The whole mailbox or one box, with what each account has in it. */
+/** A scope is the whole mailbox or one namespace, with what each account stores there. */
 export interface Scope {
   readonly total: Amounts;
   readonly holdings: Map<string, Holding>;
 }
 
 export const ID_END = 2 ** 52;
-/** What an item costs on the disk beside its own bytes: its rows, or the rest of its file's last page. */
+/** An item costs this much disk space beyond its own bytes, for its database rows or for the rest of its file's last page. */
 const OVERHEAD_BYTES = { key: 512, status: 512, records: 512, file: 4096 } as const;
 const RANK = { file: 0, records: 1, status: 1, key: 2 } as const;
 
@@ -93,7 +97,10 @@ export function streamKey({ account, kind, name }: StreamName): string {
   return `${account} ${kind} ${name}`;
 }
 
-/** Counts an item in or out. `isOnly`: its stream begins or ends with it. */
+/**
+ * Adds an item to the scope's counters, or subtracts it. `isOnly` means that the item's stream is created or removed
+ * with the item.
+ */
 export function count(scope: Scope, item: Item, sign: 1 | -1, isOnly: boolean): void {
   const { account, kind } = item.stream;
   const holding: Holding = scope.holdings.get(account) ?? {
@@ -111,7 +118,7 @@ export function count(scope: Scope, item: Item, sign: 1 | -1, isOnly: boolean): 
   else scope.holdings.set(account, holding);
 }
 
-/** The place at which an item with this range is, or belongs. */
+/** Returns the index at which an item with the given range is, or would be inserted. */
 export function placeOf(items: readonly Item[], from: number, to: number): number {
   let [low, high] = [0, items.length];
   while (low < high) {

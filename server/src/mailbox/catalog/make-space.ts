@@ -1,4 +1,5 @@
-// [BOX-3] Chooses the items that a `put` evicts. It changes nothing, because a `put` that finds no room must evict nothing.
+// [BOX-3] Chooses the items that a `put` evicts. The choice changes no state, because a `put` that cannot get enough
+// space must evict nothing.
 
 import {
   type Amounts,
@@ -30,11 +31,11 @@ export interface Arrival {
   readonly replaced: ReadonlySet<Item>;
 }
 
-/** Undefined if there is no room, whatever may be evicted. */
+/** Returns the items to evict, or undefined if no permitted eviction frees enough space. */
 export function makeSpace(arrival: Arrival, quotas: Quotas): readonly Item[] | undefined {
   const plan = new Plan(arrival);
   const { all, namespace } = arrival;
-  // The narrow quotas come first, because what they evict also makes room in the wider ones.
+  // The narrow quotas come first, because their evictions also free space in the wider quotas.
   const fits =
     plan.shrinkAccount(quotas.accountBytes) &&
     plan.shrink(namespace, 'streams', quotas.namespaceStreams) &&
@@ -51,9 +52,9 @@ class Plan {
   readonly evicted = new Set<Item>();
   readonly #arrival: Arrival;
   readonly #hasFile: boolean;
-  /** The streams that get items. */
+  /** The `put` adds items to these existing streams. */
   readonly #growing = new Set<Stream>();
-  /** By how much the plan changes each scope: for each account, and under TOTAL. */
+  /** Records how much the plan changes each scope. The inner map's keys are account ids, and TOTAL for the sum. */
   readonly #changes = new Map<Scope, Map<string, Amounts>>();
 
   constructor(arrival: Arrival) {
@@ -82,7 +83,10 @@ class Plan {
     return true;
   }
 
-  /** Evicts from the account that has most, but from no other account that is within its equal share or has less than the uploader. */
+  /**
+   * Evicts from the account that uses the most. Accounts other than the uploader's are spared if they are within their
+   * equal share or use less than the uploader.
+   */
   shrink(scope: Scope, measure: Measure, max: number): boolean {
     const amount = (account: string) => this.#amount(scope, account, measure);
     if (amount(TOTAL) <= max) return true;

@@ -1,4 +1,4 @@
-// [STBY-4] [STBY-5] What the active mailbox answers its standbys.
+// [STBY-4] [STBY-5] Answers the standbys' requests on the active mailbox.
 
 import { decodeKnownFields, encodeCbor } from '@rockpool/protocol';
 import type { Backups } from '../backup/backups.ts';
@@ -8,10 +8,10 @@ import { followSchema } from './changes.ts';
 import type { Feed } from './feed.ts';
 
 export interface PeerRequest {
-  /** Below /peer. */
+  /** The path is relative to /peer. */
   readonly path: string;
   readonly body: Uint8Array | undefined;
-  /** Takes what is to happen if the connection closes before the answer. */
+  /** Registers a callback that runs if the connection closes before the answer is sent. */
   whenGone(then: () => void): void;
 }
 
@@ -21,7 +21,7 @@ export interface Answering {
   isErased(name: string): Promise<boolean>;
 }
 
-/** Resolves to the content of the answer. Throws a Refusal. */
+/** Resolves with the body of the answer, or rejects with a Refusal. */
 export async function answerPeer(
   { feed, backups, isErased }: Answering,
   { path, body, whenGone }: PeerRequest,

@@ -10,7 +10,10 @@ import { CBOR_TYPE } from '../../push/signers.ts';
 import { ASK_TIMEOUT_MS, type RoleDeps } from './role.ts';
 import type { Transport } from './transport.ts';
 
-/** How a proxy answers that leads nowhere, and a node of 0.5.0 whose cluster has not reached level 3. */
+/**
+ * These statuses come from a proxy that has no route for the heartbeat, or from a node of version 0.5.0 whose cluster
+ * has not reached cluster version 3.
+ */
 const NOT_CHOOSING = [400, 404];
 
 export function askingNodes(

@@ -1,5 +1,6 @@
-// [STBY-5] A standby's copy of the backups. It removes an object only if its erasure is on record. What the active mailbox merely
-// lacks is given to it: it may have lost its disk, or have taken over with an unfinished copy.
+// [STBY-5] Maintains a standby's copy of the backups. The standby removes an object only if the erasure is recorded. An
+// object that the active mailbox merely lacks is uploaded to the active mailbox, which may have lost its disk or have
+// taken over with an incomplete copy.
 
 import { decodeCbor } from '@rockpool/protocol';
 import type { Journal } from '../backup/journal.ts';
@@ -25,10 +26,10 @@ interface Deps {
 }
 
 export class BackupCopy {
-  /** Whether the last comparison has left objects that only this standby has. */
+  /** Is true if objects that only this standby has remained after the last comparison. */
   hasSurplus: boolean | undefined;
   readonly #deps: Deps;
-  /** The pools whose objects this standby has changed at the active mailbox, which must then read their index anew. */
+  /** This standby has changed these pools' objects on the active mailbox, which must then reload the pools' indexes. */
   readonly #given = new Set<string>();
   #isFull = false;
 
@@ -36,7 +37,10 @@ export class BackupCopy {
     this.#deps = deps;
   }
 
-  /** `listed`: the pools of the active mailbox. `progress` is awaited after each step, with the objects that it has settled. */
+  /**
+   * `listed` is the active mailbox's list of pools. `progress` is awaited after each step, with the number of objects
+   * that the step has dealt with.
+   */
   async compare(listed: Uint8Array, progress: (count: number) => Promise<void>): Promise<void> {
     const { objects } = this.#deps;
     this.#isFull = false;
@@ -55,17 +59,17 @@ export class BackupCopy {
         await this.store(await Promise.all(names.map((name) => this.#fetch(name))));
         await progress(names.length);
       }
-      // What replaces these is here only now.
+      // Erased objects other than files are removed last, because their replacements have only just been fetched.
       if (!this.#isFull) for (const name of surplus.erased) await objects.remove(name);
     }
     this.hasSurplus = hasSurplus;
   }
 
-  /** Stores those that have data. */
+  /** Stores the objects that come with data, and ignores the others. */
   async store(all: readonly { name: string; data?: Uint8Array | undefined }[]): Promise<void> {
     const writes = all.map(async ({ name, data }) => {
       if (data === undefined || !parseName(name)) return;
-      // A mailbox of 0.5.0 passes on what is damaged, and never stops listing it.
+      // A mailbox of version 0.5.0 sends damaged objects, and never stops listing them.
       if (!isIntact(name, data)) return this.#deps.objects.trackLoss(name);
       if (await this.#deps.objects.putCopy(name, data)) return;
       this.#isFull = true;
@@ -84,7 +88,7 @@ export class BackupCopy {
     return { erased, others };
   }
 
-  /** Of the objects that only this standby has, resolves to those that the active mailbox should have too. */
+  /** Given the objects that only this standby has, resolves with those that the active mailbox should have too. */
   async #keep(others: readonly string[]): Promise<readonly string[]> {
     const { objects, log, isOutdated } = this.#deps;
     if (others.length === 0 || !isOutdated()) return others;
@@ -93,7 +97,10 @@ export class BackupCopy {
     return [];
   }
 
-  /** Erasures come last, since what is given may replace them. False unless the active mailbox has taken all. */
+  /**
+   * Uploads objects and erasures to the active mailbox. Erasures go last, because the uploaded objects may replace the
+   * erased ones. Resolves with whether the active mailbox accepted everything.
+   */
   async #give(pool: string, names: readonly string[], erased: readonly string[]): Promise<boolean> {
     const { transport, log } = this.#deps;
     if (names.length + erased.length === 0 && !this.#given.has(pool)) return true;
@@ -104,7 +111,7 @@ export class BackupCopy {
       for (const name of erased)
         await transport.ask(`erased/${name}`, TIMEOUT_MS, Uint8Array.of(0));
     } catch (error) {
-      // Mail may still fit there, and needs its copy.
+      // Replication goes on, because mail may still fit on the active mailbox and must still be copied.
       if (!(error instanceof NoSpace)) throw error;
       log.warn({}, 'the active mailbox has no room for objects that only this one has');
       [isTaken, this.hasSurplus] = [false, true];
@@ -114,10 +121,14 @@ export class BackupCopy {
     return isTaken;
   }
 
-  /** Deletions go first, so that the items which they name are never listed. False if some were not taken. */
+  /**
+   * `deleted` objects go first, so that the items they name are never listed. Resolves with false if some objects were
+   * not accepted.
+   */
   async #upload(names: readonly string[]): Promise<boolean> {
     let isTaken = true;
-    // A mailbox of 0.5.0 does not know notes with a checksum. They wait here until it is upgraded.
+    // A mailbox of version 0.5.0 refuses `state` and `deleted` objects that have a checksum. The standby keeps them
+    // until that mailbox is upgraded.
     const keep = (error: unknown) => {
       if (!(error instanceof NotUnderstood)) throw error;
       isTaken = false;
@@ -128,8 +139,8 @@ export class BackupCopy {
     for (const name of [...names.filter(isDeletion), ...names.filter((it) => !isDeletion(it))]) {
       const data = await objects.get(name);
       if (data === undefined) continue;
-      // Reads the copies that 0.4.0 stored, which have no record of erasures. If the active mailbox has all the items but not their
-      // deletion, an owner may have undone that.
+      // Copies stored by version 0.4.0 have no record of erasures. If the active mailbox has all the items but not the
+      // object that deletes them, an owner may have undone the deletion.
       const isInDoubt = isDeletion(name) && replica.position.term === 0;
       const deleted = isInDoubt ? decodeCbor(data, deletedSchema, OBJECT_BYTES_MAX) : undefined;
       if (deleted?.ok && !deleted.value.some((order) => orders.has(order)))

@@ -1,4 +1,4 @@
-// [STBY-4] What a standby asks the active mailbox, and the changes that it gets.
+// [STBY-4] Defines a standby's requests to the active mailbox, and the changes that come in the answers.
 
 import {
   array,
@@ -13,10 +13,13 @@ import {
 import { positionSchema } from '../../node-messages/mailbox-heartbeat.ts';
 import { OBJECT_BYTES_MAX } from '../backup/names.ts';
 
-/** An answer ends with the change that passes this size, so that a slow link still shows progress in time. */
+/**
+ * An answer ends with the first change that takes it past this size, so that a slow connection still shows progress
+ * before the timeout.
+ */
 export const ANSWER_BYTES = 1024 * 1024;
 export const KEYS_PER_PAGE = 4096;
-/** The active mailbox holds a request this long while nothing changes. */
+/** The active mailbox keeps a request open for this long while nothing changes. */
 export const FOLLOW_WAIT_MS = 25_000;
 
 const key = bytesUpTo(128);
@@ -26,7 +29,7 @@ const flag = oneOf(0, 1);
 const content = { data: bytesUpTo(OBJECT_BYTES_MAX) };
 
 const changeSchema = union('type', {
-  /** One batch of LevelDB. */
+  /** A `rows` change is one LevelDB batch. */
   rows: map(
     { type: oneOf('rows'), rows: array(map({ key }, content), Infinity) },
     { position: positionSchema },
@@ -36,14 +39,14 @@ const changeSchema = union('type', {
 });
 export type Change = SchemaType<typeof changeSchema>;
 
-/** All keys that the standby has from `from` up to `to`, without that. */
+/** A page lists all keys that the standby has from `from` (inclusive) to `to` (exclusive). */
 const pageSchema = map({ from: key, to: key, keys });
 export type Page = SchemaType<typeof pageSchema>;
 
-/** Each request of a session acknowledges the answer before it. One without `session` begins a new one. */
+/** Each request of a session acknowledges the previous answer. A request without `session` begins a new session. */
 export const followSchema = map(
   { id: text(36), term: uint(), position: positionSchema, isWhole: flag },
-  /** `isComparing`: the standby has more to do, so the answer does not wait for a change. */
+  /** `isComparing` means that the standby has more to do, so the active mailbox answers without waiting for a change. */
   { session: uint(), page: pageSchema, isComparing: oneOf(1) },
 );
 export type Follow = SchemaType<typeof followSchema>;
@@ -52,27 +55,33 @@ export const followAnswerSchema = map(
   {
     session: uint(),
     changes: array(changeSchema, Infinity),
-    /** That of a whole copy after these changes. */
+    /** A complete copy is at this position after applying the changes. */
     position: positionSchema,
     hasMore: flag,
     isInStep: flag,
-    /** Items and objects. */
+    /** Counts the items and objects of the active mailbox. */
     count: uint(),
   },
   {
-    /** The page is compared up to `next`. The active mailbox has `items` there, and lacks those in `surplus`. */
+    /**
+     * The page has been compared up to the key `next`. In that range the active mailbox has `items` items, and lacks
+     * the keys in `surplus`.
+     */
     compared: map({ next: key, items: uint(), surplus: keys }),
-    /** The active mailbox has lost something, which a comparison brings back. */
+    /** Asks the standby for a new comparison, which brings back data that the active mailbox has lost. */
     compareAgain: oneOf(1),
   },
 );
 export type FollowAnswer = SchemaType<typeof followAnswerSchema>;
 
-/** A row, with the bytes of its item if they are read. */
+/** A stored row includes the bytes of its item if they have been read. */
 const storedRowSchema = map({ key, payload: content.data }, content);
 export type StoredRow = SchemaType<typeof storedRowSchema>;
 
-/** [STBY-9] A standby's surplus. What the answer does not name, the active mailbox has now. */
+/**
+ * [STBY-9] An offer lists the rows that only a standby has. The active mailbox has every offered row that its answer
+ * does not name.
+ */
 export const offerSchema = array(storedRowSchema, KEYS_PER_PAGE);
 export const offerAnswerSchema = map({ wanted: keys, unwanted: keys });
 export type OfferAnswer = SchemaType<typeof offerAnswerSchema>;

@@ -1,4 +1,5 @@
-// [STBY-1] A node's part in choosing the active mailbox: it shares the heartbeats with the other nodes, and answers with the choice.
+// [STBY-1] Implements a node's share in choosing the active mailbox: the node passes heartbeats on to the other nodes,
+// and answers each heartbeat with the current choice.
 
 import { type Cluster, META, parseAddress } from '@rockpool/cluster';
 import { decodeKnownFields } from '@rockpool/protocol';
@@ -17,7 +18,7 @@ import type { ServiceHealth } from '../../observability/service-health.ts';
 import { acceptOnlyCbor, sendCbor } from '../../push/cbor-routes.ts';
 import { Roster } from './roster.ts';
 
-/** [STBY-8] A node of 0.5.0 passes on `copy` and `holders` only to nodes that have sent this. */
+/** [STBY-8] A node of version 0.5.0 passes `copy` and `holders` on only to nodes that have sent this greeting. */
 const GREETING = encodeNodeMessage({ v: 1, type: 'mailbox' });
 
 type Told = Pick<MailboxMessage, 'beat' | 'choice' | 'holders'>;
@@ -27,9 +28,15 @@ export class MailboxChooser {
   readonly #log: Pick<FastifyBaseLogger, 'info'>;
   readonly #nowMs: () => number;
   readonly #roster = new Roster();
-  /** The mailbox of a removed machine goes on until it is stopped, and is not missed then. */
+  /**
+   * These hosts have been removed from the cluster. The mailbox on such a host runs until it is stopped, and is then
+   * not reported as down.
+   */
   #removedHosts = new Set<string | undefined>();
-  /** The active mailbox's last heartbeat to this node. Those from other nodes are not repeated, or they could circulate. */
+  /**
+   * Only the last heartbeat that the active mailbox sent directly to this node is kept for repeating. Heartbeats from
+   * other nodes are not repeated, because they could circulate for ever.
+   */
   #activeBeat: { readonly beat: Heartbeat; readonly heardMs: number } | undefined;
 
   constructor(
@@ -59,7 +66,7 @@ export class MailboxChooser {
     const needsCopy = all.length > 1 || this.#cluster.nodes.peers().length > 0;
     const services = all.map(
       ({ address, state, choice, copy, isActive, isRunning, ...it }): ServiceHealth => {
-        // A standby is not at fault for missing a mailbox that is dead or replaced.
+        // A standby is not at fault if the mailbox that it fails to follow is dead or has been replaced.
         const follows = isRunning && active !== undefined && choice?.id === active.id;
         const fault = follows && (state === 'cutOff' || state === 'behind') && { fault: state };
         const copiedPercent = it.isHolder && !copy?.isInDoubt ? 100 : copy?.percent;
@@ -91,12 +98,13 @@ export class MailboxChooser {
     if (message.beat || message.choice) this.#hear(message);
   };
 
-  /** Undefined if this node cannot speak for the cluster. */
+  /** Resolves with undefined if this node cannot speak for the cluster. */
   async answer(beat: Heartbeat): Promise<HeartbeatAnswer | undefined> {
     this.#hear({ beat });
     if (beat.id === this.#roster.choice?.id) this.#activeBeat = { beat, heardMs: this.#nowMs() };
     this.#tell(beat);
-    // A node that was cut off or paused believes for a while that it is ready. The barrier follows the heartbeat to the leader.
+    // A node that was cut off or paused still believes for a while that it is ready, so a barrier checks that. The
+    // barrier reaches the leader after the heartbeat.
     if (beat.copy?.needsLeader) {
       const [{ status }] = await Promise.allSettled([
         this.#cluster.barrier(META, { timeoutMs: HEARTBEAT_EVERY_MS }),
@@ -125,7 +133,7 @@ export class MailboxChooser {
     });
   };
 
-  /** This node's own machine is counted on its own, which at worst makes a successor wait. */
+  /** This node's machine is counted separately, even if a peer shares it. At worst that makes the next active mailbox wait. */
   get #machines(): number {
     return 1 + this.#hostsOfPeers().size;
   }
@@ -146,8 +154,9 @@ export class MailboxChooser {
   }
 
   /**
-   * A returning node must know the choice before it is ready, or it would confirm its mailbox's outdated one. It must also know
-   * which standbys are in step, or it would wait a minute for a mailbox that dies just now.
+   * A returning node must learn the choice before it is ready, or it would confirm its own mailbox's outdated choice.
+   * The node must also learn which standbys are in sync, or it would wait a minute for an active mailbox that dies at
+   * that moment.
    */
   #greet(): void {
     for (const { id } of connectedPeers(this.#cluster)) this.#cluster.nodes.send(id, GREETING);

@@ -1,10 +1,11 @@
-// Time for the replication of mailboxes. It is a port, so that a simulation can pause one machine and skip the waiting.
+// Provides the time for the replication of mailboxes. The clock is injected, so that a simulation can pause one machine
+// and skip waiting times.
 
 export interface Clock {
-  /** It never goes back. */
+  /** Returns a monotonic time. */
   nowMs(): number;
   dateMs(): number;
-  /** Returns the function that cancels it. */
+  /** Returns a function that cancels the timer. */
   after(ms: number, run: () => void): () => void;
 }
 
@@ -17,7 +18,7 @@ export const SYSTEM_CLOCK: Clock = {
   },
 };
 
-/** A condition variable: whoever is woken checks again what they wait for. */
+/** Works like a condition variable: a waiter that is woken must check its condition again. */
 export class Waiters {
   readonly #clock: Clock;
   readonly #waiting = new Set<() => void>();

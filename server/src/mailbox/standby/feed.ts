@@ -1,5 +1,5 @@
-// [STBY-4] The active mailbox's side of replication, for one stretch of serving: it queues each change for each standby, and
-// knows when all that are in step have it.
+// [STBY-4] Implements the active mailbox's side of replication, for one period of serving. The feed queues each change
+// for each standby, and tracks when all standbys that are in sync have the change.
 
 import { randomInt } from 'node:crypto';
 import type { Position } from '../../node-messages/mailbox-heartbeat.ts';
@@ -15,13 +15,16 @@ import {
 import { type Clock, Waiters } from './clock.ts';
 import type { Replica } from './replica.ts';
 
-/** A standby that owes an acknowledgement for this long is given up. */
+/** A standby is dropped if its acknowledgement is overdue by this long. */
 const SILENCE_MAX_MS = 4_000;
-/** It has more time for a large answer, as if its link had 2 Mbit/s. */
+/** A standby gets extra time for a large answer, as if its connection had 2 Mbit/s. */
 const SLOW_LINK = { bytesPerMs: 250, maxMs: 12_000 };
-/** After a takeover or a start, answers wait this long for the first standby. */
+/** After a takeover or a start, answers to devices wait this long for the first standby. */
 const GRACE_MS = 3_000;
-/** Of a standby for which nobody waits yet. It then compares anew, and keeps what it has got. */
+/**
+ * Limits the queue of a standby that answers do not wait for yet. Beyond the limit, the standby keeps what it has
+ * received and starts a new comparison.
+ */
 const QUEUE_BYTES_MAX = 32 * 1024 * 1024;
 
 interface Standby {
@@ -30,12 +33,18 @@ interface Standby {
   readonly queue: Change[];
   bytes: number;
   position: Position;
-  /** This and the next two are counts of changes. */
+  /** `sent`, `acknowledged` and `wholeAt` are counts of changes. */
   sent: number;
   acknowledged: number;
-  /** When its copy was whole. Answers wait for it from then on, and it is in step once it has got so far. */
+  /**
+   * This is the count of changes when the standby's copy became complete. From then on answers wait for the standby,
+   * which is in sync once it has acknowledged this count.
+   */
   wholeAt: number | undefined;
-  /** When its last answer should have arrived. Infinity while its request is held here. */
+  /**
+   * The last answer should have reached the standby by this time. The value is Infinity while the standby's request is
+   * still open.
+   */
   answeredMs: number;
   mustCompare: boolean;
 }
@@ -46,11 +55,11 @@ export interface FeedDeps {
   readonly replica: Replica;
   readonly clock: Clock;
   readonly expectsStandbys: boolean;
-  /** Items and objects. */
+  /** Returns the number of items and objects. */
   count(): number;
-  /** The nodes should hear `report` soon. */
+  /** Is called when the result of `report` has changed, so that the nodes hear of it soon. */
   hasUpdates(): void;
-  /** A standby has more than this mailbox, whose disk must have been set back. */
+  /** Is called when a standby is ahead of this mailbox, whose disk must then have been rolled back. */
   isBehind(): void;
 }
 
@@ -63,7 +72,10 @@ export class Feed {
   readonly #since: Position;
   #count = 0;
   #reports = 0;
-  /** How often a standby that was in step has been dropped. It starts at 1, because the nodes may still count on an earlier feed's. */
+  /**
+   * Counts how often a standby that was in sync has been dropped. The count starts at 1, because the nodes may still
+   * rely on the standbys of an earlier feed.
+   */
   #losses = 1;
   #announcedLosses = 0;
   #isClosed = false;
@@ -81,12 +93,15 @@ export class Feed {
     return [...this.#standbys.values()].filter(isInStep).map(({ id }) => id);
   }
 
-  /** No answer is given until the nodes know on which standbys they can no longer count. */
+  /** Devices get no answer until the nodes know which standbys are no longer in sync. */
   get isAnnounced(): boolean {
     return this.#announcedLosses === this.#losses;
   }
 
-  /** For a heartbeat. `heard` is to be called once the nodes have confirmed that. */
+  /**
+   * Returns the list of standbys in sync for a heartbeat. The caller must call `heard` once the nodes have confirmed
+   * that heartbeat.
+   */
   report() {
     const [{ inStep }, losses] = [this, this.#losses];
     if (this.#isClosed) return undefined;
@@ -114,7 +129,7 @@ export class Feed {
     this.#requests.wake();
   }
 
-  /** Resolves once each standby in step has all changes so far. Throws a Refusal after `endMs` or `close`. */
+  /** Resolves once every standby that is in sync has all changes so far. Rejects with a Refusal after `endMs` or `close`. */
   async copied(endMs: number): Promise<void> {
     const [{ clock }, count] = [this.#deps, this.#count];
     const owes = (it: Standby) => it.wholeAt !== undefined && it.acknowledged < count;
@@ -129,7 +144,7 @@ export class Feed {
     throw new Refusal('noActive');
   }
 
-  /** `whenGone` takes what is to happen if the standby closes the connection before the answer. */
+  /** `whenGone` registers a callback that runs if the standby closes the connection before the answer is sent. */
   async follow(request: Follow, whenGone: (then: () => void) => void): Promise<FollowAnswer> {
     const standby = this.#admit(request);
     whenGone(() => this.#giveUp(standby));
@@ -175,7 +190,7 @@ export class Feed {
     if (position.term === own.term && position.index > own.index) this.#deps.isBehind();
     if (this.#isClosed || term !== this.#deps.term) throw new Refusal('noActive');
     const known = this.#standbys.get(id);
-    // One that stops being whole has not stored the last answer.
+    // A standby whose copy is no longer complete has failed to store the last answer, so its session ends.
     if (known && known.session === session && (isWhole || known.wholeAt === undefined))
       return known;
     if (known) this.#giveUp(known);

@@ -1,5 +1,5 @@
-// [STBY-4] A standby's side of replication: it compares its copy with the active mailbox, and then repeats each change.
-// One step follows another, so nothing that it has fetched can overtake a later deletion.
+// [STBY-4] Implements a standby's side of replication: the standby compares its copy with the active mailbox, and then
+// applies each change. The steps run strictly in order, so fetched data can never undo a later deletion.
 
 import { decodeKnownFields, encodeCbor } from '@rockpool/protocol';
 import type { Journal } from '../backup/journal.ts';
@@ -23,7 +23,7 @@ import { NoSpace, type Transport, unlessUnknown } from './transport.ts';
 const TIMEOUT_MS = FOLLOW_WAIT_MS + 15_000;
 const FULL_PAUSE_MS = 120_000;
 const RETRY_AFTER_MS = 500;
-/** After a takeover, the new mailbox first reads its index. */
+/** Replication counts as failing only after this long, because after a takeover the new active mailbox first reads its index. */
 const FAILING_AFTER_MS = 8_000;
 
 export interface FollowerDeps {
@@ -34,25 +34,25 @@ export interface FollowerDeps {
   readonly objects: Journal | undefined;
   readonly clock: Clock;
   readonly log: StoreOptions['log'];
-  /** It has been away for longer than erasures are remembered. */
+  /** Returns whether this standby has been offline for longer than erasures are remembered. */
   isOutdated(): boolean;
-  /** The active mailbox may be gone. */
+  /** Is called when replication fails, which may mean that the active mailbox is gone. */
   failed(): void;
-  /** It has compared all, and has got what it lacked. */
+  /** Is called when a comparison has finished and the standby has fetched what it lacked. */
   compared(): void;
   hasSpace(): boolean;
-  /** False if these bytes of mail do not fit. */
+  /** Returns false if the given amount of mail does not fit on the disk. */
   reserveSpace(bytes: number): boolean;
 }
 
 export class Follower {
   /** Resolves after `stop`. */
   readonly ended: Promise<void>;
-  /** It has all that the active mailbox can give. */
+  /** Is true if the standby has everything that the active mailbox can supply. */
   isWhole = false;
-  /** Damage was found since the last comparison began. */
+  /** Is true if damage was found since the last comparison began. */
   isInDoubt = false;
-  /** Nothing is gained by waiting longer for it. */
+  /** Is true if waiting longer for this standby to catch up would gain nothing. */
   isSettled = false;
   readonly #deps: FollowerDeps;
   readonly #pause: Waiters;
@@ -62,7 +62,10 @@ export class Follower {
   #failedAt = 0;
   #mustCompare = false;
   #hasSurplusMail = false;
-  /** When something first found no room here. From then on only files are removed, since the rest may have a replacement that did not fit. */
+  /**
+   * This is the time when the standby first ran out of space. From then on only files are removed, because any other
+   * data may have a replacement that did not fit.
+   */
   #fullSinceMs: number | undefined;
   #failingSinceMs: number | undefined;
 
@@ -95,7 +98,7 @@ export class Follower {
     return failingMs > FAILING_AFTER_MS || this.#fullSinceMs !== undefined;
   }
 
-  /** It stays in step meanwhile. */
+  /** Requests another comparison, during which the standby stays in sync. */
   compareAgain(): void {
     [this.#mustCompare, this.isInDoubt] = [true, true];
   }
@@ -129,7 +132,7 @@ export class Follower {
     }
   }
 
-  /** Returns when a full disk, here or at the active mailbox, is to be tried again. */
+  /** Follows the active mailbox. Resolves only when a full disk, here or on the active mailbox, is due to be tried again. */
   async #follow(): Promise<void> {
     const { replica, clock, log } = this.#deps;
     this.isSettled = false;
@@ -167,7 +170,7 @@ export class Follower {
 
   async #compareMail(): Promise<void> {
     const { replica } = this.#deps;
-    // An item may have been replaced by one that is still to come, so it stays until the end.
+    // Surplus items are kept until the comparison ends, because their replacements may be on a later page.
     const surplus: (readonly Uint8Array[])[] = [];
     for (let from: Uint8Array = COMPARED.from; Buffer.compare(from, COMPARED.to) < 0; ) {
       const { compared } = await this.#step(await replica.page(from));
@@ -225,7 +228,7 @@ export class Follower {
     return read.value;
   }
 
-  /** What is stored comes before what is removed, since it may replace that. */
+  /** New data is stored before anything is removed, because the new data may replace what is removed. */
   async #repeat({ changes, position }: FollowAnswer): Promise<void> {
     const { replica, objects, reserveSpace } = this.#deps;
     const ofBackups = changes.filter((change) => change.type === 'object');
@@ -252,7 +255,7 @@ function needsSpace(change: Change): boolean {
   return change.rows.some(({ key, data }) => data !== undefined && tableOf(key) !== 'e');
 }
 
-/** Their records are small, and let a full standby remove files. */
+/** Keeps only the rows that record erasures. These rows are small, and they let a full standby remove files. */
 function erasuresIn(change: Change): readonly Change[] {
   if (change.type !== 'rows') return [];
   return [{ type: 'rows', rows: change.rows.filter(({ key }) => tableOf(key) === 'e') }];

@@ -1,4 +1,5 @@
-// [STBY-9] A standby offers the active mailbox the rows that only it has, and deletes those that are not wanted.
+// [STBY-9] Lets a standby offer the rows that only it has to the active mailbox, and delete the rows that are not
+// wanted.
 
 import { decodeKnownFields, encodeCbor } from '@rockpool/protocol';
 import { asBuffer } from '../rows.ts';
@@ -11,12 +12,15 @@ const TIMEOUT_MS = 120_000;
 interface Deps {
   readonly transport: Transport;
   readonly replica: Replica;
-  /** Must be called before any further change of the active mailbox is repeated. */
+  /** `prune` must be called before any further change from the active mailbox is applied. */
   prune(keys: readonly Uint8Array[]): Promise<void>;
   progress(): Promise<void>;
 }
 
-/** Rejects with NoSpace if the active mailbox is full. Most surplus has merely ended, so bytes are sent only on request. */
+/**
+ * Rejects with NoSpace if the active mailbox is full. Most surplus items have merely expired or been removed, so their
+ * bytes are sent only on request.
+ */
 export async function handOver(deps: Deps, keys: readonly Uint8Array[]): Promise<void> {
   const { replica } = deps;
   const wanted = await offer(deps, await replica.rowsOf(keys));
@@ -31,11 +35,11 @@ export async function handOver(deps: Deps, keys: readonly Uint8Array[]): Promise
   }
 }
 
-/** Resolves to the keys of the items whose bytes are wanted. */
+/** Resolves with the keys of the items whose bytes are wanted. */
 async function offer({ transport, prune, progress }: Deps, rows: readonly StoredRow[]) {
   if (rows.length === 0) return [];
   const body = await transport.ask('mail', TIMEOUT_MS, encodeCbor(rows)).catch((error: unknown) => {
-    // [STBY-8] A mailbox of 0.5.0 takes no mail.
+    // [STBY-8] A mailbox of version 0.5.0 accepts no mail from standbys.
     if (!(error instanceof UnknownRequest)) throw error;
     return encodeCbor({ wanted: [], unwanted: rows.map(({ key }) => key) });
   });

@@ -1,4 +1,5 @@
-// [STBY-3] HTTPS between mailboxes. Both ends prove the cluster's secret as a pre-shared key (RFC 8446, 2.2), so they need no certificate.
+// [STBY-3] Provides HTTPS between mailboxes. Both ends prove that they know the cluster secret through a pre-shared key
+// (RFC 8446, 2.2), so they need no certificate.
 
 import { once } from 'node:events';
 import type { IncomingMessage, RequestListener } from 'node:http';
@@ -10,26 +11,27 @@ import { keyFor } from '../../node-messages/mailbox-heartbeat.ts';
 import { CBOR_TYPE } from '../../push/signers.ts';
 import { NoSpace, NotUnderstood, PortClosed, type Transport, UnknownRequest } from './transport.ts';
 
-/** OpenSSL binds a key from a callback to SHA-256. */
+/** The cipher suite is fixed because OpenSSL binds a pre-shared key from a callback to SHA-256. */
 const TLS = { minVersion: 'TLSv1.3', ciphers: 'TLS_AES_128_GCM_SHA256' } as const;
-/** A proxy for a container's port accepts the connection, and then resets it. */
+/** A reset also counts as a closed port, because the proxy for a container's port accepts the connection and then resets it. */
 const CLOSED_CODES: readonly unknown[] = ['ECONNREFUSED', 'ECONNRESET'];
 const HANDSHAKE_TIMEOUT_MS = 5_000;
-/** The client closes an idle connection first, so that no upload meets one that is closing. */
+/** The client closes an idle connection before the server does, so that no upload starts on a connection that is closing. */
 const IDLE_MS = { client: 50_000, server: 70_000 };
 
-/** Resolves to a function that closes the port. */
+/** Resolves with a function that closes the port. */
 export async function listenForPeers(secret: string, address: string, serve: RequestListener) {
   const key = keyFor('link', secret);
   const limits = { handshakeTimeout: HANDSHAKE_TIMEOUT_MS, keepAliveTimeout: IDLE_MS.server };
   const server = createServer({ ...TLS, ...limits, pskCallback: () => key }, serve);
   const { host, port } = parseAddress(address) ?? {};
-  // Behind address translation, the machine does not have the address that the others use.
+  // The server listens on all interfaces unless the address is loopback, because behind NAT the machine does not have
+  // the address that its peers use.
   await once(server.listen(port, host?.startsWith('127.') ? host : undefined), 'listening');
   return () => server.close().closeAllConnections();
 }
 
-/** The port behind the front door has no TLS. */
+/** TLS identifies the peer port, because the port behind the reverse proxy has no TLS. */
 export function isFromPeer({ socket }: IncomingMessage): boolean {
   return socket instanceof TLSSocket;
 }
@@ -44,7 +46,7 @@ export class PeerTransport implements Transport {
     this.agent = new Agent({
       ...{ ...TLS, keepAlive: true, timeout: IDLE_MS.client, maxCachedSessions: 0 },
       pskCallback: () => ({ psk: keyFor('link', secret), identity: 'mailbox' }),
-      // This is asked only of a server that shows a certificate instead of proving the key.
+      // This check runs only for a server that presents a certificate instead of proving the key.
       checkServerIdentity: () => new Error('the server does not know the secret'),
     });
   }
@@ -71,7 +73,7 @@ export class PeerTransport implements Transport {
     throw answer.statusCode === 404 ? new UnknownRequest(words) : new Error(words);
   }
 
-  /** Ends the requests that are under way, which would wait for minutes for a machine without power. */
+  /** Aborts the requests in flight, which would otherwise wait minutes for a machine that has lost power. */
   close(): void {
     this.#closed.abort();
     this.agent.destroy();

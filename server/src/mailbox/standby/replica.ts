@@ -1,5 +1,5 @@
-// [STBY-4] A mailbox's rows and block files as replication sees them: the one point where changes are committed, and how a
-// standby compares and repeats them.
+// [STBY-4] Presents a mailbox's rows and block files to replication. All changes are committed here, and a standby
+// compares and applies them here.
 
 import { createHash } from 'node:crypto';
 import type { Operation } from '@rockpool/storage';
@@ -30,7 +30,10 @@ import {
 
 /** The erasure of an object is remembered for at least this long, and at most twice as long. */
 export const ERASURES_KEPT_MS = 30 * 24 * 3600_000;
-/** The bytes of items lie before these keys, and go with their items. */
+/**
+ * Comparisons cover this key range. The rows with the items' bytes sort before the range, and are sent together with
+ * their items.
+ */
 export const COMPARED = { from: rowRange('e').from, to: rowRange('s').to };
 
 export interface Block {
@@ -41,16 +44,19 @@ export interface Block {
 export interface Disk {
   readonly rows: Pick<Database, 'get' | 'keys' | 'write'>;
   readonly blocks: Pick<BlockFiles, 'read' | 'remove' | 'write'>;
-  /** A standby has deleted the row with the bytes of an item. */
+  /** Is called when a standby has deleted the row with an item's bytes. */
   deleted(key: Buffer): void;
-  /** This row, or the bytes of its item, cannot be read. */
+  /** Is called when the row, or the bytes of its item, cannot be read. */
   discard(key: Buffer): Promise<void>;
 }
 
 export class Replica {
-  /** That of the last durable change of a whole copy. */
+  /** This is the position of the last durable change that was applied to a complete copy. */
   position: Position;
-  /** Of the active mailbox. It gets each change once that is durable, so no standby is ever ahead. */
+  /**
+   * Only the active mailbox has a listener. The listener gets each change once the change is durable, so no standby is
+   * ever ahead.
+   */
   listener: ((change: Change) => void) | undefined;
   readonly #disk: Disk;
   #written: Position;
@@ -67,12 +73,12 @@ export class Replica {
     return new Replica(disk, stored ? decodePosition(asBuffer(stored)) : NO_POSITION);
   }
 
-  /** The mailbox becomes the active one. */
+  /** Starts a new term when this mailbox becomes the active one. */
   async begin(term: number): Promise<void> {
     await this.repeat([], { term, index: this.#written.index + 1 });
   }
 
-  /** `added` are on the disk already, and the caller removes the blocks that are `gone` afterwards. */
+  /** The `added` blocks must be on disk already. The caller removes the `gone` blocks afterwards. */
   async commit(
     operations: readonly Operation[],
     added: readonly Block[] = [],
@@ -88,7 +94,7 @@ export class Replica {
     for (const id of gone) listener({ type: 'block', id });
   }
 
-  /** In this order no row ever lacks its block. */
+  /** Applies changes by writing new blocks, then writing rows, then removing blocks, so that no row ever lacks its block. */
   async repeat(changes: readonly Change[], position?: Position): Promise<void> {
     const { blocks, deleted } = this.#disk;
     const [added, gone]: [Block[], number[]] = [[], []];
@@ -103,7 +109,7 @@ export class Replica {
     }
     if (added.length > 0) {
       const once = new Map(added.map((block) => [block.id, block]));
-      // A failed write may have left a part.
+      // A failed write may have left a partial file.
       await blocks.remove(once.keys());
       await blocks.write([...once.values()]);
     }
@@ -114,7 +120,7 @@ export class Replica {
     await blocks.remove(gone);
   }
 
-  /** Deletes rows, and the bytes of those that are items. No standby repeats that. */
+  /** Deletes rows, together with the bytes of any items among them. The deletion is not replicated to standbys. */
   prune(keys: readonly Uint8Array[]): Promise<void> {
     const items = keys.filter((key) => tableOf(key) === 'i').map(asBuffer);
     const rows = [...keys, ...items.map(dataKeyIn)].map((key) => ({ key }));
@@ -138,13 +144,13 @@ export class Replica {
     return { from, to: found[max] ?? to, keys };
   }
 
-  /** Those that can be read, without the bytes of items. */
+  /** Resolves with the rows that can be read, without the bytes of their items. */
   async rowsOf(keys: readonly Uint8Array[]): Promise<readonly StoredRow[]> {
     const payloads = await this.#disk.rows.get(keys);
     return keys.flatMap((key, place) => (payloads[place] ? { key, payload: payloads[place] } : []));
   }
 
-  /** Undefined if the row has been deleted meanwhile, or is damaged. Then it is discarded. */
+  /** Resolves with undefined if the row has been deleted meanwhile or is damaged. A damaged row is discarded. */
   async read(key: Buffer): Promise<StoredRow | undefined> {
     const row = await this.#read(key);
     if (row !== undefined) return row;
@@ -156,7 +162,10 @@ export class Replica {
     return again;
   }
 
-  /** What a standby with this page lacks. Rows may change meanwhile, since the changes that follow correct that. */
+  /**
+   * Works out what the standby that sent the page lacks. Rows may change during the comparison, because the changes
+   * that follow correct any difference.
+   */
   async compare(theirs: Page) {
     const textOf = (key: Uint8Array) => asBuffer(key).toString('latin1');
     const others = new Map(theirs.keys.map((key) => [textOf(key), key]));
@@ -169,7 +178,7 @@ export class Replica {
         break;
       }
       items += Number(tableOf(key) === 'i');
-      // Only a switch changes under its key.
+      // Only a switch row can change while keeping its key, so switch rows are always sent.
       if (others.delete(textOf(key)) && tableOf(key) !== 's') continue;
       for (const change of changesOf(await this.read(asBuffer(key)))) {
         changes.push(change);
@@ -180,12 +189,12 @@ export class Replica {
     const { adopted = [], surplus = [] } = Object.groupBy(lacking, (key) =>
       tableOf(key) === 'e' ? 'adopted' : 'surplus',
     );
-    // [STBY-5] That mailbox has erased these objects while it served alone.
+    // [STBY-5] The standby erased these objects while it served alone, so its records of the erasures are adopted.
     if (adopted.length > 0) await this.commit(adopted.map((key) => ({ key, payload: MARK })));
     return { changes, compared: { next, items, surplus } };
   }
 
-  /** [STBY-5] Must be durable before the object is removed. */
+  /** [STBY-5] Records an erasure. The record must be durable before the object is removed. */
   async trackErasure(name: string, dateMs: number): Promise<void> {
     const period = Math.floor(dateMs / ERASURES_KEPT_MS);
     await this.commit([{ key: erasureKey(period, hashOf(name)), payload: MARK }]);
@@ -201,7 +210,7 @@ export class Replica {
 
   async isErased(name: string, dateMs: number): Promise<boolean> {
     const [period, hash] = [Math.floor(dateMs / ERASURES_KEPT_MS), hashOf(name)];
-    // The clock of the machine that erased it may be ahead.
+    // The next period is checked too, because the clock of the machine that erased the object may be ahead.
     const keys = [period - 1, period, period + 1].map((it) => erasureKey(Math.max(0, it), hash));
     return (await this.#disk.rows.get(keys)).some((found) => found !== undefined);
   }

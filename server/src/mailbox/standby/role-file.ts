@@ -1,4 +1,5 @@
-// standby.json in the mailbox's directory: its id, and the newest choice that it has followed. Nodes store no choice.
+// Reads and writes standby.json in the mailbox's directory. The file stores the mailbox's id and the newest choice of
+// active mailbox that it has followed. Nodes do not store the choice.
 
 import { randomUUID } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
@@ -17,14 +18,14 @@ import { replaceFile } from '../../replace-file.ts';
 import { databaseIn } from '../open-store.ts';
 
 const FILE = 'standby.json';
-/** `copiedMs` and `joinedMs` are there once nodes that choose have answered. */
+/** `copiedMs` and `joinedMs` are set once nodes that choose an active mailbox have answered a heartbeat. */
 const schema = map(
   { v: oneOf(1), id: text(36) },
   { choice: choiceSchema, copiedMs: uint(), joinedMs: uint() },
 );
 export type RoleFile = SchemaType<typeof schema>;
 
-/** To be called before the store is opened: a store without this file has served alone. */
+/** Must be called before the store is opened, because an existing store without this file is taken to have served alone. */
 export function openRoleFile(dataDir: string, address: string): RoleFile {
   const path = join(dataDir, FILE);
   if (existsSync(path)) {
@@ -39,13 +40,13 @@ export function openRoleFile(dataDir: string, address: string): RoleFile {
   return writeRoleFile(dataDir, { v: 1, id, ...(existsSync(databaseIn(dataDir)) && { choice }) });
 }
 
-/** A former standby that serves alone takes over, so that it keeps its mail when it gets standbys again. */
+/** Records a former standby that serves alone as the active mailbox, so that it keeps its mail when it gets standbys again. */
 export function trackServingAlone(dataDir: string): undefined {
   if (!existsSync(join(dataDir, FILE))) return;
   const { choice, ...file } = openRoleFile(dataDir, '');
   if (choice?.id === file.id) return;
   const term = Math.max(termAfter(choice), TERMS.servedAlone);
-  // The leader corrects the address.
+  // The Raft leader corrects this address later.
   const address = choice?.address ?? 'unknown.invalid';
   writeRoleFile(dataDir, { ...file, choice: { term, id: file.id, address } });
 }

@@ -1,4 +1,5 @@
-// [STBY-1] [STBY-3] Whether this mailbox is the active one or a standby. It sends the heartbeats, and follows the nodes' choice.
+// [STBY-1] [STBY-3] Tracks whether this mailbox is the active one or a standby, by sending heartbeats and following the
+// nodes' choice.
 
 import { randomUUID } from 'node:crypto';
 import { decodeKnownFields, encodeCbor } from '@rockpool/protocol';
@@ -28,10 +29,10 @@ import { PortClosed, type Transport } from './transport.ts';
 
 /** An active mailbox that no node has confirmed for this long may have been replaced. */
 const LEASE_MS = 8_000;
-/** A request waits for a takeover, since a refused device would pause longer and longer. */
+/** A request waits this long for a takeover, because a device that is refused would back off for longer and longer. */
 const HOLD_MS = 12_000;
 export const ASK_TIMEOUT_MS = 2_000;
-/** The pause between heartbeats while no device can be served. */
+/** Heartbeats are sent at this shorter interval while no device can be served. */
 const HURRY_MS = 500;
 const BROKEN_AFTER_MS = 10_000;
 const SAVE_EVERY_MS = 3600_000;
@@ -45,12 +46,15 @@ export interface RoleDeps<L extends Transport> {
   readonly backups: Pick<Backups, 'journal' | 'adopt' | 'reload' | 'resume' | 'pause'> | undefined;
   readonly clock: Clock;
   readonly log: StoreOptions['log'];
-  /** Of items and objects. */
+  /** Returns the number of items and objects. */
   count(): number;
   health(): MailboxHealth;
   save(file: RoleFile): void;
   connect(address: string): L;
-  /** Resolves to the first answer of a node, or to undefined if `mayNotChoose` and they do not. */
+  /**
+   * Resolves with the first answer from a node. Resolves with undefined if `mayNotChoose` is set and the nodes do not
+   * choose an active mailbox.
+   */
   askNodes(beat: Uint8Array, mayNotChoose: boolean): Promise<Uint8Array | undefined>;
 }
 
@@ -60,9 +64,9 @@ export class Role<L extends Transport> {
   readonly #requests: Waiters;
   #file: RoleFile;
   #savedChoice: Choice | undefined;
-  /** Undefined until the nodes have answered, and while the role changes. It ends when its store is opened anew. */
+  /** The role is undefined until the nodes have answered, and while it changes. A role ends when its store is reopened. */
   #role: { readonly replica: Replica; feed?: Feed; follower?: Follower; transport?: L } | undefined;
-  /** The id under which it has taken that role. */
+  /** This mailbox had this id when it took on the current role. */
   #followed: string | undefined;
   #isReached = false;
   #isRefused = false;
@@ -89,19 +93,19 @@ export class Role<L extends Transport> {
     return this.#role !== undefined;
   }
 
-  /** It serves, or it has copied all that it can. */
+  /** Returns whether this mailbox is serving, or is a standby that has copied all that it can. */
   get isSettled(): boolean {
     return this.hasRole && this.#role?.follower?.isSettled !== false;
   }
 
-  /** Where requests go. */
+  /** Returns where devices' requests are answered: here, on the active mailbox, or nowhere at the moment. */
   get target(): 'here' | L | undefined {
     if (this.#role?.transport) return this.#isReached ? this.#role.transport : undefined;
     const hasLease = this.#deps.clock.nowMs() - this.#confirmedMs < LEASE_MS;
     return this.#feed && (this.#others.length === 0 || hasLease) ? 'here' : undefined;
   }
 
-  /** Whether a device's request would be answered now. */
+  /** Returns whether a device's request would be answered at this moment. */
   get #isServed(): boolean {
     return this.target !== undefined && this.#feed?.isAnnounced !== false;
   }
@@ -110,7 +114,7 @@ export class Role<L extends Transport> {
     return this.#role?.replica === this.#deps.keeper.replica ? this.#role.feed : undefined;
   }
 
-  /** Throws a Refusal if there is none in time. */
+  /** Rejects with a Refusal if no mailbox can serve within HOLD_MS. */
   async awaitTarget(): Promise<'here' | L> {
     const { clock } = this.#deps;
     const endMs = clock.nowMs() + HOLD_MS;
@@ -122,13 +126,16 @@ export class Role<L extends Transport> {
     }
   }
 
-  /** [STBY-4] Runs a device's request. Its answer, which may show the changes of others too, waits until the standbys have them. */
+  /**
+   * [STBY-4] Runs a device's request. The answer may also reflect other devices' changes, so it is delayed until the
+   * standbys have all changes so far.
+   */
   async serve<T>(request: () => Promise<T>): Promise<T> {
     const feed = this.#feed;
     if (feed === undefined) throw new Refusal('noActive');
     const answer = await request();
     await feed.copied(this.#deps.clock.nowMs() + HOLD_MS);
-    // The machine may have been paused, and replaced meanwhile.
+    // The machine may have been paused, and this mailbox replaced meanwhile.
     if ((await this.awaitTarget()) !== 'here' || feed !== this.#feed) throw new Refusal('noActive');
     return answer;
   }
@@ -163,13 +170,16 @@ export class Role<L extends Transport> {
     if (this.#isRefused && !wasRefused) this.#hurry();
   }
 
-  /** [STBY-6] This mailbox has lost mail. Under a new id it makes way for a standby that has it, and copies it back. */
+  /**
+   * [STBY-6] Handles a loss of mail. The mailbox takes a new id, so that a standby that has the mail takes over, and
+   * then copies the mail back.
+   */
   trackLoss(): void {
     const hasJoined = this.#file.copiedMs !== undefined;
     if (hasJoined && this.#feed?.inStep.length !== 0) this.#makeWay();
   }
 
-  /** This mailbox has removed something damaged. A comparison brings it back from a mailbox that has it. */
+  /** Is called when this mailbox has removed damaged data. A comparison brings the data back from a mailbox that has it. */
   compareAgain(): void {
     this.#feed?.compareAgain();
     this.#role?.follower?.compareAgain();
@@ -185,7 +195,7 @@ export class Role<L extends Transport> {
     this.#pause.wake();
     await this.#beating;
     await this.#changing;
-    // A standby takes over within seconds of this heartbeat, so nothing is answered after it.
+    // A standby takes over within seconds of the `stopping` heartbeat, so this mailbox stops answering first.
     const leaving = this.#leave();
     await this.#send('stopping').catch(this.#warn);
     await leaving;
@@ -232,7 +242,7 @@ export class Role<L extends Transport> {
       this.#hasWarned = false;
       return;
     }
-    // Loading a large store takes long, and the heartbeats must go on.
+    // The change of role is not awaited, because loading a large store takes long and the heartbeats must go on.
     this.#changing ??= this.#follow(choice)
       .catch(this.#warn)
       .finally(() => {
@@ -265,7 +275,10 @@ export class Role<L extends Transport> {
     return answer ?? encodeCbor({ others: [] });
   }
 
-  /** While its own nodes restart, the other mailboxes pass the heartbeat on, so that it goes on serving. */
+  /**
+   * Sends a heartbeat. While this mailbox's own nodes restart, the other mailboxes forward the heartbeat, so that this
+   * mailbox can go on serving.
+   */
   async #send(state: Heartbeat['state'], holders?: Holders): Promise<HeartbeatAnswer> {
     const { address, keeper, clock, connect } = this.#deps;
     const follower = this.#role?.follower;
@@ -303,7 +316,8 @@ export class Role<L extends Transport> {
 
   async #follow(choice: Choice): Promise<void> {
     await this.#leave();
-    // A standby that cannot write still passes requests on. Its next heartbeats try to save the choice.
+    // A standby that cannot write to its disk still forwards requests. Saving the choice is retried with the next
+    // heartbeats.
     if (choice.id !== this.#file.id) this.#file = { ...this.#file, choice };
     try {
       if (choice !== this.#savedChoice) this.#save(choice);
@@ -318,7 +332,7 @@ export class Role<L extends Transport> {
   async #becomeActive({ id, term }: Choice): Promise<void> {
     const { keeper, backups, clock, count, log } = this.#deps;
     const replica = await keeper.serve();
-    // Loading the store may have shown a loss.
+    // Loading the store may have revealed a loss, which gives this mailbox a new id.
     if (id !== this.#file.id) return;
     await replica.begin(term);
     const feed = new Feed({
@@ -328,7 +342,8 @@ export class Role<L extends Transport> {
     if (backups?.journal)
       backups.journal.listener = {
         willErase: async (name) => {
-          // A successor may have undone the deletion, and would repeat the erasure.
+          // A mailbox that may have been replaced must not erase: its successor may have undone the deletion, yet would
+          // apply the erasure.
           if (this.hasRole && this.target !== 'here') throw new Refusal('noActive');
           await replica.trackErasure(name, clock.dateMs());
         },

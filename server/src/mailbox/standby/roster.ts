@@ -1,4 +1,5 @@
-// [STBY-2] The mailboxes that a node has heard, and which of them is to be active. Pure.
+// [STBY-2] Tracks the mailboxes whose heartbeats a node has received, and decides which mailbox is to be active. The
+// roster does no I/O.
 
 import {
   type Choice,
@@ -11,15 +12,18 @@ import {
 } from '../../node-messages/mailbox-heartbeat.ts';
 
 const SILENCE_MAX_MS = 6_000;
-/** A successor that was not in step lacks mail, so a restart is worth waiting for. */
+/** A successor that was not in sync lacks mail, so it is worth waiting this long for the active mailbox to restart. */
 const RESTART_MAX_MS = 60_000;
-/** After a power cut no node knows who was in step. Nearly always all were, and a late machine hands over what it has. */
+/**
+ * After a power cut no node knows which standbys were in sync. The wait is short, because nearly always all were, and a
+ * machine that starts late hands over what it has.
+ */
 const POWER_CUT_MS = 10_000;
-/** A leader that was paused or cut off hears the active mailbox again within this time. */
+/** A Raft leader that was paused or cut off hears from the active mailbox again within this time. */
 const DOUBT_MS = 3_000;
-/** An active mailbox that has merely lost its standbys' connections says so within this time. */
+/** An active mailbox that has merely lost the connections to its standbys reports so within this time. */
 const CLOSED_MS = 400;
-/** How badly a trouble hinders a mailbox. The others would follow it to any machine. */
+/** Rates how badly each error hinders a mailbox. Errors that are not listed would also affect a mailbox on any other machine. */
 const HINDRANCE: Partial<Record<string, number>> = { noFiles: 1, full: 2, cannotWrite: 2 };
 const FORGET_AFTER_MS = 24 * 3600 * 1000;
 
@@ -28,11 +32,14 @@ type Ranked = Heard & { readonly isHolder: boolean };
 
 export class Roster {
   choice: Choice | undefined;
-  /** The newest report. Nodes pass it on, because one that has missed it may become the leader. */
+  /**
+   * This is the newest report of which mailboxes are in sync. Nodes pass the report on, because a node that has missed
+   * it may become the leader.
+   */
   holders: Holders | undefined;
-  /** By address. */
+  /** The map's keys are the mailboxes' addresses. */
   readonly #heard = new Map<string, Heard>();
-  /** Those that had more than their successor, until they are in step again. */
+  /** These mailboxes had more data than their successor. They stay in the set until they are in sync again. */
   readonly #stranded = new Set<string>();
   #forgottenMs = -Infinity;
   #vacantSinceMs: number | undefined;
@@ -57,12 +64,12 @@ export class Roster {
       this.#stranded[this.#holders === undefined ? 'add' : 'delete'](id);
   }
 
-  /** Undefined once a mailbox is chosen that is not among them. */
+  /** Returns the ids of the mailboxes in sync, or undefined if the chosen mailbox is not among them. */
   get #holders(): readonly string[] | undefined {
     return this.choice && this.holders?.ids.includes(this.choice.id) ? this.holders.ids : undefined;
   }
 
-  /** Returns a new choice, which only the leader makes. `machines`: how many the cluster has. */
+  /** Returns a new choice if one is due. Only the Raft leader chooses. `machines` is the number of machines in the cluster. */
   decide(isLeader: boolean, machines: number, nowMs: number): Choice | undefined {
     const { next, waitMs = 0 } = isLeader ? this.#successor(machines, nowMs) : {};
     this.#vacantSinceMs = next && (this.#vacantSinceMs ?? nowMs);
@@ -72,7 +79,10 @@ export class Roster {
     return this.choice;
   }
 
-  /** A silent standby is missed no longer once a machine is removed, or a new mailbox has come in its place. */
+  /**
+   * Stops reporting the standbys that are silent. This is right once a machine has been removed, or a new mailbox has
+   * replaced an old one.
+   */
   forgetSilent(nowMs: number): void {
     this.#forgottenMs = nowMs;
   }
@@ -96,7 +106,7 @@ export class Roster {
       );
   }
 
-  /** It was replaced, and has not been heard as a standby since. */
+  /** Returns whether the mailbox was replaced as the active one and has not reported as a standby since. */
   #isDeposed({ id, choice }: Heard): boolean {
     return choice?.id === id && this.choice?.id !== id;
   }
@@ -134,7 +144,7 @@ function isNewer(one: Holders, other: Holders): boolean {
   return (a.term - b.term || a.index - b.index || one.count - other.count) > 0;
 }
 
-/** Objects have no position, and a heartbeat is seconds old, so being in step counts before the index. */
+/** Being in sync ranks above the position's index, because backup objects have no position and a heartbeat is seconds old. */
 function bestFirst(a: Ranked, b: Ranked): number {
   const [one, other] = [a.copy?.position ?? NO_POSITION, b.copy?.position ?? NO_POSITION];
   const byHolding = Number(b.isHolder) - Number(a.isHolder);

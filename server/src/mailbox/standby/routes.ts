@@ -1,4 +1,5 @@
-// [STBY-3] A standby passes the requests of devices on to the active mailbox, which also serves its standbys below /peer.
+// [STBY-3] Lets a standby forward devices' requests to the active mailbox, and lets the active mailbox serve its
+// standbys below /peer.
 
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { createProxyServer } from 'httpxy';
@@ -11,16 +12,17 @@ import { asBuffer } from '../rows.ts';
 import { isFromPeer, type PeerTransport } from './peer-transport.ts';
 import type { Role } from './role.ts';
 
-/** Others, such as Trailer, can make the proxy throw where nothing catches it. */
+/** Only these headers are forwarded. Others, such as Trailer, can make the proxy throw an error that nothing catches. */
 const PASSED_HEADERS = ['authorization', 'content-type', 'content-length', 'transfer-encoding'];
 
-/** Returns a hook, after which only the active mailbox goes on with a request. */
+/** Returns a hook that lets a request continue on the active mailbox, and forwards it from a standby. */
 export function passOn(
   role: Role<PeerTransport>,
   clientAddressOf: (request: FastifyRequest) => string,
 ) {
   const proxy = createProxyServer();
-  // These headers are about one hop. With those of the active mailbox, a front door would reuse a connection that is closing.
+  // These headers are hop-by-hop. With the active mailbox's values, a reverse proxy would reuse a connection that is
+  // closing.
   proxy.on('proxyRes', ({ headers }, _request, response) => {
     headers.connection = response.shouldKeepAlive ? 'keep-alive' : 'close';
     delete headers['keep-alive'];
@@ -39,7 +41,8 @@ export function passOn(
       ...Object.fromEntries(needed),
       [CLIENT_ADDRESS_HEADER]: clientAddressOf(request),
     };
-    // The path of the matched route, since the link also opens /peer.
+    // The path of the matched route is forwarded instead of the client's URL, because the peer connection also gives
+    // access to /peer.
     raw.url = request.routeOptions.url;
     reply.hijack();
     await proxy

@@ -1,5 +1,6 @@
-// Always-on devices that offer to join anybody's pool (docs/internals/protocol/own-devices.md). Their right to do so is checked at each use,
-// because an account may have been demoted, or have become full, since.
+// Handles the frames about always-on devices that offer to join anybody's pool
+// (docs/internals/protocol/own-devices.md). A device's right to do so is checked at each use, because its account may
+// have been demoted, or have reached its limit of pools, since the offer.
 
 import { type Bytes, equalBytes, findDevice, type Ref, refuse } from '@rockpool/protocol';
 import type { Outcome, Session } from '../session.ts';
@@ -10,7 +11,10 @@ interface Device {
   readonly device: Bytes;
 }
 
-/** Undefined unless it is a full device of kind anchor, and of an administrator. */
+/**
+ * Resolves with the device's keys, or with undefined unless the device is a full device of kind `anchor` that belongs
+ * to an administrator.
+ */
 async function anchorKeys({ commands, administration }: GatewayContext, { user, device }: Device) {
   const state = await commands.view.connectingUser(user);
   const entry = state && findDevice(state, device);

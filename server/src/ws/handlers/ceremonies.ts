@@ -1,4 +1,5 @@
-// Frames with which a client authenticates: with its device, a passkey, a paper key, a new account or an invite.
+// Handles the frames with which a client authenticates: with its device, a passkey, a paper key, a new account or an
+// invite.
 
 import {
   type Socket,
@@ -29,7 +30,10 @@ import type { GatewayContext } from './gateway-context.ts';
 type Frame<T extends ClientFrame['type']> = Extract<ClientFrame, { type: T }>;
 type Handled = Promise<Answer | RefusedAnswer>;
 
-/** `turns` covers reading and verifying only: a client that waits for other nodes must not keep the rest waiting. */
+/**
+ * `queue` covers only reading and verifying, so that a client that waits for other nodes does not keep the other
+ * clients waiting.
+ */
 export async function handleAuth(
   context: GatewayContext,
   session: Session,
@@ -40,7 +44,7 @@ export async function handleAuth(
   if (!read.ok && read.code === 'AUTH_DEVICE_UNKNOWN') {
     // The device may just have been added through another node.
     await context.commands.view.catchUp(frame.user);
-    // Read first: a branch that is chosen in between is then seen by the second try.
+    // The branches are read first, so that the second attempt sees a branch that is chosen in between.
     const waiting = await queue.run(() => refusalIfInBranch(context, session, frame));
     read = await queue.run(() => authenticate(context, session, frame));
     if (!read.ok && waiting !== undefined) return waiting;
@@ -70,7 +74,7 @@ export async function handleAuth(
 interface Authenticated {
   readonly device: AuthenticatedDevice;
   readonly isSuspended: boolean;
-  /** The hub's count of changes from before the account was read. */
+  /** This is the hub's count of changes from before the account was read. */
   readonly changes: number;
 }
 
@@ -79,7 +83,7 @@ async function authenticate(
   session: Session,
   frame: Frame<'auth'>,
 ): Promise<Result<Authenticated>> {
-  // A client that gave up waiting must cost nothing more.
+  // No further work is done for a client that has given up waiting.
   if (session.ended) return refuse('CLUSTER_TIMEOUT', 'the socket has ended');
   const { view, realm, nowMs, verify } = commands;
   const { user } = frame;
@@ -102,8 +106,9 @@ async function authenticate(
 }
 
 /**
- * [GW-15] Between the end of a grace period and the choice of a branch, a device whose link was collected must not hear
- * that it is unknown: it would take itself for removed. Only the holder of the device's key gets this answer.
+ * [GW-15] Between the end of a grace period and the choice of a branch, a device whose chain entry was collected must
+ * not be told that it is unknown, or it would conclude that it was removed. Only the holder of the device's key gets
+ * the refusal returned here.
  */
 async function refusalIfInBranch(
   { commands, nodeId }: GatewayContext,
@@ -127,14 +132,14 @@ async function refusalIfInBranch(
   return undefined;
 }
 
-/** Answered only to a device, passkey or paper key of the account, so that nobody else learns of it. */
+/** This refusal goes only to a device, passkey or paper key of the account, so that nobody else learns of the suspension. */
 async function suspended(view: DirectoryView, user: Ref) {
   if (await view.isDeleted(user))
     return refuse('AUTH_DELETED', 'the operator has deleted the account');
   return refuse('AUTH_SUSPENDED', 'the operator has suspended the account');
 }
 
-/** The account may just have been resumed through another node. */
+/** Catches up before confirming a suspension, because the account may just have been resumed through another node. */
 async function isStillSuspended(view: DirectoryView, user: Ref): Promise<boolean> {
   if (!(await view.isSuspended(user))) return false;
   await view.catchUp(user);
@@ -153,7 +158,7 @@ export async function handleEnrol(
   return enrolledAnswer(view, session, user.value.ref);
 }
 
-/** The client proved a passkey or the paper key of the account, and may now add its device. */
+/** Answers a client that has proved a passkey or the paper key of the account, and allows the client to add its device. */
 async function enrolledAnswer(view: DirectoryView, session: Session, user: Ref): Handled {
   // Reads that start together reach the cluster's thread in one message.
   const [isSuspended, page] = await Promise.all([

@@ -1,4 +1,4 @@
-// Frames that append links, return lost ones, and read chains and the user's list of pools.
+// Handles the frames that append chain entries, hand lost entries back, and read chains and the user's list of pools.
 
 import { type ClientFrame, type Ref, type Refusal, refuse } from '@rockpool/protocol';
 import { appendChainEntry } from '../../commands/append-chain-entry.ts';
@@ -32,7 +32,7 @@ export async function handleStatement(
   return { type: 'ok', ...appended.value };
 }
 
-/** Adds to a refusal with CHAIN_GRACE how long the client has to wait. */
+/** Adds the time that the client has to wait to a CHAIN_GRACE refusal. */
 async function withGraceRetry(
   { view, nowMs }: GatewayContext['commands'],
   ref: Ref,

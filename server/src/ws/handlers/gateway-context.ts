@@ -1,4 +1,4 @@
-// The parts of the node that frame handlers use.
+// Lists the components of the node that frame handlers use.
 
 import type { Administration } from '../../admin/administration.ts';
 import type { CommandContext } from '../../commands/command-context.ts';
@@ -16,6 +16,6 @@ export interface GatewayContext {
   readonly lost: LostChanges;
   readonly tickets: TicketIssuer;
   readonly nodeId: Uint8Array;
-  /** TURN servers and new credentials for them. */
+  /** Returns the TURN servers, with fresh credentials for them. */
   readonly relays: () => RelayAccess;
 }

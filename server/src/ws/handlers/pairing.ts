@@ -1,4 +1,5 @@
-// Frames of two devices that are being paired, so that one can add the other to its account, or hand something over to it.
+// Handles the frames of two devices that are being paired, so that one device can add the other to its account, or hand
+// something over to it.
 
 import { type ClientFrame, readPairingCode, refuse } from '@rockpool/protocol';
 import { countPairingTry } from '../../commands/count-pairing-try.ts';
@@ -19,7 +20,7 @@ export async function handleRendezvous(
   return opened.ok ? { type: 'rendezvous', ...opened.value } : opened;
 }
 
-/** The try is counted in the log before the client learns whether the code exists. */
+/** The attempt is counted in the Raft log before the client learns whether the code exists. */
 export async function handleMeet(
   { commands, pairings }: GatewayContext,
   session: Session,
@@ -40,7 +41,7 @@ export async function handleMeet(
   return { type: 'meeting', address, nearby: nearby ? 1 : 0 };
 }
 
-/** [NEAR-5] These codes are shorter than those of new devices, so neither kind can be used as the other. */
+/** [NEAR-5] Hand-over codes are shorter than the codes of new devices, so neither kind can be used as the other. */
 export async function handleTakeOver(
   { pairings }: GatewayContext,
   session: Session,
@@ -48,7 +49,7 @@ export async function handleTakeOver(
 ): Handled {
   if (!/^\d{6}$/.test(code)) return refuse('LINK_UNKNOWN', 'the code is invalid');
   if (session.ended) return refuse('LINK_ENDED', 'the socket has closed');
-  // A stranger does not learn the member's address.
+  // The answer leaves out the member's address, which a stranger must not learn.
   const met = await pairings.meet(session, code);
   return met.ok ? { type: 'ok' } : met;
 }
