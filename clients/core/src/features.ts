@@ -1,5 +1,6 @@
-// The one list of the engine's features, and when the code of each is loaded. docs/internals/adding-a-feature.md says how to add one.
-// Events reach them in this order, and a marker sees the marks of those before it.
+// Lists all of the engine's features, and says when the code of each feature is loaded.
+// docs/internals/adding-a-feature.md says how to add one. Events reach the features in this order, and an aggregator
+// sees the aggregations of the features before it.
 
 import { first, onUse, withAccount } from './engine/feature.ts';
 import { account } from './features/account/api.ts';

@@ -1,4 +1,5 @@
-// What a command needs to read a view and to word it, without the engine. The main entry loads 400 modules in a clone.
+// Exports what a command needs to read a view and describe it in words, without the engine. The main entry point loads
+// 400 modules when run from a clone.
 
 export { ENGINE_ERRORS } from './base/errors.ts';
 export { bytesInWords, countInWords, secondsInWords } from './base/text/words.ts';

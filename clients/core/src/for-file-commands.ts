@@ -1,4 +1,5 @@
-// What a command needs to read and save files and folders, without the engine. Unlike `for-commands.ts`, it loads the protocol.
+// Exports what a command needs to read and save files and folders, without the engine. Unlike `for-commands.ts`, this
+// module loads the protocol.
 
 export { numberedFileName, safeFileName } from './base/text/safe-file-name.ts';
 export { unwrappedEntries } from './base/wrapped-zip.ts';

@@ -1,4 +1,4 @@
-// The peer-to-peer engine: everything that a user interface or an agent uses.
+// Exports the peer-to-peer engine: everything that a user interface or an agent uses.
 
 export { freeBuffer } from './base/free-buffer.ts';
 export { Log, type LogEntry, type LogPort, logLine, RecentFailures } from './base/log.ts';

@@ -1,4 +1,4 @@
-// The public API of the engine, as it follows from the list of features.
+// Derives the public API of the engine from the list of features.
 
 import type { ErrorTables } from './base/errors.ts';
 import { ENGINE_ERRORS } from './base/errors.ts';
@@ -10,7 +10,7 @@ import type { Action, ActionInput, Feature, FeatureApi, SignatureOf } from './en
 import { FEATURES } from './features.ts';
 
 type Api = (typeof FEATURES)[number]['api'];
-/** The members of a union, as one type that has the fields of all. */
+/** Merges the members of a union into one type that has the fields of all members. */
 type Merged<Union> = (Union extends unknown ? (part: Union) => void : never) extends (
   all: infer All,
 ) => void
@@ -21,7 +21,7 @@ type Merged<Union> = (Union extends unknown ? (part: Union) => void : never) ext
 export type Declared = Merged<Api['actions']>;
 type Actions = { -readonly [Name in keyof Declared]: SignatureOf<Declared[Name]> };
 
-/** The engine's API. Actions never throw; their result has an error with texts for the person. */
+/** The engine's API. Actions never throw; a failed action's result has an error with texts for the user. */
 export interface Rockpool extends EngineBasics, Actions {}
 
 const APIS: readonly FeatureApi[] = FEATURES.map(({ api }) => api);
@@ -41,7 +41,7 @@ export type ProgramActionName = {
   [Name in keyof Declared]: Declared[Name] extends { readonly input: object } ? Name : never;
 }[keyof Declared];
 
-/** The actions that an agent offers to programs as they are. */
+/** The actions that an agent offers to programs unchanged. */
 export const PROGRAM_ACTIONS = Object.fromEntries(
   [...DECLARED].flatMap(([name, { on, input }]) => (input ? [[name, { on, input }]] : [])),
 ) as {
@@ -51,7 +51,7 @@ export const PROGRAM_ACTIONS = Object.fromEntries(
   };
 };
 
-/** Starts the engine on this platform. It opens its store and connects on its own. */
+/** Starts the engine on this platform. The engine opens its store and connects by itself. */
 export function createRockpool(platform: Platform): Rockpool {
   return rockpoolOf(new Engine(platform));
 }

@@ -1,4 +1,4 @@
-// The engine of an agent that has a disk limit, or is always on. No browser loads this.
+// Creates the engine of an agent that has a disk limit or is an always-on device. Browsers never load this file.
 
 import { logOf } from './base/log.ts';
 import type { Platform } from './base/ports.ts';
@@ -20,14 +20,14 @@ const UPDATE_DELAY_MS = 250;
 export interface AlwaysOnSettings {
   /** The space for messages and files together. It may be infinite. */
   readonly diskLimitBytes: number;
-  /** It joins the pool of anybody on its servers who asks. */
+  /** True if the agent joins the pool of anybody on its servers who asks. */
   readonly isForEverybody: boolean;
-  /** What the store with the messages takes on the disk. */
+  /** Returns the disk space that the message store uses. */
   storeBytes(): Promise<number>;
   report(update: AlwaysOnUpdate): void;
 }
 
-/** A stream is stopped by the first write that does not fit. */
+/** Offers a file unless it exceeds the disk limit. A stream of unknown size is stopped at the first write that does not fit. */
 async function offerWithinLimit(
   rockpool: Rockpool,
   disk: DiskLimit,
@@ -40,11 +40,11 @@ async function offerWithinLimit(
   return isStopped ? failed('DISK_LIMIT') : offered;
 }
 
-/** Use it in place of `createRockpool`. */
+/** Replaces `createRockpool` for an agent that has a disk limit or is always on. */
 export function withAlwaysOn(platform: Platform, settings: AlwaysOnSettings): Rockpool {
   const { diskLimitBytes: limitBytes, storeBytes, report, isForEverybody } = settings;
   const { blobs, clock } = platform;
-  // The pins of strangers could take the whole disk for good.
+  // An agent that serves everybody ignores pins, because strangers' pins could fill the disk permanently.
   const countsPins = !isForEverybody;
   const disk = new DiskLimit({
     blobs,
@@ -100,7 +100,8 @@ export function withAlwaysOn(platform: Platform, settings: AlwaysOnSettings): Ro
       const offered = await offerWithinLimit(rockpool, disk, [poolId, source, options]);
       if (!offered.ok) return offered;
       const file = engine.swarm.file(fileOf(poolId, offered.value.entryId)?.id ?? '');
-      // It was downloaded before, and is an own offer from now on.
+      // This device had downloaded the same file before. From here on, the file counts as its own offer and not as a
+      // download.
       if (file?.wanted) {
         file.wanted = false;
         await file.save().catch(log.warning('An own offer still counts as a download.'));

@@ -1,4 +1,4 @@
-// Platform types that the engine may use although it compiles without the DOM and Node libraries. The key
+// Declares the platform types that the engine may use although it compiles without the DOM and Node libraries. The key
 // types of WebCrypto are in webcrypto/keys.d.ts, because Node's types lack only those.
 
 declare class TextEncoder {

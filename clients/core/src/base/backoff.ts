@@ -1,5 +1,5 @@
-// Exponential backoff with jitter: half of each delay is fixed, half is random, so that the clients of a
-// stopped node do not reconnect all at once.
+// Computes exponential backoff with jitter. Half of each delay is fixed and half is random, so that the clients of a
+// stopped node do not all reconnect at once.
 
 import type { Random } from './ports.ts';
 
@@ -13,7 +13,7 @@ export function backoffMs(range: BackoffRange, attempt: number, random: Random):
   return Math.round(full / 2 + (full / 2) * fraction(random));
 }
 
-/** Uniform in [0, 1). */
+/** Returns a uniform random number in [0, 1). */
 export function fraction(random: Random): number {
   const [a = 0, b = 0] = random.bytes(2);
   return (a * 256 + b) / 65_536;

@@ -1,5 +1,5 @@
-// Errors that only a client can detect: caused by the person, the browser or the disk. This table has the errors that the engine
-// or several features report. A feature declares its own errors in its api.ts.
+// Lists the errors that only a client can detect, which are caused by the person, the browser or the disk. This table
+// has the errors that the engine or several features report. A feature declares its own errors in its api.ts.
 
 export type ErrorTable = Readonly<
   Record<string, { readonly message: string; readonly remedy: string }>

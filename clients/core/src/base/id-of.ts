@@ -1,8 +1,13 @@
+// Converts the id in a reference to hex, with a cache.
+
 import { type Bytes, type Ref, toHex } from '@rockpool/protocol';
 
 const ids = new WeakMap<Bytes, string>();
 
-/** The id in hex. It is kept, because loops over all devices ask for the same ones, and a map must hash each new string. */
+/**
+ * Returns the id in hex. The string is cached, because loops over all devices ask for the same ids, and a Map must hash
+ * each new string.
+ */
 export function idOf([, id]: Ref): string {
   let hex = ids.get(id);
   if (hex === undefined) {

@@ -1,4 +1,4 @@
-// Code that is loaded when it is needed. In a browser that takes the network, so it can fail, and succeed later.
+// Loads code on demand. In a browser, loading needs the network, so it can fail and succeed later.
 
 export class CodeNotLoaded extends Error {}
 

@@ -1,12 +1,12 @@
-// The log for diagnosing failures. No entry contains a key, or the content of a message or file: an entry's message is a fixed
-// sentence from the source code, and its cause is an exception.
+// Provides the log for diagnosing failures. No entry contains a key, or the content of a message or file: an entry's
+// message is a fixed sentence from the source code, and its cause is an exception.
 
-/** `error`: something has failed. `warn`: it has failed, and the device copes. `info`: a step of normal work. */
+/** `error` reports a failure, `warn` a failure with which the device copes, and `info` a step of normal work. */
 export type LogLevel = 'error' | 'warn' | 'info';
 
 export interface LogEntry {
   readonly level: LogLevel;
-  /** The part that reports, such as `files`. */
+  /** The source names the component that reports, such as `files`. */
   readonly source: string;
   readonly message: string;
   readonly cause?: unknown;
@@ -17,7 +17,7 @@ export interface LogPort {
   write(entry: LogEntry): void;
 }
 
-/** The log of one part. */
+/** Writes the log entries of one source. */
 export class Log {
   readonly #port: LogPort | undefined;
   readonly #source: string;
@@ -39,18 +39,18 @@ export class Log {
     this.#port?.write({ level: 'info', source: this.#source, message });
   }
 
-  /** For work that nobody awaits. `failure` is logged as a warning if it rejects. */
+  /** Watches work that nobody awaits, and logs `failure` as a warning if the work rejects. */
   spawn(work: Promise<unknown> | undefined, failure: string): void {
     work?.catch(this.warning(failure));
   }
 
-  /** For `catch`: logs the failure as a warning, and lets the work go on without a result. */
+  /** Returns a `catch` handler that logs the failure as a warning, and lets the caller go on with undefined. */
   warning(failure: string): (cause: unknown) => undefined {
     return (cause) => void this.warn(failure, cause);
   }
 }
 
-/** Creates the log of one part from the platform's log port. */
+/** Creates the log of one source from the platform's log port. */
 export function logOf(platform: { readonly log?: LogPort | undefined }, source: string): Log {
   return new Log(platform.log, source);
 }
@@ -59,10 +59,16 @@ const CAUSE_LENGTH_MAX = 300;
 const CAUSES_MAX = 3;
 /** Matches from the first quotation mark to the last, because the quoted text may contain quotation marks too. */
 const QUOTED = /(?<!\w)["'“‘`].*["'”’`]/;
-/** The message of the most frequent programming error. It quotes only a property name from the source code. */
+/**
+ * Matches the message of the most frequent programming error. That message is safe to log, because it quotes only a
+ * property name from the source code.
+ */
 const MISSING_PROPERTY = /^Cannot \w+ properties of \w+ \(\w+ '[\w$#]{1,40}'\)$/;
 
-/** One line, such as `error files: A block was not written. Error: ENOENT: no such file or directory, open '…'`. */
+/**
+ * Formats an entry as one line, such as `error files: A block was not written. Error: ENOENT: no such file or
+ * directory, open '…'`.
+ */
 export function logLine({ level, source, message, cause }: LogEntry): string {
   const causes: string[] = [];
   for (let next = cause; next !== undefined && causes.length < CAUSES_MAX; ) {
@@ -75,7 +81,7 @@ export function logLine({ level, source, message, cause }: LogEntry): string {
 function causeInWords(cause: unknown): string {
   // A thrown value that is not an Error may be private content, so only its type is logged.
   if (!(cause instanceof Error)) return `A value of type ${typeof cause} was thrown.`;
-  // The parsers of JSON and of regular expressions quote their input.
+  // A SyntaxError's message is left out, because the parsers of JSON and of regular expressions quote their input.
   if (cause.name === 'SyntaxError') return cause.name;
   const line = cause.message.replace(/\p{Cc}+/gu, ' ');
   // An error of the operating system is of no use without its path, and quotes nothing else.
@@ -90,7 +96,7 @@ const RECENT_MAX = 50;
 export class RecentFailures implements LogPort {
   readonly #nowMs: () => number;
   readonly #next: LogPort | undefined;
-  /** By line, the newest last. A failure that repeats does not push the others out. */
+  /** The map's keys are log lines, the newest last, so a failure that repeats does not push the others out. */
   readonly #seen = new Map<string, { readonly timeMs: number; readonly count: number }>();
 
   constructor(nowMs: () => number, next?: LogPort) {
@@ -109,7 +115,7 @@ export class RecentFailures implements LogPort {
     if (this.#seen.size > RECENT_MAX) this.#seen.delete(oldest);
   }
 
-  /** One line for each failure, with the time at which it last happened. The newest comes last. */
+  /** Returns one line for each failure, with the time at which it last happened. The newest failure comes last. */
   lines(): readonly string[] {
     return [...this.#seen].map(([line, { timeMs, count }]) => {
       return `${new Date(timeMs).toISOString()} ${line}${count > 1 ? ` (${count} times)` : ''}`;

@@ -10,29 +10,29 @@ import type {
 } from './network/measurement.ts';
 import type { Worded } from './text/wording.ts';
 
-/** A TURN server with all its URLs. */
+/** Describes a TURN server with all its URLs. */
 export interface TurnServer {
   readonly urls: readonly string[];
   readonly username: string;
   readonly credential: string;
 }
 
-/** The STUN and TURN servers that a connection may use. */
+/** Lists the STUN and TURN servers that a connection may use. */
 export interface IcePaths {
   readonly stun: readonly string[];
   readonly turn: TurnServer | undefined;
-  /** Relay candidates only, so that the other device does not learn this device's address. */
+  /** If true, only relay candidates are used, so that the other device does not learn this device's address. */
   readonly relayOnly: boolean;
 }
 
-/** What this device supports, checked before the person is asked for anything. */
+/** Describes what this device supports. The check is made before the person is asked for anything. */
 export interface Capabilities {
-  /** Whether Rockpool runs here. If not, `blockedBy` has the reason. */
+  /** Says whether Rockpool can run on this device. If not, `blockedBy` has the reason. */
   readonly usable: boolean;
   readonly blockedBy?: { readonly reason: string; readonly remedy: string } & Worded<
     'reason' | 'remedy'
   >;
-  /** Where the passkey may be: on this device, on a phone, or on a security key. */
+  /** These three flags say where the passkey may be: on this device, on a phone, or on a security key. */
   readonly thisDevice: boolean;
   readonly phone: boolean;
   readonly securityKey: boolean;
@@ -40,7 +40,7 @@ export interface Capabilities {
 
 export interface Clock {
   nowMs(): number;
-  /** Runs once after `delayMs`; the returned function cancels. */
+  /** Calls `run` once after `delayMs`. The returned function cancels the timer. */
   after(delayMs: number, run: () => void): () => void;
 }
 
@@ -48,10 +48,10 @@ export interface Random {
   bytes(length: number): Bytes;
 }
 
-/** A WebSocket to one node. Binary frames only. */
+/** Represents a WebSocket to one node, which carries only binary frames. */
 export interface Socket {
   send(frame: Bytes): void;
-  /** Bytes accepted but not yet on the wire. */
+  /** Counts the bytes that were accepted but are not yet on the wire. */
   readonly bufferedBytes: number;
   close(code?: number): void;
 }
@@ -63,21 +63,24 @@ export interface SocketEvents {
 }
 
 export interface SocketPort {
-  /** Path below the public origin, with its query: `/ws` for any ready node, `/n/2/ws` for node 2. */
+  /**
+   * `path` is relative to the public origin and includes the query: `/ws` reaches any ready node, and `/n/2/ws` reaches
+   * node 2.
+   */
   open(path: string, events: SocketEvents): Socket;
   /**
-   * GET of a path below the public origin, or POST of CBOR. Resolves within seconds: with the body of a successful
-   * answer, else with undefined. A platform without it sends no pushes.
+   * Sends a GET to a path below the public origin, or a POST if there is a CBOR body. Resolves within seconds, with the
+   * body of a successful answer or else with undefined. A platform without this method sends no pushes.
    */
   request?(path: string, body?: Bytes): Promise<Bytes | undefined>;
-  /** The page's origin, which signatures for the socket include. */
+  /** Signatures for the socket include this origin of the page. */
   readonly origin: string;
 }
 
 export interface HttpRequest {
-  /** Below the public origin. */
+  /** The path is relative to the public origin. */
   readonly path: string;
-  /** With a body, which is CBOR, it is a POST. Otherwise it is a GET. */
+  /** A request with a body, which is CBOR, is a POST. Any other request is a GET. */
   readonly body?: Bytes;
   readonly authorization?: string;
   readonly timeoutMs: number;
@@ -85,15 +88,18 @@ export interface HttpRequest {
 }
 
 export interface HttpExchange {
-  /** Undefined if no whole answer came in time, it was too long, or the request was cancelled. Never rejects. */
+  /**
+   * Resolves with undefined if no complete answer came in time, the answer was too long, or the request was cancelled.
+   * Never rejects.
+   */
   readonly answer: Promise<{ readonly status: number; readonly body: Bytes } | undefined>;
   cancel(): void;
 }
 
-/** Requests to the public origin whose refusals the engine must tell apart. It follows no redirect. */
+/** Sends those requests to the public origin whose HTTP statuses the engine must tell apart. Redirects are not followed. */
 export interface HttpPort {
   send(request: HttpRequest): HttpExchange;
-  /** Later requests avoid the connections that are open now, which may lead to a machine that has died. */
+  /** Makes later requests avoid the connections that are open already, which may lead to a machine that has died. */
   renewConnections?(): void;
 }
 
@@ -102,14 +108,14 @@ export interface ChannelEvents {
   /** The handler owns the frame, and may free it. */
   onMessage(frame: Bytes): void;
   onClose(): void;
-  /** The number of buffered bytes fell to the low threshold. */
+  /** Is called when the number of buffered bytes has fallen to the low threshold. */
   onDrained(): void;
 }
 
 export interface Channel {
   readonly label: string;
   readonly bufferedBytes: number;
-  /** False when the channel is not open; the frame is dropped. The caller may reuse the buffer after the call. */
+  /** Returns false and drops the frame if the channel is not open. The caller may reuse the buffer after the call. */
   send(frame: Bytes): boolean;
   close(): void;
 }
@@ -122,32 +128,35 @@ export interface PeerConnectionEvents {
   onState(state: 'new' | 'connecting' | 'connected' | 'disconnected' | 'failed' | 'closed'): void;
 }
 
-/** One RTCPeerConnection, reduced to what perfect negotiation needs. */
+/** Wraps one RTCPeerConnection, reduced to what perfect negotiation needs. */
 export interface PeerConnection {
-  /** setLocalDescription() without arguments, then its type and exact SDP. */
+  /** Calls setLocalDescription() without arguments, and resolves with the description's type and exact SDP. */
   setLocalDescription(): Promise<{
     readonly type: 'offer' | 'answer';
     readonly sdp: string;
   }>;
   /** An offer first rolls back an unanswered local offer (JSEP, RFC 9429 section 4.1.10.2). */
   setRemoteDescription(type: 'offer' | 'answer', sdp: string): Promise<void>;
-  /** Rejects an invalid candidate, or one before a remote description. Neither affects the connection. */
+  /** Rejects if the candidate is invalid or comes before a remote description. Neither case affects the connection. */
   addCandidate(candidate: string, mid: string): Promise<void>;
   readonly signalingState: 'stable' | 'have-local-offer' | 'have-remote-offer' | 'closed';
-  /** `once` makes an unordered channel without retransmission. `agreed` makes the one that both sides create, which saves a round trip. */
+  /**
+   * `once` makes an unordered channel without retransmission. `agreed` makes the pre-negotiated channel that both sides
+   * create, which saves a round trip.
+   */
   createChannel(label: string, events: ChannelEvents, sent?: 'once' | 'agreed'): Channel;
-  /** Sets the servers for the next ICE restart. False if the platform cannot change them on an open connection. */
+  /** Sets the servers for the next ICE restart. Returns false if the platform cannot change them on an open connection. */
   takePaths(paths: IcePaths): boolean;
   /** Restarts ICE. If the platform cannot, it closes the connection and reports that through `onState`. */
   restartIce(): void;
   /**
-   * SHA-256 of the certificate that the DTLS peer uses. 'unavailable' only where the platform has no API for
-   * it; an empty result from a platform with that API is a mismatch.
+   * Returns the SHA-256 of the certificate that the DTLS peer uses. Returns 'unavailable' only where the platform has
+   * no API for the certificate; an empty result from a platform with that API counts as a mismatch.
    */
   remoteFingerprint(): Bytes | 'unavailable';
-  /** Statistics of the selected candidate pair. */
+  /** Resolves with the statistics of the selected candidate pair. */
   stats(): Promise<PathMeasurement>;
-  /** The other side's IP address in that pair. Only a platform with a TlsPort needs it. */
+  /** Returns the other side's IP address in the selected candidate pair. Only a platform with a TlsPort needs this method. */
   remoteAddress?(): string | undefined;
   close(): void;
 }
@@ -155,31 +164,34 @@ export interface PeerConnection {
 export interface TlsSocketEvents {
   /** `chunk` is valid only during the call. */
   onData(chunk: Bytes): void;
-  /** The number of buffered bytes fell to the low threshold. */
+  /** Is called when the number of buffered bytes has fallen to the low threshold. */
   onDrained(): void;
   onClose(): void;
 }
 
-/** A TLS 1.3 connection whose handshake is complete. */
+/** Represents a TLS 1.3 connection whose handshake is complete. */
 export interface TlsSocket {
-  /** 32 bytes for the label `EXPORTER-rockpool-direct` (RFC 8446, section 7.5). */
+  /** The exporter value has 32 bytes, for the label `EXPORTER-rockpool-direct` (RFC 8446, section 7.5). */
   readonly exporter: Bytes;
   readonly bufferedBytes: number;
-  /** Must be called at once. */
+  /** `listen` must be called as soon as the socket is received. */
   listen(events: TlsSocketEvents): void;
-  /** At most 64 KiB. The caller may reuse the buffer after the call. */
+  /** `data` may have at most 64 KiB. The caller may reuse the buffer after the call. */
   write(data: Bytes): void;
   close(): void;
 }
 
-/** TLS 1.3 with a pre-shared key, between programs. Sockets that `onSocket` has received stay open until they are closed. */
+/**
+ * Connects native programs by TLS 1.3 with a pre-shared key. A socket that was passed to `onSocket` stays open until it
+ * is closed itself.
+ */
 export interface TlsPort {
-  /** Accepts clients that have the key, at any address of this device. Undefined if no port can be opened. */
+  /** Accepts clients that have the key, at any address of this device. Resolves with undefined if no port can be opened. */
   listen(
     key: Bytes,
     onSocket: (socket: TlsSocket) => void,
   ): Promise<{ readonly port: number; close(): void } | undefined>;
-  /** Calls `onSocket` if it succeeds. The returned function gives up. */
+  /** Calls `onSocket` if the connection succeeds. The returned function abandons the attempt. */
   dial(
     target: { readonly address: string; readonly port: number; readonly key: Bytes },
     onSocket: (socket: TlsSocket) => void,
@@ -190,43 +202,49 @@ export interface PeerConnectionPort {
   /** Receives the STUN servers in advance. A platform that can use only some of them tests which ones answer. */
   prepare?(stun: readonly string[]): Promise<void>;
   create(paths: IcePaths, events: PeerConnectionEvents): PeerConnection;
-  /** Whether this platform can use the TURN server with this URL. */
+  /** Returns whether this platform can use the TURN server with the given URL. */
   canRelay(url: string): boolean;
   /** Tests the relay by sending data through it to this device, for some seconds at most. Never rejects. */
   tryRelay?(turn: TurnServer): Promise<RelayMeasurement>;
 }
 
-/** The network that this device is on. */
+/** Reports on the network to which this device is connected. */
 export interface NetworkPort {
   /** Calls `changed` when the device may be on another network. The returned function unsubscribes. */
   watch(changed: () => void): () => void;
-  /** Whether the data costs money now. Omitted where the platform cannot tell. */
+  /** Returns whether data currently costs money. The method is omitted where the platform cannot tell. */
   isMetered?(): boolean;
-  /** Whether the device runs on a battery with at most a fifth left. Omitted where the platform cannot tell. */
+  /**
+   * Returns whether the device runs on a battery with at most a fifth of its charge remaining. The method is omitted
+   * where the platform cannot tell.
+   */
   isBatteryLow?(): boolean;
   /** Queries these STUN servers for at most a few seconds. Never rejects. */
   measure(stunUrls: readonly string[]): Promise<NetworkMeasurement>;
 }
 
-/** Whether the page is on the screen. */
+/** Reports whether the page is on the screen. */
 interface VisibilityPort {
   isHidden(): boolean;
   /** The returned function unsubscribes. */
   watch(changed: () => void): () => void;
 }
 
-/** How fast and when the content of files may move. */
+/** Limits how fast, and when, the content of files may be transferred. */
 export interface TransferLimitPort {
   readonly isPaused: boolean;
-  /** Counts these bytes if they may move now. After false, `watch` tells when to try again. */
+  /**
+   * Returns true and counts the bytes if they may be transferred at once. After a false result, `watch` tells when to
+   * try again.
+   */
   consume(direction: 'up' | 'down', bytes: number): boolean;
-  /** Counts these bytes. Unless they may move now, returns a promise that resolves when they may. */
+  /** Counts the bytes. If they may not be transferred at once, returns a promise that resolves when they may. */
   acquire(direction: 'up' | 'down', bytes: number): Promise<void> | undefined;
-  /** Calls `onReady` when something that was held back may move. The returned function unsubscribes. */
+  /** Calls `onReady` when a delayed transfer may continue. The returned function unsubscribes. */
   watch(onReady: () => void): () => void;
 }
 
-/** A durable key-value store. Keys are ASCII and sort bytewise. */
+/** Provides a durable key-value store. Keys are ASCII and sort bytewise. */
 export interface StorePort {
   get(key: string): Promise<Bytes | undefined>;
   /** A browser cannot read synchronously, and omits the method. Only the shared folders of an agent need it. */
@@ -239,7 +257,7 @@ export interface StorePort {
     rows: readonly (readonly [key: string, value: Bytes | undefined])[],
     erased?: readonly string[],
   ): Promise<void>;
-  /** Rows whose key starts with `prefix`, ascending. */
+  /** Resolves with the rows whose key starts with `prefix`, in ascending order. */
   list(prefix: string): Promise<readonly (readonly [key: string, value: Bytes])[]>;
   /**
    * Groups the rows below `prefix` by their key up to the last slash, and returns the last row of each group,
@@ -249,64 +267,71 @@ export interface StorePort {
   lastOfEach?(prefix: string): Promise<readonly (readonly [key: string, value: Bytes])[]>;
 }
 
-/** Random-access storage for file content. Names have 1 to 64 hex digits. The content survives a closed tab. */
+/** Provides random-access storage for file content. Names have 1 to 64 hex digits. The content survives a closed tab. */
 export interface BlobPort {
-  /** The caller may reuse `data` once this resolves. */
+  /** The caller may reuse `data` once the promise resolves. */
   write(name: string, offset: number, data: Bytes): Promise<void>;
   /** The caller owns the result, and may free it. */
   read(name: string, offset: number, length: number): Promise<Bytes>;
   /** Resolves once everything written so far survives a power failure. */
   flush(name: string): Promise<void>;
-  /** Free bytes for this app; undefined if the platform does not report them. */
+  /** Resolves with the free bytes for this app, or with undefined if the platform does not report them. */
   freeBytes(): Promise<number | undefined>;
-  /** Bytes used; undefined if there is no such blob. */
+  /** Resolves with the blob's size in bytes, or with undefined if there is no such blob. */
   size(name: string): Promise<number | undefined>;
   remove(name: string): Promise<void>;
-  /** Names of all blobs. The engine uses them at startup to delete content that an interrupted import left behind. */
+  /**
+   * Resolves with the names of all blobs. The engine uses the names at startup to delete content that an interrupted
+   * import left behind.
+   */
   names?(): Promise<readonly string[]>;
   /**
-   * Makes a file of the person the content of a new blob, without a copy. `original` comes from a FileSource. False if the file
-   * must be copied. Nothing writes to such a blob, and `remove` leaves the original alone. While the original is moved, changed
-   * or deleted, `size` is undefined and reads are empty, but `names` still lists the blob.
+   * Makes one of the person's files the content of a new blob, without copying the file. `original` comes from a
+   * FileSource. Resolves with false if the file must be copied. Nothing writes to such a blob, and `remove` leaves the
+   * original alone. While the original is moved, changed or deleted, `size` is undefined and reads are empty, but
+   * `names` still lists the blob.
    */
   link?(name: string, original: unknown): Promise<boolean>;
 }
 
-/** This device's two key pairs. Private keys never leave the platform's key store unencrypted. */
+/** Manages this device's two key pairs. Private keys never leave the platform's key store unencrypted. */
 export interface DeviceKeyPort {
   /** Creates and stores new keys under this name. Resolves with the public points (65 bytes each). */
   create(name: string): Promise<{ readonly sign: Bytes; readonly ecdh: Bytes }>;
   load(name: string): Promise<{ readonly sign: Bytes; readonly ecdh: Bytes } | undefined>;
   remove(name: string): Promise<void>;
-  /** Whether somebody may have a copy of these keys, so that the device has to get new ones. */
+  /** Resolves with whether somebody may have a copy of the named keys, in which case the device must get new keys. */
   isExposed?(name: string): Promise<boolean>;
-  /** ES256 signature, 64 bytes r||s. */
+  /** Resolves with an ES256 signature of 64 bytes, r||s. */
   sign(name: string, message: Bytes): Promise<Bytes>;
-  /** Opens an HPKE message (DHKEM(P-256, HKDF-SHA256), AES-256-GCM) sealed to the ECDH key. */
+  /** Decrypts an HPKE message (DHKEM(P-256, HKDF-SHA256), AES-256-GCM) that was encrypted to the ECDH key. */
   open(name: string, encrypted: Bytes, info: Bytes): Promise<Bytes | undefined>;
 }
 
-/** A P-256 private key of 32 bytes, and its point. */
+/** `priv` is a P-256 private key of 32 bytes, and `pub` is its public point. */
 export interface KeyPair {
   readonly priv: Bytes;
   readonly pub: Bytes;
 }
 
-/** Stateless cryptography of the platform (WebCrypto). */
+/** Provides the platform's stateless cryptography (WebCrypto). */
 export interface CryptoPort {
   sha256(data: Bytes): Promise<Bytes>;
-  /** Returns the Merkle leaf hash of a block. Only for platforms that can hash synchronously and without a copy. */
+  /** Returns the Merkle leaf hash of a block. Only platforms that can hash synchronously and without a copy have this method. */
   leafHash?(block: Bytes): Bytes;
   verifyP256(point: Bytes, message: Bytes, signature: Bytes): Promise<boolean>;
-  /** `key` is a COSE_Key with an allowed algorithm, `signature` as WebAuthn returns it. */
+  /** `key` is a COSE_Key with an allowed algorithm, and `signature` is in the form that WebAuthn returns. */
   verifyCose(key: Bytes, message: Bytes, signature: Bytes): Promise<boolean>;
   encrypt(ecdhPoint: Bytes, plain: Bytes, info: Bytes): Promise<Bytes>;
-  /** Undefined unless it was sealed to this pair with this info. A platform without it restores nothing. */
+  /**
+   * Resolves with undefined unless the message was encrypted to this key pair with this `info`. A platform without this
+   * method cannot restore from a backup.
+   */
   open?(pair: KeyPair, encrypted: Bytes, info: Bytes): Promise<Bytes | undefined>;
-  /** A fresh pair whose private key can be read, as for an invite link. */
+  /** Creates a key pair whose private key can be exported, as an invite link needs. */
   createInviteKey(): Promise<{ readonly priv: Bytes; readonly pub: Bytes }>;
   signWithInviteKey(priv: Bytes, pub: Bytes, message: Bytes): Promise<Bytes>;
-  /** Lends SubtleCrypto to an algorithm that is loaded later. A platform without it sends no pushes. */
+  /** Gives SubtleCrypto to an algorithm whose code is loaded later. A platform without this method sends no pushes. */
   withSubtle?<T>(run: (subtle: object) => Promise<T>): Promise<T>;
 }
 
@@ -315,7 +340,7 @@ export interface PasskeyRegistration {
   readonly coseKey: Bytes;
   readonly attestation: Bytes;
   readonly clientData: Bytes;
-  /** The result for `prf`, if the passkey gives one while it is made. */
+  /** The secret is the result for `prf`, if the passkey returns one during registration. */
   readonly secret?: Bytes;
 }
 
@@ -324,16 +349,19 @@ export interface PasskeyAssertion {
   readonly authData: Bytes;
   readonly clientData: Bytes;
   readonly sig: Bytes;
-  /** Comes from the authenticator, never from a server. May be empty if `allow` has named the passkey. */
+  /** The user handle comes from the authenticator, never from a server. It may be empty if `allow` has named the passkey. */
   readonly userHandle: Bytes;
-  /** The result for `prf`, if the passkey gives one. It must never leave this device. */
+  /** The secret is the result for `prf`, if the passkey returns one. The secret must never leave this device. */
   readonly secret?: Bytes;
 }
 
-/** `exists`: the authenticator has one of the passkeys to exclude. `otherHost`: this page may not use those of the relying party. */
+/**
+ * `exists` means that the authenticator has one of the excluded passkeys. `otherHost` means that this page may not use
+ * the relying party's passkeys.
+ */
 export type PasskeyFailure = 'cancelled' | 'unavailable' | 'exists' | 'otherHost';
 
-/** WebAuthn ceremonies. The engine builds the challenge, the port all other options. */
+/** Runs WebAuthn ceremonies. The engine builds the challenge, and the port builds all other options. */
 export interface PasskeyPort {
   capabilities(): Promise<Capabilities>;
   register(options: {
@@ -341,15 +369,15 @@ export interface PasskeyPort {
     readonly challenge: Bytes;
     readonly userHandle: Bytes;
     readonly userName: string;
-    /** Passkeys that the account has already. An authenticator that holds one of them makes no other. */
+    /** Lists the passkeys that the account has already. An authenticator that has one of them creates no new passkey. */
     readonly exclude?: readonly Bytes[];
-    /** The input of WebAuthn's extension of this name. */
+    /** This value is the input for WebAuthn's `prf` extension. */
     readonly prf?: Bytes;
   }): Promise<PasskeyRegistration | PasskeyFailure>;
   authenticate(options: {
     readonly rpId: string;
     readonly challenge: Bytes;
-    /** The passkeys that may sign. Without it, the person chooses among all of this site. */
+    /** Lists the passkeys that may sign. Without the list, the person chooses among all passkeys for this site. */
     readonly allow?: readonly Bytes[];
     readonly prf?: Bytes;
   }): Promise<PasskeyAssertion | PasskeyFailure>;
@@ -359,44 +387,47 @@ export interface Platform {
   readonly clock: Clock;
   readonly random: Random;
   readonly sockets: SocketPort;
-  /** A platform without it uses no mailbox. */
+  /** A platform without `http` uses no mailbox. */
   readonly http?: HttpPort;
   readonly peers: PeerConnectionPort;
-  /** Browsers have none. */
+  /** Browsers cannot make direct TLS connections, and omit this port. */
   readonly direct?: TlsPort;
   readonly network: NetworkPort;
-  /** Only where the system stops a hidden page without notice, as phones and tablets do. */
+  /** This port exists only where the system stops a hidden page without notice, as phones and tablets do. */
   readonly visibility?: VisibilityPort;
-  /** Browsers have none. */
+  /** Browsers have no transfer limits, and omit this port. */
   readonly transferLimits?: TransferLimitPort;
   readonly store: StorePort;
   readonly blobs: BlobPort;
   readonly keys: DeviceKeyPort;
   readonly crypto: CryptoPort;
   readonly passkeys: PasskeyPort;
-  /** Without it, the engine only keeps its last failures for `recentFailures`. */
+  /** Without a log port, the engine only keeps its last failures for `recentFailures`. */
   readonly log?: LogPort;
   readonly deviceKind: 'browser' | 'desktop' | 'phone' | 'anchor';
-  /** No file is downloaded without a request, because something else decides which ones fit. */
+  /** If set, no file is downloaded without a request, because something outside the engine decides which files fit. */
   readonly fetchesOnRequest?: true;
-  /** All offers and stored files are read at the start, because a disk limit ranks them all. */
+  /** If set, all offers and stored files are read at startup, because a disk limit ranks them all. */
   readonly readsAllFiles?: true;
   /**
-   * The engine runs only to hand over to the servers what is unsent. Nobody would be told of what it receives, so it is online in no
-   * pool, confirms nothing, downloads no file, and extends no sign-in.
+   * If set, the engine runs only to upload unsent data to the servers. Nobody would be told of what the engine
+   * receives, so it is online in no pool, confirms nothing, downloads no file, and extends no sign-in.
    */
   readonly onlySends?: true;
   /**
-   * Pools that are not in use are closed, and their views have `isAsleep`. If a release up to 0.4.0 has used the store since
-   * this one, the platform must first remove the rows that begin with `SUMMARY_ROWS`.
+   * If set, pools that are not in use are closed, and their views have `isAsleep`. If a release up to 0.4.0 has used
+   * the store since this release last did, the platform must first remove the rows that begin with `SUMMARY_ROWS`.
    */
   readonly poolsSleep?: true;
-  /** [CHAT-9] New chats and pools stay requests, and the first messages of a chat come as whispers. */
+  /**
+   * [CHAT-9] If set, new chats and pools remain requests instead of being joined, and the first messages of a chat come
+   * as whispers.
+   */
   readonly joinsOnRequest?: true;
-  /** What the device is called until a person names it, such as `Firefox on Windows`. */
+  /** The device has this name, such as `Firefox on Windows`, until a person names it. */
   readonly deviceName?: string;
-  /** The URL fragment with which the page was opened, without `#`; empty if there was none. */
+  /** This is the URL fragment with which the page was opened, without `#`. The string is empty if there was no fragment. */
   readonly arrivalFragment: string;
-  /** Removes the fragment from the address bar, because it contains a secret. */
+  /** Removes the fragment from the address bar, because the fragment contains a secret. */
   clearArrival(): void;
 }

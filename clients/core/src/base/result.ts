@@ -1,17 +1,17 @@
-// Results of actions, with messages for people. Error codes come from the protocol's table and from the
-// client's own.
+// Defines the results of actions, with messages for people. Error codes come from the protocol's table and from the
+// client's own tables.
 
 import { ERRORS, type ErrorCode, type Refusal } from '@rockpool/protocol';
 import type { ClientErrorCode, ErrorTable } from './errors.ts';
 import { ENGINE_ERRORS } from './errors.ts';
 import { joined, type Text, textIn, type Worded, worded } from './text/wording.ts';
 
-/** Why an action failed: a code, and texts for the person. */
+/** Says why an action failed, with a code and with texts for the person. */
 export interface ActionError extends Worded<'message' | 'remedy'> {
   readonly code: ErrorCode | ClientErrorCode;
   readonly message: string;
   readonly remedy: string;
-  /** Set by actions that send a message, if sending the same again cannot succeed. */
+  /** An action that sends a message sets this flag if sending the same message again cannot succeed. */
   readonly isFinal?: true;
 }
 
@@ -27,7 +27,7 @@ export function succeeded(value?: unknown): ActionResult<unknown> {
 
 export type Failure = Extract<ActionResult, { readonly ok: false }>;
 
-/** Returns a function that makes the failure for a code of this table, of the engine or of the protocol. */
+/** Returns a function that builds the failure for a code from `table`, from the engine or from the protocol. */
 export function failuresOf<Code extends ClientErrorCode>(table: Record<Code, ErrorTable[string]>) {
   return (code: Code | EngineErrorCode): Failure => {
     const words = [table, ENGINE_ERRORS, ERRORS].map((all: ErrorTable) => all[code]).find(Boolean);
@@ -38,22 +38,22 @@ export function failuresOf<Code extends ClientErrorCode>(table: Record<Code, Err
   };
 }
 
-/** The codes that belong to no feature. */
+/** These codes belong to no feature. */
 export type EngineErrorCode = ErrorCode | keyof typeof ENGINE_ERRORS;
 
 export const failed = failuresOf(ENGINE_ERRORS);
 
-/** For a refusal by a node, or for a request that no node answered. */
+/** Returns the failure for a node's refusal, or for a request that no node answered. */
 export function failedBy(refusal: Refusal | 'offline'): Failure {
   return failed(refusal === 'offline' ? 'OFFLINE' : refusal.code);
 }
 
-/** The message of a failure and its remedy as one text, for a notice. */
+/** Joins a failure's message and remedy into one text, for a notice. */
 export function failureText({ error }: Failure): Text {
   return joined(textIn(error, 'message'), textIn(error, 'remedy'));
 }
 
-/** The same failure with texts that fit better than those of its code. */
+/** Returns the same failure with texts that fit better than the texts of its code. */
 export function reworded(
   { error }: Failure,
   texts: { readonly message?: Text; readonly remedy?: Text },

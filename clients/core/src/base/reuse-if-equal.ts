@@ -1,4 +1,6 @@
-/** Returns `before` if both are equal as JSON. Only for small plain data. */
+// Keeps the identity of a value when its replacement is equal.
+
+/** Returns `before` if both values are equal as JSON. Use it only for small plain data. */
 export function reuseIfEqual<T>(before: T | undefined, next: T): T {
   return before !== undefined && JSON.stringify(before) === JSON.stringify(next) ? before : next;
 }

@@ -1,14 +1,16 @@
+// Ties timers, queues and subscriptions to the lifetime of an open pool or a sign-in.
+
 import { logOf } from './log.ts';
 import type { Clock, Platform } from './ports.ts';
 import { SerialQueue } from './serial-queue.ts';
 import { stopEach } from './stop-each.ts';
 
-/** A scope for those who only use it. */
+/** Code that only uses a scope gets this type, which cannot close the scope. */
 export type Scope = Omit<OwnScope, 'close'>;
 
-/** Owns the timers, queues and subscriptions of a room or a sign-in. Once it is closed, none of its timers runs. */
+/** Owns the timers, queues and subscriptions of an open pool or a sign-in. Once the scope is closed, none of its timers runs. */
 export class OwnScope implements Clock {
-  /** Its clock is this scope. */
+  /** This platform uses the scope as its clock. */
   readonly platform: Platform;
   readonly #clock: Clock;
   readonly #timers = new Set<() => void>();
@@ -41,12 +43,15 @@ export class OwnScope implements Clock {
     };
   }
 
-  /** Closing stops these, in the order in which they were added, and waits for them. */
+  /** Closing the scope stops the given objects in the order in which they were added, and waits for them. */
   own(...parts: readonly { stop?(): unknown }[]): void {
     this.#parts.push(...parts);
   }
 
-  /** A queue for which closing waits. So its steps must not wait for the room that follows this one, as writing a record can. */
+  /**
+   * Returns a queue that closing the scope waits for. The queue's steps must therefore not wait for the pool to be
+   * opened again, as writing a record can.
+   */
   queue(): SerialQueue {
     const queue = new SerialQueue();
     this.own({ stop: () => queue.settled() });

@@ -1,10 +1,12 @@
-/** Runs steps one after another. A step that fails does not stop the later ones. */
+// Runs asynchronous steps one after another.
+
+/** A step that fails does not stop the later steps. */
 export class SerialQueue {
   #last: Promise<unknown> = Promise.resolve();
 
   run<T>(step: () => T | Promise<T>): Promise<T> {
     const done = this.#last.then(step);
-    // The caller gets the failure.
+    // The failure is ignored here because the caller gets it through `done`.
     this.#last = done.catch(() => {});
     return done;
   }

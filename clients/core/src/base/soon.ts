@@ -1,6 +1,8 @@
+// Combines many requests for the same work into one delayed run.
+
 import type { Clock } from './ports.ts';
 
-/** Work that many events ask for, and that is done once for all of them after a delay. */
+/** The first request starts the delay, and the work then runs once for all requests made meanwhile. */
 export class Soon {
   readonly #clock: Clock;
   readonly #delayMs: number;

@@ -1,4 +1,6 @@
-/** Binary search: the number of items at the start of a sorted list for which `isBefore` holds. */
+// Provides binary search in sorted lists.
+
+/** Returns the number of items at the start of a sorted list for which `isBefore` is true. */
 export function countBefore<T>(sorted: ArrayLike<T>, isBefore: (item: T) => boolean): number {
   let [low, high] = [0, sorted.length];
   while (low < high) {

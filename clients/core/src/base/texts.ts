@@ -1,4 +1,4 @@
-// The texts that several layers need.
+// Declares the texts that several layers need.
 
 import { textsOf } from './text/wording.ts';
 

@@ -1,14 +1,17 @@
-// Reads ZIP files above 4 GiB that lack ZIP64. Their offsets have 32 bits, and begin at zero again.
+// Reads ZIP files above 4 GiB that lack ZIP64, whose 32-bit offsets wrap around to zero.
 
 const WRAP_BYTES = 2 ** 32;
 
 interface Listing<Entry> {
   readonly entries: readonly Entry[];
-  /** Makes all later reads of these entries begin so much further into the file. */
+  /** Adds `bytes` to the file offset of all later reads of these entries. */
   shift(bytes: number): void;
 }
 
-/** The entries of a ZIP file, each of which reads from its true place. Each call of `list` must use a reader of its own. */
+/**
+ * Resolves with the entries of a ZIP file, each of which reads from its true offset. Each call of `list` must use a
+ * reader of its own.
+ */
 export async function unwrappedEntries<
   Entry extends { readonly offset: number; readonly compressedSize: number },
 >(size: number, list: () => Promise<Listing<Entry>>): Promise<readonly Entry[]> {
@@ -17,7 +20,7 @@ export async function unwrappedEntries<
   const unwrapped: Entry[] = [];
   let [shifted, shift, end] = [entries, 0, 0];
   for (const [at, entry] of entries.entries()) {
-    // An entry begins where the one before has ended, apart from their headers.
+    // An entry begins where the previous entry ends, apart from headers, which shows how often its offset has wrapped.
     const missing = Math.round((end - entry.offset) / WRAP_BYTES) * WRAP_BYTES;
     if (missing > shift && missing + entry.offset < size) {
       const listing = await list();

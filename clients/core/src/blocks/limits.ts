@@ -1,114 +1,124 @@
-// The limits of this layer. Each name ends with its unit.
+// Defines the limits for files, folders and their transfers. Each name includes its unit.
 
-/** Files up to this size are downloaded automatically, unless the person has set another. */
+/** Files up to this size are downloaded automatically, unless the person has set another size. */
 export const AUTO_DOWNLOAD_BYTES_MAX = 1024 * 1024 * 1024;
-/** The same on a phone. */
+/** On a phone, files up to this size are downloaded automatically by default. */
 export const PHONE_AUTO_DOWNLOAD_BYTES_MAX = 50_000_000;
-/** The same on a network that costs money. */
+/** On a metered network, files up to this size are downloaded automatically by default. */
 export const METERED_AUTO_DOWNLOAD_BYTES_MAX = 10_000_000;
-/** The size of the cache of files, unless the person has set another. */
+/** The file cache has this size, unless the person has set another size. */
 export const CACHE_BYTES = 20_000_000_000;
-/** The same on a phone. */
+/** On a phone, the file cache has this size by default. */
 export const PHONE_CACHE_BYTES = 2_000_000_000;
-/** A file up to this size comes by itself even if the files that are awaited would fill the cache. */
+/** A file up to this size is downloaded automatically even if the awaited files would fill the cache. */
 export const SMALL_FILE_BYTES_MAX = 20_000_000;
-/** The blocks of a file of this size or more, and those of a stream, are sent while it is hashed. */
+/** The blocks of a stream, or of a file of at least this size, are sent while the content is still being hashed. */
 export const PREFETCH_BYTES_MIN = 32 * 1024 * 1024;
-/** Blocks that a device takes before the offer has arrived: 4 GiB. */
+/** A device accepts at most this many blocks (4 GiB) before the offer has arrived. */
 export const PREFETCH_BLOCKS_MAX = 16_384;
-/** A draft is announced when it has doubled, or has grown by this many blocks. */
+/** A prefetch is announced when it has doubled, or has grown by this many blocks. */
 export const PREFETCH_STEP_BLOCKS_MAX = 32;
-/** A draft that has grown less is announced after this time. */
+/** A prefetch that has grown too little to be announced at once is announced after this time. */
 export const PREFETCH_ANNOUNCE_MS = 200;
-/** A finished draft is deleted if its offer does not arrive within this time. */
+/** A finished prefetch is deleted if its offer does not arrive within this time. */
 export const PREFETCH_WAIT_MS = 60_000;
-/** Sample blocks that are fetched of a file that is here already from another pool. At most 8. */
+/** This many sample blocks are fetched of a file that this device already has from another pool. The value must not exceed 8. */
 export const SAMPLE_BLOCKS = 4;
-/** For a file with at least this many blocks, the files that are here are searched for blocks to reuse. */
+/** For a download with at least this many blocks, the stored files are searched for blocks to reuse. */
 export const REUSE_BLOCKS_MIN = 8;
-/** Blocks in the index for that search: 64 GiB of files, which take about 25 MB of memory. */
+/** The index of reusable blocks has at most this many blocks. They cover 64 GiB of files, and take about 25 MB of memory. */
 export const REUSE_INDEX_BLOCKS_MAX = 262_144;
-/** The index is freed after this time without a search. */
+/** The index of reusable blocks is freed after this time without a search. */
 export const REUSE_INDEX_KEPT_MS = 60_000;
 export const REUSE_PARALLEL_BLOCKS = 4;
-/** A draft is stopped once one in this many of its blocks is here already. */
+/** A prefetch is stopped once this device already has one in this many of its blocks. */
 export const PREFETCH_BLOCKS_PER_KNOWN_MIN = 16;
-/** Requests of one device for leaves that are answered at once; more are refused. */
+/** At most this many requests for leaves from one device are answered at once. Further requests are refused. */
 export const LEAF_REQUESTS_SERVED_MAX = 16;
 /** A block that could not be read from the disk is offered again after this time. */
 export const UNREADABLE_PAUSE_MS = 5_000;
 /** A read of an incomplete file fails if no block arrives for this long. */
 export const READ_WAIT_MS = 30_000;
-/** Files and folders in a folder. */
+/** A folder may contain at most this many files and folders. */
 export const FOLDER_ENTRIES_MAX = 500_000;
-/** The paths of a folder together, with 15 bytes for each. */
+/** This limit covers all paths of a folder together, plus 15 bytes for each path. */
 export const FOLDER_MANIFEST_BYTES_MAX = 64 * 1024 * 1024;
 export const FOLDER_PATH_BYTES_MAX = 4096;
 /**
- * In a folder's archive, files from this size on start at a block boundary. Of smaller files, about one per this many bytes does.
+ * In a folder's archive, files of at least this size start at a block boundary. Among smaller files, about one file per
+ * this many bytes does so.
  */
 export const FOLDER_ALIGNED_BYTES = 4 * 1024 * 1024;
-/** In a deeper path, everything from this depth on is saved as one name. */
+/** In a path that is deeper than this, everything from this depth on is saved as one name. */
 export const FOLDER_DEPTH_MAX = 64;
-/** Free space that automatic downloads leave for messages, which share the storage. */
+/** Automatic downloads leave this much space free for messages, which share the storage. */
 export const FREE_BYTES_RESERVED = 64 * 1024 * 1024;
-/** Files per `seek` frame. While a peer provides this many downloads, it gets no further `seek` frame. */
+/**
+ * A `seek` frame names at most this many files. While a peer is a source for this many downloads, it gets no further
+ * `seek` frame.
+ */
 export const FILES_SOUGHT_MAX = 256;
-/** Pause between two `seek` frames to one device. */
+/** Two `seek` frames to one device are at least this far apart. */
 export const SEEK_PAUSE_MS = 100;
-/** Hash tree pages in memory, of at most 256 KiB each. */
+/** This many hash tree pages, of at most 256 KiB each, are kept in memory. */
 export const HASH_PAGES_CACHED = 64;
-/** Different sizes that offers may claim for one root hash. At most one of them is true. */
+/** Offers may claim at most this many different sizes for one root hash. At most one of the sizes is true. */
 export const SIZES_PER_ROOT_MAX = 8;
 export const DOWNLOADS_ACTIVE_MAX = 3;
-/** Two, so that one block is on its way while the next is read. */
+/** A connection has at least two open requests, so that one block is on its way while the next block is read. */
 export const REQUESTS_PER_CONNECTION_MIN = 2;
 export const REQUESTS_PER_SOURCE_MAX = 32;
 /** A source is asked for as many blocks as it sends in this time and one round trip. */
 export const REQUEST_QUEUE_MS = 400;
-/** Extra connections are opened for this many blocks or more. */
+/** Extra connections are opened for a download of at least this many blocks. */
 export const EXTRA_BLOCKS_MIN = 8;
 /** A source forgets which blocks of a file it has handed out when nobody has asked for this long. */
 export const HANDED_OUT_KEPT_MS = 30_000;
-/** Blocks of one file that are requested, being verified or being written. */
+/** At most this many blocks of one file are requested, being verified or being written at a time. */
 export const BLOCKS_PENDING_MAX = 64;
-/** Queued requests of one peer; more are refused. */
+/** At most this many requests of one peer are queued. Further requests are refused. */
 export const REQUESTS_SERVED_MAX = 128;
-/** Open requests to one device. */
+/** At most this many requests to one device are open at a time. */
 export const REQUESTS_PER_PEER_MAX = 64;
-/** Blocks that are read from the disk before the channel has room for them. */
+/** This many blocks are read from disk before the channel has space for them. */
 export const READ_AHEAD_BLOCKS = 4;
-/** Invalid blocks of a file after which a source is not asked for it again. */
+/** After sending this many invalid blocks of a file, a source is not asked for that file again. */
 export const SOURCE_STRIKES_MAX = 3;
 export const SOURCE_SILENCE_MS = 10_000;
-/** How long a source may be silent while its connection carries other blocks. */
+/** A source may be silent for this long while its connection carries other blocks. */
 export const BUSY_SOURCE_SILENCE_MS = 60_000;
 export const BITFIELD_SAVE_MS = 500;
 /** New blocks are announced after this time. Each device on a block's way through a pool adds this delay. */
 export const HAVE_UPDATE_MS = 100;
-/** Bytes of a file's block list that are compared per HAVE_UPDATE_MS: enough for a file of 32 GiB. */
+/** This many bytes of a file's bitfield are compared per HAVE_UPDATE_MS, which is enough for a file of 32 GiB. */
 export const HAVE_BYTES_PER_UPDATE = 16 * 1024;
 export const SPEED_SAMPLE_MS = 500;
-/** While connected devices together send at least this, no block is fetched from the mailbox beside them. */
+/** While connected devices together send at least at this rate, no block is fetched from the mailbox in addition. */
 export const FAST_PEERS_BYTES_PER_SECOND = 2 * 1024 * 1024;
-/** They have this long to reach that rate, and are left alone with a file that they will finish within this time. */
+/**
+ * Connected devices have this long to reach FAST_PEERS_BYTES_PER_SECOND. A file that they will finish within this time
+ * is not fetched by another route.
+ */
 export const SLOW_PEERS_MS = 2_000;
 export const PICK_SCAN_BLOCKS_MAX = 4096;
-/** Blocks that are hashed at once while a file is imported. */
+/** This many blocks are hashed at once while a file is imported. */
 export const HASH_PARALLEL_BLOCKS = 4;
-/** So many devices keep a file, including that of its author. */
+/** This many devices keep a file, including the author's device. */
 export const COPIES_KEPT = 3;
-/** With three, the devices of a small pool could hardly make room. */
+/** A small pool keeps fewer copies, because with three copies its devices could hardly free any space. */
 export const COPIES_KEPT_IN_SMALL_POOL = 2;
 export const SMALL_POOL_DEVICES_MAX = 4;
-/** Other devices whose copy of a file is remembered. */
+/** The copies of a file on at most this many other devices are remembered. */
 export const COPIES_KNOWN_MAX = 32;
 /** A copy counts for this long after its device has confirmed it. */
 export const COPY_TRUSTED_MS = 30 * 86_400_000;
-/** A confirmation replaces a stored one only after this time, so that not each meeting writes a row for each file. */
+/**
+ * A confirmation of a copy replaces the stored confirmation only after this time, so that not every connection writes a
+ * row for every file.
+ */
 export const COPY_RENEWED_MS = 7 * 86_400_000;
 
-/** [FILE-27] Up to this many rows of files are all read at a start. */
+/** [FILE-27] If there are at most this many files, all their rows are read at startup. */
 export const FILES_READ_AT_START_MAX = 2_000;
-/** Once the rows of this many roots were read one by one, all are read, which costs less for each. */
+/** Once the rows of this many roots have been read one by one, all rows are read together, which costs less per row. */
 export const ROOTS_READ_SINGLY_MAX = 5_000;

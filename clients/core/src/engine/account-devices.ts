@@ -8,7 +8,10 @@ import { newestState } from '../identity/chains/stored-chain.ts';
 import type { Me, OwnDeviceView, PasskeyView } from '../view/account.ts';
 import type { EngineContext, FeatureContext } from './context.ts';
 
-/** This device first, then the newest. Without ids that have ended, or that new keys have replaced. */
+/**
+ * Lists this device first, and then the others, the newest first. Device ids that were revoked, or replaced by new
+ * keys, are left out.
+ */
 export function accountDevices(engine: EngineContext): readonly OwnDeviceView[] {
   const account = engine.account();
   const chain = account && engine.chains.user(account.user);
@@ -23,7 +26,8 @@ export function accountDevices(engine: EngineContext): readonly OwnDeviceView[] 
     const isThis = deviceId === self;
     const isExpired = !isThis && !isDeviceActive(entry, nowMs);
     if (!isThis && renewed.has(deviceId)) continue;
-    // [PUSH-13] An expired device is woken until it is removed. A borrowed one never is.
+    // [PUSH-13] An expired device stays listed because it is woken until it is removed. A borrowed device is never
+    // woken.
     if (isExpired && (revocations.ended.has(deviceId) || entry.capability !== 'full')) continue;
     const passkeyId = passkeyOfDevice.get(deviceId);
     const name = isThis ? engine.names.device : nameInAnyPool(engine, deviceId);
@@ -51,7 +55,7 @@ export function accountDevices(engine: EngineContext): readonly OwnDeviceView[] 
   return devices.sort((a, b) => Number(b.isThis) - Number(a.isThis) || b.addedMs - a.addedMs);
 }
 
-/** [USR-23] The ids that have ended although nodes still accept them. */
+/** [USR-23] Returns the device ids that are revoked although nodes still accept them. */
 export function idsLeftOpen(engine: FeatureContext): readonly string[] {
   const account = engine.account();
   const chain = account && engine.chains.user(account.user);
@@ -63,7 +67,7 @@ export function idsLeftOpen(engine: FeatureContext): readonly string[] {
   return active.map(({ id }) => toHex(id)).filter((id) => ended.has(id));
 }
 
-/** The newest last. */
+/** The newest passkey comes last. */
 export function accountPasskeys(engine: EngineContext): readonly PasskeyView[] {
   const account = engine.account();
   const chain = account && engine.chains.user(account.user);
@@ -81,7 +85,7 @@ export function accountPasskeys(engine: EngineContext): readonly PasskeyView[] {
   });
 }
 
-/** A device writes its name to all its pools. */
+/** Any pool will do, because a device writes its name to all its pools. */
 function nameInAnyPool(engine: EngineContext, deviceId: string): string | undefined {
   for (const openPool of engine.openPools.values()) {
     const name = openPool.deviceNames.of(deviceId);
@@ -124,7 +128,7 @@ export function accountPaperKey(
   };
 }
 
-/** Borrowed computers are not in the person's own pool. */
+/** All pools are checked, because borrowed computers are not in the person's own pool. */
 function isOnlineAnywhere(engine: EngineContext, deviceId: string): boolean {
   for (const pool of engine.pools.keys()) {
     if (engine.mesh.path(pool, deviceId).path !== 'offline') return true;

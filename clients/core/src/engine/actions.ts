@@ -1,5 +1,5 @@
-// Makes the functions that a user interface calls from the actions that the features declare. None of them throws: a failure is
-// a value with a message for people.
+// Builds the functions that a user interface calls from the actions that the features declare. None of the functions
+// throws: a failure is a value with a message for people.
 
 import { CodeNotLoaded } from '../base/load-once.ts';
 import { logOf } from '../base/log.ts';
@@ -13,13 +13,14 @@ import type { Id } from '../view/entries.ts';
 import type { Engine } from './engine.ts';
 import type { Action, ActionInput, Feature } from './feature.ts';
 
-/** What every user interface has of the engine, beside the actions of the features. */
+/** Every user interface gets these functions of the engine, besides the features' actions. */
 export interface EngineBasics {
   view(): ClientView;
   subscribe(listener: () => void): () => void;
   /**
-   * Sets the pool on screen. Its entries count as read, and it stays open and connected. Those of `alsoShown`, the pools in
-   * other windows, count as read too. In the pools of `scrolled`, only what `markShown` names is read.
+   * Sets the pool on screen. That pool's entries count as read, and the pool stays open and connected. The entries of
+   * the pools in `alsoShown`, which are in other windows, count as read too. In the pools in `scrolled`, only the
+   * entries that `markShown` names count as read.
    */
   setActivePool(poolId: Id | undefined, alsoShown?: readonly Id[], scrolled?: readonly Id[]): void;
   stop(): Promise<void>;
@@ -56,7 +57,7 @@ export function startEngine(engine: Engine, features: readonly Feature[]): Engin
 
 class ActionRunner {
   readonly #engine: Engine;
-  /** Until then, an action would find no account and no pool. */
+  /** Actions wait for the start, because before it they would find no account and no pool. */
   readonly #started: Promise<void>;
   /** Passkey prompts and changes of chains run one after another. */
   #last: Promise<unknown>;
@@ -94,7 +95,7 @@ class ActionRunner {
     const call = { action: name, poolId: poolId as Id, args };
     const instead = await engine.redirect(call).catch(this.#failure(declared));
     if (!instead.ok) return this.#finish(instead);
-    // A pool may show entries of another one that the person has left, and their files must still open.
+    // A pool may show entries of another pool that the person has left, and the files of those entries must still open.
     const mayHaveLeft = declared.action.isLocal && instead.value.poolId !== poolId;
     const run = async () => {
       const openPool = await engine.sleep.use(instead.value.poolId);
@@ -149,14 +150,15 @@ class ActionRunner {
       this.#engine.session.view();
     if (isBehind) return failed('SERVERS_BEHIND');
     if (result.error.code !== 'OFFLINE') return result;
-    // Servers that refuse this device answer no request, but they can be reached.
+    // Servers that refuse this device answer no request although they can be reached, so OFFLINE is replaced by the
+    // real reason.
     if (versionError) return { ok: false, error: versionError };
     if (isSuspended) return failed(isDeleted ? 'AUTH_DELETED' : 'AUTH_SUSPENDED');
     return isDeviceUnknown ? failed('AUTH_DEVICE_UNKNOWN') : result;
   }
 }
 
-/** How changes fail while the servers lack links of the chain, or the device itself. */
+/** Changes fail with these codes while the servers lack entries of the chain, or do not know this device. */
 const BEHIND_CODES = ['OFFLINE', 'CHAIN_CONFLICT', 'CHAIN_STALE', 'CHAIN_UNKNOWN'];
 
 /** The cast is safe, because the list of features has checked the types of the handlers. */

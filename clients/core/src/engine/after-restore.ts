@@ -6,13 +6,17 @@ import { logKeys, rowKeys } from '../base/store/row-keys.ts';
 import { loadAccount } from '../identity/account.ts';
 import { RECORD_LOGS_PER_DEVICE_MAX } from '../records/limits.ts';
 
-/** A disk on which every start looks like a restore must not use up the logs that others accept. From here on, CLI-3 alone applies. */
+/**
+ * A disk on which every start looks like a restore must not use up the number of logs that other devices accept. Once a
+ * device has this many logs, only CLI-3 applies.
+ */
 const LOGS_MAX = RECORD_LOGS_PER_DEVICE_MAX / 4;
 const NO_POOL = new Uint8Array(0);
 
 /**
- * Forgets which logs this device writes, because others may hold more of them, and which copies others have confirmed, because they
- * may have deleted those since. No record and no file goes, so a store that was only moved loses nothing.
+ * Forgets which logs this device writes, because other devices may have more of their records. Also forgets which
+ * copies of files other devices have confirmed, because those copies may have been deleted since. No record or file is
+ * removed, so a store that was only moved loses nothing.
  */
 export async function prepareRestoredStore(store: StorePort): Promise<void> {
   const account = await loadAccount(store);

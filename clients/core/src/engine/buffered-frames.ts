@@ -1,9 +1,10 @@
-// Keeps what a node says about other devices from the mesh, while this device cannot connect to them yet.
+// Buffers a node's frames about other devices while this device cannot connect to those devices yet, so that the mesh
+// gets the frames later.
 
 import type { ServerFrame } from '@rockpool/protocol';
 
 const OF_PEERS: readonly ServerFrame['type'][] = ['online', 'onlineChanged', 'signal'];
-/** With this many, the wait ends. */
+/** When this many frames are buffered, they are released without further waiting. */
 const BUFFERED_FRAMES_MAX = 5_000;
 
 export class BufferedFrames {
@@ -19,7 +20,7 @@ export class BufferedFrames {
     else if (this.#buffered.push(frame) >= BUFFERED_FRAMES_MAX) this.#release();
   }
 
-  /** To be called for each new socket. It drops the frames of the former one, which are out of date. */
+  /** Must be called for each new socket. The buffered frames of the former socket are out of date, and are dropped. */
   async holdUntil(ready: Promise<void>): Promise<void> {
     const buffered: ServerFrame[] = [];
     this.#buffered = buffered;

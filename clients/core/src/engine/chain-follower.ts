@@ -1,5 +1,5 @@
-// Keeps the chains of this device's account and pools up to date: reads all after each authentication, and
-// one when a node reports that it grew. A read that is refused for a passing reason is made again later.
+// Keeps the chains of this device's account and pools up to date. All chains are read after each authentication, and a
+// single chain when a node reports that it has grown. A read that is refused for a temporary reason is retried later.
 
 import {
   equalRefs,
@@ -27,23 +27,26 @@ type Changed = Extract<ServerFrame, { type: 'changed' }>;
 
 const REFRESH_PAUSE_MS = 2_000;
 const MEMBERS_PAUSE_MS = 60_000;
-/** Stored chains are decoded at their first use. The page may draw after each group of this many pools. */
+/** Stored chains are decoded at their first use, so the loop yields after this many pools to let the page render. */
 const POOLS_PER_TURN = 20;
-/** Maximum number of chains whose last refresh is remembered. */
+/** The last refresh is remembered for at most this many chains. */
 const REFRESHES_REMEMBERED_MAX = 1_000;
 
 export class ChainFollower {
   readonly lost: LostChainEntries;
   readonly #engine: SignedInDeps;
   readonly #retries: Retries;
-  /** Number of links in the account's chain that need no notice any more: announced, or older than this run. */
+  /**
+   * Counts the entries of the account's chain that need no notice any more, because they were announced or are older
+   * than this run.
+   */
   #chainEntriesAnnounced: number | undefined;
-  /** What the last `readAll` has learned about the chains of members. */
+  /** The last `readAll` fetched these first pages of members' chains. */
   #memberPages: FirstPages = new Map();
-  /** By user id (hex): when the chain was last read because a device seemed to have expired. */
+  /** Maps a user id in hex to the time when the user's chain was last read because a device seemed to have expired. */
   readonly #lapsedReadMs = new Map<string, number>();
   readonly #reading = new Set<Promise<void>>();
-  /** Last refresh by pool or user id (hex). */
+  /** Maps a pool or user id in hex to the last refresh of its chain. */
   readonly #refreshes = new Map<
     string,
     { readonly atMs: number; readonly done: Promise<unknown> }
@@ -56,8 +59,8 @@ export class ChainFollower {
   }
 
   /**
-   * Reads all chains after a socket was authenticated, because pushes may have been missed. Nodes report only the links that
-   * come after `watching`, so the chains are compared after it.
+   * Reads all chains after a socket was authenticated, because pushes may have been missed. Nodes report only the chain
+   * entries that are added after `watching` resolves, so the chains are compared only then.
    */
   async readAll(watching?: Promise<void>): Promise<Tried> {
     const { session, chains, platform } = this.#engine;
@@ -79,7 +82,7 @@ export class ChainFollower {
     const { pools } = answer.value;
     const isMany = pools.filter((ref) => !this.#isKnown(ref)).length > POOLS_OPENING_MAX;
     const queue = isMany && platform.poolsSleep ? this.#engine.signedIn : undefined;
-    // Verifying many chains takes seconds on a phone, so a new device shows its saved list first.
+    // Verifying many chains takes seconds on a phone, so a new device shows the person's saved list of pools first.
     const ordered = queue ? await queue.inListOrder(pools) : pools;
     await chains.readAuthors(
       [...pages.values()].flatMap((it) => (it.chain === 'pool' ? it.links : [])),
@@ -99,7 +102,7 @@ export class ChainFollower {
     return undefined;
   }
 
-  /** The restored servers do not know this device. Sends them all links, so that they can learn it again. */
+  /** Sends all chain entries to restored servers that do not know this device, so that they can learn of the device again. */
   async restoreUnknownDevice(ask: Ask): Promise<void> {
     const { chains, platform } = this.#engine;
     const account = this.#engine.account();
@@ -126,7 +129,7 @@ export class ChainFollower {
     return refused;
   }
 
-  /** Reads the new links of a pool that is open. */
+  /** Reads the new chain entries of an open pool. */
   refreshPool(ref: Ref): Promise<void> {
     return this.#retries.run(`pool/${toHex(ref[1])}`, () => this.#engine.chains.refreshPool(ref));
   }
@@ -140,12 +143,15 @@ export class ChainFollower {
   async #refreshUsers(users: readonly Ref[], known: FirstPages = new Map()): Promise<void> {
     const { chains, session } = this.#engine;
     const asked = await chains.firstPages(users.filter(([, id]) => !known.has(toHex(id))));
-    // After a refusal each chain is fetched by itself, with retries.
+    // If the combined request is refused, each chain is fetched separately, with retries.
     const pages = new Map([...known, ...(asked instanceof Map ? asked : [])]);
     await readEach(users, (user) => session.online && this.#refreshUser(user, pages));
   }
 
-  /** Refreshes a pool's chain and that of the user whose device is unknown, or of all members. */
+  /**
+   * Refreshes a pool's chain, and then the chain of `user`, whose device is unknown. Without `user`, the chains of all
+   * members are refreshed.
+   */
   async refreshThrottled(pool: Ref, user?: Ref): Promise<void> {
     const id = toHex(pool[1]);
     await this.#throttled(id, () => this.refreshPool(pool));
@@ -154,8 +160,8 @@ export class ChainFollower {
   }
 
   /**
-   * Members may have added or removed devices while this one was away. In a large pool that would be hundreds of chains, so
-   * there it learns of them from its neighbours, and when it needs a member's devices.
+   * Members may have added or removed devices while this device was offline. A large pool would mean hundreds of
+   * chains, so there this device learns of changes from its neighbours, and when it needs a member's devices.
    */
   async readMembersOfSmallPools(): Promise<void> {
     const known = this.#memberPages;
@@ -166,7 +172,10 @@ export class ChainFollower {
     await this.lost.check();
   }
 
-  /** [CLI-50] An extension leaves no trace in a pool, so in a large one nothing else tells that a device has not expired. */
+  /**
+   * [CLI-50] Reads the chains of members whose devices seem to have expired. Extending a sign-in leaves no trace in a
+   * pool, so in a large pool nothing else shows that a device has not expired.
+   */
   async readLapsedMembers({ members }: PoolInstance): Promise<void> {
     const { session } = this.#engine;
     if (members.all().size <= MEMBERS_READ_MAX || !session.online) return;
@@ -201,7 +210,7 @@ export class ChainFollower {
     if (me === undefined) return [];
     const users = new Map<string, Ref>();
     for (const [at, ref] of chains.poolRefs().entries()) {
-      // The timers of a hidden page are slowed down, and it draws nothing.
+      // A hidden page does not yield, because its timers are throttled and it renders nothing.
       if ((at + 1) % POOLS_PER_TURN === 0 && platform.visibility?.isHidden() === false)
         await new Promise<void>((resolve) => platform.clock.after(0, resolve));
       const state = chains.pool(ref)?.states.at(-1);
@@ -212,13 +221,16 @@ export class ChainFollower {
     return [...users.values()];
   }
 
-  /** Nodes report only what happens while this device is online. Former members may have added devices before they left. */
+  /**
+   * Nodes report only what happens while this device is online. Former members are read too, because they may have
+   * added devices before they left.
+   */
   async #readMembers(pool: Ref): Promise<void> {
     const { chains } = this.#engine;
     const chain = chains.pool(pool);
     if (chain === undefined) return;
     const { members, former = [] } = newestState(chain);
-    // Those who have left last are the likeliest to have records that are still on their way.
+    // The members who left last come first, because they are the likeliest to have records that are still on their way.
     await this.#refreshUsers([...members, ...former.toReversed()].map(({ user }) => user));
   }
 
@@ -241,7 +253,7 @@ export class ChainFollower {
     await Promise.allSettled(this.#reading);
   }
 
-  /** A node reported that a chain grew, and may have sent the new link. */
+  /** Handles a node's report that a chain has grown. The report may include the new chain entry. */
   onChanged(changed: Changed): Promise<void> {
     const reading = this.#readChanged(changed).finally(() => this.#reading.delete(reading));
     this.#reading.add(reading);
@@ -274,8 +286,8 @@ export class ChainFollower {
     const refreshed = await chains.refreshUser(account.user, undefined, take(pages, account.user));
     const chain = chains.user(account.user);
     if (chain === undefined) return refreshed;
-    // Other code extends this chain too, so compare with what was announced, not with the length before this
-    // refresh.
+    // Other code extends this chain too, so the notices start after the last announced entry, not at the chain's length
+    // before this refresh.
     const from = this.#chainEntriesAnnounced ?? chain.entries.length;
     this.#chainEntriesAnnounced = chain.entries.length;
     for (const update of addedDeviceNotices(chain, from, account.device))
@@ -307,7 +319,7 @@ export class ChainFollower {
   }
 }
 
-/** A page serves one try. The next one asks the node. */
+/** A prefetched page is used for one attempt only. The next attempt asks the node. */
 function take(pages: FirstPages | undefined, [, id]: Ref): ServerFrame | undefined {
   const page = pages?.get(toHex(id));
   pages?.delete(toHex(id));

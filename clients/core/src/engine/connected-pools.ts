@@ -1,4 +1,4 @@
-// [MESH-10] Says in which pools this device is online, and how much it needs each connection there.
+// [MESH-10] Decides in which pools this device is online, and how much the device needs each connection there.
 
 import type { Scope } from '../base/scope.ts';
 import { Soon } from '../base/soon.ts';
@@ -17,13 +17,13 @@ export class ConnectedPools {
   readonly #engine: EngineContext;
   readonly #scope: Scope;
   #shown: readonly Id[] = [];
-  /** The pools in which the person has just acted, each with the function that cancels its timer. */
+  /** Maps each pool in which the person has just acted to the function that cancels the pool's timer. */
   readonly #used = new Map<Id, () => void>();
-  /** By pool in which something is lacking: the devices that were connected since they came online. */
+  /** For each pool in which this device lacks something, lists the devices that have been connected since they came online. */
   readonly #asked = new Map<Id, Set<Id>>();
-  /** They take a pass over all files, so they are kept until the room changes. */
+  /** These facts take a pass over all files to compute, so they are cached until the open pool changes. */
   readonly #facts = new WeakMap<PoolInstance, { isLacking: boolean; isDownloading: boolean }>();
-  /** By sleeping pool: the devices that its room had met. */
+  /** For each sleeping pool, lists the devices that the pool had met while it was open. */
   readonly #met = new Map<Id, ReadonlySet<Id>>();
   readonly #changed = new Set<Id>();
   readonly #check: Soon;
@@ -38,7 +38,7 @@ export class ConnectedPools {
     });
   }
 
-  /** Whether this device is online in the pool. It is so in sleeping pools too. */
+  /** Returns whether this device is online in the pool. The device is online in sleeping pools too. */
   has({ isOwn, isMember, values }: KnownPool): boolean {
     const { platform } = this.#engine;
     if (platform.onlySends) return false;
@@ -46,7 +46,7 @@ export class ConnectedPools {
     return isMember && (platform.deviceKind !== 'anchor' || values.isKept);
   }
 
-  /** The last pools stay the shown ones while the page is hidden or shows the list of pools. */
+  /** The pools that were shown last still count as shown while the page is hidden or shows the list of pools. */
   setShown(ids: readonly Id[]): void {
     if (ids.length === 0) return;
     const before = this.#shown;
@@ -75,14 +75,14 @@ export class ConnectedPools {
     this.#check.request();
   }
 
-  /** A device that comes back may have got what is lacking here. */
+  /** A device that has gone offline is asked again when it returns, because it may then have what this device lacks. */
   onPathsChanged(id: Id): void {
     const asked = this.#asked.get(id);
     for (const device of asked ?? [])
       if (!this.#engine.mesh.isReachable(id, device)) asked?.delete(device);
   }
 
-  /** Any device may have come and gone while this one had no node. */
+  /** Any device may have come and gone while this device had no connection to a node. */
   onOnline(): void {
     this.#asked.clear();
     this.#met.clear();
@@ -96,7 +96,7 @@ export class ConnectedPools {
     peers.met = this.#met.get(id) ?? peers.met;
   }
 
-  /** Whether the person is using the pool, or something runs in it. */
+  /** Returns whether the person is using the pool, or some work is running in the pool. */
   isInUse(openPool: PoolInstance): boolean {
     if (openPool.isOwn || this.isShown(openPool.id) || this.#used.has(openPool.id)) return true;
     return openPool.isBusy || this.#factsOf(openPool).isDownloading;
@@ -110,7 +110,8 @@ export class ConnectedPools {
     const summary = this.#engine.pools.get(id)?.summary;
     const openPool = this.#engine.openPools.get(id);
     if (openPool !== undefined && this.isInUse(openPool)) return 'inUse';
-    // Members count on it, and cannot know that it was set back to a backup.
+    // An always-on device connects to every device that it has not met, because members rely on it and cannot know if
+    // it was restored from a backup.
     if (this.#engine.platform.deviceKind === 'anchor' && !openPool?.peers.met.has(device))
       return 'due';
     const lacks = openPool ? this.#factsOf(openPool).isLacking : summary?.isLacking;
@@ -119,15 +120,16 @@ export class ConnectedPools {
     return isInStep ? undefined : 'due';
   }
 
-  /** Whether a connection is wanted although nothing needs it. */
+  /** Returns whether a connection is kept although nothing needs it. */
   keepsIdle(id: Id, device: Id): boolean {
     const { platform, session, openPools, mesh } = this.#engine;
     const openPool = openPools.get(id);
-    // Opening it again would need a node.
+    // While no node is reachable, existing connections are kept, because reconnecting would need a node.
     if (!session.online && mesh.connectedDevices(id).includes(device)) return true;
     if (openPool === undefined || platform.poolsSleep) return false;
     if (!AGENT_KINDS.includes(platform.deviceKind)) return platform.deviceKind === 'browser';
-    // An agent would keep the pool from sleeping in a browser.
+    // An agent keeps idle connections only to other agents, because a connection would keep the pool from sleeping in a
+    // browser.
     return AGENT_KINDS.includes(openPool.device(device)?.kind) && !openPool.authors.chatPeople;
   }
 

@@ -58,7 +58,7 @@ export function createMesh(
         open: (encrypted, info) => platform.keys.open(account.keys, encrypted, info),
       };
     },
-    // A server may send any pool's chain, so connect only in pools of which this person is a member.
+    // A server may send any pool's chain, so the mesh connects only in pools of which this person is a member.
     device: (pool, device) => {
       const found = engine.connectedPool(pool)?.device(device);
       return found && !chains.isDeleted(found.user) ? found : undefined;
@@ -81,7 +81,7 @@ export function createMesh(
     refreshChains: async (pool, user) => {
       const reading = engine.refreshChains(pool, user);
       background(reading);
-      // `background` reports the failure.
+      // The error can be dropped, because `background` reports the failure.
       await reading.catch(() => {});
     },
     poolHead: (pool) => openPoolOf(pool)?.head ?? [0, pool[1]],

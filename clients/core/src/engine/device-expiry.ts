@@ -1,5 +1,5 @@
-// Keeps this device signed in: extends its sign-in in time, tells the person if that fails, and ends the sign-in once the keys
-// have expired.
+// Keeps this device signed in: extends the sign-in in time, tells the person if extending fails, and ends the sign-in
+// once the keys have expired.
 
 import {
   type Bytes,
@@ -41,9 +41,9 @@ import {
 import { say } from './texts.ts';
 
 export interface DeviceExpiryDeps extends EngineContext {
-  /** Goes on with the new keys of this account. */
+  /** Switches the device over to the new keys in `account`. */
   replaceDevice(account: Account): Promise<void>;
-  /** The keys have expired. */
+  /** Is called when the device's keys have expired. */
   endSignIn(expired: Account): void;
 }
 
@@ -52,7 +52,7 @@ export class DeviceExpiry {
   readonly #scope: Scope;
   #running: Promise<void> | undefined;
   #cancel: () => void = () => {};
-  /** Why the last extension failed. */
+  /** This code says why the last extension failed. */
   #refusal: ErrorCode | undefined;
 
   constructor(deps: DeviceExpiryDeps, scope: Scope) {
@@ -60,7 +60,7 @@ export class DeviceExpiry {
     this.#scope = scope;
   }
 
-  /** Called when this device is online, and from then on from time to time. */
+  /** Is called when this device comes online, and periodically from then on. */
   check(): Promise<void> {
     this.#running ??= this.#check().finally(() => {
       this.#running = undefined;
@@ -68,7 +68,7 @@ export class DeviceExpiry {
     return this.#running;
   }
 
-  /** Set when the keys expire soon and could not be extended. */
+  /** Returns a warning if the keys expire soon and could not be extended. */
   get warning(): Text | undefined {
     const account = this.#deps.account();
     if (account === undefined) return undefined;
@@ -85,7 +85,7 @@ export class DeviceExpiry {
   async #check(): Promise<void> {
     const { session, platform } = this.#deps;
     this.#cancel();
-    // The row is there if this device was stopped between getting new keys and ending the former ones.
+    // The `formerKeys` row exists if this device was stopped between getting new keys and revoking the former keys.
     const isUnfinished = (await platform.store.get(rowKeys.formerKeys)) !== undefined;
     if (isUnfinished || platform.keys.isExposed || hasOtherKind(this.#deps))
       await replaceExposedKeys(this.#deps);
@@ -119,12 +119,16 @@ export class DeviceExpiry {
     if (entry === undefined || this.#leftMs(account) >= DEVICE_REST_MS) return false;
     const addedMs = chain?.entries[entry.addedSeq]?.time ?? 0;
     if (session.nowMs() - addedMs >= EXTENSION_AGE_MIN_MS) return true;
-    // Keys that replace extended ones need not wait for a later day, which may come only after a long rest.
+    // Keys that replace extended keys may be extended at once. They need not wait for a later day, on which the device
+    // may only run again after a long time.
     const former = await loadRetiredKeys(platform.store);
     return !!chain && !!former && accountHistory(chain).extendedMs.has(toHex(former.device));
   }
 
-  /** [CLI-49] New keys are the last resort of a device that cannot extend its sign-in, or has begun to renew them. */
+  /**
+   * [CLI-49] New keys are the last resort, for a device that cannot extend its sign-in or has already begun to renew
+   * its keys.
+   */
   async #keepSignedIn(account: Account): Promise<Submitted> {
     const isLate = this.#leftMs(account) <= DEVICE_RENEWAL_MS;
     const isBegun = (await this.#deps.platform.store.get(rowKeys.renewal)) !== undefined;
@@ -145,7 +149,10 @@ export class DeviceExpiry {
     return { ok: true, value: undefined };
   }
 
-  /** This store is then a backup from before a renewal, and the logs of its keys are closed. */
+  /**
+   * Returns whether the chain says that this device's keys were renewed. If so, this store is a backup from before the
+   * renewal, and the logs of its keys are closed.
+   */
   #isRenewed({ user, device }: Account): boolean {
     const chain = this.#deps.chains.user(user);
     return chain !== undefined && accountHistory(chain).renewed.has(toHex(device));
@@ -161,7 +168,8 @@ export class DeviceExpiry {
       const chainEntry = encodeCbor({ ...place, device: account.device, expiry });
       return { ok: true, value: await signStatement(this.#deps, chainEntry) };
     };
-    // Waiting for the level would hold up each catch-up. Nodes ask for a new connection when it has risen.
+    // A CHAIN_LEVEL refusal is not waited out, because waiting for the cluster version would delay each catch-up. Nodes
+    // ask clients to reconnect when the version has risen.
     return submitUserChainEntry(this.#deps, build, 'CHAIN_LEVEL');
   }
 }

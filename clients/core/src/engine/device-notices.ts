@@ -1,4 +1,4 @@
-// Notices about the devices of the person's own account.
+// Builds the notices about the devices of the person's own account.
 
 import { type Bytes, equalBytes, peekUserStatement } from '@rockpool/protocol';
 import type { Text } from '../base/text/wording.ts';
@@ -7,8 +7,8 @@ import type { UserChain } from '../identity/chains/stored-chain.ts';
 import { say } from './texts.ts';
 
 /**
- * One sentence for each device added by the links from index `from` on, except those that this device added and new keys of
- * known devices.
+ * Returns one sentence for each device added by the chain entries from index `from` on. Devices that this device added,
+ * and new keys of known devices, are left out.
  */
 export function addedDeviceNotices(chain: UserChain, from: number, self: Bytes): readonly Text[] {
   return chain.entries.slice(from).flatMap(({ envelope: bytes }, at) => {

@@ -1,5 +1,5 @@
-// Creates the parts of the engine, and passes events between them and to the features: frames of nodes to chains and mesh,
-// and every change to the view.
+// Creates the components of the engine, and passes events between them and to the features: frames from nodes go to the
+// chains and the mesh, and every change goes to the view.
 
 import { type Ref, toHex } from '@rockpool/protocol';
 import { loadOnce } from '../base/load-once.ts';
@@ -52,9 +52,15 @@ import { say } from './texts.ts';
 import { WatchList } from './watch-list.ts';
 import { watchNetwork, watchVisibility } from './watch-platform.ts';
 
-/** A person reads the first page for longer than this, and then needs the code for an account. With a link they need it at once. */
+/**
+ * The code for an account is loaded after this delay, because a person reads the first page for longer before needing
+ * that code. A person who arrives by a link needs the code at once.
+ */
 const ACCOUNT_CODE_DELAY_MS = 1_000;
-/** An open page needs all its code when its servers have gone, or have only the files of a newer release. */
+/**
+ * The remaining code is loaded after this delay, because an open page must have all its code once its servers are gone
+ * or serve only the files of a newer release.
+ */
 const OTHER_CODE_DELAY_MS = 10_000;
 
 const loadSignedIn = loadOnce(() => import('./signed-in.ts'));
@@ -91,7 +97,7 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
   readonly #notices: NoticeList;
   readonly #publisher: Publisher;
   readonly #log: Log;
-  /** Closes first when the engine stops. The parts that stop later use the platform's own clock. */
+  /** This scope closes first when the engine stops. Components that stop later use the platform's own clock. */
   readonly #scope: OwnScope;
   readonly #frames = new BufferedFrames(
     (frame) =>
@@ -122,7 +128,7 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
     this.entriesUnshown = given.poolsSleep ? Math.min(entriesShown, entriesUnshown) : entriesShown;
     this.entriesShown = entriesShown;
     this.failures = new RecentFailures(() => given.clock.nowMs(), given.log);
-    // Work that was under way fails when the engine stops.
+    // Nothing is logged once the engine has stopped, because work that was under way fails then.
     const platform = withLog(given, (entry) => this.#scope.isClosed || this.failures.write(entry));
     this.#log = logOf(platform, 'engine');
     this.platform = platform;
@@ -153,7 +159,7 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
       onNodeStopped: () => this.#onNodeStopped(),
       onDeviceUnknown: (ask) => this.#follower.restoreUnknownDevice(ask),
       whyUnknown: (ask) => this.#follower.lost.whyUnknown(ask),
-      // What happens during the start is read when it has ended.
+      // Frames pushed during the start are ignored, because what they report is read once the start has finished.
       onPush: (frame) => this.isStarting || this.#frames.add(frame),
       onServerTime: () => this.isStarting || this.#onServerTime(),
       onChange: () => this.#pathsChanged(),
@@ -218,7 +224,7 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
   }
 
   async followUpRemovals(): Promise<void> {
-    // Nodes report new invites only in the pools in which this device is online.
+    // All chains are read first, because nodes report new invites only in the pools in which this device is online.
     await this.#follower.readAll();
     await this.sleep.whileOpen(this.pools.keys(), () => this.signedIn?.followUp.run());
   }
@@ -326,11 +332,15 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
   }
 
   prepareSignIn() {
-    // HPKE is loaded before any pool opens: if it failed to load later, a whisper would count as somebody else's.
+    // HPKE is loaded before any pool opens, because if loading failed later, a whisper would be taken for somebody
+    // else's.
     return Promise.all([loadSignedIn(), loadHpke(), this.features.loadCode('withAccount')]);
   }
 
-  /** Starts all that needs an account, and opens `first` and the person's own pool. A borrowed computer has no own pool. */
+  /**
+   * Starts everything that needs an account, and opens the pool `first` and the person's own pool. A borrowed computer
+   * has no own pool.
+   */
   async #signIn(account: Account, first?: Id): Promise<PoolInstance | undefined> {
     const [{ SignedIn, createSwarm }] = await this.prepareSignIn();
     await this.#lifecycle.run(async () => {
@@ -405,21 +415,22 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
 
   replaceDevice(account: Account): Promise<void> {
     const replaced = this.sleep.whileOpen(this.pools.keys(), () => this.#reopenAs(account));
-    // The caller gets the failure.
+    // The failure is ignored here because the caller gets it through `done`.
     this.replacing = replaced.catch(() => {});
     return replaced;
   }
 
-  /** The connections and pools of the former keys are replaced by new ones. */
+  /** Replaces the connections and open pools of the former keys with new ones. */
   async #reopenAs(account: Account): Promise<void> {
     await saveAccount(this.writer, account);
-    // The old keys sign the ends of their logs. Without them, the logs just stay open.
+    // The old keys sign the ends of their logs. If the old keys are gone, the logs just stay open.
     for (const openPool of this.openPools.values())
       await openPool.closeLogs().catch((cause) => this.fail('Logs could not be closed.', cause));
     this.#account = account;
     this.mesh.restart();
     await this.signedIn?.reopenAll();
-    // The mesh restarts last, because a connection that was made earlier belongs to a pool that is closed.
+    // The mesh restarts again at the end, because a connection that was made earlier belongs to a pool that has since
+    // been closed.
     this.mesh.restart();
     this.session.reconnect();
   }
@@ -488,7 +499,7 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
 
   #onNodeStopped(): void {
     this.platform.http?.renewConnections?.();
-    // Requests that went to its machine may never be answered.
+    // Mailbox requests that went to the stopped node's machine may never be answered.
     this.signedIn?.mailbox.stop();
   }
 
@@ -503,7 +514,7 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
     this.#hasCaughtUp = false;
     this.signedIn?.connected.onOnline();
     this.signedIn?.sleep.checkDue();
-    // Some peers are reachable only through a relay, so news of peers waits for the relays.
+    // Some peers are reachable only through a relay, so frames about peers are buffered until the relays are known.
     const hasRelays = this.#frames.holdUntil(this.paths.refresh());
     this.#watching = this.#watchList.sendAndWait();
     this.#seesPeers = Promise.all([hasRelays, this.#watching]);
@@ -511,7 +522,7 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
     this.#background(this.#retries.run('all', () => this.#catchUp()));
   }
 
-  /** After each authentication: reads what this device has missed, and does what became due meanwhile. */
+  /** Runs after each authentication: reads what this device has missed, and does the work that became due meanwhile. */
   async #catchUp(): Promise<Tried> {
     const refused = await this.#follower.readAll(this.#watching);
     if (this.#scope.isClosed) return undefined;
@@ -524,7 +535,7 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
     if (refused === undefined) this.signedIn?.mailbox.onMembersRead();
     this.#hasCaughtUp = refused === undefined;
     this.signedIn?.sleep.onChainsRead();
-    // Without a connection no retry is needed: the next authentication runs all this again.
+    // Without a connection no retry is needed, because the next authentication runs the whole catch-up again.
     return refused === 'offline' ? undefined : refused;
   }
 
@@ -545,7 +556,7 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
   }
 
   #pathsChanged(): void {
-    // A neighbour may not have heard that this device was shut out, so this one closes the connections itself.
+    // A neighbour may not have heard that this device was revoked, so this device closes its connections itself.
     if (this.session.view().isDeviceUnknown === true) this.mesh.restart();
     for (const openPool of this.openPools.values()) openPool.pathsChanged();
     this.changed();

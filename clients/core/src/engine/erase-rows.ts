@@ -1,5 +1,5 @@
-// Erases the rows of a closed pool in small batches. A mark is stored first and removed last, and a pool that has it is not
-// opened, because a part of a log must never be taken for the whole.
+// Erases the rows of a closed pool in small batches. An `erasing` row is stored first and removed last, and a pool with
+// that row is not opened, because a partly erased log must never be taken for the whole log.
 
 import {
   type Bytes,
@@ -28,7 +28,7 @@ const PAGE_ROWS = 10 ** PAGE_DIGITS;
 const ROW_BYTES_MAX = 64 * 1024;
 const markSchema = map({ v: oneOf(1), keepsWhispers: oneOf(0, 1) });
 
-/** If some whispers are kept, so are the second logs, in which the other records lose their bodies. */
+/** If some whispers are kept, the second logs are kept too, but their other records lose their bodies. */
 export async function beginErasing(deps: Deps, [, pool]: Ref, whispers: ReadonlySet<string>) {
   const { platform, writer } = deps;
   const { records, looseRecords } = logKeys(pool, 'second');
@@ -40,14 +40,15 @@ export async function beginErasing(deps: Deps, [, pool]: Ref, whispers: Readonly
     }
   }
   const mark = encodeCbor({ v: 1, keepsWhispers: whispers.size > 0 ? 1 : 0 });
-  // One batch, because only a new index has the missing bodies fetched after joining again.
+  // The stripped records and the `erasing` row go into one batch, because after joining again, the missing bodies are
+  // fetched only if the index is rebuilt.
   await Promise.all([
     ...stripped.map(([key, row]) => writer.erase(key, row)),
     writer.put(rowKeys.erasing(pool), mark),
   ]);
 }
 
-/** Undefined if the row stays as it is. */
+/** Returns undefined if the row stays as it is. */
 function withoutBody(row: Bytes): Bytes | undefined {
   const wire = decodeCbor<WireRecord>(row, wireRecordSchema, ROW_BYTES_MAX);
   if (!wire.ok || wire.value.body === undefined) return undefined;
@@ -75,7 +76,10 @@ export async function finishErasing({ platform: { store }, writer }: Deps, [, po
   await writer.put(rowKeys.erasing(pool), undefined);
 }
 
-/** The prefixes that list the records of these logs a page at a time. The newest come first, so no page is read twice. */
+/**
+ * Returns the prefixes that list the records of the logs one page at a time. The newest pages come first, so no page is
+ * read twice.
+ */
 async function pagesOfLogs(store: StorePort, records: string): Promise<readonly string[]> {
   return ((await store.lastOfEach?.(records)) ?? []).flatMap(([key]) => {
     const digits = key.length - key.lastIndexOf('/') - 1 - PAGE_DIGITS;

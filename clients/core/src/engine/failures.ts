@@ -1,4 +1,4 @@
-// How the engine logs its failures, and what it tells the person of them.
+// Decides how the engine logs its failures, and what the person is told about them.
 
 import { CodeNotLoaded } from '../base/load-once.ts';
 import { Log, type LogPort } from '../base/log.ts';
@@ -17,7 +17,7 @@ export const STORE_NEWER = {
   remedy: textIn(failed('UPDATE_NEEDED').error, 'remedy'),
 };
 
-/** The platform with this log, which also gets the failures of its storage. */
+/** Returns the platform with the given log, which also gets the failures of the platform's storage. */
 export function withLog(platform: Platform, write: LogPort['write']): Platform {
   const log = { write };
   return {
@@ -29,7 +29,7 @@ export function withLog(platform: Platform, write: LogPort['write']): Platform {
   };
 }
 
-/** What the person is told of an exception. */
+/** Returns the texts that tell the person about an exception. */
 export function reasonOf(cause: unknown): typeof STORE_BLOCKED {
   if (isStorageFailure(cause)) return STORE_BLOCKED;
   const { error } = failed(cause instanceof CodeNotLoaded ? 'CODE_NOT_LOADED' : 'DEVICE_FAILED');

@@ -1,4 +1,4 @@
-// Loads the code of the features, and keeps the parts that run.
+// Loads the code of the features, and keeps their running plugins.
 
 import { logOf } from '../base/log.ts';
 import { stopEach } from '../base/stop-each.ts';
@@ -9,7 +9,7 @@ import type { DevicePlugin, Feature } from './feature.ts';
 export class FeatureLoader {
   readonly #features: readonly Feature[];
   readonly #engine: EngineContext;
-  /** By the name of their feature, in the order of the list. */
+  /** The map's keys are feature names, in the order of the list of features. */
   #running = new Map<string, DevicePlugin>();
   readonly #used = new Map<string, DevicePlugin>();
 
@@ -20,12 +20,12 @@ export class FeatureLoader {
       if (feature.starts === 'first') this.#running.set(feature.api.name, feature.start(engine));
   }
 
-  /** The parts that get events. */
+  /** Returns the plugins that get events. */
   plugins(): Iterable<DevicePlugin> {
     return this.#running.values();
   }
 
-  /** Undefined if the feature needs an account, or starts on use and has not been used. */
+  /** Returns undefined if the feature is waiting for an account, or starts on use and has not been used. */
   running({ api }: Feature): DevicePlugin | undefined {
     return this.#running.get(api.name) ?? this.#used.get(api.name);
   }
@@ -64,7 +64,7 @@ export class FeatureLoader {
       if (plugin.pool) openPool.addPlugin(name, plugin.pool(openPool, summary));
   }
 
-  /** Stops the parts that have started with the account. */
+  /** Stops the plugins that have started with the account. */
   signOut(): Promise<unknown> {
     const ended = this.#features.filter(({ starts }) => starts === 'withAccount');
     const stopped = this.#stop(ended.flatMap((feature) => this.running(feature) ?? []));

@@ -1,6 +1,6 @@
-// What a feature is (docs/internals/adding-a-feature.md). Its api.ts declares its actions and errors, and can be loaded without the engine.
-// Its texts.ts, if it has one, declares its other texts for people.
-// Its code makes the part that runs on this device, and that makes a part for each open pool.
+// Defines what a feature is (docs/internals/adding-a-feature.md). A feature's api.ts declares its actions and errors,
+// and can be loaded without the engine. Its texts.ts, if there is one, declares its other texts for people. The
+// feature's code creates the plugin that runs on this device, and that plugin creates a plugin for each open pool.
 
 import type { Schema, ServerFrame } from '@rockpool/protocol';
 import type { ErrorTable } from '../base/errors.ts';
@@ -17,28 +17,34 @@ import type { ActionCall, FeatureContext, SignIn } from './context.ts';
 
 export type Acted<Value = undefined> = Promise<ActionResult<Value>>;
 
-/** An argument as a program gives it: the id of an entry of the pool, or a value of this shape. */
+/** Describes an argument as a program gives it: either the id of an entry of the pool, or a value that matches the schema. */
 export type ActionInput = 'entry' | Schema<unknown>;
 
 export interface ActionRules {
   /**
-   * Where it runs if another tab or an agent has the engine. `forwarded` (the default): there. `sent`: the same, without a
-   * result that could report a failure. `idempotent`: the same, and again if the engine moves before it has answered. `here`: the
-   * tab first takes the engine over, because browsers ask for a passkey only in the tab in front, or because the action reads a
-   * whole archive; a window cannot, so it does not offer the action. `own`: each tab has its own form of it.
+   * Says where the action runs if another tab or an agent has the engine.
+   * - `forwarded` (the default): the action runs where the engine is.
+   * - `sent`: the action is forwarded, but has no result that could report a failure.
+   * - `idempotent`: the action is forwarded, and repeated if the engine moves before answering.
+   * - `here`: the tab first takes the engine over, because browsers ask for a passkey only in the tab in front, or
+   * because the action reads a whole archive. A window cannot take the engine over, so it does not offer the action.
+   * - `own`: each tab has its own implementation of the action.
    */
   readonly remote?: 'forwarded' | 'sent' | 'idempotent' | 'here' | 'own';
   /** It waits for earlier actions with `queued`. Later ones wait for it too, unless it has `afterOthers`. */
   readonly order?: 'queued' | 'afterOthers';
-  /** It writes no record, so it also runs while a forked chain stops the pool. */
+  /** The action writes no record, so it also runs while a forked chain stops the pool. */
   readonly isLocal?: true;
-  /** All pools are open while it runs. That takes a moment where they sleep, so it is for rare actions. */
+  /** All pools are open while the action runs. Opening takes a moment where pools sleep, so this flag is for rare actions. */
   readonly opensAllPools?: true;
-  /** "My devices" refuses it. */
+  /** The action is refused in "My devices". */
   readonly isNotForOwnPool?: true;
-  /** The arguments after the pool's id. The engine checks them, and an agent offers the action to programs. */
+  /**
+   * Lists the arguments after the pool's id. If the list is given, the engine checks the arguments, and an agent offers
+   * the action to programs.
+   */
   readonly input?: readonly ActionInput[];
-  /** For `atOnce`: the result while the feature does not run. */
+  /** For an `atOnce` action, this function gives the result while the feature is not running. */
   readonly otherwise?: () => unknown;
 }
 
@@ -47,25 +53,25 @@ type AnyFunction = (...args: never[]) => unknown;
 export interface Action<Signature = AnyFunction, On = 'device' | 'pool' | 'atOnce'>
   extends ActionRules {
   readonly on: On;
-  /** Never set. It only carries the type. */
+  /** The field is never set, and only carries the type. */
   readonly signature?: Signature;
 }
 
-/** An action of the device. It never throws, and its caller finds its effect in the view. */
+/** Declares an action of the device. The action never throws, and its caller finds its effect in the view. */
 export function onDevice<Signature extends (...args: never[]) => Acted<unknown>>(
   rules: ActionRules = {},
 ): Action<Signature, 'device'> {
   return { ...rules, on: 'device' };
 }
 
-/** An action in a pool of which the person is a member. Its handler gets the arguments after the pool's id. */
+/** Declares an action in a pool of which the person is a member. The action's handler gets the arguments after the pool's id. */
 export function inPool<Signature extends (poolId: Id, ...args: never[]) => Acted<unknown>>(
   rules: ActionRules = {},
 ): Action<Signature, 'pool'> {
   return { ...rules, on: 'pool' };
 }
 
-/** An action that cannot fail, and whose handler is called directly. */
+/** Declares an action that cannot fail, and whose handler is called directly. */
 export function atOnce<Signature extends AnyFunction>(
   rules: ActionRules = {},
 ): Action<Signature, 'atOnce'> {
@@ -103,54 +109,66 @@ type Handlers<Actions extends FeatureApi['actions'], On> = {
 };
 type WithActions<All> = keyof All extends never ? unknown : { readonly actions: All };
 
-/** What a feature adds to one open pool, with the handlers of its actions there. */
+/** Describes what a feature adds to one open pool, including the handlers of the feature's pool actions. */
 export type PoolPluginOf<Api extends FeatureApi> = PoolPlugin &
   WithActions<Handlers<Api['actions'], 'pool'>>;
 
-/** What a feature adds to the device, with the handlers of its actions there. */
+/** Describes what a feature adds to the device, including the handlers of the feature's device actions. */
 export type DevicePluginOf<Api extends FeatureApi> = DevicePlugin &
   WithActions<Handlers<Api['actions'], 'device' | 'atOnce'>> &
   (keyof Handlers<Api['actions'], 'pool'> extends never
     ? unknown
     : { pool(openPool: OpenPool, summary?: Summary): PoolPluginOf<Api> });
 
-/** The engine tells its parts of events at once, in the order of the list of features. A part that starts on use gets none. */
+/**
+ * The engine tells its plugins of events synchronously, in the order of the list of features. A plugin that starts on
+ * use gets no events.
+ */
 export interface DevicePlugin {
-  /** Reads the store. No pool opens, and no event comes, before this resolves. */
+  /** Reads the store. No pool opens, and no event comes, before the promise resolves. */
   load?(): Promise<unknown>;
-  /** Called each time that a pool opens. `summary` is the one with which it has slept. */
+  /** Is called each time that a pool opens. `summary` is the summary that the pool had while it slept. */
   pool?(openPool: OpenPool, summary?: Summary): PoolPlugin;
-  /** A pool is listed with its summary: at the start, or because its room closes. */
+  /** Is called when a pool is listed with its summary, either at startup or because the open pool closes. */
   onAsleep?(pool: ListedPool): void;
-  /** Returns fields that are added to `ClientView.me`, or that replace some of it. */
+  /** Returns fields that are added to `ClientView.me`, or that replace some of its fields. */
   me?(me: Me): Partial<Me>;
-  /** Returns what replaces `ClientView.pools`, for a feature that shows entries in another pool than the one that stores them. */
+  /**
+   * Returns the replacement for `ClientView.pools`. A feature needs this hook if it shows entries in a pool other than
+   * the pool that stores them.
+   */
   pools?(pools: readonly PoolView[]): readonly PoolView[];
-  /** For the same kind of feature: the call that runs instead of this one. Undefined if the call is not its concern. */
+  /**
+   * Returns the call to run instead of `call`, for a feature that shows entries in another pool. Returns undefined if
+   * the call does not concern the feature.
+   */
   redirect?(call: ActionCall): Acted<ActionCall> | undefined;
   /** Writes into a pool what its members should know of the person, unless that is written already. */
   introduce?(openPool: OpenPool): Promise<unknown>;
-  /** The entries whose files must stay on this device. */
+  /** Returns the ids of the entries whose files must stay on this device. */
   filesInUse?(): readonly Id[];
-  /** The engine has started. A part that starts later, with a new account, is not told. */
+  /** Is called when the engine has started. A plugin that starts later, with a new account, is not told. */
   onStarted?(): void;
-  /** This device has just come into the account, and "My devices" is open. */
+  /** Is called when this device has just been added to the account, and "My devices" is open. */
   onNewDevice?(secrets: SignInSecrets): void;
-  /** A node has accepted this device. */
+  /** Is called when a node has accepted this device. */
   onOnline?(): void;
-  /** That node has named the person's pools, and they are listed. */
+  /** Is called when the node has named the person's pools, and the pools are listed. */
   onPoolsRead?(): void;
-  /** A node has sent a frame without a request. */
+  /** Is called when a node has sent a frame without a request. */
   onServerFrame?(frame: ServerFrame): void;
-  /** Shared values have changed, here or on the device (hex) `from`. */
+  /** Is called when shared values have changed, either on this device or on the device `from` (id in hex). */
   onValuesChanged?(section: string, keys: readonly string[], from: string | undefined): void;
-  /** The state of a file has changed; it is complete now; or a device in a pool (hex) has got all of it. */
+  /**
+   * The next three hooks are called when a file's state has changed, when a file has become complete, and when a device
+   * in a pool (id in hex) has received the whole file.
+   */
   onFileChanged?(fileId: string): void;
   onDownloaded?(fileId: string): void;
   onUploaded?(fileId: string, pool: string): void;
-  /** A message or file may have been deleted. A copy of its name must not outlast it. */
+  /** Is called when a message or file may have been deleted. A plugin must not keep a copy of the deleted item's name. */
   onDeleted?(): void;
-  /** Called when the part must end. The engine waits for the result. */
+  /** Is called when the plugin must stop. The engine waits for the result. */
   stop?(): unknown;
 }
 
@@ -166,7 +184,7 @@ export type Feature<Api extends FeatureApi = FeatureApi> = { readonly api: Api }
   | { readonly starts: 'onUse'; load(): Promise<{ start: Start }> }
 );
 
-/** For what a person needs before they have an account. Its code is in the first load of the page. */
+/** Declares a feature that a person needs before having an account. The feature's code is in the page's first load. */
 export function first<Api extends FeatureApi>(
   api: Api,
   start: Start<DevicePluginOf<Api>>,
@@ -174,7 +192,7 @@ export function first<Api extends FeatureApi>(
   return { api, starts: 'first', start };
 }
 
-/** For a feature that reads records, frames or events. Its actions need an account. */
+/** Declares a feature that reads records, frames or events. The feature's actions need an account. */
 export function withAccount<Api extends FeatureApi>(
   api: Api,
   load: () => Promise<{ start: StartWithAccount<DevicePluginOf<Api>> }>,
@@ -182,7 +200,7 @@ export function withAccount<Api extends FeatureApi>(
   return { api, starts: 'withAccount', load: loadOnce(load) };
 }
 
-/** For a feature that only has actions. It gets no events, and adds nothing else to a pool or to the view. */
+/** Declares a feature that only has actions. Such a feature gets no events, and adds nothing else to a pool or to the view. */
 export function onUse<Api extends FeatureApi>(
   api: Api,
   load: () => Promise<{ start: Start<DevicePluginOf<Api>> }>,

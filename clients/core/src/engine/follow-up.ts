@@ -1,5 +1,6 @@
-// Writes into each pool's chain what follows from a removal. Every device with the right to do so tries, because the remover
-// may stop before it is done. Invites end at once; the ends of logs need the history, and are written when it has come.
+// Writes the consequences of a removal into each pool's chain. Every device with the right to do so tries, because the
+// removing device may stop before it is done. Invites are withdrawn at once. The ends of logs need the pool's history,
+// and are written once the history has arrived.
 
 import { LOG_ENDS_MAX, peekPoolStatement, type Refusal, toHex } from '@rockpool/protocol';
 import { backoffMs } from '../base/backoff.ts';
@@ -20,7 +21,10 @@ export class RemovalFollowUp {
   readonly #engine: EngineContext;
   readonly #scope: Scope;
   readonly #waits = new LogEndWaits();
-  /** By pool and device (hex): cancels the timer for the end of its wait. */
+  /**
+   * Maps a pool and a device (ids in hex) to the function that cancels the timer of the wait before that device's logs
+   * are ended.
+   */
   readonly #cancelWaits = new Map<string, () => void>();
   readonly #queue = new SerialQueue();
   #cancelTimer: (() => void) | undefined;
@@ -31,7 +35,10 @@ export class RemovalFollowUp {
     this.#scope = scope;
   }
 
-  /** To be called when a chain has grown, when records of an ended device have come, and when another device was heard. */
+  /**
+   * Must be called when a chain has grown, when records of a revoked device have arrived, and when another device was
+   * heard from.
+   */
   runSoon(delayMs = FOLLOW_UP_DELAY_MS): void {
     this.#cancelTimer ??= this.#scope.after(delayMs, () => {
       this.#cancelTimer = undefined;
@@ -39,7 +46,10 @@ export class RemovalFollowUp {
     });
   }
 
-  /** Resolves once everything that is possible now is done. If no node is reached, the next authentication runs it again. */
+  /**
+   * Resolves once everything that is possible at the moment is done. If no node is reached, the next authentication
+   * runs the follow-up again.
+   */
   run(): Promise<unknown> {
     return this.#queue
       .run(() => this.#followUpAll())
@@ -61,7 +71,7 @@ export class RemovalFollowUp {
     this.runSoon(backoffMs(pauses, this.#refusals++, platform.random));
   }
 
-  /** Each change is worked out again before each try, because other devices do the same work. */
+  /** Each change is computed again before each attempt, because other devices do the same work. */
   async #followUp(openPool: PoolInstance): Promise<readonly Refusal[]> {
     const engine = this.#engine;
     const ownDevices = [...(openPool.members.all().get(openPool.userId)?.devices.values() ?? [])];
@@ -114,7 +124,7 @@ function mayFollowUp(engine: EngineContext): boolean {
   return engine.session.online && !isTemporaryDevice(engine);
 }
 
-/** Whether this device has something to write into the pool's chain, now or after a wait. */
+/** Returns whether this device has something to write into the pool's chain, at once or after a wait. */
 export function isFollowUpDue(engine: EngineContext, openPool: PoolInstance): boolean {
   if (!openPool.isMember || openPool.isOwn || !mayFollowUp(engine)) return false;
   const { members, userId, review } = openPool;
@@ -130,8 +140,8 @@ export function isFollowUpDue(engine: EngineContext, openPool: PoolInstance): bo
 }
 
 /**
- * A device that was shut out could go on writing with old dates, so the chain says where its logs end. Devices that lack the
- * history would refuse all of it after an end without logs.
+ * A revoked device could go on writing with old dates, so the chain records where that device's logs end. An end
+ * without any logs is never written, because devices that lack the history would then refuse all of it.
  */
 function endOfLogs(
   openPool: PoolInstance,
@@ -147,7 +157,10 @@ function endOfLogs(
   return logs.length === 0 ? undefined : { v: 2, kind: 'pool.end', user, device, logs };
 }
 
-/** [POOL-11] A device that was shut out while its person was an owner may have made or known any invite of its time. */
+/**
+ * [POOL-11] A device that was revoked while its person was an owner may have made or known any invite from before its
+ * revocation.
+ */
 function withdrawal(
   engine: EngineContext,
   openPool: PoolInstance,
@@ -178,17 +191,18 @@ function withdrawal(
   return isKnown ? { kind: 'pool.withdraw', invite } : undefined;
 }
 
-/** [POOL-9] The chain repeats rulings where it can, so that they outlast the logs that have them. */
+/** [POOL-9] The chain repeats rulings where it can, so that the rulings outlast the logs that contain them. */
 function correction(openPool: PoolInstance, subject: string): PoolChange | undefined {
   const statement = openPool.chainEnds.newest(subject);
   if (statement === undefined) return undefined;
   const { user, device } = statement;
-  // The same statement would remove somebody who has joined again, and one about a device would end all invites.
+  // Repeating the statement would remove a member who has joined again, and a statement about a device would end all
+  // invites.
   const hasEffect =
     device === undefined ? openPool.members.has(user) : openPool.view().invites.length > 0;
   const kept = [...(openPool.review.keptEnds().get(subject) ?? [])];
   if (hasEffect || kept.length === 0) return undefined;
-  // Statements add up, so the next one goes on where this one has no room.
+  // Statements add up, so the next statement continues with the logs that do not fit into this one.
   const logs = kept.slice(0, LOG_ENDS_MAX).map(entryOf);
   return { v: 2, kind: 'pool.end', user, ...(device && { device }), logs };
 }

@@ -1,8 +1,8 @@
-// Shapes for the arguments that programs give to actions, beside those of the protocol.
+// Defines schemas for the arguments that programs give to actions, in addition to the protocol's schemas.
 
 import type { Schema } from '@rockpool/protocol';
 
-/** A text as a person typed it. The action cleans it, and has its own limit. */
+/** Accepts any text as a person typed it. The action cleans the text, and has its own length limit. */
 export const anyText: Schema<string> = (value) =>
   typeof value === 'string' ? undefined : 'must be a text';
 

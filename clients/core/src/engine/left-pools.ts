@@ -1,5 +1,5 @@
-// [CLI-32] Erases the pools that the person has left. The chain stays, and with it an empty room, as for a pool in which this
-// device has never been online. So joining again needs nothing special.
+// [CLI-32] Erases the pools that the person has left. The chain is kept, so an erased pool looks like one in which this
+// device has never been online, and joining again needs no special case.
 
 import { findFormerMember, type Ref, toHex } from '@rockpool/protocol';
 import { logOf } from '../base/log.ts';
@@ -15,7 +15,10 @@ import type { EngineContext } from './context.ts';
 import { beginErasing } from './erase-rows.ts';
 import { LEFT_POOL_DELAY_MS, LEFT_POOL_RECHECK_MS } from './limits.ts';
 
-/** When the person left the pool by their own signature. Undefined for a member, after a removal, and if the chain has forked. */
+/**
+ * Returns the time at which the person left the pool by their own signature. Returns undefined if the person is a
+ * member or was removed, or if the chain has forked.
+ */
 export function leftAtMs({ deps, ref, self, userId, members, isMember }: OpenPool) {
   const chain = deps.chains.pool(ref);
   if (isMember || chain === undefined || deps.chains.isForked('pool', ref)) return undefined;
@@ -28,7 +31,7 @@ export function isErasingDue(openPool: PoolInstance): boolean {
   return leftAtMs(openPool) !== undefined && logKeysOf(openPool).length > 0;
 }
 
-/** Closes the room at once, runs `whileClosed`, and opens the pool again. */
+/** A function that closes the pool at once, runs `whileClosed`, and opens the pool again. */
 type Reopen = (ref: Ref, whileClosed: () => Promise<void>) => Promise<unknown>;
 
 export class LeftPools {
@@ -59,7 +62,8 @@ export class LeftPools {
     for (const openPool of [...engine.openPools.values()]) {
       if (!isErasingDue(openPool)) continue;
       this.#recheck.request();
-      // Any other pool may offer one of its files, or show some of its whispers.
+      // All open pools are read first, because any of them may offer a file of the pool that was left, or show some of
+      // its whispers.
       await Promise.all([...engine.openPools.values()].map((it) => it.allEntries()));
       if (this.#scope.isClosed) return;
       const plugins = [...openPool.plugins.values()];
@@ -93,7 +97,7 @@ export class LeftPools {
     });
   }
 
-  /** The files go first, because only the records say which they are. */
+  /** The files are withdrawn before the records are erased, because only the records say which files belong to the pool. */
   #withdrawFiles({ id, members, files }: PoolInstance, kept: ReadonlySet<Id>): Promise<void> {
     const { members: present, former = [] } = members.state;
     const whispered = [...present, ...former].map(({ user }) => memberAudience(id, toHex(user[1])));

@@ -1,61 +1,82 @@
-// The limits of this layer. Each name ends with its unit.
+// The engine's limits. Each name ends with its unit.
 
-/** Pauses before a refused request that no person waits for is made again. */
+/** A refused background request is retried after a pause that grows between these two bounds. */
 export const RETRY_FIRST_MS = 250;
 export const RETRY_MAX_MS = 8_000;
-/** Longest further pause that a node can ask for. */
+/** A node can extend the pause before a retry by at most this long. */
 export const RETRY_AFTER_MAX_MS = 60_000;
-/** How many such requests can wait for their next try. */
+/** At most this many background requests can wait for a retry. */
 export const RETRIES_WAITING_MAX = 1_000;
-/** Tries of such a request while a node does not know a chain: about two minutes. */
+/** A background request is tried this many times while a node does not know a chain, which takes about two minutes. */
 export const LAGGING_NODE_TRIES_MAX = 25;
 export const NOTICE_LIFE_MS = 8_000;
 export const NOTICES_MAX = 5;
 
-/** The person is told if the keys of this device expire within this time, because it could not extend its sign-in. */
+/** The person is warned if this device could not extend its sign-in and its keys expire within this time. */
 export const DEVICE_WARNING_MS = 15 * 24 * 3600 * 1000;
 export const DEVICE_EXPIRY_CHECK_MS = 6 * 3600 * 1000;
-/** A device that still has its keys after a night is on a later day in every time zone, and is no browser that forgets. */
+/**
+ * A device extends its sign-in only once its keys are this old. After a night, the date has changed in every time zone,
+ * and the device cannot be a browser that discards its storage.
+ */
 export const EXTENSION_AGE_MIN_MS = 8 * 3600 * 1000;
-/** A device extends its sign-in when less than this is left. The days beyond a year cover leap years and the pause between checks. */
+/**
+ * A device extends its sign-in when less than this time remains. The days beyond a year cover leap years and the pause
+ * between checks.
+ */
 export const DEVICE_REST_MS = 370 * 24 * 3600 * 1000;
 
-/** Changes of chains and arriving records are collected for this long before a device looks at what follows from a removal. */
+/** Chain changes and incoming records are batched for this long before a device checks what it must do after a removal. */
 export const FOLLOW_UP_DELAY_MS = 1_000;
-/** How long a device waits for records of a removed one that others may have, before it ends the logs without them. */
+/**
+ * A device waits this long for records of a removed device that other peers may have, and then ends the removed
+ * device's logs without those records.
+ */
 export const LOG_END_WAIT_MS = 24 * 3600 * 1000;
-/** How long it must then be online, so that those who are online too can still send them. */
+/**
+ * After LOG_END_WAIT_MS, the waiting device must be online for this long, so that peers that are online can still send
+ * the missing records.
+ */
 export const LOG_END_LAST_WAIT_MS = 30_000;
-/** In a pool of up to this many members, a device reads all their chains each time it comes online. */
+/** In a pool of up to this many members, a device reads every member's chain each time it comes online. */
 export const MEMBERS_READ_MAX = 50;
 
-/** Entries in a pool's view, and the most that `showOlder` adds. Older messages are only in the store. */
+/** A pool's view has at most this many entries, and `showOlder` adds at most this many. Older messages are only in the store. */
 export const ENTRIES_SHOWN = 10_000;
 
-/** The same where pools sleep, for a pool that has not been on the screen since it opened. */
+/**
+ * On platforms where pools sleep, this limit replaces ENTRIES_SHOWN for a pool that has not been on the screen since it
+ * opened.
+ */
 export const ENTRIES_UNSHOWN = 100;
 
-/** A pool counts as in use for this long after an action in it, and after it has left the screen. */
+/** A pool counts as in use for this long after an action in the pool, and after the pool was last on the screen. */
 export const IN_USE_MS = 20_000;
-/** Changes of a room are collected for this long before it looks which connections it needs. */
+/** A pool's changes are batched for this long before the pool checks which connections it needs. */
 export const NEEDS_DELAY_MS = 50;
-/** A room stays open for this long after each event, so that the work which its parts put off for a moment gets done. */
+/** A pool stays open for this long after each event, so that its plugins can finish work that they have briefly deferred. */
 export const QUIET_MS = 3_000;
 export const SLEEP_CHECK_MS = 1_000;
 export const DUE_CHECK_MAX_MS = 60_000;
-/** After a start, due pools wait this long, in which the page draws the pool that it opens at, and takes its pushed messages. */
+/**
+ * After a start, pools with work due wait this long, so that the page can first draw its initial pool and receive that
+ * pool's pushed messages.
+ */
 export const FIRST_POOL_ALONE_MS = 1_000;
 export const POOLS_OPENING_MAX = 4;
-/** No further pool opens for due work while this many rooms have opened within WOKEN_LATELY_MS. */
+/** No further pool opens for due work while this many pools have opened within WOKEN_LATELY_MS. */
 export const WOKEN_LATELY_MAX = 32;
 export const WOKEN_LATELY_MS = 10_000;
-/** A room that is open for the first time gets this long for its first message, before further ones compete with it. */
+/** A pool that is open for the first time gets this long to receive its first message before further pools compete with it. */
 export const FIRST_FILL_MS = 3_000;
 export const POOLS_FILLING_MAX = 8;
 export const FILLING_CHECK_MS = 100;
 
 export const VIEW_INTERVAL_MS = 16;
-/** A pool that was left is erased after this time, in which a device that starts may learn that the person has joined again. */
+/**
+ * A pool that the person has left is erased after this delay, during which a starting device may learn that the person
+ * has joined again.
+ */
 export const LEFT_POOL_DELAY_MS = 2_000;
-/** What could not be erased of it is tried again after this time. */
+/** If a pool that the person has left could not be erased completely, the next attempt follows after this time. */
 export const LEFT_POOL_RECHECK_MS = 3_600_000;

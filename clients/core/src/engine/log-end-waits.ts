@@ -1,5 +1,6 @@
-// [POOL-15] How long a device that is behind waits before it ends the logs of a lost one. The day begins when it first holds
-// some of them, because a new phone may get its first record long after the removal.
+// [POOL-15] Tracks how long a device that lacks records of a lost device waits before it ends the lost device's logs.
+// The one-day wait begins when the device first stores part of those logs, because a new phone may get its first record
+// long after the removal.
 
 import { decodeCbor, encodeCbor, map, oneOf, uint } from '@rockpool/protocol';
 import { rowKeys } from '../base/store/row-keys.ts';
@@ -15,10 +16,10 @@ interface Wait {
 }
 
 export class LogEndWaits {
-  /** By the key of their rows. They end with their room, whose rows may be erased. */
+  /** The inner map's keys are row keys. The waits are dropped with their pool instance, because the pool's rows may be erased. */
   readonly #waits = new WeakMap<PoolInstance, Map<string, Wait>>();
 
-  /** Begins the wait for a device (hex), unless it has begun. Resolves with the time that is left of it. */
+  /** Starts the wait for `device` (an id in hex) unless it has already started. Resolves to the remaining time. */
   async leftMs(openPool: PoolInstance, device: string): Promise<number> {
     const { deps, ref } = openPool;
     const waits = this.#waits.get(openPool) ?? new Map<string, Wait>();
@@ -32,7 +33,8 @@ export class LogEndWaits {
       if (!stored?.ok) deps.writer.putUnawaited(key, encodeCbor({ v: 1, sinceMs: nowMs }));
       wait = { untilMs: (stored?.ok ? stored.value.sinceMs : nowMs) + LOG_END_WAIT_MS };
     }
-    // The device may have been closed for the whole day, and has not connected to anybody yet.
+    // A short final wait follows, because this device may have been off for the whole day and not yet have connected to
+    // any peer.
     if (nowMs >= wait.untilMs && !wait.isLast)
       wait = { untilMs: nowMs + LOG_END_LAST_WAIT_MS, isLast: true };
     waits.set(key, wait);

@@ -1,5 +1,6 @@
-// Notices that the servers lack links that this device has, although no grace period is open: their data was put back from a copy.
-// It shows them those links, and keeps its own chains whatever they answer.
+// Detects that the servers lack chain entries that this device has although no grace period is open, which means that
+// their data was restored from a copy. The device presents the missing entries to the servers, and keeps its own chains
+// whatever they answer.
 
 import { findDevice, type Ref, toHex } from '@rockpool/protocol';
 import { isJustMade } from '../identity/chains/placeholder.ts';
@@ -11,15 +12,21 @@ import type { WhyUnknown } from '../net/session/refusals.ts';
 import type { EngineContext } from './context.ts';
 import type { Retries, Tried } from './retries.ts';
 
-/** Between two showings of the same links. No frame announces the end of a grace period, or what another node has been shown. */
+/**
+ * The same chain entries are presented again after this pause. Polling is needed because no frame announces the end of
+ * a grace period, or what another node has received.
+ */
 const SHOW_PAUSE_MS = 5 * 60_000;
 
 export class LostChainEntries {
   readonly #engine: EngineContext;
   readonly #retries: Retries;
-  /** By id (hex), the chains that differed and are not known to be complete at the servers. */
+  /**
+   * The map has the chains that differed from the servers' copy and are not yet known to be complete there. Its keys
+   * are chain ids in hex.
+   */
   readonly #open = new Map<string, RestoredChain & { readonly isLacking?: boolean }>();
-  /** The ids (hex) of the chains that were checked since this `hello`. */
+  /** `ids` has the ids (in hex) of the chains that were checked since the session received `hello`. */
   #checked = { hello: undefined as unknown, ids: new Set<string>() };
   #running: Promise<unknown> = Promise.resolve();
   #shownUnknownMs = Number.NEGATIVE_INFINITY;
@@ -29,17 +36,17 @@ export class LostChainEntries {
     this.#retries = retries;
   }
 
-  /** To be called after chains were read. Each chain that differs is checked once for each socket. */
+  /** Checks each chain that differs from the servers' copy, once per socket. Call this method after reading chains. */
   check(): Promise<void> {
     return this.#retries.run('lost', () => {
       const done = this.#running.then(() => this.#check());
-      // The caller gets the failure.
+      // The error is ignored here because the caller receives it through `done`.
       this.#running = done.catch(() => {});
       return done;
     });
   }
 
-  /** A node has reported that the chain grew. */
+  /** Called when a node reports that the chain has grown. */
   async onChanged([, id]: Ref): Promise<void> {
     if (this.#open.has(toHex(id)) && this.#checked.ids.delete(toHex(id))) await this.check();
   }
@@ -54,7 +61,8 @@ export class LostChainEntries {
       if (!ids.has(id) && !this.#open.has(id)) this.#open.set(id, chain);
     }
     const due = [...this.#open].filter(([id]) => !ids.has(id));
-    // A pool's link may cite a link of its author that comes back only after the pool's first turn.
+    // Pool chains are checked twice, because a pool's chain entry may cite an entry of its author's chain that is
+    // restored only after the first pass.
     const pools = due.filter(([, { name }]) => name === 'pool');
     const isInGrace = (hello?.grace ?? 0) > session.nowMs();
     for (const [id, chain] of [...due, ...(pools.length < due.length ? pools : [])]) {
@@ -76,7 +84,7 @@ export class LostChainEntries {
     return undefined;
   }
 
-  /** Resolves to the refusal if the servers could not answer. */
+  /** Resolves to whether the servers still lack entries of the chain, or to the refusal if they could not answer. */
   async #isLacking(chain: RestoredChain): Promise<boolean | Tried> {
     const { chains, session, platform } = this.#engine;
     const { name, ref } = chain;
@@ -89,7 +97,7 @@ export class LostChainEntries {
       return answer;
     };
     const isDenied = await showLostChainEntries({ chains, ask, clock: platform.clock }, chain);
-    // Two histories have an alarm of their own, and no grace period joins them.
+    // A fork raises its own alarm, and no grace period can merge the two histories.
     if (chains.isForked(name, ref)) return refused ?? false;
     await (name === 'user' ? chains.refreshUser(ref, ask) : chains.refreshPool(ref, ask));
     const head = chains.serverHead(name, ref);
@@ -97,8 +105,9 @@ export class LostChainEntries {
   }
 
   /**
-   * [CLI-31] Servers refuse a device that they have lost like one that was shut out. But they have the link that added the latter.
-   * Undefined if they did not say.
+   * [CLI-31] Finds out why the servers do not know this device. They refuse a device whose data they have lost just
+   * like a revoked device, but they still have the chain entry that added a revoked device. Resolves to undefined if
+   * the answer does not tell.
    */
   async whyUnknown(ask: Ask): Promise<WhyUnknown | undefined> {
     const { chains, platform } = this.#engine;
@@ -118,10 +127,11 @@ export class LostChainEntries {
       evidence: [],
     });
     if (answer === 'offline' || answer.ok) return undefined;
-    // With these two answers the servers turn the offer down, and do not say that they lack the account.
+    // These two codes reject the offer without saying that the servers lack the account.
     if (answer.code === 'CHAIN_LATE' || answer.code === 'AUTH_PASSKEY') return 'device';
     if (answer.code !== 'CHAIN_UNKNOWN') return undefined;
-    // Servers drop an account that joins no pool, and only a membership can bring back one that they have lost.
+    // Servers drop an account that joins no pool, and only a pool membership can restore an account that they have
+    // lost.
     if (isJustMade(chain) && pools.length === 0) return 'account';
     const { clock } = platform;
     if (Math.abs(clock.nowMs() - this.#shownUnknownMs) < SHOW_PAUSE_MS) return 'forgotten';

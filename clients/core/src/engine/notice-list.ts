@@ -1,4 +1,4 @@
-// Short notices for the person. Each disappears after some seconds.
+// Keeps the short notices that are shown to the person. Each notice disappears after a few seconds.
 
 import type { Clock } from '../base/ports.ts';
 import { type Text, worded } from '../base/text/wording.ts';

@@ -1,4 +1,4 @@
-// The names that the person chose for themselves and for this device. They are stored here, and written to each pool.
+// Stores the names that the person chose for themselves and for this device, and writes them to each pool.
 
 import { toHex } from '@rockpool/protocol';
 import type { Platform } from '../base/ports.ts';
@@ -20,7 +20,7 @@ export interface OwnNamesDeps {
   readonly writer: RowWriter;
   readonly openPools: ReadonlyMap<string, PoolInstance>;
   account(): Account | undefined;
-  /** Lets the features write what else a pool should know of the person. */
+  /** Lets the features write whatever else a pool should know about the person. */
   introduce(openPool: PoolInstance): Promise<void>;
 }
 
@@ -28,7 +28,7 @@ export class OwnNames {
   readonly #deps: OwnNamesDeps;
   #person: NameTag | undefined;
   #device: string | undefined;
-  /** The device name that is being written, or was written last. */
+  /** For each pool, the map has the device name that is being written or was written last. */
   readonly #written = new WeakMap<PoolInstance, string>();
   readonly #profileWrites = new WeakMap<PoolInstance, Promise<unknown>>();
   readonly #programWrites = new WeakMap<PoolInstance, Promise<unknown>>();
@@ -43,11 +43,11 @@ export class OwnNames {
     this.#device = await loadDeviceName(store);
   }
 
-  /** The newest name and colour that the person chose, here or on another device. */
+  /** Returns the newest name and colour that the person chose on any of their devices. */
   get chosen(): NameTag | undefined {
     const tagIn = (openPools: Iterable<PoolInstance>) =>
       [...openPools].map(({ people }) => people.tag(this.#userId ?? '')).find(Boolean);
-    // New names are not written to pools that the person has left.
+    // Pools that the person has left are the last resort, because new names are not written to them.
     return tagIn(this.writtenPools()) ?? this.#person ?? tagIn(this.#deps.openPools.values());
   }
 
@@ -76,7 +76,8 @@ export class OwnNames {
     await this.#shareProgram(openPool);
     const known = openPool.people.tag(userId);
     if (chosen !== undefined && (known?.name !== chosen.name || known.hue !== chosen.hue)) {
-      // The action and the node's report both open a new pool. A welcome would lack the first of two equal records.
+      // Both the person's action and the node's report open a new pool, so concurrent calls share one write. With two
+      // equal records, a welcome would lack the first.
       const writing =
         this.#profileWrites.get(openPool) ??
         openPool
@@ -89,7 +90,10 @@ export class OwnNames {
     await this.#shareDevice(openPool);
   }
 
-  /** Also names the person in their own pool, which is missing in the accounts that 0.1.0 stored. */
+  /**
+   * Writes the device name to the pools. Also writes the person's name to their own pool, because accounts stored by
+   * version 0.1.0 lack the name there.
+   */
   async shareDevice(): Promise<void> {
     for (const openPool of this.writtenPools()) {
       const lacksPerson = openPool.isOwn && openPool.people.tag(openPool.id) === undefined;
@@ -97,7 +101,7 @@ export class OwnNames {
     }
   }
 
-  /** The same for a pool that wakes. */
+  /** Writes the device name to one pool, when that pool wakes. */
   async shareDeviceIn(openPool: PoolInstance): Promise<void> {
     if (openPool.isMember && !openPool.isSendingPaused) await this.#shareDevice(openPool);
   }
@@ -132,8 +136,8 @@ export class OwnNames {
   }
 
   /**
-   * The pools to which names are written. Those with the newest names come first, because an always-on device
-   * learns nothing in pools that it does not keep.
+   * Returns the pools to which names are written. The pools with the newest names come first, because an always-on
+   * device gets no updates in pools that it does not keep.
    */
   writtenPools(): readonly PoolInstance[] {
     const rank = ({ isOwn, values }: PoolInstance): number => (isOwn ? 1 : values.isKept ? 0 : 2);

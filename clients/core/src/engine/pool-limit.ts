@@ -1,4 +1,5 @@
-// Explains a refusal to make or join a pool. Its code is shared by all limits, and operators may set a lower one than the protocol's.
+// Explains why creating or joining a pool was refused. All quotas share the code CHAIN_QUOTA, and operators may set a
+// lower pool limit than the protocol's.
 
 import { type Failure, reworded } from '../base/result.ts';
 import type { FeatureContext } from './context.ts';

@@ -1,4 +1,5 @@
-// Combines changes within VIEW_INTERVAL_MS into one view, and calls listeners only if it differs.
+// Publishes the client's view. Changes within VIEW_INTERVAL_MS are combined into one view, and listeners are called
+// only if the view has changed.
 
 import type { Scope } from '../base/scope.ts';
 import type { ClientView } from '../view/client.ts';

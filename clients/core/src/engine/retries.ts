@@ -1,5 +1,5 @@
-// Requests that no person waits for, and that nothing else would make again: reads of chains, the watch list. After a
-// refusal for a passing reason they are repeated with backoff, until they succeed.
+// Retries background requests that nothing else would repeat, such as chain reads and the watch list. After a transient
+// refusal, a request is repeated with backoff until it succeeds.
 
 import type { ErrorCode } from '@rockpool/protocol';
 import { backoffMs } from '../base/backoff.ts';
@@ -15,10 +15,10 @@ import {
   RETRY_MAX_MS,
 } from './limits.ts';
 
-/** The cluster's groups are applied independently, so a node can name a pool or user whose chain it does not have yet. */
+/** The cluster's Raft groups are applied independently, so a node can name a pool or user whose chain it does not have yet. */
 const LAGGING: readonly ErrorCode[] = ['CHAIN_UNKNOWN', 'CHAIN_STALE'];
 
-/** Undefined if there is nothing left to do. */
+/** The outcome of one attempt is undefined if nothing remains to be done. */
 export type Tried = Refreshed | Refused | undefined;
 
 export interface RetriesDeps {
@@ -31,7 +31,7 @@ export interface RetriesDeps {
 
 export class Retries {
   readonly #deps: RetriesDeps;
-  /** The functions that cancel the timers, by the name of the work. */
+  /** The map's keys are the names of the waiting work, and each value cancels that work's timer. */
   readonly #waiting = new Map<string, () => void>();
   #generation = 0;
 
@@ -39,7 +39,7 @@ export class Retries {
     this.#deps = deps;
   }
 
-  /** Resolves after the first try. Replaces waiting work of the same name. */
+  /** Resolves after the first attempt. Replaces waiting work of the same name. */
   async run(name: string, work: () => Promise<Tried>, tries = 0): Promise<void> {
     const { random, isOnline } = this.#deps;
     const generation = this.#generation;
@@ -63,7 +63,7 @@ export class Retries {
     this.#waiting.set(name, clock.after(waitMs, again));
   }
 
-  /** Cancels the waiting work. Tries that are under way are not repeated either. */
+  /** Cancels the waiting work. Attempts that are under way are not repeated either. */
   cancelAll(): void {
     this.#generation += 1;
     for (const name of this.#waiting.keys()) this.#cancel(name);

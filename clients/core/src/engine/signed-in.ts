@@ -1,4 +1,4 @@
-// What a device has while it is signed in: the values that the person's devices share, and the pools.
+// Keeps the state that a device has while it is signed in: the pools, and the values that the person's devices share.
 
 import type { Ref } from '@rockpool/protocol';
 import { findFormerMember, findMember, toHex } from '@rockpool/protocol';
@@ -32,15 +32,15 @@ export interface SignedInDeps extends EngineContext {
   readonly pools: Map<string, KnownPool>;
   readonly features: FeatureLoader;
   readonly signedIn: SignedIn | undefined;
-  /** Reads the new links of a pool's chain. */
+  /** Reads the new entries of a pool's chain. */
   refreshPool(ref: Ref): void;
   readLapsedMembers(openPool: PoolInstance): void;
-  /** The pools in which this device is online have changed. */
+  /** Called when the set of pools in which this device is online has changed. */
   onPoolsChanged(): void;
   publishNow(): void;
 }
 
-/** The swarm outlives a sign-in. */
+/** Creates the swarm separately from `SignedIn`, because the swarm outlives a sign-in. */
 export function createSwarm(engine: SignedInDeps): Swarm {
   const { platform, writer, openPools, features } = engine;
   return new Swarm({
@@ -159,7 +159,7 @@ export class SignedIn implements SignIn {
     await closed.finally(() => this.#closing.delete(pool.id));
   }
 
-  /** Opens a pool whose chain is stored here, unless it is open. */
+  /** Opens a pool whose chain is stored on this device, unless the pool is already open. */
   open(ref: Ref): Promise<PoolInstance> {
     const id = toHex(ref[1]);
     const stored = this.#engine.openPools.get(id);
@@ -177,7 +177,10 @@ export class SignedIn implements SignIn {
     this.#engine.openPools.get(id)?.activate();
   }
 
-  /** Opens a pool unless it sleeps. Does not wait for one whose erasing an earlier run has begun, which may take minutes. */
+  /**
+   * Opens a stored pool unless the pool is asleep. Does not wait for a pool that an earlier run began to erase, because
+   * erasing may take minutes.
+   */
   async openStored(ref: Ref): Promise<void> {
     const { platform, pools, chains } = this.#engine;
     if (pools.has(toHex(ref[1])) || chains.pool(ref) === undefined) return;
@@ -185,7 +188,7 @@ export class SignedIn implements SignIn {
     else logOf(platform, 'engine').spawn(this.open(ref), 'A pool that was left is erased later.');
   }
 
-  /** Lets a pool that is new here open in its turn. False if it must open now. */
+  /** Queues a pool that is new on this device to be opened later. Returns false if the caller must open the pool at once. */
   enqueueOpen(ref: Ref): boolean {
     const { chains, pools } = this.#engine;
     const [id, chain] = [toHex(ref[1]), chains.pool(ref)];
@@ -197,7 +200,7 @@ export class SignedIn implements SignIn {
     return true;
   }
 
-  /** Resolves with these pools in the order of the person's list, once that is shown. */
+  /** Waits until the person's list of pools is shown, and resolves to `refs` in the order of that list. */
   async inListOrder(refs: readonly Ref[]): Promise<readonly Ref[]> {
     await this.personKeys.listFetched;
     this.#engine.publishNow();
@@ -239,7 +242,7 @@ export class SignedIn implements SignIn {
     addNamespaces(openPool, this, engine.pools.get(openPool.id)?.summary?.memos);
     engine.features.addPluginsTo(openPool);
     await openPool.load().catch(async (cause: unknown) => {
-      // Closing the room itself would save what it has not read.
+      // Only the scope is closed, because closing the pool itself would save state that the pool has not loaded.
       await openPool.scope.close();
       throw cause;
     });
@@ -271,7 +274,7 @@ export class SignedIn implements SignIn {
     const engine = this.#engine;
     if (openPool.isMember !== slept.isMember) engine.onPoolsChanged();
     if (openPool.isPassive || !engine.session.online) return;
-    // These are done at each connection, for the rooms that are open then.
+    // The engine does this work on each new connection, but only for the pools that are open at that moment.
     const work = openPool.onServerTime().then(() => engine.names.shareDeviceIn(openPool));
     logOf(engine.platform, 'engine').spawn(work, 'A pool that woke was not brought up to date.');
   }
@@ -286,7 +289,7 @@ export class SignedIn implements SignIn {
     }
   }
 
-  /** The chain of a pool or user has grown. */
+  /** Called when the chain of a pool or user has grown. */
   onChainChanged(name: ChainName, ref: Ref): void {
     if (name === 'user') this.#outdatePoolsOf(ref);
     else this.sleep.outdate(toHex(ref[1]));
@@ -300,7 +303,7 @@ export class SignedIn implements SignIn {
     for (const plugin of engine.features.plugins()) plugin.onValuesChanged?.(section, keys, from);
     for (const pool of engine.pools.values()) {
       if (!pool.values.isAmong(section, keys)) continue;
-      // The listed name only stands in for one that has not arrived.
+      // The name in the person's list of pools matters only while the pool's own name has not arrived.
       if (section !== 'pool' || pool.name === undefined) this.sleep.outdate(pool.id);
       engine.openPools.get(pool.id)?.valuesChanged();
       if (section === 'keep' && engine.platform.deviceKind === 'anchor') this.#onKeptChanged(pool);
@@ -309,7 +312,7 @@ export class SignedIn implements SignIn {
   }
 
   #onKeptChanged(pool: KnownPool): void {
-    // Nodes report new links only to devices that are online in the pool.
+    // The chain must be read again, because nodes report new chain entries only to devices that are online in the pool.
     if (this.connected.has(pool)) this.#engine.refreshPool(pool.ref);
     else this.#engine.mesh.leave(pool.ref);
     this.#engine.onPoolsChanged();
@@ -319,7 +322,7 @@ export class SignedIn implements SignIn {
   close(): Promise<unknown> {
     const stopped = this.scope.close();
     const closing = this.sleep.closeAll();
-    // Those who have asked for these pools get their failures.
+    // Failures to open or close a pool are ignored here, because the callers that asked for the pool receive them.
     return Promise.all([
       stopped,
       closing,

@@ -1,4 +1,4 @@
-// Closes the rooms that have nothing to do, and opens them again when they are shown, have news or have work due
+// Closes idle pools, and opens them again when they are shown, have updates or have work due
 // (docs/internals/sleeping-pools.md).
 
 import { type Bytes, type Ref, toHex } from '@rockpool/protocol';
@@ -33,7 +33,7 @@ export interface SleepDeps {
   readonly scope: Scope;
   readonly connected: ConnectedPools;
   open(ref: Ref): Promise<PoolInstance>;
-  /** Lists the pool with this summary, and closes its room if it has one. */
+  /** Lists the pool as asleep with the given summary, and closes the pool if it is open. */
   putToSleep(ref: Ref, summary: Summary): Promise<unknown>;
 }
 
@@ -44,17 +44,17 @@ export class Sleep implements PoolSleep {
   readonly #check: Soon;
   readonly #waking: Soon;
   readonly #holds = new Set<ReadonlySet<Id>>();
-  /** By pool: the time before which its room stays open. */
+  /** For each pool id, the map has the time until which the pool stays open. */
   readonly #untilMs = new Map<Id, number>();
-  /** When each room opened, and the summary with which it had slept. */
+  /** For each open pool, the map has the time at which the pool opened and the summary that it had while asleep. */
   readonly #opened = new WeakMap<PoolInstance, { ms: number; slept: Summary | undefined }>();
-  /** When a due pool began to open. If that fails, it is tried again after a pause. */
+  /** For each due pool, the map has the time of the last attempt to open it. A failed attempt is repeated after a pause. */
   readonly #triedMs = new WeakMap<SleepingPool, number>();
-  /** The summaries of the rooms that close because the engine stops. */
+  /** The map has the summaries of the pools that are closing because the engine stops. */
   readonly #last = new Map<Id, Summary>();
   #opening = 0;
   #defersUnopened = false;
-  /** Whether the first pool has the page to itself. */
+  /** The flag is true just after the start, while due pools wait so that the first shown pool can load alone. */
   #isFirstTurn = false;
   #cancelDue: (() => void) | undefined;
 
@@ -73,16 +73,20 @@ export class Sleep implements PoolSleep {
     const [{ chains }, account] = [this.#engine, this.#engine.account()];
     for (const ref of chains.poolRefs()) {
       const summary = stored.get(toHex(ref[1]));
-      // Another device id may be that of another person, who has signed in after a sign-in has expired.
+      // A summary made under another device id is ignored, because a different person may have signed in after the
+      // earlier sign-in expired.
       if (account && summary?.basis.startsWith(toHex(account.device)))
         void this.#deps.putToSleep(ref, summary);
     }
   }
 
-  /** Lists a pool that is new on this device as due. Its summary is stored, so that the next start need not open it first. */
+  /**
+   * Lists a pool that is new on this device as asleep with work due. The summary is stored, so that the next start need
+   * not open the pool first.
+   */
   addUnopened(ref: Ref, device: Bytes, role: 'member' | 'owner'): void {
     const id = toHex(ref[1]);
-    // With another role, the room would ask for its ticket again.
+    // The memo records the role, because with a different role the pool would request its mailbox ticket again.
     const memos = { mailbox: { cursor: undefined, role } };
     const summary = { ...unopenedSummary(this.#engine.chains, ref, device, role), memos };
     void this.#deps.putToSleep(ref, summary);
@@ -91,7 +95,10 @@ export class Sleep implements PoolSleep {
     this.#waking.request();
   }
 
-  /** An earlier run may have stopped between storing a link and marking its pools. This decodes all chains, so it waits till now. */
+  /**
+   * Finds outdated summaries, because an earlier run may have stopped between storing a chain entry and marking the
+   * affected pools as due. The check decodes all chains, so it is deferred until they have been read.
+   */
   onChainsRead(): void {
     const [{ chains }, account] = [this.#engine, this.#engine.account()];
     for (const { id, ref, summary } of this.#sleeping)
@@ -147,7 +154,7 @@ export class Sleep implements PoolSleep {
     this.#keep(id, QUIET_MS);
   }
 
-  /** Unless the platform names its first pool, the shown ones have no summary, so that the next start opens them first. */
+  /** Unless the platform names its first pool, shown pools have no stored summary, so that the next start opens them first. */
   onShown(id: Id): void {
     this.#rows.remove(id);
     this.outdate(id);
@@ -175,18 +182,21 @@ export class Sleep implements PoolSleep {
     this.checkDue();
   }
 
-  /** To be called when the engine has learned the servers' time. */
+  /** Call this method when the engine has learned the servers' time. */
   checkDue(): void {
     if (this.#engine.platform.poolsSleep) this.#waking.request();
   }
 
-  /** The page may be stopped now, and the next start should not have to open these rooms first. */
+  /**
+   * Saves the summaries of the open pools when the page may be about to stop, so that the next start need not open
+   * those pools first.
+   */
   saveSummaries(): void {
     for (const openPool of [...this.#mayClose(), ...this.#shown()])
       if (this.#isRead(openPool)) this.#saveWhileOpen(openPool);
   }
 
-  /** Closes all rooms. That writes rows, so their summaries are saved afterwards. */
+  /** Closes all pools. Closing writes rows, which removes a pool's summary, so the summaries are saved afterwards. */
   async closeAll(): Promise<void> {
     for (const openPool of [...this.#mayClose(), ...this.#shown()].filter((it) => this.#isRead(it)))
       this.#last.set(openPool.id, { ...summarize(openPool, false), dueMs: 0 });
@@ -213,14 +223,14 @@ export class Sleep implements PoolSleep {
     return all.filter(({ id, isOwn }) => !isOwn && !this.#deps.connected.isShown(id));
   }
 
-  /** The shown rooms that get a summary. */
+  /** Returns the shown pools for which a summary is saved. */
   #shown(): readonly PoolInstance[] {
     const { openPools, platform } = this.#engine;
     const all = platform.firstScreen ? [...openPools.values()] : [];
     return all.filter(({ id, isOwn }) => !isOwn && this.#deps.connected.isShown(id));
   }
 
-  /** Whether the room shows all that its rows say. */
+  /** Returns whether the open pool reflects everything in its stored rows. */
   #isRead(openPool: PoolInstance): boolean {
     return openPool.isRead && !this.#rows.isWriting(openPool.id);
   }
@@ -252,7 +262,7 @@ export class Sleep implements PoolSleep {
     return openPool.hasWork || isErasingDue(openPool) || isFollowUpDue(engine, openPool);
   }
 
-  /** The room may begin work without writing a row, so this summary is due. */
+  /** The summary is saved as due, because an open pool may begin work without writing a row. */
   #saveWhileOpen(openPool: PoolInstance): void {
     if (!this.#rows.has(openPool.id))
       this.#rows.save(openPool.id, { ...summarize(openPool, false), dueMs: 0 });
@@ -262,12 +272,12 @@ export class Sleep implements PoolSleep {
     const { id, ref } = openPool;
     this.#engine.mesh.disconnect(id);
     const made = summarize(openPool, this.#deps.connected.isLacking(openPool));
-    // A passive room has not done what was due then.
+    // A passive pool has not done the work that was due when it opened, so the earlier due time is kept.
     const beforeMs = (openPool.isPassive && this.#opened.get(openPool)?.slept?.dueMs) || Infinity;
     const closed = this.#deps.putToSleep(ref, { ...made, dueMs: Math.min(made.dueMs, beforeMs) });
     const { pools } = this.#engine;
     const summary = pools.get(id)?.summary;
-    // Closing writes rows of the pool, which would remove its summary.
+    // The summary is saved after closing, because closing writes rows of the pool, which would remove the summary.
     await closed;
     if (summary && pools.get(id)?.summary === summary) this.#rows.save(id, summary);
   }
@@ -288,7 +298,7 @@ export class Sleep implements PoolSleep {
       (it) => this.#nowMs() - (this.#opened.get(it)?.ms ?? 0) < WOKEN_LATELY_MS,
     );
     const filling = this.#filling();
-    // The pool for which the person waits has the connection to itself.
+    // While a shown pool waits for its first message, no other pool opens and competes for the connection.
     const isAwaited = filling.some(({ id }) => this.#deps.connected.isShown(id));
     const beside = isAwaited ? 0 : POOLS_FILLING_MAX - filling.length;
     const count =
@@ -304,12 +314,12 @@ export class Sleep implements PoolSleep {
     const delays = waiting.map((it) => it.summary.dueMs - nowMs).filter((ms) => ms > 0);
     if (filling.length > 0) delays.push(FILLING_CHECK_MS);
     this.#cancelDue?.();
-    // Timers stand still while a computer is suspended.
+    // The delay is capped, because timers stand still while a computer is suspended.
     const delayMs = Math.ceil(Math.min(DUE_CHECK_MAX_MS, ...delays));
     if (waiting.length > 0) this.#cancelDue = this.#deps.scope.after(delayMs, this.#waking.request);
   }
 
-  /** The rooms that have just opened for the first time, and wait for their first message. */
+  /** Returns the pools that have just opened for the first time and are waiting for their first message. */
   #filling(): readonly PoolInstance[] {
     return [...this.#engine.openPools.values()].filter((openPool) => {
       const { ms = 0, slept } = this.#opened.get(openPool) ?? {};
@@ -318,7 +328,7 @@ export class Sleep implements PoolSleep {
     });
   }
 
-  /** Whether pools that are new on this device have yet to get their turn, or their first message. */
+  /** Returns whether any pool that is new on this device is still waiting to be opened or to receive its first message. */
   get isFilling(): boolean {
     return this.#sleeping.some(({ summary }) => summary.isUnopened) || this.#filling().length > 0;
   }

@@ -1,5 +1,5 @@
-// Stores the summaries of pools. Each batch that changes another row of a pool also removes its summary. So after any crash, a stored
-// summary hides no record, and shows nothing that was deleted.
+// Stores the summaries of pools. Every batch that changes another row of a pool also removes that pool's summary. So
+// after any crash, a stored summary hides no record and shows nothing that was deleted.
 
 import { rowKeys } from '../base/store/row-keys.ts';
 import { decodeSummary, encodeSummary, type Summary } from '../pool/sleep/summary.ts';
@@ -13,22 +13,22 @@ const RECORD_ROW = /^(record|loose|erasing)/;
 export class SummaryRows {
   readonly #engine: EngineContext;
   readonly #stored = new Map<Id, Summary>();
-  /** The pools whose summaries have lost their screens. */
+  /** The set has the pools whose stored summary has lost its `screen`. */
   readonly #outdated = new Set<Id>();
-  /** By pool: its newest batch with records, until that is written. */
+  /** For each pool id, the map has the pool's newest batch with records until that batch is written. */
   readonly #writing = new Map<Id, Promise<void>>();
 
   constructor(engine: EngineContext, onWritten: (pool: Id, isRecord: boolean) => void) {
     this.#engine = engine;
     if (!engine.platform.poolsSleep) return;
     engine.writer.onPut = (key, written) => {
-      // The link may end this person's membership.
+      // A new chain entry may end this person's membership, so the pool becomes due.
       const [, linked] = CHAIN_ROW.exec(key) ?? [];
       if (linked !== undefined) this.markDue(linked);
       const [, name = '', id = ''] = POOL_ROW.exec(key) ?? [];
       const isOfPool = this.#stored.has(id) || engine.pools.get(id)?.isOwn === false;
       if (!isOfPool || key.startsWith(rowKeys.summaries)) return;
-      // Also if it was removed before, because that batch may have failed.
+      // The summary is erased even if an earlier batch erased it, because that batch may have failed.
       this.#erase(id);
       const isRecord = RECORD_ROW.test(name);
       if (isRecord && this.#writing.get(id) !== written) {
@@ -40,7 +40,10 @@ export class SummaryRows {
     };
   }
 
-  /** An engine whose pools do not sleep would not keep the summaries true, so it removes them. */
+  /**
+   * Loads the stored summaries. An engine whose pools do not sleep removes them instead, because it would not keep them
+   * up to date.
+   */
   async load(): Promise<ReadonlyMap<Id, Summary>> {
     const { platform, session } = this.#engine;
     for (const [key, row] of await platform.store.list(rowKeys.summaries)) {
@@ -67,7 +70,10 @@ export class SummaryRows {
     this.#engine.writer.putUnawaited(rowKeys.summaries + id, encodeSummary(summary));
   }
 
-  /** The cause may be one that hides messages, such as a block or a time limit, so the screen goes. */
+  /**
+   * Marks the pool's summary as due and drops its `screen`, because the cause may hide messages, as a blocked person or
+   * a time limit does.
+   */
   markDue(id: Id): void {
     const summary = this.#stored.get(id);
     if (summary === undefined) return;
@@ -82,7 +88,7 @@ export class SummaryRows {
 
   #erase(id: Id): void {
     this.#stored.delete(id);
-    // The engine logs each failure of its store.
+    // The error can be ignored here, because the engine logs every failure of its store.
     this.#engine.writer.erase(rowKeys.summaries + id).catch(() => {});
   }
 }

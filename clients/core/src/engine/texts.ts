@@ -1,4 +1,4 @@
-// The texts for people about the store, the sign-in and the devices of the account.
+// The user-facing texts about the store, the sign-in and the account's devices.
 
 import { textsOf } from '../base/text/wording.ts';
 

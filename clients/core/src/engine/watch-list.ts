@@ -1,5 +1,5 @@
-// Sends the node the list of pools whose events this device wants. Combines pools that are opened at the same
-// time.
+// Sends the node the list of pools whose events this device wants. Pools that open at the same time are combined into
+// one request.
 
 import type { Ref } from '@rockpool/protocol';
 import type { Clock } from '../base/ports.ts';
@@ -7,7 +7,10 @@ import type { Session } from '../net/session/session.ts';
 import type { Retries, Tried } from './retries.ts';
 
 const DELAY_MS = 5;
-/** A new device opens hundreds of pools one after another. A list for each would exceed the node's rate limit. */
+/**
+ * Lists of at least this many pools are throttled. A new device opens hundreds of pools in a row, and a list for each
+ * pool would exceed the node's rate limit.
+ */
 const LONG_LIST_POOLS = 32;
 const LONG_LIST_PAUSE_MS = 1_000;
 
@@ -15,7 +18,7 @@ export interface WatchListDeps {
   readonly clock: Clock;
   readonly session: Pick<Session, 'sendOnce'>;
   readonly retries: Retries;
-  /** The pools in which this device is online. */
+  /** Returns the pools in which this device is online. */
   pools(): readonly Ref[];
   /** Runs work that nobody awaits. */
   background(work: Promise<unknown>): void;
@@ -44,7 +47,7 @@ export class WatchList {
     });
   }
 
-  /** Like `sendSoon`, but resolves after the first try. */
+  /** Sends the list as `sendSoon` does, and resolves after the first attempt. */
   sendAndWait(): Promise<void> {
     const tried = new Promise<void>((resolve) => this.#waiting.push(resolve));
     this.sendSoon();
@@ -56,7 +59,7 @@ export class WatchList {
     if (pools.length === 0) return undefined;
     if (pools.length >= LONG_LIST_POOLS) this.#longListSentMs = this.#deps.clock.nowMs();
     const refused = await this.#deps.session.sendOnce({ type: 'watch', pools });
-    // The next socket gets the list anyway.
+    // No retry is needed while offline, because the list is sent on every new socket.
     return refused === 'offline' ? undefined : refused;
   }
 }

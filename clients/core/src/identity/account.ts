@@ -22,7 +22,7 @@ export const accountSchema = map({
   realm: bytes(32),
   user: refSchema,
   device: bytes(32),
-  /** Name of the key pairs in the platform's key store. */
+  /** The device's key pairs have this name in the platform's key store. */
   keys: text(64),
   expiry: uint(),
 });
@@ -49,7 +49,7 @@ export function saveAccount(writer: RowWriter, account: Account): Promise<void> 
 
 export const profileSchema = map({ v: oneOf(1), name: text(64), hue: uint(359) });
 
-/** The name and colour that the person chose. */
+/** A profile has the name and the colour that the person chose. */
 export interface Profile {
   readonly name: string;
   readonly hue: number;
@@ -69,7 +69,7 @@ export function saveProfile(writer: RowWriter, profile: Profile): Promise<void> 
   return writer.put(rowKeys.profile, encodeCbor({ v: 1, ...profile }));
 }
 
-/** The name that the person gave this device. */
+/** Loads the name that the person gave this device. */
 export async function loadDeviceName(store: StorePort): Promise<string | undefined> {
   const row = await store.get(rowKeys.deviceName);
   const decoded = row && decodeCbor(row, deviceNameSchema, DEVICE_NAME_ROW_BYTES_MAX);

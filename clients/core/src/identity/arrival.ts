@@ -1,5 +1,5 @@
-// Parses the URL fragment with which the page was opened. It contains a secret, so it is kept in memory only,
-// and removed from the address bar once it is used or declined.
+// Parses the URL fragment with which the page was opened. The fragment contains a secret, so it is kept in memory only,
+// and is removed from the address bar once it is used or declined.
 
 import {
   type Bytes,
@@ -20,16 +20,16 @@ import { say } from './texts.ts';
 export type ArrivalSecret =
   | { readonly kind: 'none' }
   | { readonly kind: 'firstAdmin'; readonly token: Bytes }
-  /** `refusal` says why the invite can no longer be used; a member who signs in may still open its pool. */
+  /** `refusal` says why the invite can no longer be used. A member who signs in may still open the invite's pool. */
   | ({
       readonly kind: 'invite';
       readonly invite: InviteLink;
       readonly refusal?: string;
     } & Worded<'refusal'>)
-  /** An invite to a pool of which the person is a member already. */
+  /** This kind stands for an invite to a pool of which the person is already a member. */
   | { readonly kind: 'member'; readonly poolId: string }
   | { readonly kind: 'newDevice'; readonly link: PairingLink }
-  /** Printed by a command for a change that needs a passkey. `deviceId`: the device to remove. */
+  /** A command prints this kind of link for a change that needs a passkey. `deviceId` is the device to remove. */
   | { readonly kind: 'account'; readonly deviceId?: string }
   | Broken;
 
@@ -99,7 +99,7 @@ export function arrivalView(secret: ArrivalSecret): Arrival {
   }
 }
 
-/** Undefined if the link has no name that can be shown. */
+/** Returns undefined if the link has no name that can be shown. */
 export function namesOfInvite(link: Pick<InviteLink, 'name' | 'by'>): InviteNames | undefined {
   const [pool, by] = [toCleanLine(link.name ?? ''), toCleanLine(link.by ?? '')];
   return pool || by ? { ...(pool && { pool }), ...(by && { by }) } : undefined;

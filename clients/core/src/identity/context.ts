@@ -1,4 +1,4 @@
-// What the code of this layer needs from the engine.
+// What the identity layer needs from the engine.
 
 import type { Bytes } from '@rockpool/protocol';
 import type { Platform } from '../base/ports.ts';
@@ -12,7 +12,7 @@ export interface AccountContext {
   readonly writer: RowWriter;
   readonly session: Session;
   readonly chains: Chains;
-  /** Undefined while this device is signed out. */
+  /** Returns undefined while this device is signed out. */
   account(): Account | undefined;
   /** Signs as this device. */
   sign(message: Bytes): Promise<Bytes>;

@@ -1,9 +1,10 @@
+// Keeps the link with which the page was opened, until the link is used or declined.
+
 import type { InviteLink } from '@rockpool/protocol';
 import type { Platform } from '../base/ports.ts';
 import { type Text, worded } from '../base/text/wording.ts';
 import { type ArrivalSecret, readArrival } from './arrival.ts';
 
-/** The link with which the page was opened, until it is used or declined. */
 export class CurrentArrival {
   readonly #platform: Platform;
   readonly #changed: () => void;
@@ -24,12 +25,12 @@ export class CurrentArrival {
     this.#discard({ kind: 'none' });
   }
 
-  /** The person is a member of the invite's pool already, so the secret is not needed. */
+  /** Discards the invite's secret, because the person is already a member of the invite's pool. */
   setMember(poolId: string): void {
     this.#discard({ kind: 'member', poolId });
   }
 
-  /** The link is needed after all. */
+  /** Restores a discarded link that turns out to be needed after all. */
   restore(secret: ArrivalSecret): void {
     this.#secret = secret;
     this.#changed();

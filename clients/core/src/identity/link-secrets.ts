@@ -1,21 +1,21 @@
-// Finds the secret in the fragment of a link. Messengers, mail and paper add punctuation, line breaks,
-// percent-encoding, tracking parameters or a second copy of the link.
+// Finds the secret in the fragment of a link that may have been mangled. Messengers, mail and paper add punctuation,
+// line breaks, percent-encoding, tracking parameters or a second copy of the link.
 
-/** Mail programs may encode a link that is already percent-encoded. */
+/** Decoding is repeated, because mail programs may encode a link that is already percent-encoded. */
 const DECODINGS_MAX = 3;
-/** Longest fragment that is examined. Browsers allow longer ones, but secrets are short. */
+/** Only this many characters of a fragment are examined. Browsers allow longer fragments, but secrets are short. */
 const CHARS_MAX = 8_192;
-/** Line breaks inserted by mail (RFC 2045 section 6.7), and invisible characters. */
+/** Matches the line breaks that mail inserts (RFC 2045 section 6.7), and invisible characters. */
 const LINE_BREAKS = /=?\s+|[\u00ad\u200b-\u200f\u2060\ufeff]/g;
 /**
- * Markdown puts `_` around links, and a secret may end with `_` or `-` too, so the secret is also tried
- * without them.
+ * Markdown puts `_` around links, but a secret may also end with `_` or `-`. The secret is therefore tried both with
+ * and without such trailing characters.
  */
 const TRAILING_MARKS_MAX = 2;
 
 /**
- * Returns each possible reading of a fragment, `kind=secret` or a secret alone. The caller takes the first
- * one that it can decode.
+ * Returns each possible reading of a fragment, either `kind=secret` or a secret alone. The caller uses the first
+ * reading that it can decode.
  */
 export function possibleSecrets(fragment: string): readonly string[] {
   const [text = ''] = percentDecoded(fragment.slice(0, CHARS_MAX))
@@ -34,7 +34,7 @@ export function possibleSecrets(fragment: string): readonly string[] {
 export function percentDecoded(text: string): string {
   let last = text;
   for (let times = 0; times < DECODINGS_MAX && last.includes('%'); times++) {
-    // Decode one character at a time, so that an invalid sequence stays unchanged.
+    // Characters are decoded one at a time, so that an invalid sequence stays unchanged.
     last = last.replace(/%([0-7][0-9a-f])/gi, (_, hex) => String.fromCharCode(parseInt(hex, 16)));
   }
   return last;

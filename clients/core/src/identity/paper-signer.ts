@@ -1,4 +1,4 @@
-// Signs with the key that a paper stands for.
+// Derives the key pair of a paper key, and signs with it.
 
 import { p256 } from '@noble/curves/nist.js';
 import {
@@ -19,14 +19,14 @@ export interface PaperKey {
   sign(message: Bytes): Promise<Bytes>;
 }
 
-/** The key pair that the 16 bytes on the paper stand for. */
+/** Derives the key pair from the 16 bytes that are written on the paper. */
 export function paperKeyOf(crypto: CryptoPort, secret: Bytes): PaperKey {
   const priv = paperPrivateKey(secret);
   const point = p256.getPublicKey(priv, false);
   return { point, priv, sign: (message) => crypto.signWithInviteKey(priv, point, message) };
 }
 
-/** Undefined unless the text is that of this account's paper key. */
+/** Returns undefined unless `typed` is the text of this account's paper key. */
 export function ownPaperKey(
   crypto: CryptoPort,
   { recovery }: UserState,

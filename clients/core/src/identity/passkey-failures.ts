@@ -1,6 +1,7 @@
+// Maps each way in which a passkey prompt can fail to an error code.
+
 import type { PasskeyFailure } from '../base/ports.ts';
 
-/** The error for each way in which a passkey prompt can fail. */
 export const PASSKEY_FAILURES = {
   cancelled: 'PASSKEY_CANCELLED',
   unavailable: 'PASSKEY_UNAVAILABLE',

@@ -1,5 +1,5 @@
-// Gives this device new keys before the old ones expire: the old device adds the new one to the account, and this device
-// goes on as the new one.
+// Gives this device new keys before the old keys expire. The old keys add the new keys to the account as a new device,
+// and this device continues under the new id.
 
 import {
   type Bytes,
@@ -26,7 +26,7 @@ import { type Submitted, submitUserChainEntry } from './submit-chain-entry.ts';
 const renewalSchema = map({ v: oneOf(1), keys: text(64) });
 const ROW_BYTES_MAX = 128;
 
-/** Whether this device has become an always-on device, or is one no more, since it got its keys. */
+/** Returns whether this device has become, or has stopped being, an always-on device since it got its keys. */
 export function hasOtherKind(context: AccountContext): boolean {
   const account = context.account();
   const chain = account && context.chains.user(account.user);
@@ -66,7 +66,10 @@ export async function renewDevice(
   return { ok: true, value: { ...account, device, keys, expiry: entry.expiry } };
 }
 
-/** Whether the link was refused for certain. If not, it may be in the chain: accepted now, or earlier with the answer lost. */
+/**
+ * Returns whether the chain entry was definitely refused. Otherwise the entry may be in the chain, accepted either now
+ * or in an earlier attempt whose answer was lost.
+ */
 function isFinal(submitted: Submitted): submitted is Exclude<Submitted, { ok: true } | 'offline'> {
   return submitted !== 'offline' && !submitted.ok && submitted.code !== 'CHAIN_USED';
 }

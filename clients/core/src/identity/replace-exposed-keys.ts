@@ -1,5 +1,5 @@
-// Gives this device new keys if somebody may have a copy of the present keys, or if they are certified for another kind of
-// device. The former keys then sign the link that ends them.
+// Gives this device new keys if somebody may have a copy of the current keys, or if they are certified for another kind
+// of device. The former keys then sign the chain entry that revokes them.
 
 import {
   type Bytes,
@@ -20,14 +20,14 @@ import { endKeys, endRetiredKeys } from './sign-out.ts';
 import { isTemporaryDevice } from './temporary-device.ts';
 
 export interface ExposedKeysDeps extends AccountContext {
-  /** Goes on with the new keys of this account. */
+  /** Switches this device to the new keys in `account`. */
   replaceDevice(account: Account): Promise<void>;
 }
 
 const formerSchema = map({ v: oneOf(1), keys: text(64), device: bytes(32) });
 const ROW_BYTES_MAX = 256;
 
-/** What cannot be done now, because the device is offline, is done at the next call. */
+/** Any step that fails because the device is offline is done by the next call. */
 export async function replaceExposedKeys(deps: ExposedKeysDeps): Promise<void> {
   const { platform, session, writer } = deps;
   if (!session.online || isTemporaryDevice(deps)) return;
@@ -35,13 +35,13 @@ export async function replaceExposedKeys(deps: ExposedKeysDeps): Promise<void> {
   const account = deps.account();
   if (account === undefined) return;
   if (!hasOtherKind(deps) && !(await platform.keys.isExposed?.(account.keys))) return;
-  // The keys from before the last renewal are ended too, because they are no better protected.
+  // The keys from before the last renewal are revoked too, because they are no better protected.
   const retired = await endRetiredKeys(deps);
   if (retired === 'offline' || !retired.ok) return;
   const renewed = await renewDevice(deps, account);
   if (renewed === 'offline' || !renewed.ok) return;
   const { keys, device } = account;
-  // Stored first, so that a closed tab does not leave the former keys valid.
+  // The former keys are recorded first, so that closing the tab does not leave them valid.
   await writer.put(rowKeys.formerKeys, encodeCbor({ v: 1, keys, device }));
   await retireKeys(deps, account);
   await deps.replaceDevice(renewed.value);
@@ -55,7 +55,7 @@ async function endFormerKeys(context: AccountContext): Promise<void> {
   const account = context.account();
   if (!former?.ok || account === undefined) return;
   const { keys, device } = former.value;
-  // The tab was closed before the new keys were used.
+  // If the ids are equal, the tab was closed before the device switched to the new keys.
   if (equalBytes(device, account.device)) return;
   if ((await session.connection('auth')) === undefined) return;
   const ended = await endKeys(context, former.value);

@@ -1,5 +1,5 @@
-// The keys that this device had before it last renewed them. They stay until the next renewal, because whispers that were
-// sealed to them may still be on their way.
+// Stores the keys that this device had before its last renewal. The keys are kept until the next renewal, because
+// whispers that were encrypted to them may still be on their way.
 
 import { bytes, decodeCbor, encodeCbor, equalRefs, map, oneOf, text } from '@rockpool/protocol';
 import type { Platform, StorePort } from '../base/ports.ts';
@@ -18,7 +18,7 @@ export async function loadRetiredKeys(store: StorePort): Promise<Keys | undefine
   return decoded?.ok ? decoded.value : undefined;
 }
 
-/** Stores these keys as the retired ones, and deletes the keys that were retired before. */
+/** Stores `retired` as the retired keys, and deletes the keys that were retired before. */
 export async function retireKeys(
   { platform, writer }: { readonly platform: Platform; readonly writer: RowWriter },
   retired: Keys,
@@ -30,7 +30,10 @@ export async function retireKeys(
   await writer.put(rowKeys.retiredKeys, row);
 }
 
-/** [PER-11] To be called before a new sign-in is stored. Mail may wait for the keys of the one before. */
+/**
+ * [PER-11] Call this before a new sign-in is stored. The keys of the previous sign-in are kept, because mail encrypted
+ * to them may still be waiting.
+ */
 export async function retireExpiredKeys(
   deps: { readonly platform: Platform; readonly writer: RowWriter },
   account: Account,

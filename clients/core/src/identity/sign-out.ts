@@ -1,4 +1,4 @@
-// Signs this device out, and ends keys that it has had.
+// Signs this device out, and revokes keys that the device has had.
 
 import {
   encodeCbor,
@@ -17,7 +17,7 @@ import { resultOf, type Submitted, submitUserChainEntry } from './submit-chain-e
 
 type Keys = Pick<Account, 'keys' | 'device'>;
 
-/** Signs this device out on the servers and for other devices. What is stored here stays. */
+/** Signs this device out on the servers and for other devices. The data stored on this device is not deleted. */
 export async function signOut(context: AccountContext): Promise<ActionResult> {
   const account = context.account();
   if (account === undefined) return resultOf(refuse('AUTH_REQUIRED', 'this device has no account'));
@@ -27,21 +27,24 @@ export async function signOut(context: AccountContext): Promise<ActionResult> {
 }
 
 /**
- * Treats a lost connection as success if the servers no longer know this device. Nodes may close the connection before they
- * answer the link that ends the device.
+ * Treats a lost connection as success if the servers no longer know this device. A node may close the connection before
+ * it confirms the chain entry that revokes the device.
  */
 export function orDisconnected({ session }: AccountContext, result: ActionResult): ActionResult {
   const isOffline = !result.ok && result.error.code === 'OFFLINE';
   return isOffline && session.view().isDeviceUnknown === true ? succeeded() : result;
 }
 
-/** Ends the keys from before the last renewal, which a backup of this device may have. */
+/** Revokes the keys from before the last renewal, which a backup of this device may contain. */
 export async function endRetiredKeys(context: AccountContext): Promise<Submitted> {
   const retired = await loadRetiredKeys(context.platform.store);
   return retired === undefined ? { ok: true, value: undefined } : endKeys(context, retired);
 }
 
-/** Ends keys with a link that they sign. No node or device accepts them afterwards. Succeeds if they have ended already. */
+/**
+ * Revokes keys with a chain entry that the keys themselves sign. No node or device accepts the keys afterwards. Also
+ * succeeds if the keys are already revoked or expired.
+ */
 export async function endKeys(context: AccountContext, { keys, device }: Keys): Promise<Submitted> {
   const { platform, session } = context;
   const submitted = await submitUserChainEntry(context, async (state) => {

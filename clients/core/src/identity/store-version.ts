@@ -1,6 +1,6 @@
-// The version of a device's store as a whole. Readers take a row that they cannot decode for absent, and may replace it.
-// So a release that changes the form of existing rows must write a higher version, and earlier releases leave that store
-// untouched. A store without the row has version 1.
+// Checks the version of a device's store as a whole. Readers treat a row that they cannot decode as absent, and may
+// overwrite it. A release that changes the format of existing rows must therefore write a higher version, so that
+// earlier releases leave the store untouched. A store without the version row has version 1.
 
 import { decodeCbor, map, oneOf } from '@rockpool/protocol';
 import type { StorePort } from '../base/ports.ts';
@@ -9,7 +9,7 @@ import { decodeAccount } from './account.ts';
 
 const versionSchema = map({ v: oneOf(1) });
 
-/** Whether a newer version has written this store, so that this one must neither read nor change it. */
+/** Returns whether a newer release has written the store, in which case this release must neither read nor change it. */
 export async function isNewerStore(store: StorePort): Promise<boolean> {
   const [version, account] = await Promise.all([
     store.get(rowKeys.storeVersion),

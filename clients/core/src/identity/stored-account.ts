@@ -15,15 +15,15 @@ export async function loadUsableAccount({ store, keys }: Platform): Promise<Acco
   return stored && account;
 }
 
-/** The stored row has only the expiry with which the sign-in began. */
+/** The expiry is read from the chain, because the stored account has only the initial expiry of the sign-in. */
 export function expiryOf(chains: Pick<Chains, 'user'>, { user, device, expiry }: Account): number {
   const state = chains.user(user)?.states.at(-1);
   return (state && findDevice(state, device)?.expiry) ?? expiry;
 }
 
 /**
- * A node has to confirm that the sign-in has expired. This device's clock may be wrong, and its chain lacks an extension if the
- * answer was lost or the store is a backup.
+ * A node has to confirm that the sign-in has expired. This device's clock may be wrong, and its copy of the chain may
+ * lack an extension if the answer was lost or the store was restored from a backup.
  */
 export async function hasExpired(platform: Platform, device: SessionDevice, expiry: number) {
   if (expiry > platform.clock.nowMs()) return false;

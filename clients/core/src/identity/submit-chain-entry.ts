@@ -1,5 +1,5 @@
-// Adds a link to a chain. When another link came first, the new state is checked and the link is built and
-// signed again.
+// Submits a new entry to a chain. If another entry reached the chain first, the new state is checked and the entry is
+// built and signed again.
 
 import type { PoolEnd, PoolRoleChange, PoolWithdraw } from '@rockpool/protocol';
 import {
@@ -20,7 +20,7 @@ import { newestState, type PoolChain } from './chains/stored-chain.ts';
 import type { AccountContext } from './context.ts';
 
 const TRIES_MAX = 4;
-/** CHAIN_LEVEL passes by itself, because the level rises once the last node of an upgrade is back. */
+/** CHAIN_LEVEL is temporary, because the cluster version rises once the last node of an upgrade is back. */
 const RETRIED: readonly Refusal['code'][] = ['CHAIN_CONFLICT', 'CHAIN_STALE', 'CHAIN_LEVEL'];
 
 export type Submitted = Result<undefined> | 'offline';
@@ -44,7 +44,7 @@ export function submitPoolChainEntry(
   });
 }
 
-/** Adds a link to the chain of this device's account. A refusal with the code `final` is never retried. */
+/** Adds an entry to the chain of this device's account. A refusal whose code equals `final` is never retried. */
 export async function submitUserChainEntry(
   context: AccountContext,
   build: (state: UserState) => Promise<Result<Bytes>>,
@@ -97,7 +97,7 @@ async function submit(
   return last;
 }
 
-/** This device as the author of a pool link, with the current head of its account's chain. */
+/** Returns this device as the author of a pool chain entry, with the current head of the account's chain. */
 export function ownAuthor(context: AccountContext) {
   const account = context.account();
   const chain = account && context.chains.user(account.user);
@@ -107,7 +107,7 @@ export function ownAuthor(context: AccountContext) {
   return { user: account.user, head: [seq, head] as const, device: account.device };
 }
 
-/** An envelope that this device alone has signed. */
+/** Returns an envelope for the statement, signed only by this device. */
 export async function signStatement(context: AccountContext, statement: Bytes): Promise<Bytes> {
   const { device } = ownAuthor(context);
   const sig = await context.sign(signInput('stmt', statement));
@@ -125,8 +125,8 @@ export type PoolChange =
   | Own<PoolWithdraw>;
 
 /**
- * Adds the change to the pool's chain, signed by this device. If `wanted` is a function, it is called before each try, and
- * returns undefined once the change is no longer needed.
+ * Adds the change to the pool's chain, signed by this device. If `wanted` is a function, it is called before each
+ * attempt, and returns undefined once the change is no longer needed.
  */
 export function changePool(
   context: AccountContext,

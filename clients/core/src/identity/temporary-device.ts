@@ -1,8 +1,9 @@
+// Tells whether this device is signed in only for a limited time, for example on a borrowed computer.
+
 import { findDevice } from '@rockpool/protocol';
 import { newestState } from './chains/stored-chain.ts';
 import type { AccountContext } from './context.ts';
 
-/** Whether this device is signed in for a limited time, for example on a borrowed computer. */
 export function isTemporaryDevice(context: Pick<AccountContext, 'account' | 'chains'>): boolean {
   const account = context.account();
   const chain = account && context.chains.user(account.user);

@@ -1,4 +1,4 @@
-// The texts for people about links with which the page was opened, and about chains.
+// Defines the user-facing texts about the link with which the page was opened, and about chains.
 
 import { textsOf } from '../base/text/wording.ts';
 

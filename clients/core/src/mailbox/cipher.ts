@@ -1,11 +1,11 @@
-// [BOX-10] Seals and opens items and labels with one mailbox key.
+// [BOX-10] Encrypts and decrypts items and labels with one mailbox key.
 
 import { type Bytes, concatBytes, encodeCbor, utf8 } from '@rockpool/protocol';
 import { type BackupItem, type MailboxItem, taggedMac } from '@rockpool/protocol/mailbox';
 import type { Platform } from '../base/ports.ts';
 import { decoded, type Label, labelSchema, SHORT_ID_BYTES } from './forms.ts';
 
-/** The part of SubtleCrypto that is needed here. */
+/** Declares the part of SubtleCrypto that this file needs. */
 interface Subtle {
   importKey(
     format: 'raw',
@@ -18,7 +18,7 @@ interface Subtle {
   decrypt(algorithm: object, key: object, data: Bytes): Promise<ArrayBuffer>;
 }
 
-/** Where an item is. It opens only there, so the mailbox cannot move it. */
+/** Identifies an item's position. An item decrypts only at its own position, so the mailbox cannot move it. */
 export type Place = Pick<MailboxItem | BackupItem, 'kind' | 'name' | 'from' | 'to'>;
 
 const NONCE_BYTES = 12;
@@ -26,7 +26,7 @@ const LENGTH_BYTES = 4;
 const PADDED_BYTES_MIN = 512;
 const NO_BYTES = new Uint8Array(0);
 
-/** Padmé (Nikitin et al., PETS 2019): it adds at most 12 %, and leaves about log log n bits of the length. */
+/** Implements Padmé padding (Nikitin et al., PETS 2019), which adds at most 12 % and leaks about log log n bits of the length. */
 export function paddedLength(length: number): number {
   if (length <= PADDED_BYTES_MIN) return PADDED_BYTES_MIN;
   const exponent = Math.floor(Math.log2(length));
@@ -46,12 +46,15 @@ export class Cipher {
     this.#secret = secret;
   }
 
-  /** [BOX-16] The cipher for the items of a whispered file. It needs both keys. */
+  /**
+   * [BOX-16] Returns the cipher for the items of a whispered file, which depends on both the mailbox key and the
+   * whisper's key.
+   */
   withWhisper(whisperKey: Bytes): Cipher {
     return new Cipher(this.#platform, this.#id, this.#derive('whisper', whisperKey));
   }
 
-  /** `isPadded` is false for a whole block, whose length tells nothing. */
+  /** `isPadded` is false for a whole block, whose length reveals nothing. */
   async encrypt(place: Place, parts: readonly Bytes[], isPadded = true): Promise<Bytes> {
     const length = parts.reduce((sum, part) => sum + part.length, LENGTH_BYTES);
     const plain = new Uint8Array(isPadded ? paddedLength(length) : length);
@@ -64,7 +67,7 @@ export class Cipher {
     return this.#encrypt('item', this.#platform.random.bytes(NONCE_BYTES), contextOf(place), plain);
   }
 
-  /** Undefined unless the item was sealed with this key for this place. */
+  /** Returns undefined unless the item was encrypted with this key for the given position. */
   async open(place: Place, encrypted: Bytes): Promise<Bytes | undefined> {
     const plain = await this.#decrypt('item', contextOf(place), encrypted);
     if (plain === undefined || plain.length < LENGTH_BYTES) return undefined;

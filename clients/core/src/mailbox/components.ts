@@ -1,4 +1,4 @@
-// Makes the parts that a pool's mailbox and its backup both have.
+// Creates the components that a pool's mailbox and its backup both have.
 
 import type { OpenPool } from '../pool/open-pool.ts';
 import { RecordFetcher } from './fetch-records.ts';

@@ -1,5 +1,6 @@
-// [BOX-13] Takes out of the box what a retraction or a shorter time limit has deleted, and what this device has moved to another
-// log. What is due is stored, because the mailbox may be reached only after a restart.
+// [BOX-13] Drops from the namespace the items that a retraction or a shorter retention limit has deleted, and the
+// records that this device has moved to another log. Pending drops are stored, because the mailbox may not be reachable
+// until after a restart.
 
 import {
   array,
@@ -22,7 +23,7 @@ import { DUE_DROPS_MAX } from './limits.ts';
 import { allItemsOf, type Slice } from './namespace.ts';
 import type { UploadDeps } from './upload-records.ts';
 
-/** `isOwn`: this device has written the record that makes it due. `of` is the id of a retracted record. */
+/** `isOwn` is 1 if this device wrote the record that caused the drop. `of` is the id of a retracted record. */
 const dueSchema = map(
   { what: oneOf('retracted', 'moved', 'all'), isOwn: oneOf(0, 1) },
   { of: bytes(32) },
@@ -45,10 +46,10 @@ export class DueDrops {
     this.#add(row?.due ?? []);
   }
 
-  /** Reads a new record of any kind. Returns whether it has made something due. */
+  /** Handles a new record of any kind. Returns whether the record has made a drop due. */
   onRecord(record: StoredRecord): boolean {
     const isOwn = deviceOf(record.logKey) === this.#openPool.deviceId;
-    // There may be thousands of those, and a list that overflows drops all mail.
+    // Routine records are limited, because there may be thousands of them and an overflow of the list drops all mail.
     const isRoutine = ((record.header.flags ?? 0) & FLAG_ROUTINE) !== 0;
     if (isRoutine && (!isOwn || this.#due.length >= DUE_DROPS_MAX / 2)) return false;
     const due = dueAfter(record, isOwn ? 1 : 0);
@@ -76,7 +77,7 @@ export class DueDrops {
     this.#due = all.length > DUE_DROPS_MAX ? [{ what: 'all', isOwn }] : all;
   }
 
-  /** If the store fails and this device stops too, the items stay until they end. */
+  /** If this write fails and the device also stops, the items stay in the mailbox until they expire. */
   #save(): void {
     const row = this.#due.length > 0 ? encodeCbor({ v: 1, due: this.#due }) : undefined;
     this.#openPool.deps.writer.putUnawaited(this.#rowKey, row);
@@ -93,20 +94,24 @@ export class Drops extends DueDrops {
     this.#openPool = deps.openPool;
   }
 
-  /** A cleared whiteboard must not make the list overflow, which would drop undelivered mail. The backup is cleaned instead. */
+  /**
+   * Clearing a whiteboard must not make the list overflow, because that would drop undelivered mail. Only the backup is
+   * cleaned in that case.
+   */
   override onRecord(record: StoredRecord): boolean {
     const isBulk = ((record.header.flags ?? 0) & FLAG_BULK) !== 0;
     return !(isBulk && this.due.length >= DUE_DROPS_MAX / 2) && super.onRecord(record);
   }
 
-  /** Resolves with whether it has dropped something. */
+  /** Resolves with true if anything was dropped. */
   async carryOut(): Promise<boolean> {
     const { namespace, needs, index } = this.#deps;
     const { due } = this;
     if (due.length === 0) return false;
     const slices: Slice[] = [];
     for (const it of due) {
-      // Each account drops its own items. Only the owner who has acted drops those of others, who may be away for long.
+      // Each account drops its own items. Only the owner who made the deletion also drops the items of other accounts,
+      // which may be offline for a long time.
       const mayDrop = ({ stream }: Slice) =>
         (it.isOwn && this.#openPool.isOwner) || toHex(stream.account) === this.#openPool.userId;
       slices.push(...(await this.#slicesFor(it)).filter(mayDrop));
@@ -126,7 +131,8 @@ export class Drops extends DueDrops {
     if (of !== undefined) return this.#slicesWith(of);
     if (what === 'all')
       return [...namespace.ofKind('records'), ...namespace.ofKind('file')].map(allItemsOf);
-    // The box would go on listing the moved records in places where the others hold different ones.
+    // Unless the earlier logs are dropped, the mailbox keeps listing the moved records at positions where other devices
+    // have different records.
     const earlier = index
       .logKeys()
       .filter((key) => needs.isOwn(key) && !this.#openPool.logs.ownKeys.includes(key));

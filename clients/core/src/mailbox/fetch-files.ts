@@ -1,5 +1,6 @@
-// [BOX-17] Downloads from the box the blocks that somebody here waits for, and that no connected device sends fast.
-// [BOX-19] If this device has the file from another pool, it downloads only a few blocks, which prove that the sender has it too.
+// [BOX-17] Downloads from the namespace the blocks that this device is waiting for and that no connected device sends
+// quickly. [BOX-19] If this device has the file from another pool, it downloads only a sample of blocks, which proves
+// that the sender has the file too.
 
 import { BLOCK_BYTES, type Bytes, leafInput } from '@rockpool/protocol';
 import { mergeRanges, type Range } from '@rockpool/protocol/mailbox';
@@ -23,27 +24,27 @@ import type { Source, StreamIndex } from './stream-index.ts';
 type FileSlice = Slice & Source & { readonly offer: OfferedFile; readonly isSample: boolean };
 type OpenedBlock = NonNullable<Awaited<ReturnType<typeof openBlock>>>;
 
-/** One answer is verified and stored while the next one comes. */
+/** Two requests overlap, so that one answer is verified and stored while the next answer arrives. */
 const REQUESTS_AT_ONCE = 2;
 
 export class FileFetcher {
-  /** Whether this device waited for any file when `tags` was last called. */
+  /** This is true if the device was waiting for any file when `tags` was last called. */
   isWaiting = false;
   readonly #openPool: OpenPool;
   readonly #namespace: Namespace;
   readonly #index: StreamIndex;
   readonly #offers: Offers;
   readonly #pace: Pace;
-  /** By stream: the blocks that did not come or were not valid, and its version then. */
+  /** Maps a stream id to the blocks that did not arrive or were invalid, and to the stream's version at that time. */
   readonly #failed = new Map<
     string,
     { readonly version: number; readonly ranges: readonly Range[] }
   >();
-  /** The blocks that are on their way, as `FILE/BLOCK`. */
+  /** The set has the blocks that are being downloaded, each as `FILE/BLOCK`. */
   readonly #coming = new Set<string>();
-  /** By entry: the valid blocks of a sample that is not whole yet. */
+  /** Maps an entry id to the valid blocks of a sample that is not complete yet. */
   readonly #sampled = new Map<string, Set<number>>();
-  /** The streams in which `hasNewPointer` has last seen one, each with its version. */
+  /** The set has the streams in which `hasNewPointer` last saw a pointer, each as `STREAM/VERSION`. */
   #pointers = new Set<string>();
 
   constructor(openPool: OpenPool, namespace: Namespace, index: StreamIndex, offers: Offers) {
@@ -54,14 +55,17 @@ export class FileFetcher {
     this.#pace = new Pace(openPool.deps.platform.clock, READ_BLOCKS_MAX);
   }
 
-  /** For this device's status: the tags of the recent files that it has, and of those that it waits for. The newest come first. */
+  /**
+   * Returns, for this device's status, the tags of the recent files that the device has and of the files that it is
+   * waiting for, newest first.
+   */
   tags(backup: BackupRoute): Pick<OwnStatusFields, 'has' | 'wants' | 'lacksBackup'> {
     const openPool = this.#openPool;
     const offers = this.#offers.all().toReversed();
     const wanted = offers.filter((it) => this.#isWanted(it));
     this.isWaiting = wanted.length > 0;
     const isUnreadable = this.isWaiting && backup.isUnreadable;
-    // [BOX-25] Nobody is asked for what this device can download from the backup.
+    // [BOX-25] Other devices are not asked for a file that this device can download from the backup.
     const isAskedFor = (offer: OfferedFile) =>
       ['due', 'absent'].includes(backup.stateOf(offer)) ||
       (isUnreadable && comesFromBackup(openPool, offer));
@@ -75,7 +79,7 @@ export class FileFetcher {
     };
   }
 
-  /** [BOX-24] Whether the box has got a pointer to a lacking file since the last call. */
+  /** [BOX-24] Returns whether, since the last call, the mailbox has got a pointer to a file that this device lacks. */
   hasNewPointer(): boolean {
     const before = this.#pointers;
     const pointers = this.#listedAndLacking().flatMap((offer) =>
@@ -88,7 +92,7 @@ export class FileFetcher {
     return pointers.some((it) => !before.has(it));
   }
 
-  /** Whether this device would download a block of the file now, if the box listed it. */
+  /** Returns whether this device would download a block of the file now, if the namespace listed that block. */
   awaits(offer: OfferedFile): boolean {
     if (this.#openPool.files.hasCome(offer.entry.id)) return false;
     const [block] = this.#missingBlocks(offer);
@@ -105,7 +109,7 @@ export class FileFetcher {
       );
   }
 
-  /** The tags of the wanted files of which the box lists a block that did not come, or was not valid. */
+  /** Returns the tags of the wanted files with a listed block that did not arrive or was invalid. */
   failedTags(): readonly Bytes[] {
     if (this.#failed.size === 0) return [];
     const hasFailed = ({ entry }: OfferedFile) =>
@@ -113,13 +117,13 @@ export class FileFetcher {
     return tagsOf(this.#offers.all().filter((it) => this.#isWanted(it) && hasFailed(it)));
   }
 
-  /** The status must not show that this device has the file from another pool, or is downloading it there. */
+  /** The status must not reveal that this device has the file from another pool, or is downloading it in another pool. */
   #isWanted({ entry, file }: OfferedFile): boolean {
     const { files } = this.#openPool;
     return (file.complete ? !files.hasCome(entry.id) : file.wanted) && files.wouldFetch(entry.id);
   }
 
-  /** Resolves with whether it has asked for anything. */
+  /** Resolves with true if any blocks were requested. */
   async fetch(): Promise<boolean> {
     for (const id of this.#failed.keys())
       if (!this.#namespace.streams.has(id)) this.#failed.delete(id);
@@ -151,11 +155,12 @@ export class FileFetcher {
     }
   }
 
-  /** The blocks for one request. The smallest files come first, so that a photo does not wait behind a film. */
+  /** Returns the blocks for one request. The smallest files come first, so that a photo does not wait behind a film. */
   #nextSlices(): readonly FileSlice[] {
     const offers = this.#listedAndLacking();
     const { exchange } = this.#openPool.deps.swarm;
-    // Of the files that devices send, the box begins with the one that they would send last.
+    // Among the files that peers are also sending, the download from the mailbox starts with the file that the peers
+    // would send last.
     const inOrder = offers
       .map((offer) => ({ offer, turn: exchange.turnOf(offer.file.id) ?? Number.MAX_SAFE_INTEGER }))
       .sort((a, b) => b.turn - a.turn || a.offer.file.size - b.offer.file.size);
@@ -240,7 +245,7 @@ export class FileFetcher {
     if (this.#missingOfSample(entry.id, file).length > 0) return true;
     this.#sampled.delete(entry.id);
     swarm.exchange.serveProven(file.id, audiences);
-    // An offer that is not served now would have its sample downloaded for ever.
+    // The block counts as failed if the file is still not served, or its sample would be downloaded for ever.
     return this.#openPool.files.hasCome(entry.id);
   }
 }

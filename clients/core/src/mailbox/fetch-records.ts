@@ -1,4 +1,4 @@
-// [BOX-11] Fetches the records that this device lacks, and hands them to the pool, which verifies them.
+// [BOX-11] Fetches the records that this device lacks, and passes them to the pool, which verifies them.
 
 import {
   decodeAnyRecord,
@@ -27,28 +27,34 @@ import { NotNow } from './task.ts';
 
 export type LogSlice = Slice & Source & { readonly logKey: string };
 
-/** What this device has asked one stream for. It is not asked again until the log or the stream changes. */
+/**
+ * Records the ranges that this device has requested from one stream. A range is not requested again until the log or
+ * the stream changes.
+ */
 interface Asked {
-  /** The first seq that the log lacked at that time. */
+  /** The first seq that the log lacked when the ranges were requested. */
   readonly neededFrom: number;
   ranges: readonly Range[];
-  /** The ranges that did not come or did not open, and the stream's version then. */
+  /** Keeps the ranges that did not arrive or could not be decrypted, and the stream's version at that time. */
   failed?: { readonly version: number; readonly ranges: readonly Range[] } | undefined;
 }
 
 export class RecordFetcher {
-  /** The held records that contradict what the box had, by log. Their authors must see them. */
+  /**
+   * Keeps the stored records that contradict the mailbox's records, by log key. The authors of these records must be
+   * shown them.
+   */
   readonly contradicting = new Map<string, StoredRecord>();
   readonly #openPool: OpenPool;
   readonly #namespace: Namespace;
   readonly #index: StreamIndex;
-  /** By stream. */
+  /** The map's keys are stream ids. */
   readonly #asked = new Map<string, Asked>();
-  /** The streams with this device's logs that have been compared with them. */
+  /** The set has the streams of this device's own logs that have been compared with the local logs. */
   readonly #compared = new Set<string>();
-  /** The streams whose records could not be verified, because a chain lacks links. */
+  /** The set has the streams whose records could not be verified, because a chain lacks entries. */
   readonly #unverified = new Set<string>();
-  /** The first request of the next `fetch`. */
+  /** The first request of the next `fetch`, which is sent ahead of time. */
   #ahead: Promise<readonly SliceAnswer<LogSlice>[]> | undefined;
 
   constructor(openPool: OpenPool, namespace: Namespace, index: StreamIndex) {
@@ -58,15 +64,16 @@ export class RecordFetcher {
   }
 
   /**
-   * [BOX-14] A restored backup may have written as many new records as it lost, so the lengths alone show nothing. The first
-   * request of `fetch` is sent meanwhile, which spares a round trip. `readingEnds`: the box is reading the ends ahead.
+   * [BOX-14] A device restored from a backup may have written as many new records as it lost, so the newest record is
+   * compared instead of the length. The first request of `fetch` is sent meanwhile, which saves a round trip.
+   * `readingEnds` resolves when the namespace has prefetched the ends of the streams.
    */
   async compareOwnLogs(
     wasCompared = (_: Stream) => false,
     readingEnds?: Promise<unknown>,
   ): Promise<void> {
     this.#ahead = this.#readNext();
-    // `fetch` gets the failure.
+    // The rejection is ignored here, because `fetch` awaits the same promise and reports it.
     this.#ahead?.catch(() => {});
     await readingEnds;
     const ownIds = this.#openPool.logs.idsOf(this.#openPool.deviceId);
@@ -89,7 +96,7 @@ export class RecordFetcher {
     const signed = newest && decodeAnyRecord(newest.record);
     if (signed?.ok) {
       const [stored] = await this.#openPool.logs.reader.readAt([[logKey, signed.value.header.seq]]);
-      // All of the stream is read, so that the logs are parted at the first record that differs.
+      // The whole stream is read, so that the logs are split at the first record that differs.
       if (stored === undefined || !equalBytes(stored.id, recordHash(signed.value.headerBytes))) {
         for await (const [, items] of this.#namespace.readAll([stream])) {
           await this.#receive(answer.slice, (await this.#open({ ...answer, items })).records);
@@ -99,7 +106,7 @@ export class RecordFetcher {
     this.#compared.add(stream.id);
   }
 
-  /** Whether `fetch` has something to ask for. */
+  /** Returns whether `fetch` has something to request. */
   get isBehind(): boolean {
     return this.#nextSlices().length > 0;
   }
@@ -119,7 +126,7 @@ export class RecordFetcher {
     ) {
       const answers = await reading;
       const opened = await Promise.all(answers.map((answer) => this.#applyAnswer(answer)));
-      // Second logs come first, because they say how to read the others: rules, retractions and notes.
+      // Second logs come first, because their rules, retractions and relations say how to read the other logs.
       const isSecond = ([, [first]]: (typeof opened)[number]) =>
         Number(first && isOfSecondLog(first.record));
       for (const [slice, records] of opened.sort((a, b) => isSecond(b) - isSecond(a))) {
@@ -129,7 +136,10 @@ export class RecordFetcher {
     return this.#unverified.size === 0;
   }
 
-  /** Whether the last `fetch` has left records unverified, and no node gives their chains for now. Junk alone never makes it true. */
+  /**
+   * Returns whether the last `fetch` left records unverified and no node currently delivers their chains. Junk alone
+   * never makes the result true.
+   */
   async lacksChains(): Promise<boolean> {
     const { members, ref } = this.#openPool;
     const streams = [...this.#unverified].flatMap((id) => this.#namespace.streams.get(id) ?? []);
@@ -144,7 +154,7 @@ export class RecordFetcher {
     }
   }
 
-  /** Undefined if there is nothing to ask for. */
+  /** Returns undefined if there is nothing to request. */
   #readNext(): Promise<readonly SliceAnswer<LogSlice>[]> | undefined {
     const slices = this.#nextSlices();
     if (slices.length === 0) return undefined;
@@ -153,7 +163,10 @@ export class RecordFetcher {
     );
   }
 
-  /** The logs of which this device lacks records that the box lists, and did not return or sealed wrongly. */
+  /**
+   * Returns the logs with missing records that the mailbox lists, but did not return or returned in a form that does
+   * not decrypt.
+   */
   failedLogs(): readonly string[] {
     const hasFailed = ({ stream }: Source, logKey: string) => {
       const { failed } = this.#asked.get(stream.id) ?? {};
@@ -166,12 +179,12 @@ export class RecordFetcher {
     return logKeys.filter((key) => this.#index.ofLog(key).some((it) => hasFailed(it, key)));
   }
 
-  /** Whether the box has records of a log that are beyond a gap here. */
+  /** Returns whether the mailbox has records of a log that lie beyond a gap on this device. */
   get hasGap(): boolean {
     return this.shortLogs().length > 0;
   }
 
-  /** The logs of which the box lists more than is here. */
+  /** Returns the logs for which the mailbox lists more records than this device has. */
   shortLogs(): readonly string[] {
     const isShort = (logKey: string) =>
       this.#index
@@ -180,7 +193,7 @@ export class RecordFetcher {
     return this.#index.logKeys().filter(isShort);
   }
 
-  /** The records that one request for this part brings, by seq. They are neither verified nor stored. */
+  /** Returns the records that one request for the slice yields, by seq. The records are neither verified nor stored. */
   async read(slice: LogSlice): Promise<ReadonlyMap<number, WireRecord | undefined>> {
     const [answer] = await this.#namespace.read([slice]);
     const { records = [], ranges = [] } = answer ? await this.#open(answer) : {};
@@ -203,7 +216,7 @@ export class RecordFetcher {
     return Math.min(this.#lengthOf(logKey), this.#openPool.logs.missingBodies.first(logKey));
   }
 
-  /** For each log the earliest range that has not been asked for, so that it grows in order. */
+  /** Returns each log's earliest range that has not been requested, so that the log grows in order. */
   #nextSlices(): readonly LogSlice[] {
     return this.#index.logKeys().flatMap((logKey) => {
       const sources = this.#index.ofLog(logKey);
@@ -252,7 +265,10 @@ export class RecordFetcher {
     return asked;
   }
 
-  /** A device that was added while this one was away is most likely the uploader's. */
+  /**
+   * The uploader's chain is refreshed, because an unknown device most likely is a device that the uploader added while
+   * this device was offline.
+   */
   async #readAuthors(slices: readonly LogSlice[]): Promise<void> {
     const { members, deps, ref } = this.#openPool;
     const unknown = slices.filter(({ logKey }) => members.device(deviceOf(logKey)) === undefined);
@@ -262,14 +278,15 @@ export class RecordFetcher {
     await Promise.all(uploaders.map(({ entry }) => deps.refreshChains(ref, entry.user)));
   }
 
-  /** Opens an answer, and notes which part of its range is done with. */
+  /** Decrypts an answer, and records which part of the requested range needs no further request. */
   async #applyAnswer(
     answer: SliceAnswer<LogSlice>,
   ): Promise<readonly [LogSlice, readonly WireRecord[]]> {
     const { slice, items, isComplete } = answer;
     const { records, ranges } = await this.#open(answer);
     const [from, to] = slice.range;
-    // An answer in which nothing opens ends the whole part, so that junk cannot keep this device asking.
+    // If no item of an answer decrypts, the whole slice counts as answered, so that junk cannot keep this device
+    // asking.
     const answered: Range = [
       from,
       isComplete || ranges.length === 0 ? to : Math.min(to, Math.max(...items.map((it) => it.to))),
@@ -285,7 +302,7 @@ export class RecordFetcher {
     return [slice, records];
   }
 
-  /** The records in the items that open and have what their place says, and the ranges of those items. */
+  /** Returns the records and the ranges of the items that decrypt and whose content matches their position. */
   async #open({ slice, items }: SliceAnswer<LogSlice>) {
     const opened = await Promise.all(
       items.map(async (item) => {
@@ -313,7 +330,8 @@ export class RecordFetcher {
       if (stored && this.contradicting.size < STATUS_FAULTS_MAX)
         this.contradicting.set(stored.logKey, stored);
     }
-    // [CLI-21] A body that its author has left out will not come, and must not hold up the receipts for later messages.
+    // [CLI-21] A body that its author has omitted will never arrive, and must not delay the receipts for later
+    // messages.
     if (layer !== 'whole' || !isFromAuthor(logKey)) return;
     const bare = all
       .filter(({ body }) => body === undefined)
@@ -323,7 +341,7 @@ export class RecordFetcher {
   }
 }
 
-/** Undefined unless the item opens, and has what its place says. */
+/** Returns undefined unless the item decrypts and its records match the item's position. */
 export async function recordsIn(item: Item, slice: LogSlice) {
   const records = decoded(await slice.key.cipher.open(item, item.data), recordsSchema);
   const isInPlace =

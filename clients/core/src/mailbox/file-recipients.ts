@@ -1,4 +1,5 @@
-// [BOX-17] Who lacks an offered file. An instance serves one pass over the files, so that the devices are listed once for all of them.
+// [BOX-17] Works out who lacks an offered file. An instance serves one pass over the files, so that the devices are
+// listed only once per pass.
 
 import type { OpenPool } from '../pool/open-pool.ts';
 import { STATUS_FILES_MAX } from './limits.ts';
@@ -17,11 +18,11 @@ interface Deps {
 
 export class FileRecipients {
   readonly #deps: Deps;
-  /** By the user to whom a file is whispered, or undefined. */
+  /** The map's key is the user to whom a file is whispered, or undefined for files that are not whispered. */
   readonly #recipients = new Map<string | undefined, Recipients>();
   readonly #isAway = new Map<string, boolean>();
 
-  /** By device: the time of the oldest offer that its status names, if that has had no room for older ones. */
+  /** For each device whose status is too full to name older offers, keeps the time of the oldest offer that the status names. */
   readonly #cutMs = new Map<string, number>();
 
   constructor(deps: Deps, offers: readonly OfferedFile[]) {
@@ -39,25 +40,26 @@ export class FileRecipients {
     return isAway;
   };
 
-  /** The recipients of whom no device is known to have the file. */
+  /** Returns the recipients that have no device known to have the file. */
   without({ entry, tagHex }: OfferedFile): Recipients {
     const isInStatus = (device: string) => this.#deps.statuses.all.get(device)?.has.has(tagHex);
     if ('recipients' in entry) {
       const named = entry.recipients();
-      // A recipient without devices is always away.
+      // `anybody` becomes one recipient without devices, which always counts as offline.
       return named === 'anybody' ? [[]] : named.flatMap((it) => (isInStatus(it) ? [] : [[it]]));
     }
     const to = entry.whisperTo?.userId;
     const all = this.#recipients.get(to) ?? this.#list(to);
     this.#recipients.set(to, all);
-    // A device whose status is full says that it wants the older files that it lacks.
+    // A device whose status is full is assumed to have the older files, because it would list the missing files as
+    // wanted.
     const isCut = (device: string) => entry.timeMs <= (this.#cutMs.get(device) ?? -Infinity);
     const hasIt = (device: string) =>
       isInStatus(device) || isCut(device) || entry.transfer.holders?.includes(device);
     return all.filter((devices) => !devices.some(hasIt));
   }
 
-  /** Each device with a status is a recipient too, and in "My devices" each device. */
+  /** Besides each person, each device with a status is a recipient of its own. In "My devices", every device is a recipient. */
   #list(whisperTo: string | undefined): Recipients {
     const { openPool, statuses, needs } = this.#deps;
     const isRecipient = (user: string) =>
@@ -67,7 +69,7 @@ export class FileRecipients {
       devices.filter(([, user]) => isRecipient(user)),
       ([device, user]) => (openPool.isOwn ? device : user),
     );
-    // A person's phone and laptop may never be on together.
+    // Devices count separately, because a person's phone and laptop may never be online together.
     const further = devices.filter(
       ([device, user]) =>
         statuses.all.has(device) && (isRecipient(user) || user === openPool.userId),

@@ -1,4 +1,5 @@
-// What devices put into the mailbox's items (docs/internals/protocol/mailbox.md). Any member can put any bytes there.
+// Defines the formats of the items that devices store in the mailbox (docs/internals/protocol/mailbox.md). Any member
+// can store arbitrary bytes in an item.
 
 import {
   array,
@@ -28,7 +29,7 @@ import {
   WRAPPED_KEYS_PER_ITEM_MAX,
 } from './limits.ts';
 
-/** The id of a key, and the beginning of a device's id or a link's hash. */
+/** A key's id has this length, and device ids and chain entry hashes are truncated to it. */
 export const SHORT_ID_BYTES = 16;
 export const TAG_BYTES = 8;
 
@@ -44,21 +45,21 @@ export const statementSchema = map(
   {
     v,
     pool: id,
-    /** The hash of the key. */
+    /** This field is the hash of the key, not the key itself. */
     secret: id,
     user: refSchema,
     device: id,
     ms: uint(),
     head: headSchema,
     before: uint(),
-    /** Each is [member, seq, the beginning of that link's hash]. */
+    /** Each revocation is [member, seq of the chain entry, truncated hash of that entry]. */
     endings: array(tuple(id, uint(), shortId), POOL_MEMBERS_MAX),
   },
   { backup: oneOf(1) },
 );
 export type KeyStatement = SchemaType<typeof statementSchema>;
 
-/** [BOX-8] Each grant is [the beginning of the device's id, the sealed key]. */
+/** [BOX-8] Each element of `grants` is [truncated device id, wrapped key]. */
 export const wrappedKeysSchema = map({
   v,
   statement: content,
@@ -66,7 +67,10 @@ export const wrappedKeysSchema = map({
   grants: array(tuple(shortId, bytesUpTo(256)), WRAPPED_KEYS_PER_ITEM_MAX),
 });
 
-/** [BKP-16] A key in a device's own store. Each of `streams` is [its id, its version, the devices for which it has grants]. */
+/**
+ * [BKP-16] Describes a key in a device's own store. Each element of `streams` is [stream id, stream version, the
+ * devices for which the stream has wrapped keys].
+ */
 const storedKeySchema = map(
   {
     statement: content,
@@ -81,14 +85,17 @@ const storedKeySchema = map(
 );
 export const storedKeysSchema = array(storedKeySchema, STORED_WRAPPED_KEYS_MAX);
 
-/** What a stream has: [layer, device, incarnation, seq]. The seq is that of a file's offer, and 0 for records. */
+/**
+ * A label says what a stream contains, as [layer, device, incarnation, seq]. `seq` is the seq of a file's offer, and 0
+ * for records.
+ */
 export const labelSchema = tuple(oneOf('whole', 'headers', 'file'), id, bytes(16), uint());
 export type Label = SchemaType<typeof labelSchema>;
 export type Layer = Exclude<Label[0], 'file'>;
 
 export const recordsSchema = array(wireRecordSchema, MAILBOX_ITEM_SPAN_MAX, 1);
 
-/** [BOX-15] A device that has no key yet leaves out `sealed`. */
+/** [BOX-15] A device that has no key yet omits `sealed`. */
 export const statusItemSchema = map(
   { v, lacks: array(shortId, STATUS_FAULTS_MAX) },
   { sealed: tuple(shortId, content) },
@@ -99,7 +106,7 @@ export const statusSchema = map(
     v,
     pool: id,
     ms: uint(),
-    /** Each is [tag, length, the beginning of the newest id, the length up to the first awaited body]. */
+    /** Each log is [tag, length, truncated id of the newest record, length up to the first awaited body]. */
     logs: array(tuple(tag, uint(), tag, uint()), STATUS_LOGS_MAX),
     failed: array(tag, STATUS_FAULTS_MAX),
     contradicting: array(bytesUpTo(RECORD_HEADER_BYTES_MAX + 64), STATUS_FAULTS_MAX),
@@ -107,13 +114,13 @@ export const statusSchema = map(
     wants: array(tag, STATUS_FILES_MAX),
   },
   {
-    /** [BOX-25] The wanted files must come through the mailbox. */
+    /** [BOX-25] The flag means that the wanted files must come through the mailbox. */
     lacksBackup: oneOf(1),
   },
 );
 export type Status = SchemaType<typeof statusSchema>;
 
-/** Undefined unless the bytes have this form. */
+/** Returns undefined unless the bytes match the schema. */
 export function decoded<T>(data: Bytes | undefined, schema: Schema<T>): T | undefined {
   const result = data && decodeCbor(data, schema, MAILBOX_ITEM_BYTES_MAX);
   return result?.ok ? result.value : undefined;

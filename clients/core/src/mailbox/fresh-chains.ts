@@ -1,4 +1,5 @@
-// [BOX-7] [BOX-8] Reads chains anew before a key is made or granted, because they may have an ending that is not known here.
+// [BOX-7] [BOX-8] Refreshes chains before a key is created or wrapped, because a chain may have a revocation that this
+// device does not know yet.
 
 import { equalBytes, findFormerMember, type Ref, toHex } from '@rockpool/protocol';
 import type { Chains } from '../identity/chains/chains.ts';
@@ -13,14 +14,14 @@ export type PoolForChains = Pick<OpenPool, 'id' | 'members'> & {
 
 export class FreshChains {
   readonly #openPool: PoolForChains;
-  /** By user or pool (hex). */
+  /** Maps a user id or pool id (hex) to the time at which its chain was last refreshed. */
   readonly #chainReadMs = new Map<string, number>();
 
   constructor(openPool: PoolForChains) {
     this.#openPool = openPool;
   }
 
-  /** Reads the chains of these members or former members, or of the pool, unless that was done a moment ago. */
+  /** Refreshes the chains of the given members, former members or pool, except chains that were refreshed a moment ago. */
   async read(refs: readonly Ref[]): Promise<void> {
     const { deps, id: poolId, members } = this.#openPool;
     const nowMs = deps.platform.clock.nowMs();
@@ -34,7 +35,7 @@ export class FreshChains {
       const result = await (id === poolId
         ? deps.chains.refreshPool(ref)
         : readUser(deps.chains, ref));
-      // A lasting refusal, as for a closed account, must not keep everybody else from the mailbox.
+      // A permanent refusal, such as for a closed account, must not keep everybody else from using the mailbox.
       if (result === 'offline' || (typeof result === 'object' && isPassing(result.code)))
         throw new NotNow('later');
       this.#chainReadMs.set(id, deps.platform.clock.nowMs());
@@ -47,7 +48,7 @@ export class FreshChains {
 
 const reading = new WeakMap<Chains, Map<string, ReturnType<Chains['refreshUser']>>>();
 
-/** Reads of one chain run in turn. So fifty pools that need the same one at once share a read. */
+/** Refreshes of one chain are queued, so fifty pools that need the same chain at once share a single refresh. */
 function readUser(chains: Chains, user: Ref) {
   const [all, id] = [reading.get(chains) ?? new Map(), toHex(user[1])];
   const read: ReturnType<Chains['refreshUser']> =

@@ -1,4 +1,5 @@
-// [BOX-26] Several devices may upload another device's file. They go one after another, or each would store a copy.
+// [BOX-26] Orders the devices that could upload another device's file. The devices try one after another, because
+// otherwise each would store a copy.
 
 import type { OpenPool } from '../pool/open-pool.ts';
 import type { Id } from '../view/entries.ts';
@@ -6,21 +7,27 @@ import { HELPER_TURN_MS } from './limits.ts';
 import type { OfferedFile } from './offers.ts';
 
 export class HelperTurns {
-  /** The last call of `choose` has left files to other devices. */
+  /** This is true if the last call of `choose` deferred some files to other devices. */
   isWaiting = false;
   readonly #openPool: OpenPool;
-  /** By entry: the blocks that were missing at the last call, and since when the file has been due. */
+  /**
+   * Maps an entry id to the number of blocks that were missing at the last call, and to the time since which the file
+   * has been due.
+   */
   #waiting = new Map<Id, { readonly blocks: number; readonly sinceMs: number }>();
-  /** The entries whose turn has come. */
+  /** The set has the entries that this device has started to upload. */
   #begun = new Set<Id>();
-  /** When another device was last seen to upload one of the waiting files. */
+  /** The last time at which another device was seen uploading one of the waiting files. */
   #progressMs = -Infinity;
 
   constructor(openPool: OpenPool) {
     this.#openPool = openPool;
   }
 
-  /** Returns the entries that this device uploads now. `due` has the number of blocks that the box lacks of each file. */
+  /**
+   * Returns the entries that this device should upload now. `due` maps each file to the number of its blocks that the
+   * namespace lacks.
+   */
   choose(due: ReadonlyMap<OfferedFile, number>): ReadonlySet<Id> {
     const nowMs = this.#openPool.scope.nowMs();
     const missing = new Map([...due].map(([{ entry }, blocks]) => [entry.id, blocks]));
@@ -38,7 +45,10 @@ export class HelperTurns {
     return this.#begun;
   }
 
-  /** The number of online devices that are known to have the file, and go first: its author's, and those with lower ids. */
+  /**
+   * Returns how many online devices that are known to have the file go before this device. The author's device and
+   * devices with lower ids go first.
+   */
   #rank(entry: OfferedFile['entry']): number {
     const { id, deviceId, deps, members, away } = this.#openPool;
     const author = members.newestId(entry.deviceId);

@@ -1,4 +1,5 @@
-// [BOX-6] [BOX-8] Verifies the keys that a box lists, and opens those that are granted to this device or its person.
+// [BOX-6] [BOX-8] Verifies the keys that a namespace lists, and unwraps the keys that are wrapped for this device or
+// its person.
 
 import {
   type Bytes,
@@ -37,14 +38,20 @@ export interface Key {
   readonly id: Bytes;
   readonly statement: KeyStatement;
   readonly encoded: Bytes;
-  /** Set once a signature of the statement has been verified. */
+  /** This is set once a signature of the statement has been verified. */
   sig?: Bytes;
-  /** By stream: what it has for this device and has not been tried. Anybody can copy a statement, and put junk beside it. */
+  /**
+   * Keeps the signature and this device's wrapped keys that have not been tried yet, by stream id. Streams are kept
+   * apart because anybody can copy a statement and put junk beside it.
+   */
   readonly untried: Map<
     string,
     { readonly sig: Bytes; readonly grants: readonly (readonly [Holder, Bytes])[] }
   >;
-  /** [PER-12] The grants of this key to newer ones, as hex: a key's id, and the masked secret. */
+  /**
+   * [PER-12] The set has this key wrapped under newer keys. Each element is the newer key's id followed by the masked
+   * secret, in hex.
+   */
   readonly links: Set<string>;
   secret?: Bytes;
   cipher?: Cipher;
@@ -52,27 +59,33 @@ export interface Key {
 
 export type OpenKey = Key & { readonly secret: Bytes; readonly cipher: Cipher };
 
-/** This device with its present or its former keys, or one of the person's keys, whose id stands for `device`. */
+/**
+ * A holder is this device with its current or former keys, or one of the person's key pairs. For a key pair, `device`
+ * is the pair's id.
+ */
 interface Holder {
   readonly device: Bytes;
   readonly keys: string | KeyPair;
 }
-/** All that this needs of a pool, which may be closed. */
+/** What the key reader needs from a pool, which may be closed. */
 export type PoolForKeys = PoolForChains & Pick<OpenPool, 'ref' | 'self' | 'personKeys'>;
 
 export const SECRET_BYTES = 32;
 
 export class KeyReader {
-  /** By id (hex). */
+  /** The map's keys are key ids in hex. */
   protected readonly byId = new Map<string, Key>();
-  /** By stream: its key (hex), and the devices (hex, short) for which it has a grant. */
+  /**
+   * Maps a stream id to the stream's key id (hex), and to the devices (truncated ids in hex) for which the stream has a
+   * wrapped key.
+   */
   protected readonly wrappedKeys = new Map<
     string,
     { version: number; key: string; devices: Set<string> }
   >();
   protected readonly chains: FreshChains;
   readonly #deps: { readonly openPool: PoolForKeys; readonly namespace: Namespace };
-  /** The person's keys for which the grants have been read. */
+  /** Remembers the person's key pairs as they were when the wrapped keys were last read. */
   #pairs: PersonKeys['pairs'] | undefined;
 
   constructor(deps: { readonly openPool: PoolForKeys; readonly namespace: Namespace }) {
@@ -80,13 +93,16 @@ export class KeyReader {
     this.chains = new FreshChains(deps.openPool);
   }
 
-  /** The key with which a stream's name, or a sealed status, begins. Undefined unless it is open here. */
+  /**
+   * Returns the key whose id is at the start of a stream's name or of an encrypted status. Returns undefined unless
+   * this device has unwrapped that key.
+   */
   of(name: Bytes): OpenKey | undefined {
     const key = this.byId.get(shortHex(name));
     return key && isOpen(key) ? key : undefined;
   }
 
-  /** Reads the grants that are new in the box. Resolves with whether there were any. */
+  /** Reads the wrapped keys that are new in the namespace. Resolves with true if there were any. */
   async read(): Promise<boolean> {
     const { namespace, openPool } = this.#deps;
     await openPool.personKeys.fetched;
@@ -126,14 +142,14 @@ export class KeyReader {
     return changed.length > 0;
   }
 
-  /** Whether this person is known to get no grant of the key, so that reading its streams again is useless. */
+  /** Returns whether the key is known never to be wrapped for this person, so that reading its streams again is useless. */
   protected isHidden(_key: KeyStatement): boolean {
     return false;
   }
 
   protected onWrappedKeysChanged(): void {}
 
-  /** Returns the devices (hex, short) for which the item has a grant. */
+  /** Returns the devices (truncated ids in hex) for which the item has a wrapped key. */
   #addWrappedKeys(
     stream: Stream,
     data: Bytes,
@@ -174,7 +190,8 @@ export class KeyReader {
     if (maker === undefined) return;
     const mayMake =
       equalBytes(pool, ref[1]) &&
-      // A key of the mailbox would last for ever in the backup, and open old mail for each newcomer.
+      // A mailbox key is not valid in the backup, where it would last for ever and let every new member decrypt old
+      // mail.
       (key.statement.backup === 1) === this.#deps.namespace.isBackup &&
       equalBytes(maker.user[1], user[1]) &&
       maker.entry.capability === 'full';
@@ -203,13 +220,14 @@ export class KeyReader {
       const secret = await (typeof keys === 'string'
         ? platform.keys.open(keys, encrypted, info)
         : platform.crypto.open?.(keys, encrypted, info));
-      // Anybody can seal to this device. Only the key that the signed statement names counts.
+      // Anybody can encrypt a secret to this device, so only the secret whose hash is in the signed statement is
+      // accepted.
       if (secret === undefined || !equalBytes(hashOf(secret), key.statement.secret)) continue;
       Object.assign(key, { secret, cipher: new Cipher(platform, key.id, secret) });
     }
   }
 
-  /** The newer keys that are open here and really open this one. */
+  /** Returns the newer keys that this device has unwrapped and that really unwrap the given key. */
   protected linksOf({ id, links, statement }: Key) {
     return [...links].flatMap((link) => {
       const bytes = fromHex(link) ?? id;
@@ -220,7 +238,7 @@ export class KeyReader {
     });
   }
 
-  /** The signed keys whose items may still exist, the newest first. */
+  /** Returns the signed keys whose items may still exist, newest first. */
   protected valid(): readonly Key[] {
     const nowMs = this.#deps.openPool.deps.session.nowMs();
     const { isBackup } = this.#deps.namespace;

@@ -1,5 +1,5 @@
-// [BOX-6] to [BOX-9] What the chains and rules say about a key: whether it may seal, and who may get it. An instance is a snapshot,
-// which is replaced when a chain or a rule changes.
+// [BOX-6] to [BOX-9] Decides from the chains and the pool's rules whether a key may be used to encrypt, and who may get
+// it. An instance is a snapshot, which is replaced when a chain or a rule changes.
 
 import { type Bytes, encodeCbor, equalBytes, POOL_MEMBERS_MAX, toHex } from '@rockpool/protocol';
 import { deviceRevocations, outlastsRevocations } from '../identity/chains/ended-devices.ts';
@@ -8,18 +8,21 @@ import type { OpenPool } from '../pool/open-pool.ts';
 import type { Written } from '../pool/rules/rules.ts';
 import { type KeyStatement, SHORT_ID_BYTES } from './forms.ts';
 
-/** The `before` of a key that all present members may get. */
+/** A key with this `before` value may be given to all current members. */
 export const FOR_ALL = Number.POSITIVE_INFINITY;
 
-/** [PER-8] This ending marks a key for people, which the keys that releases up to 0.3.0 stored lack. No member has its id. */
+/**
+ * [PER-8] This dummy revocation marks a key that may be wrapped for person keys. Keys stored by releases up to 0.3.0
+ * lack the marker. No member has the marker's id.
+ */
 const FOR_PEOPLE = [new Uint8Array(32), 0, new Uint8Array(SHORT_ID_BYTES)] as const;
 
-/** [PER-8] Whether the key may be granted to a person's key. */
+/** [PER-8] Returns whether the key may be wrapped for a person key. */
 export function isForPeople({ endings: [first] }: KeyStatement): boolean {
   return first !== undefined && equalBytes(first[0], FOR_PEOPLE[0]);
 }
 
-/** [CHAT-10] The partner of a chat, while mail waits for their join. */
+/** [CHAT-10] Returns the invited partner of a private chat, for as long as mail waits for the partner to join. */
 export function invitedTo({ members, rules, deps }: OpenPool): Member | undefined {
   const { invitee } = members;
   const isInvited = invitee && members.openInvites(deps.session.nowMs()).length > 0;
@@ -28,11 +31,14 @@ export function invitedTo({ members, rules, deps }: OpenPool): Member | undefine
 
 export class KeyRules {
   readonly revocations: KeyStatement['endings'];
-  /** A removal may have happened that the chains here do not show, so no key can cover it. */
+  /**
+   * This is true if a removal may have happened that the chains on this device do not show, so that no key can account
+   * for it.
+   */
   readonly mayMissRemoval: boolean;
   readonly #openPool: OpenPool;
   readonly #encodedRevocations: Bytes;
-  /** The late members (hex), with the seq and time of their last join. */
+  /** Maps each late member (hex), from whom earlier messages are hidden, to the seq and time of the member's last join. */
   readonly #late = new Map<string, { readonly seq: number; readonly ms: number }>();
   readonly #excluding = new WeakMap<KeyStatement, boolean>();
 
@@ -40,7 +46,8 @@ export class KeyRules {
     const { members, rules, authors, deps } = openPool;
     const all = [...members.all()];
     this.#openPool = openPool;
-    // An invitee keeps the keys that they were granted, so their endings count also while no invite is open.
+    // An invitee keeps the keys that were wrapped for them, so the invitee's revocations count even while no invite is
+    // open.
     const holders = [...members.all().values(), ...(members.invitee ? [members.invitee] : [])];
     this.revocations = [
       FOR_PEOPLE,
@@ -58,7 +65,7 @@ export class KeyRules {
     const opened = authors.openedChat;
     for (const [user, { entry }] of all) {
       const seq = entry.joinedSeq;
-      // The invite counts too, because the setting that hides the history may not be here yet.
+      // The invite is checked too, because the setting that hides the history may not have arrived yet.
       const wasTold = authors.wasInvitedWithoutHistory(seq) && !rules.wasOpenedSince(seq);
       const isLate = wasTold || rules.hidesHistoryFrom(seq) === true;
       if (isLate) this.#late.set(user, { seq, ms: this.#states[seq]?.timeMs ?? 0 });
@@ -82,12 +89,12 @@ export class KeyRules {
     return this.#late.size > 0;
   }
 
-  /** When the last late member joined; 0 if there is none. */
+  /** Returns the time at which the last late member joined, or 0 if there is no late member. */
   get lastLateJoinMs(): number {
     return Math.max(0, ...[...this.#late.values()].map(({ ms }) => ms));
   }
 
-  /** The highest `before` of a key that may seal what was written then. */
+  /** Returns the highest `before` that a key may have to encrypt a record written at `written`. */
   beforeFor(written: Written): number {
     const { authors, keeping } = this.#openPool;
     if (authors.openedChat && keeping.isPrivate(written)) return authors.openedChat.seq;
@@ -96,17 +103,17 @@ export class KeyRules {
     return Math.min(FOR_ALL, ...later.map(({ seq }) => seq));
   }
 
-  /** Whether a member (hex) may get keys with this `before`. */
+  /** Returns whether a member (hex) may get keys with the given `before`. */
   admits(user: string, before: number): boolean {
     return (this.#late.get(user)?.seq ?? -1) < before;
   }
 
-  /** Whether the key reaches exactly the members that a key with this `before` would reach. */
+  /** Returns whether the key reaches exactly the members that a key with the given `before` would reach. */
   hasSameAudience(key: KeyStatement, before: number): boolean {
     return [...this.#late.values()].every(({ seq }) => seq < key.before === seq < before);
   }
 
-  /** [BOX-7] Whether the key is safe from all who have ended, as far as this device knows. */
+  /** [BOX-7] Returns whether no revoked device or former member has the key, as far as this device knows. */
   excludesAllEnded(key: KeyStatement): boolean {
     const excludesAllEnded = this.#excluding.get(key) ?? this.#excludesAllEnded(key);
     this.#excluding.set(key, excludesAllEnded);
@@ -122,7 +129,7 @@ export class KeyRules {
       maker.revocation === undefined &&
       outlastsRevocations(this.#openPool.deps.chains.user(maker.user), maker.entry.expiry) &&
       members.has(maker.user) &&
-      // Its maker has the key, whatever `before` says.
+      // The key's creator must be admitted too, because the creator has the key whatever `before` says.
       this.admits(toHex(maker.user[1]), key.before) &&
       this.hasHead(key) &&
       endedThen === (members.state.former?.length ?? 0) &&
@@ -135,7 +142,7 @@ export class KeyRules {
     return state !== undefined && equalBytes(state.head, hash);
   }
 
-  /** The members for whom the key names an ending that their chain here does not have. */
+  /** Returns the members for whom the key names a revocation that this device's copy of their chain does not have. */
   unknownRevocations(key: KeyStatement): readonly Member[] {
     const { members, deps } = this.#openPool;
     return key.endings.flatMap(([user, seq, hash]) => {
@@ -147,7 +154,10 @@ export class KeyRules {
     });
   }
 
-  /** [BOX-8] The people who may get the key. A device that is behind must not give it to one that its maker has left out. */
+  /**
+   * [BOX-8] Returns the people who may get the key. A device whose chains are behind must not give the key to a device
+   * that the key's creator has excluded.
+   */
   peopleOf(key: KeyStatement): readonly Member[] {
     if (!this.hasHead(key)) return [];
     const unknown = new Set(this.unknownRevocations(key));
@@ -160,7 +170,7 @@ export class KeyRules {
       .map(([, member]) => member);
   }
 
-  /** The devices of those people that may get it. */
+  /** Returns the devices that may get the key, among the devices of the people from `peopleOf`. */
   recipientsOf(key: KeyStatement): readonly PoolDevice[] {
     const { members, deps } = this.#openPool;
     return this.peopleOf(key).flatMap((member) => {

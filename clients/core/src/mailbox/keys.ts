@@ -1,5 +1,5 @@
-// [BOX-6] to [BOX-8] The mailbox keys of one pool: makes new ones, and grants those that this device has opened. The
-// box has the grants, so nothing depends on what is stored of them.
+// [BOX-6] to [BOX-8] Manages the mailbox keys of one pool: creates new keys, and wraps the keys that this device has
+// for other devices. The namespace has the wrapped keys, so nothing depends on the copies that are stored locally.
 
 import {
   type Bytes,
@@ -48,9 +48,9 @@ type Recipient = Pick<PoolDevice, 'device' | 'ecdh'> & { readonly person?: Perso
 export interface KeysDeps {
   readonly openPool: OpenPool;
   readonly namespace: Namespace;
-  /** Whether this device is online, and has read the box and the chains since it connected. */
+  /** Returns whether this device is online, and has read the namespace and the chains since it connected. */
   mayEncrypt(): boolean;
-  /** Whether a node tells this device of the pool's new links. A phone is online in only some of its pools. */
+  /** Returns whether a node tells this device of the pool's new chain entries. A phone is online in only some of its pools. */
   isFollowed(): boolean;
 }
 
@@ -58,15 +58,18 @@ const STORED_INFO = utf8('rockpool/stored-keys/v1');
 
 export class Keys extends KeyReader {
   readonly #deps: KeysDeps;
-  /** By key (hex): the devices (hex, short) which say that their grant has not opened. */
+  /** Maps a key id (hex) to the devices (truncated ids in hex) that report that they could not unwrap the key. */
   readonly #askedFor = new Map<string, Set<string>>();
-  /** The keys of which all recipients have a grant. It spares each message a pass over all devices. */
+  /** The set has the keys that are wrapped for all their recipients. It saves a pass over all devices for each message. */
   #wrapped = new WeakSet<Key>();
-  /** For the keys that have sealed or been granted here: whether the next upkeep looks up all their people. */
+  /**
+   * For each key that this device has used or wrapped, says whether the next upkeep must look up the person keys of all
+   * recipients.
+   */
   readonly #isLookUpDue = new Map<Key, boolean>();
   #rules: KeyRules | undefined;
   #hasReadRevocations = false;
-  /** Records and files are uploaded side by side, and must not each make a key. */
+  /** Key work is queued, because records and files are uploaded concurrently and must not each create a key. */
   readonly #queue = new SerialQueue();
 
   constructor(deps: KeysDeps) {
@@ -79,13 +82,13 @@ export class Keys extends KeyReader {
     return this.#rules;
   }
 
-  /** To be called when a chain or a rule has changed. */
+  /** Call this when a chain or a rule has changed. */
   outdate(): void {
     this.#rules = undefined;
     this.#wrapped = new WeakSet();
   }
 
-  /** The keys that this device should have, and cannot open. */
+  /** Returns the ids of the keys that this device should have but cannot unwrap. */
   lacking(): readonly Bytes[] {
     const { userId } = this.#deps.openPool;
     return this.#inUse()
@@ -93,7 +96,10 @@ export class Keys extends KeyReader {
       .map(({ id }) => id);
   }
 
-  /** A device's (hex) status says that it lacks these keys. It stays while that device is away, and is answered only once. */
+  /**
+   * Handles a status in which `device` (hex) says that it lacks the keys `ids`. The status stays listed while that
+   * device is offline, so it is answered only once.
+   */
   onLacking(device: string, ids: readonly Bytes[], wasSeen = false): void {
     const { namespace, openPool } = this.#deps;
     const short = device.slice(0, 2 * SHORT_ID_BYTES);
@@ -108,7 +114,10 @@ export class Keys extends KeyReader {
     }
   }
 
-  /** Whether a lacking key has a grant for this device, so that nobody will grant it again unasked. */
+  /**
+   * Returns whether a missing key has a wrapped key for this device that does not unwrap. Nobody will wrap such a key
+   * again unless asked.
+   */
   get hasJunkWrappedKey(): boolean {
     return this.lacking().some((id) => !this.#lacks({ id })(this.#deps.openPool.self));
   }
@@ -118,8 +127,8 @@ export class Keys extends KeyReader {
   }
 
   /**
-   * [BKP-16] The verified keys, with what has been read of their streams. They are sealed to this device, because they also open
-   * what is written after somebody has copied its store.
+   * [BKP-16] Serialises the verified keys, with what has been read from their streams. The result is encrypted to this
+   * device, because the keys also decrypt what is written after somebody has copied the device's store.
    */
   async stored(): Promise<Bytes> {
     const { deps, members, deviceId } = this.#deps.openPool;
@@ -140,7 +149,7 @@ export class Keys extends KeyReader {
       : new Uint8Array(0);
   }
 
-  /** Takes back those that the box still lists. To be called before `read` has seen them. */
+  /** Restores the stored keys that the namespace still lists. Call this before `read` has seen those keys. */
   async restore(encrypted: Bytes | undefined): Promise<void> {
     if (!encrypted?.length) return;
     const { namespace, openPool } = this.#deps;
@@ -181,8 +190,9 @@ export class Keys extends KeyReader {
   }
 
   /**
-   * [PER-12] Grants a key of the backup to a newer one for the same people, if there is one. Otherwise each renewed device would need a
-   * grant of each key that the pool has ever had. Resolves with whether a newer key opens it.
+   * [PER-12] Wraps a backup key under a newer key for the same people, if such a key exists. Otherwise each renewed
+   * device would need a wrapped copy of every key that the pool has ever had. Resolves with true if a newer key unwraps
+   * `key`.
    */
   async #link(key: OpenKey): Promise<boolean> {
     const [{ rules }, { statement }, lacks] = [this, key, this.#lacks(key)];
@@ -199,17 +209,17 @@ export class Keys extends KeyReader {
     return true;
   }
 
-  /** The keys with which records or files in the box are sealed. */
+  /** Returns the keys with which records or files in the namespace are encrypted. */
   #inUse(): readonly Key[] {
     const { namespace } = this.#deps;
-    // The files of a backup are listed apart, and only when they are needed.
+    // In a backup all valid keys count as used, because its files are listed separately and only when needed.
     if (namespace.isBackup) return this.valid();
     const encrypted = [...namespace.ofKind('records'), ...namespace.ofKind('file')];
     const used = new Set(encrypted.map(({ name }) => shortHex(name)));
     return this.valid().filter(({ id }) => used.has(toHex(id)));
   }
 
-  /** Grants the keys that are in use to the devices that lack them. */
+  /** Wraps the keys that are in use for the devices that lack them. */
   async wrapAll(): Promise<void> {
     for (const key of this.#inUse().filter(isOpen)) {
       await this.#queue.run(async () => {
@@ -220,22 +230,23 @@ export class Keys extends KeyReader {
   }
 
   /**
-   * A key for what is written with this `before`, of which all recipients have a grant. The caller must call `checkEncryption`
-   * right before it uploads.
+   * Returns a key for records with the given `before`, once the key is wrapped for all recipients. The caller must call
+   * `checkEncryption` right before it uploads.
    */
   forEncryption(before: number): Promise<OpenKey> {
     return this.#queue.run(async () => {
       this.#checkAllowed();
       if (!this.#deps.isFollowed()) await this.chains.read([this.#deps.openPool.ref]);
-      // [CHAT-10] Nodes report no links of somebody who is not in the pool.
+      // [CHAT-10] The invitee's chain is refreshed, because nodes do not report chain entries of a person who is not in
+      // the pool.
       const { invitee } = this.#deps.openPool.members;
       if (invitee) await this.chains.read([invitee.entry.user]);
-      // Another device may have made a key for an ending that is not known here yet.
+      // Another device may have created a key because of a revocation that this device does not know yet.
       if (!this.#hasReadRevocations)
         await this.chains.read(this.valid().flatMap((it) => this.#unknownChains(it)));
       this.#hasReadRevocations = true;
       const key = this.#find(before) ?? (await this.#findOrMake(before));
-      // Somebody may have got a new key of their own since the last grants.
+      // A member may have got a new person key since the key was last wrapped.
       if (!this.#isLookUpDue.has(key))
         this.#isLookUpDue.set(key, this.#deps.openPool.recipients.all().size > 0);
       await this.#wrap(key);
@@ -243,7 +254,7 @@ export class Keys extends KeyReader {
     });
   }
 
-  /** Throws if this device has learned of an ending since it chose these keys. */
+  /** Throws if this device has learnt of a revocation since it chose the given keys. */
   checkEncryption(keys: Iterable<OpenKey>): void {
     this.#checkAllowed();
     for (const { statement } of keys)
@@ -256,7 +267,10 @@ export class Keys extends KeyReader {
       throw new NotNow('later');
   }
 
-  /** All devices come to use the same one: the oldest, or in a backup the newest, to which the others are linked. */
+  /**
+   * All devices converge on the same key: the oldest suitable key or, in a backup, the newest, under which the older
+   * keys are wrapped.
+   */
   #find(before: number): OpenKey | undefined {
     const { isBackup } = this.#deps.namespace;
     const nowMs = this.#deps.openPool.deps.session.nowMs();
@@ -379,7 +393,8 @@ export class Keys extends KeyReader {
           key.secret,
           wrappedKeyInfo(key.id, device),
         );
-        // A member may have published an invalid key. The grant without bytes keeps others from trying too.
+        // A member may have published an invalid key. An empty wrapped key is stored then, so that other devices do not
+        // try too.
         const encrypted = await encryption.catch(() => new Uint8Array(0));
         return [device.subarray(0, SHORT_ID_BYTES), encrypted] as const;
       }),

@@ -1,9 +1,10 @@
-// The boxes of a device with many pools, for which it waits with one ticket. The mailbox remembers the list with its first
-// cursors. Each request has all that has changed since, so it does not matter which requests have arrived.
+// Builds the `wait` requests of a device with many pools, which waits for all its namespaces with one ticket. The
+// mailbox remembers the list with its initial cursors. Each request has every change since then, so it does not matter
+// which requests have arrived.
 
 import { type Bytes, equalBytes, type Ref, toHex } from '@rockpool/protocol';
 
-/** By pool (hex). */
+/** The map's keys are pool ids in hex. */
 type Namespaces = ReadonlyMap<string, { readonly ref: Ref; readonly cursor: Bytes | undefined }>;
 
 export const NO_CURSOR = new Uint8Array(0);
@@ -11,9 +12,9 @@ export const NO_CURSOR = new Uint8Array(0);
 export class NamespaceList {
   readonly ticket: Bytes;
   readonly sinceMs: number;
-  /** The pools (hex) for which the node was asked. */
+  /** The set has the pools (hex) for which the ticket was requested. */
   readonly asked: Set<string>;
-  /** Those in which it has seen a membership, in the order of the ticket. */
+  /** Lists the pools in which the node has found a membership, in the ticket's order. */
   readonly ids: readonly string[];
   isRemembered = false;
   readonly #first: readonly (readonly [Bytes, Bytes])[];
@@ -31,7 +32,7 @@ export class NamespaceList {
     this.#first = wrapped.map(({ ref, cursor = NO_CURSOR }) => [ref[1], cursor]);
   }
 
-  /** The fields of a `wait` for these boxes. */
+  /** Returns the fields of a `wait` request for the given namespaces. */
   request(namespaces: Namespaces) {
     const moved: [number, Bytes][] = [];
     const skipped: number[] = [];

@@ -1,4 +1,5 @@
-// [BOX-2] One pool's box, or its backup: what the mailbox has listed, and the requests that read and change it. Nothing here is trusted.
+// [BOX-2] Represents one pool's namespace in the mailbox, or its backup: keeps what the server has listed, and sends
+// the requests that read and change the namespace. Nothing from the server is trusted.
 
 import { type Bytes, equalBytes, type Ref, toHex } from '@rockpool/protocol';
 import {
@@ -30,13 +31,13 @@ import { NotNow } from './task.ts';
 
 export interface Stream extends Omit<MailboxStream, 'kind'> {
   readonly kind: Place['kind'];
-  /** Only a backup lists it. */
+  /** Only a backup's listing has this field. */
   readonly writtenMs?: number;
-  /** Unique in the box. */
+  /** The id is unique within the namespace. */
   readonly id: string;
 }
 
-/** A range of a stream to read or drop. */
+/** A slice is a range of a stream to read or drop. */
 export interface Slice {
   readonly stream: Stream;
   readonly range: Range;
@@ -49,61 +50,73 @@ export interface Item extends Place {
 export interface SliceAnswer<P> {
   readonly slice: P;
   readonly items: readonly Item[];
-  /** False if further items of the part did not fit into the answer. */
+  /** This is false if further items of the slice did not fit into the answer. */
   readonly isComplete: boolean;
 }
 
-/** A backup takes no `lifeMs`, and a mailbox no `writtenMs`. */
+/** A backup accepts no `lifeMs`, and a mailbox accepts no `writtenMs`. */
 export type NewItem = Item & Partial<Pick<MailboxItem, 'lifeMs'>> & Omit<BackupItem, 'kind'>;
 
 type Listing = MailboxAnswer<'look'> | BackupAnswer<'look'>;
 
-/** The pages of one listing, as far as they have come. */
+/** Collects the pages of one listing that have arrived so far. */
 interface Pages {
-  /** Where the next page begins. */
+  /** The next page begins at this cursor. */
   cursor: Bytes | undefined;
   isWhole: boolean;
   isReloaded: boolean;
-  /** One without ranges has gone. */
+  /** A stream without ranges has been deleted. */
   readonly streams: Map<string, Stream>;
-  /** What they have cost, in ranges. */
+  /** Counts the cost of the pages so far, in ranges. */
   ranges: number;
 }
 
-/** The version of a stream that this device has changed and not seen listed since. */
+/** A stream has this version if this device has changed it and has not seen it in a listing since. */
 export const UNLISTED = -1;
 
 export class Namespace {
   streams = new Map<string, Stream>();
   switch: MailboxAnswer<'look'>['switch'];
   limit: BackupAnswer<'look'>['limit'];
-  /** [BKP-19] As of the last look. */
+  /** [BKP-19] This is the free space that the last listing reported. */
   freeBytes: number | undefined;
-  /** Undefined until the first look. */
+  /** The cursor is undefined until the first listing. */
   cursor: Bytes | undefined;
-  /** Is told the id of each stream that enters, changes or leaves `streams`. It is not told when that map is replaced. */
+  /**
+   * This is called with the id of each stream that is added to, changed in or removed from `streams`. It is not called
+   * when the whole map is replaced.
+   */
   onStream: (id: string) => void = () => {};
-  /** Is told of each answer to a look: whether it lists everything anew, and which streams have gone. */
+  /**
+   * This is called for each answer to a `look` request, with whether the answer lists everything from scratch and with
+   * the streams that were deleted.
+   */
   onAnswer: (isWhole: boolean, gone: readonly Stream[]) => void = () => {};
-  /** Gives the listing of an earlier opening, from which the first look goes on. */
+  /** Returns the listing stored when the pool was last open. The first listing continues from its cursor. */
   loadStored: (() => Promise<{ cursor: Bytes; streams: Stream[] } | undefined>) | undefined;
   readonly #service: MailboxService;
   readonly #kinds: BackupRequest<'look'>['kinds'] | undefined;
   readonly #pool: Ref;
   readonly #account: Bytes;
   readonly #onListed: () => void;
-  /** Once it is closed, all work fails at its next request or answer. */
+  /** Once the scope is closed, all work fails at its next request or answer. */
   readonly #scope: Scope;
   readonly #listings = new SerialQueue();
-  /** What was put while a look was under way, whose answer may not list it. */
+  /** Collects the items that were uploaded during a `look` request, whose answer may not list them. */
   #putMeanwhile: NewItem[] | undefined;
-  /** They outlast a failed request, so that a long listing ends also on a bad line, or under the limit on requests. */
+  /**
+   * The pages are kept after a failed request, so that a long listing also finishes on a bad connection or under the
+   * rate limit.
+   */
   #pages: Pages | undefined;
 
-  /** The whole answers that `readAhead` has got. A stream is replaced when it changes, which ends its answer. */
+  /**
+   * Keeps the complete answers that `readAhead` has received. A changed stream is a new object, so its old answer no
+   * longer matches.
+   */
   #ahead: WeakMap<Stream, SliceAnswer<Slice>> | undefined;
 
-  /** With `backupKinds` it is the pool's backup, of which it lists the streams of these kinds. */
+  /** With `backupKinds`, the instance represents the pool's backup and lists only streams of those kinds. */
   constructor(
     service: MailboxService,
     openPool: Pick<OpenPool, 'ref' | 'scope' | 'self'>,
@@ -134,7 +147,7 @@ export class Namespace {
     return answer;
   }
 
-  /** The stream of this account with that name. */
+  /** Returns this account's stream with the given kind and name. */
   own(kind: Stream['kind'], name: Bytes): Stream | undefined {
     return this.streams.get(idOf({ account: this.#account, kind, name }));
   }
@@ -147,7 +160,10 @@ export class Namespace {
     return this.#listings.run(() => this.#listAll());
   }
 
-  /** [BKP-13] Nothing changes before the last page, because whoever saw a part of the listing would upload the rest again. */
+  /**
+   * [BKP-13] The listing is applied only after its last page, because code that saw a partial listing would upload the
+   * rest again.
+   */
   async #listAll(): Promise<void> {
     const stored = !(this.cursor || this.#pages) && this.loadStored && (await this.loadStored());
     const pages = this.#pages ?? {
@@ -173,13 +189,14 @@ export class Namespace {
       this.#pages = pages;
       if (!('more' in answer)) {
         if (!this.#mayHaveLostPuts(pages)) {
-          // With the earlier cursor, the next look says what has really become of the items that were put meanwhile.
+          // If items were uploaded meanwhile, the earlier cursor is kept, so that the next listing shows what has
+          // really become of them.
           this.cursor = meanwhile.length === 0 ? answer.cursor : cursor;
           return this.#applyListing(pages, answer, meanwhile);
         }
         pages.cursor = undefined;
       }
-      // No honest backup lists more, even with all the streams that have gone.
+      // No honest backup lists more than this, even counting all deleted streams.
       if (pages.ranges > 2 * BACKUP_ITEMS_MAX || pages.streams.size > 2 * BACKUP_STREAMS_MAX) {
         this.#pages = undefined;
         throw new NotNow('down');
@@ -188,8 +205,8 @@ export class Namespace {
   }
 
   /**
-   * [BKP-14] A server that has reloaded the backup checks the cursor only against what it had listed. So a stream that this device
-   * has uploaded since may be lost, unless the answer lists it as changed.
+   * [BKP-14] A server that has reloaded the backup checks the cursor only against what it had listed. A stream that
+   * this device has uploaded since may therefore be lost, unless the answer lists the stream as changed.
    */
   #mayHaveLostPuts({ isWhole, isReloaded, streams }: Pages): boolean {
     const isLost = ({ id, version }: Stream) => version === UNLISTED && !streams.has(id);
@@ -198,7 +215,7 @@ export class Namespace {
 
   #applyListing({ isWhole, streams }: Pages, last: Listing, meanwhile: readonly NewItem[]): void {
     this.#pages = undefined;
-    // No honest mailbox lists more streams than that.
+    // No honest mailbox lists more than `streamsMax` streams.
     const streamsMax = this.isBackup ? BACKUP_STREAMS_MAX : MAILBOX_STREAMS_MAX;
     if (isWhole || this.streams.size > streamsMax) this.streams = new Map();
     for (const [id, stream] of streams)
@@ -210,7 +227,10 @@ export class Namespace {
     this.#onListed();
   }
 
-  /** Adds a stream from a part of the stored listing that the first look did not get. What has been listed since is newer. */
+  /**
+   * Adds a stream from a part of the stored listing that was not loaded for the first listing. A stream that has been
+   * listed since is newer, and is kept.
+   */
   addStored(stream: Stream): void {
     if (!this.streams.has(stream.id)) this.#set(stream.id, stream);
   }
@@ -222,8 +242,9 @@ export class Namespace {
   }
 
   /**
-   * Asks together for what a room reads first: grants, statuses, the ends of this account's logs, and `further` parts. Resolves with the items
-   * of the grants and statuses, including those that were stored. `read` has the stored ones at once.
+   * Prefetches together what an open pool reads first: wrapped keys, statuses, the ends of this account's logs, and the
+   * `further` slices. Resolves with the items of the wrapped keys and statuses, including locally stored items. `read`
+   * returns the stored items without waiting.
    */
   async readAhead(
     stored: {
@@ -255,7 +276,10 @@ export class Namespace {
     return whole;
   }
 
-  /** Leaves out the continuations of parts. What is not read here is not stored, and so is read again at each opening. */
+  /**
+   * Omits the answers that continue a slice. Items that are not returned here are not stored, and so are read again
+   * whenever the pool opens.
+   */
   async #firstAnswersTo(slices: readonly Slice[]): Promise<readonly SliceAnswer<Slice>[]> {
     const asked = new Set(slices);
     const answers: SliceAnswer<Slice>[] = [];
@@ -268,7 +292,7 @@ export class Namespace {
     return answers;
   }
 
-  /** The answers that were read ahead for the first of these parts. Each is given once. */
+  /** Returns the prefetched answers for the leading slices in `slices`. Each answer is returned only once. */
   #takeAhead<P extends Slice>(slices: readonly P[]): readonly SliceAnswer<P>[] {
     const taken: SliceAnswer<P>[] = [];
     for (const slice of slices) {
@@ -280,7 +304,7 @@ export class Namespace {
     return taken;
   }
 
-  /** At most one request. It answers at least the first part, or some of it. */
+  /** Makes at most one request. The result covers at least some of the first slice. */
   async read<P extends Slice>(all: readonly P[]): Promise<readonly SliceAnswer<P>[]> {
     const ahead = this.#scope.isClosed ? [] : this.#takeAhead(all);
     if (ahead.length > 0) return ahead;
@@ -296,18 +320,18 @@ export class Namespace {
       const inRange = (bySlice.get(place) ?? [])
         .map(([, from, to, data]) => ({ kind, name, from, to, data }))
         .filter(({ from, to }) => from < to && from < slice.range[1] && to > slice.range[0]);
-      // Without an item the part counts as whole, so that no answer can make its reader ask for ever.
+      // A slice without any item counts as complete, so that no answer can make the caller ask for ever.
       return { slice, items: inRange, isComplete: place < last || inRange.length === 0 };
     });
   }
 
-  /** Yields all items of these streams. It is meant for small ones. */
+  /** Yields all items of the given streams, which should be small. */
   async *readAll(streams: readonly Stream[]): AsyncIterable<readonly [Stream, readonly Item[]]> {
     for await (const { slice, items } of this.readSlices(streams.map(allItemsOf)))
       yield [slice.stream, items];
   }
 
-  /** Yields the items of these parts, with as many requests as that takes. */
+  /** Yields the items of the given slices, using as many requests as needed. */
   async *readSlices<P extends Slice>(all: readonly P[]): AsyncIterable<SliceAnswer<P>> {
     let slices = all;
     const pagesMax = READ_PAGES_MAX + Math.floor(all.length / MAILBOX_SLICES_MAX);
@@ -335,11 +359,11 @@ export class Namespace {
 
   async drop(slices: readonly Slice[]): Promise<void> {
     await this.#drop(slices);
-    // Only the mailbox knows how far the dropped items reached.
+    // A new listing is needed, because only the mailbox knows how far the dropped items reached.
     await this.list();
   }
 
-  /** Needs no look, which would list the whole box. */
+  /** Unlike `drop`, this method needs no new listing, which would list the whole namespace. */
   async dropStreams(streams: readonly Stream[]): Promise<void> {
     await this.#drop(streams.map(allItemsOf));
     for (const { id } of streams) this.#set(id, undefined);
@@ -357,7 +381,7 @@ export class Namespace {
     await this.list();
   }
 
-  /** Lists what this device has put, so that the view can say so without another request. */
+  /** Adds this device's uploaded items to the local listing, so that the view can show them without another request. */
   #list(items: readonly NewItem[]): void {
     for (const { kind, name, from, to } of items) {
       const stream = { account: this.#account, kind, name };
@@ -368,7 +392,7 @@ export class Namespace {
   }
 }
 
-/** Returns the streams that have gone. */
+/** Returns the streams that the page reports as deleted. */
 function addPage(pages: Pages, answer: Listing): readonly Stream[] {
   if (answer.whole === 1) pages.streams.clear();
   pages.isWhole ||= answer.whole === 1;
@@ -382,7 +406,8 @@ function addPage(pages: Pages, answer: Listing): readonly Stream[] {
     if (stream.ranges.length === 0) gone.push({ ...stream, id });
     ranges += stream.ranges.length;
   }
-  // An honest page is full unless it is the last, so empty pages cannot go on for ever.
+  // Every page counts as at least a full page, so empty pages cannot go on for ever. An honest page is full unless it
+  // is the last.
   pages.ranges += Math.max(ranges, BACKUP_PAGE_RANGES);
   return gone;
 }
@@ -391,7 +416,7 @@ export function allItemsOf(stream: Stream): Slice {
   return { stream, range: [0, endOf(stream)] };
 }
 
-/** The number after the stream's last item; 0 without a stream. */
+/** Returns the number after the stream's last item, or 0 if `stream` is undefined. */
 export function endOf(stream: Stream | undefined): number {
   return stream?.ranges.at(-1)?.[1] ?? 0;
 }

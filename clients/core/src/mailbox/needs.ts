@@ -1,4 +1,4 @@
-// [BOX-12] Which records the other devices lack, as far as this one knows.
+// [BOX-12] Works out which records the other devices lack, as far as this device knows.
 
 import { toHex } from '@rockpool/protocol';
 import { MAILBOX_ITEM_LIFE_MAX_MS } from '@rockpool/protocol/limits';
@@ -7,7 +7,7 @@ import { deviceOf } from '../records/logs/device-log.ts';
 import { invitedTo } from './key-rules.ts';
 import type { Statuses } from './statuses.ts';
 
-/** A device of this member (hex) lacks a log from this seq on. */
+/** Says that a device of the member `user` (hex) lacks a log from seq `from` on. */
 export interface Need {
   readonly user: string;
   readonly from: number;
@@ -16,14 +16,20 @@ export interface Need {
 export class Needs {
   readonly #openPool: OpenPool;
   readonly #statuses: Statuses;
-  /** By device (hex): when it was last connected to this one. It is infinite during a connection. */
+  /**
+   * Maps a device id (hex) to the time at which that device was last connected to this device. The time is infinite
+   * during a connection.
+   */
   readonly #metMs = new Map<string, number>();
-  /** By log: its first record that is younger than an item's life. It has no time while there is none. */
+  /**
+   * Maps a log key to the log's first record that is younger than an item's lifetime. `ms` is undefined while the log
+   * has no such record.
+   */
   readonly #firstRecent = new Map<
     string,
     { readonly seq: number; readonly ms: number | undefined }
   >();
-  /** By log: the seq from which this device is to upload it again, having dropped its items. */
+  /** Maps a log key to the seq from which this device must upload the log again, because it has dropped the log's items. */
   readonly #refills = new Map<string, number>();
 
   constructor(openPool: OpenPool, statuses: Statuses) {
@@ -38,7 +44,10 @@ export class Needs {
     );
   }
 
-  /** Whoever those items were for still needs the rest of them. */
+  /**
+   * Schedules a log for upload after its items were dropped, because their recipients still need the other records in
+   * those items.
+   */
   refill(logKey: string, from: number): void {
     this.#refills.set(logKey, Math.min(from, this.#refills.get(logKey) ?? from));
   }
@@ -47,7 +56,7 @@ export class Needs {
     this.#refills.clear();
   }
 
-  /** The other devices in use or awaited, each as [device, member] in hex. */
+  /** Yields the other devices that are in use or awaited, each as [device, member] in hex. */
   *devices(): Iterable<readonly [device: string, user: string]> {
     const { members, deps, deviceId } = this.#openPool;
     const nowMs = deps.session.nowMs();
@@ -67,21 +76,22 @@ export class Needs {
     return path === 'offline' || path === 'unreachable' || this.#openPool.away.has(device);
   }
 
-  /** This device counts too. */
+  /** This device also counts as away while its page is hidden. */
   get isAnybodyAway(): boolean {
     if (this.#openPool.isHidden) return true;
     for (const [device] of this.devices()) if (this.isAway(device)) return true;
     return false;
   }
 
-  /** Whether this device has written the log, maybe with former keys. */
+  /** Returns whether this device wrote the log, possibly with former keys. */
   isOwn(logKey: string): boolean {
     return this.#openPool.members.newestId(deviceOf(logKey)) === this.#openPool.deviceId;
   }
 
   /**
-   * A device with a status gets all that it lacks, from anybody. One without may be lost, or too old to use a mailbox, so it gets
-   * only recent records, from their authors. Devices that have the log up to `reach` may be left out.
+   * Returns who lacks which part of a log. A device with a status gets everything that it lacks, from any device. A
+   * device without a status may be lost or too old to use a mailbox, so it gets only recent records, from their
+   * authors. Devices that have the log up to `reach` may be omitted.
    */
   async of(logKey: string, reach: number): Promise<readonly Need[]> {
     const { entries, members, authors, deps, userId } = this.#openPool;
@@ -90,13 +100,15 @@ export class Needs {
     const needs: Need[] = refill === undefined ? [] : [{ user: userId, from: refill }];
     const tag = this.#statuses.logTag(logKey);
     for (const [device, status] of this.#statuses.all) {
-      // Nearly every device has nearly every log, and the rest of this loop is slow for thousands of them.
+      // This shortcut matters, because nearly every device has nearly every log, and the rest of the loop is slow for
+      // thousands of logs.
       if (!isOwn && (status.logs.get(tag)?.readable ?? 0) >= reach) continue;
       if (members.deviceInUse(device, deps.session.nowMs()) !== device) continue;
-      // Others' records are left to their authors while the device is here and can ask for them.
+      // Other devices' records are not uploaded for a device that is online, because that device can ask their authors.
       if (!isOwn && !this.isAway(device)) continue;
       const said = this.#statuses.lengthIn(device, status, logKey);
-      // A status that is newer than the last meeting may say less, as after the restore of a backup.
+      // A status that is newer than the last connection wins even if it reports fewer records, as after a restore from
+      // a backup.
       const wasMet = (this.#metMs.get(device) ?? 0) > status.ms;
       const from = wasMet ? Math.max(said, entries.holders.lengthOn(device, logKey)) : said;
       needs.push({ user: authors.userOf(device) ?? '', from });
@@ -120,7 +132,7 @@ export class Needs {
     if (known?.ms !== undefined && known.ms >= sinceMs) return known.seq;
     let [low, high] = [known?.seq ?? 0, logs.confirmedLength(logKey)];
     let ms: number | undefined;
-    // Usually the first one that is tried is still recent.
+    // The search starts at `low`, because that record is usually still recent.
     for (let seq = low; low < high; seq = Math.floor((low + high) / 2)) {
       const writtenMs = (await logs.reader.readAt([[logKey, seq]]))[0]?.header.ms;
       if ((writtenMs ?? sinceMs) < sinceMs) low = seq + 1;

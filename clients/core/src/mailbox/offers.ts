@@ -1,4 +1,5 @@
-// [BOX-16] The files of a pool's entries as the mailbox needs them: their tags, their ciphers, and the form of a block.
+// [BOX-16] Describes a pool's offered files as the mailbox needs them: their tags, their ciphers and the format of a
+// block.
 
 import { BLOCK_BYTES, type Bytes, toHex } from '@rockpool/protocol';
 import { MAILBOX_ITEM_LIFE_MAX_MS } from '@rockpool/protocol/limits';
@@ -18,12 +19,12 @@ export interface OfferedFile {
   readonly file: SharedFile;
   readonly tag: Bytes;
   readonly tagHex: string;
-  /** Set if the file is whispered. */
+  /** The key is set if the file is whispered. */
   readonly whisperKey: Bytes | undefined;
 }
 
 type Tag = Pick<OfferedFile, 'tag' | 'tagHex'>;
-/** By entry. */
+/** The map's keys are entry ids. */
 type Tags = Map<string, Tag>;
 
 const HASH_BYTES = 32;
@@ -33,13 +34,13 @@ export class Offers {
   readonly #isForBackup: boolean;
   readonly #tags: Tags = new Map();
 
-  /** Files without an entry are only on their way, so a backup has none. */
+  /** A backup omits files without a timeline entry, because such files are only in transit. */
   constructor(openPool: OpenPool, { isForBackup = false } = {}) {
     this.#openPool = openPool;
     this.#isForBackup = isForBackup;
   }
 
-  /** Oldest first, and those without an entry last. */
+  /** Returns the offers oldest first, with the files that have no timeline entry at the end. */
   all(): readonly OfferedFile[] {
     const { entries, files, deps, privateMessages } = this.#openPool;
     const unshown = this.#isForBackup ? [] : files.unshown();
@@ -56,7 +57,7 @@ export class Offers {
   }
 }
 
-/** Its tag is worked out at the first use, because most old files never need one. */
+/** An offer's tag is computed on first use, because most old files never need a tag. */
 class Offer implements OfferedFile {
   readonly entry: OfferedFile['entry'];
   readonly file: SharedFile;
@@ -88,12 +89,12 @@ class Offer implements OfferedFile {
   }
 }
 
-/** Whether mail about the offer can still exist. */
+/** Returns whether the offer is so recent that mail about it can still exist. */
 export function isRecent({ deps }: OpenPool, { entry }: OfferedFile): boolean {
   return deps.session.nowMs() < entry.timeMs + MAILBOX_ITEM_LIFE_MAX_MS;
 }
 
-/** [BKP-12] Older files come from the backup only on request. Otherwise a new phone would download the photos of years. */
+/** [BKP-12] Older files are downloaded from the backup only on request. Otherwise a new phone would download years of photos. */
 export function comesFromBackup(openPool: OpenPool, offer: OfferedFile): boolean {
   return isRecent(openPool, offer) || openPool.files.isRequested(offer.entry.id);
 }
@@ -102,7 +103,7 @@ export function cipherFor({ whisperKey }: OfferedFile, { cipher }: OpenKey): Cip
   return whisperKey === undefined ? cipher : cipher.withWhisper(whisperKey);
 }
 
-/** An item has the number of hashes in the proof, those hashes, and the block. */
+/** An item contains the number of hashes in the proof, those hashes, and the block. */
 export function encryptBlock(
   cipher: Cipher,
   place: Place,
@@ -127,7 +128,10 @@ export async function openBlock(cipher: Cipher, place: Place, encrypted: Bytes) 
   };
 }
 
-/** The number of blocks in a request. It follows the speed of the line, so that a slow one shows progress and loses little. */
+/**
+ * Adapts the number of blocks per request to the speed of the connection, so that a slow connection shows progress and
+ * loses little when a request fails.
+ */
 export class Pace {
   blocks = 1;
   readonly #clock: Clock;
@@ -140,7 +144,7 @@ export class Pace {
 
   async time<T>(request: () => Promise<T>): Promise<T> {
     const [startMs, before] = [this.#clock.nowMs(), this.blocks];
-    // It stays at 1 if the request fails.
+    // The number of blocks stays at 1 if the request fails.
     this.blocks = 1;
     const answer = await request();
     const isQuick = this.#clock.nowMs() - startMs < QUICK_REQUEST_MS;

@@ -1,5 +1,6 @@
-// [BOX-22] Each renewal of keys leaves two logs behind, and every device reads every status. So a status sums up a person's old
-// logs in one entry, and a reader that holds the same fills in their lengths itself.
+// [BOX-22] Summarises old logs for statuses. Each key renewal leaves two logs behind, and every device reads every
+// status, so a status covers all of a person's old logs with one summary. A reader that has the same logs fills in
+// their lengths itself.
 
 import type { Bytes } from '@rockpool/protocol';
 import type { OpenPool } from '../pool/open-pool.ts';
@@ -7,19 +8,19 @@ import { type DeviceLog, deviceOf } from '../records/logs/device-log.ts';
 import { OLD_LOG_MS, OLD_LOGS_STEP_MS } from './limits.ts';
 
 export interface OldLogs {
-  /** In the order of their keys, with their confirmed lengths. */
+  /** The logs are sorted by key, and `length` is the confirmed length. */
   readonly logs: readonly Pick<DeviceLog, 'key' | 'length' | 'head'>[];
-  /** The number of their records. */
+  /** The total number of records in `logs`. */
   readonly total: number;
   readonly digest: Bytes;
 }
 
-/** The cutoff for a status written at `statusMs`: a log counts as old if its keys expired before it. */
+/** Returns the cutoff for a status written at `statusMs`. A log counts as old if its keys expired before the cutoff. */
 export function oldBeforeMs(statusMs: number): number {
   return Math.floor((statusMs - OLD_LOG_MS) / OLD_LOGS_STEP_MS) * OLD_LOGS_STEP_MS;
 }
 
-/** The old logs that are held here, by their person (hex). */
+/** Returns the old logs that are stored here, keyed by their author's user id (hex). */
 export function oldLogsOf(
   { logs, members, authors }: OpenPool,
   beforeMs: number,

@@ -1,4 +1,5 @@
-// What this person has left in the box. It is stored, so that the marks of messages are true before the mailbox is reached again.
+// Tracks what this person has uploaded to the mailbox. The data is stored, so that the delivery status of messages is
+// right before the mailbox is reached again.
 
 import { array, encodeCbor, map, oneOf, text, toHex, tuple, uint } from '@rockpool/protocol';
 import { MAILBOX_ITEM_LIFE_MAX_MS, MAILBOX_RANGES_MAX } from '@rockpool/protocol/limits';
@@ -25,11 +26,11 @@ const rowSchema = map({
 export class OwnItems {
   logs: PoolMailbox['uploaded'] = {};
   files: PoolMailbox['files'] = {};
-  /** The entries whose files were left, and had to make room for others. */
+  /** The set has the entries whose files were uploaded and then evicted to make space for other files. */
   readonly evicted = new Set<string>();
   readonly #openPool: OpenPool;
   readonly #rowKey: string;
-  /** What was left before the box last changed. */
+  /** Keeps the ranges that were uploaded at any time, including ranges that the mailbox no longer lists. */
   #before: PoolMailbox['uploaded'] = {};
   #isCurrent = false;
 
@@ -54,7 +55,7 @@ export class OwnItems {
     this.#openPool.changed();
   }
 
-  /** Takes over what the box lists. */
+  /** Updates the uploaded ranges from the namespace's listing. */
   updateLogs(index: StreamIndex): void {
     const logs = ownRanges(this.#openPool, index);
     for (const [logKey, ranges] of logs) {
@@ -70,7 +71,7 @@ export class OwnItems {
     this.#use(this.logs, files);
   }
 
-  /** Whether this record was left before, and is too young for its item to have ended. */
+  /** Returns whether the record was uploaded before, and is too young for its item to have expired. */
   shouldBeThere({ logKey, header: { seq, ms }, wire }: StoredRecord): boolean {
     const wasUploaded =
       this.#before[logKey]?.some(([from, to]) => from <= seq && seq < to) === true;
@@ -79,7 +80,7 @@ export class OwnItems {
     return wasUploaded && wire.body !== undefined && ageMs < ITEM_LIFE_SHARE_MIN * lifeMs;
   }
 
-  /** What goes now is not lost: it was dropped, or the switch was turned off. */
+  /** Call this when items are dropped on purpose or the mailbox is turned off, so that the items do not count as lost. */
   forgetEarlier(): void {
     this.#before = {};
   }
@@ -108,7 +109,7 @@ export class OwnItems {
   }
 }
 
-/** By log: the records of this person that their account has uploaded with their bodies. */
+/** Returns, for each of this person's logs, the ranges that the person's account has uploaded with their bodies. */
 export function ownRanges(
   { authors, userId }: Pick<OpenPool, 'authors' | 'userId'>,
   index: StreamIndex,

@@ -1,4 +1,4 @@
-// The mailbox and the backup of one open pool, as the engine and the features see them.
+// Gives the engine and the features access to the mailbox and the backup of each open pool.
 
 import { logOf } from '../base/log.ts';
 import type { OpenPool } from '../pool/open-pool.ts';
@@ -16,7 +16,7 @@ const all = new WeakMap<
   { readonly mail: MailboxInPool; readonly backup: BackupInPool }
 >();
 
-/** Must be called before the room gets the parts of features. */
+/** This must be called before the features add their plugins to the pool. */
 export function addNamespaces(
   openPool: PoolInstance,
   {
@@ -36,7 +36,8 @@ export function addNamespaces(
   all.set(openPool, { mail, backup });
   openPool.addPlugin('box of mail', mail);
   openPool.addPlugin('box of the backup', backup);
-  // A passive room reads no box. Whether a room is passive is decided only when the engine lists it.
+  // A passive pool reads no namespace. Whether a pool is passive is decided only once the pool is in the engine's
+  // `openPools`.
   openPool.keeping.hasUnreadNamespace = () =>
     openPool.isMember &&
     !(openPool.isPassive && openPool.deps.openPools.has(openPool.id)) &&
@@ -49,21 +50,21 @@ export function namespacesOf(openPool: OpenPool) {
   return namespaces;
 }
 
-/** Whether records may wait on the servers that this device has yet to read. */
+/** Returns whether the servers may have records that this device has not read yet. */
 export function hasUnreadNamespace(openPool: OpenPool): boolean {
   const { mail, backup } = namespacesOf(openPool);
   return mail.isBehind() || backup.lacksOlder;
 }
 
-/** Fetches them, and sends a changed switch of the backup. */
+/** Fetches the waiting records from the mailbox and the backup, and sends the backup's on/off switch if it has changed. */
 export function readNamespaces(openPool: OpenPool): Promise<unknown> {
   const { mail, backup } = namespacesOf(openPool);
   return Promise.all([mail.catchUp(), backup.catchUp()]);
 }
 
 /**
- * [BOX-18] Whoever ends a log first fetches what its author has left. Otherwise those records would count for nobody. A removal
- * protects people, so this never takes long, and never fails.
+ * [BOX-18] Before a removal ends a log, fetches the records that the log's author has uploaded. Otherwise those records
+ * would be invalid for everybody. A removal protects people, so this function never takes long and never fails.
  */
 export function catchUp(openPool: OpenPool): Promise<unknown> {
   const { platform } = openPool.deps;
@@ -71,13 +72,16 @@ export function catchUp(openPool: OpenPool): Promise<unknown> {
     logOf(platform, 'pool').warning('Waiting records were not fetched before a removal.'),
   );
   return new Promise((resolve) => {
-    // The scope's timer would never end the wait if the room closed.
+    // The platform's clock is used, because a timer of the pool's scope would never fire if the pool closed.
     const cancel = platform.clock.after(CATCH_UP_MS, () => resolve(undefined));
     void fetched.finally(cancel).then(resolve);
   });
 }
 
-/** Whoever leaves can upload nothing afterwards. Like `catchUp`, this never takes long, and never fails. */
+/**
+ * Waits for pending uploads, because a member who has left can upload nothing. Like `catchUp`, this function never
+ * takes long and never fails.
+ */
 export async function untilUploaded(openPool: OpenPool): Promise<void> {
   const { clock } = openPool.deps.platform;
   for (let waitedMs = 0; waitedMs < CATCH_UP_MS; waitedMs += GATHER_MS) {
@@ -87,7 +91,10 @@ export async function untilUploaded(openPool: OpenPool): Promise<void> {
   }
 }
 
-/** [POOL-15] Whether others may have records of a device (hex) that are not here: some are known, or somebody was not heard. */
+/**
+ * [POOL-15] Returns whether other devices may have records of `device` (hex) that this device lacks. That is so if such
+ * records are known to exist, or if some device has not been heard from.
+ */
 export function mayLackRecords(openPool: PoolInstance, device: string): boolean {
   const { logs, entries, peers, members, deps } = openPool;
   const { mail, backup } = namespacesOf(openPool);

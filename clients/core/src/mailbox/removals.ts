@@ -1,4 +1,5 @@
-// [BOX-20] The box as a witness: it may have records that lie beyond the end of a removed author's log.
+// [BOX-20] Uses the mailbox as a witness after a removal, because it may have records that lie beyond the end of the
+// removed author's log.
 
 import {
   array,
@@ -28,9 +29,9 @@ export class Removals {
   readonly #namespace: Namespace;
   readonly #index: StreamIndex;
   readonly #fetcher: RecordFetcher;
-  /** The ends and the streams that the last review has seen. */
+  /** Encodes the log ends and the streams that the last review saw. */
   #reviewed = '';
-  /** By log: up to where it was searched for rules. */
+  /** Maps a log key to the seq up to which the log was searched for rules. */
   readonly #searched = new Map<string, number>();
 
   constructor(
@@ -45,7 +46,10 @@ export class Removals {
     this.#fetcher = fetcher;
   }
 
-  /** Stores what the box lists before a member (hex) is removed. This device may lack the key that tells whose records they are. */
+  /**
+   * Stores the namespace's listing before the member `user` (hex) is removed. All record streams are stored, because
+   * this device may lack the key that tells whose records they contain.
+   */
   saveListing(user: string): void {
     const streams = this.#namespace.ofKind('records').slice(0, MAILBOX_STREAMS_MAX).map(stateOf);
     if (streams.length === 0) return;
@@ -61,7 +65,7 @@ export class Removals {
       const ended = members.state.former?.findLast((it) => toHex(it.user[1]) === user);
       const endedMs = ended && deps.chains.pool(ref)?.entries[ended.endedSeq]?.time;
       const isOld = deps.session.nowMs() > (endedMs ?? Infinity) + MAILBOX_ITEM_LIFE_MAX_MS;
-      // A member's listing may belong to a removal that is under way.
+      // A current member's listing is kept, because it may belong to a removal that is in progress.
       if (isOld && !members.all().has(user)) deps.writer.putUnawaited(key, undefined);
     }
   }
@@ -70,7 +74,7 @@ export class Removals {
     return `mailboxListed/${this.#openPool.id}/${user}`;
   }
 
-  /** Keeps what was listed before the removal, and has the person asked about the rest. */
+  /** Keeps the records that were listed before the removal, and asks the person about the rest. */
   async review(): Promise<void> {
     const { review } = this.#openPool;
     for (const logKey of this.#index.logKeys()) await this.#downloadRules(logKey);
@@ -90,7 +94,10 @@ export class Removals {
     this.#reviewed = state;
   }
 
-  /** The box lists only what somebody lacked, so the records before the listed ones may have come later. */
+  /**
+   * The mailbox lists only records that somebody lacked, so the records before the listed ranges may have been uploaded
+   * later.
+   */
   #keepListed(listed: ReadonlyMap<string, readonly Source[]>): Promise<void> {
     const proofs = new WeakSet<WireRecord>();
     const read = async (logKey: string, from: number) => {
@@ -123,7 +130,7 @@ export class Removals {
     }
   }
 
-  /** The streams of a log that have not changed since this device removed its author. */
+  /** Returns the streams of a log that have not changed since this device removed the log's author. */
   async #listedBefore(logKey: string): Promise<readonly Source[]> {
     const { deps, authors } = this.#openPool;
     const row = await deps.platform.store.get(this.#rowKey(authors.userOf(deviceOf(logKey)) ?? ''));
@@ -131,7 +138,7 @@ export class Removals {
     return this.#index.ofLog(logKey).filter(({ stream }) => listed.has(toHex(stateOf(stream))));
   }
 
-  /** The layer `headers` only fills the gaps, because the person must see what they keep. */
+  /** The `headers` layer is used only to fill gaps, because the person must see the content that they decide to keep. */
   async #read(logKey: string, sources: readonly Source[], from: number) {
     const whole = sources.filter(({ layer }) => layer === 'whole');
     const starts = startsIn(whole);
@@ -159,7 +166,7 @@ function lengthIn(sources: readonly Source[]): number {
   return Math.max(0, ...sources.map(({ stream }) => endOf(stream)));
 }
 
-/** It changes with each item that is put or replaced. */
+/** The result changes whenever an item of the stream is added or replaced. */
 function stateOf({ id, version, ranges }: Stream) {
   return tagOf(`${id}/${version}/${ranges.join()}`);
 }

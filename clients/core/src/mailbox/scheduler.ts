@@ -1,6 +1,6 @@
-// Decides when mail, backups, welcomes and a person's saved things go to their boxes. It tells all of them of the same events,
-// hurries them when the page is hidden, and orders the pools of an empty device: their newest messages come before the history
-// of any, and before the device's own bookkeeping.
+// Decides when mail, backups, welcomes and a person's saved data are written to their namespaces. The scheduler passes
+// the same events to all of them, and hurries their tasks when the page is hidden. On a new device, it puts every
+// pool's newest messages before any pool's history, and before the device's own bookkeeping.
 
 import type { Scope } from '../base/scope.ts';
 import type { OpenPool } from '../pool/open-pool.ts';
@@ -8,24 +8,24 @@ import { MANY_POOLS, TURN_CHECK_MS, TURN_WAIT_MAX_MS } from './limits.ts';
 import type { Task } from './task.ts';
 
 export interface ScheduledPool {
-  /** A hidden page may be stopped within a second, so these then do not wait for their timers. */
+  /** These tasks skip their timers when the page is hidden, because a hidden page may be stopped within a second. */
   readonly urgent: readonly Task[];
-  /** The mailbox has come or gone, answers again, or may now be written to. */
+  /** This is called when the mailbox has appeared or disappeared, answers again, or has become writable. */
   onServiceChanged(): void;
-  /** A node has accepted this device, which may have been away. */
+  /** This is called when a node has accepted this device, which may have been offline. */
   onOnline?(): void;
   onFileChanged?(fileId: string): void;
-  /** Whether it expects mail, and has not fetched it yet. */
+  /** Returns whether the pool expects mail and has not fetched it yet. */
   isBehind?(): boolean;
 }
 
 export class Scheduler {
   readonly scheduled = new Set<ScheduledPool>();
-  /** The rooms that are reading their backup, and do not have its newest records yet. */
+  /** The set has the pools that are reading their backup and do not have its newest records yet. */
   readonly lackingNewest = new WeakSet<OpenPool>();
-  /** The pools (hex) on the screen wait for no other. */
+  /** The pools (hex) that are on the screen never wait for other pools. */
   shown: readonly string[] = [];
-  /** Whether further pools of an empty device are about to read their mail. */
+  /** Returns whether further pools on a new device are about to read their mail. */
   isFilling = () => false;
   readonly #openPools: ReadonlyMap<string, OpenPool>;
   readonly #pools: { readonly size: number };
@@ -49,7 +49,7 @@ export class Scheduler {
     return this.#wait(openPool, () => this.#isAnyBehind);
   }
 
-  /** Bookkeeping also waits for the pools that have not opened yet. */
+  /** Bookkeeping writes wait for the mail of all pools, including pools that have not opened yet. */
   beforeWriting(openPool: OpenPool, isUrgent: () => boolean): Promise<void> {
     return this.#wait(openPool, () => !isUrgent() && (this.#isAnyBehind || this.isFilling()));
   }

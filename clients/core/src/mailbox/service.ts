@@ -1,5 +1,5 @@
-// The servers' mailbox as this device reaches it: whether there is one, the tickets, and one request that waits for news in all
-// pools.
+// Connects this device to the servers' mailbox: finds out whether a mailbox exists, manages the tickets, and runs one
+// request that waits for changes in all pools.
 
 import {
   type Bytes,
@@ -60,13 +60,16 @@ interface Deps extends Pick<AccountContext, 'platform' | 'session' | 'account' |
   changed(): void;
 }
 
-/** A pool as the service sees it. */
+/** What the mailbox service needs to know about a pool. */
 export interface Watched {
   readonly ref: Ref;
   readonly isMember: boolean;
-  /** The pool needs a look, whatever `wait` would say. */
+  /** This is true if the pool needs a listing, whatever `wait` would answer. */
   readonly needsListing: boolean;
-  /** It will need a look in its turn, so its ticket comes with those of other pools. */
+  /**
+   * This is true if the pool is queued to open and will then need a listing, so its ticket is requested together with
+   * those of other pools.
+   */
   readonly isUnopened?: boolean;
   readonly cursor: Bytes | undefined;
   list(): Promise<void>;
@@ -78,18 +81,18 @@ interface Ticketed {
   readonly ticket: Bytes;
 }
 
-/** With up to this many pools, a ticket for each spares a round trip before a look. */
+/** With up to this many pools, each pool gets its own ticket, which saves a round trip before a listing. */
 const FEW_POOLS_MAX = 16;
-/** A new device gets its pools one after another, and must not ask for a list each time. */
+/** List tickets are requested at most this often, because a new device gets its pools one after another. */
 const LIST_PAUSE_MS = 2_000;
-/** A look may open its pool. */
+/** Concurrent listings are limited, because a listing may open its pool. */
 const LISTINGS_AT_ONCE = 16;
 
 const TIMEOUTS_MS: Partial<Record<MailboxRequestName | BackupRequestName, number>> = {
   read: TRANSFER_TIMEOUT_MS,
   wait: MAILBOX_WAIT_MAX_MS + REQUEST_TIMEOUT_MS,
 };
-/** [BKP-3] The status with which a backup says that more room on the server would not help. */
+/** [BKP-3] A backup answers with this HTTP status if more space on the server would not help. */
 const AT_LIMIT = 422;
 const REFUSALS: Readonly<Record<number, NotNow['reason']>> = {
   409: 'off',
@@ -99,11 +102,11 @@ const REFUSALS: Readonly<Record<number, NotNow['reason']>> = {
 };
 
 export class MailboxService {
-  /** `none`: these servers have no mailbox. Undefined until they have said. */
+  /** `none` means that the servers have no mailbox. The value is undefined until the servers have answered. */
   offer: MailboxOffer | 'none' | undefined;
-  /** [BOX-7] The chains have been read since this device last connected to a node. */
+  /** [BOX-7] This is true if the chains have been read since this device last connected to a node. */
   hasReadChains = false;
-  /** The pools (hex) whose backups were last found full for a limit, and not for a quota. */
+  /** The set has the pools (hex) whose backups were last found full because of a limit rather than a quota. */
   readonly backupsAtLimit = new Set<string>();
   readonly engine: Deps;
   readonly scheduler: Scheduler;
@@ -112,11 +115,11 @@ export class MailboxService {
   readonly #counts = new Map<string, PoolCounts>();
   readonly #watching: Task;
   readonly #exchanges = new Set<HttpExchange>();
-  /** By pool (hex). A pool in which the node sees no membership has a ticket without bytes. */
+  /** The map's keys are pool ids in hex. A pool in which the node finds no membership has an empty ticket. */
   #tickets = new Map<string, { readonly sinceMs: number; readonly bytes: Promise<Bytes> }>();
   #infoMs = Number.NEGATIVE_INFINITY;
   #waiting: HttpExchange | undefined;
-  /** By pool (hex), the cursors with which this round waits. Undefined if another round must begin. */
+  /** Maps each pool (hex) to the cursor with which the current round waits. The field is undefined if a new round must begin. */
   #waitedFor: Map<string, Bytes> | undefined;
   #list: NamespaceList | undefined;
   #unanswered = 0;
@@ -130,12 +133,12 @@ export class MailboxService {
     scope.own(this);
   }
 
-  /** Whether records and files may be fetched. The requests may still fail. */
+  /** Returns whether records and files may be fetched. The requests may still fail. */
   get isUsable(): boolean {
     return typeof this.offer === 'object' && this.#hasReadPools && this.engine.session.online;
   }
 
-  /** False if this device will never use one. */
+  /** Returns false if this device will never use a mailbox. */
   get mayExist(): boolean {
     const engine = this.engine;
     return this.offer !== 'none' && !!engine.platform.http && !isTemporaryDevice(engine);
@@ -149,7 +152,10 @@ export class MailboxService {
     return typeof this.offer === 'object' && this.offer.hasBackup === true;
   }
 
-  /** The upload counts of a box. They are kept while its pool sleeps, or each lost item would wake the pool and reset them. */
+  /**
+   * Returns the upload counts of a namespace. The counts are kept while the pool sleeps, because otherwise each lost
+   * item would wake the pool and reset them.
+   */
   countsOf(namespace: string): PoolCounts {
     const create = () => new UploadCounts(this.engine.platform.clock);
     const counts = this.#counts.get(namespace) ?? { records: create(), files: create() };
@@ -169,7 +175,7 @@ export class MailboxService {
   }
 
   onOnline(): void {
-    // The machine that has taken these requests may have died with the node.
+    // Pending requests are cancelled, because the machine that received them may have died together with the node.
     this.stop();
     for (const it of this.scheduler.scheduled) it.onOnline?.();
     this.hasReadChains = false;
@@ -180,7 +186,7 @@ export class MailboxService {
     this.watchAgain();
   }
 
-  /** Only now does this device know who was removed while it was away. */
+  /** Only after the pools' chains are read does this device know who was removed while it was offline. */
   onPoolsRead(): void {
     this.#hasReadPools = true;
     this.#tellChange();
@@ -195,14 +201,14 @@ export class MailboxService {
     for (const it of this.scheduler.scheduled) it.onServiceChanged();
   }
 
-  /** To be called when a pool needs a look. */
+  /** Call this when a pool needs a listing. */
   watchAgain(): void {
     this.#waitedFor = undefined;
     this.#cancel(this.#waiting);
     void this.#watching.run();
   }
 
-  /** To be called when the person's role has changed, which the ticket names. */
+  /** Call this when the person's role has changed, because the ticket names the role. */
   renewTicket(pool: Ref): void {
     const id = toHex(pool[1]);
     this.#tickets.delete(id);
@@ -214,7 +220,7 @@ export class MailboxService {
     for (const exchange of this.#exchanges) this.#cancel(exchange);
   }
 
-  /** Throws `NotNow` unless the mailbox has done it. */
+  /** Throws `NotNow` unless the mailbox has carried out the request. */
   async ask<Name extends Exclude<MailboxRequestName, 'wait'>>(
     pool: Ref,
     name: Name,
@@ -227,13 +233,13 @@ export class MailboxService {
     return answer;
   }
 
-  /** Like `ask`, for the pool's backup. That may fail alone, so a failure says nothing about the mailbox. */
+  /** Works like `ask`, but for the pool's backup. The backup can fail on its own, so a failure says nothing about the mailbox. */
   async askBackup<Name extends BackupRequestName>(
     pool: Ref,
     name: Name,
     request: BackupRequest<Name>,
   ): Promise<BackupAnswer<Name>> {
-    // All open pools look at their backups at once, and each would ask for its ticket alone.
+    // The tickets of all open pools are requested together, because all open pools list their backups at the same time.
     const open = this.#tickets.has(toHex(pool[1])) ? [] : [...this.engine.openPools.values()];
     const others = open.filter((it) => it.isMember && !it.isPassive && it.id !== toHex(pool[1]));
     const [ticket] = await this.#ticketsFor([pool, ...others.map(({ ref }) => ref)]);
@@ -255,7 +261,7 @@ export class MailboxService {
     if (isFresh || platform.http === undefined || isTemporaryDevice(this.engine)) return;
     const answer = await this.#send({ path: MAILBOX_PATH, timeoutMs: REQUEST_TIMEOUT_MS }).answer;
     if (answer === undefined || answer.status === 429 || answer.status >= 500) {
-      // A proxy answers with such a status for a mailbox that is set up and does not run.
+      // A reverse proxy answers with such a status if a mailbox is configured but not running.
       if (answer !== undefined) this.offer ??= { fileBytesMax: 0, usedPercent: 0 };
       throw this.#failed(answer?.status);
     }
@@ -271,19 +277,19 @@ export class MailboxService {
       });
   }
 
-  /** One round: looks at the pools that need it, or else waits for news. */
+  /** Runs one round, which lists the pools that need a listing, or else waits for changes. */
   async #watch(): Promise<void> {
     const { session, platform } = this.engine;
     if (!session.online) return;
     this.#askForTicketsEarly();
     await this.readInfo();
-    // Tickets and looks need not wait for the chains. Only taking in what is listed does.
+    // Tickets and listings need not wait for the chains. Only processing a listing needs them.
     if (typeof this.offer !== 'object') return this.#watching.runAfter(INFO_RENEWAL_MS);
     const startMs = platform.clock.nowMs();
     this.#waitedFor = new Map();
     const all = this.#members();
     const hasList = all.size > FEW_POOLS_MAX;
-    // "My devices" is about to look at its backup, and its ticket comes with the same request.
+    // The pool "My devices" is about to list its backup, so its ticket is fetched in the same request.
     const isOwn = ({ ref }: Watched) =>
       this.hasBackup && this.engine.openPools.get(toHex(ref[1]))?.isOwn;
     const namespaces = await this.#withTickets(
@@ -299,29 +305,36 @@ export class MailboxService {
     this.#watching.runAfter(Math.max(0, startMs + pauseMs - platform.clock.nowMs()));
   }
 
-  /** The first looks after a connection should not wait for the mailbox's description, and then for their tickets. */
+  /**
+   * Tickets are requested early, so that the first listings after connecting do not wait first for the mailbox's
+   * description and then for their tickets.
+   */
   #askForTicketsEarly(): void {
     const { openPools } = this.engine;
     if (this.#infoMs > -Infinity || !this.mayExist) return;
     const all = [...this.#members()];
     const due = all.filter(([id]) => all.length <= FEW_POOLS_MAX || openPools.has(id));
-    // Whoever needs a ticket asks again. Servers without a mailbox refuse.
+    // A failure is ignored: servers without a mailbox refuse, and any code that needs a ticket asks again.
     this.#ticketsFor(due.map(([, { ref }]) => ref)).catch(() => {});
   }
 
-  /** By pool (hex). Of two for the same pool, the one that was added last counts. */
+  /**
+   * Returns the pools of which this person is a member, keyed by pool id (hex). If a pool was added twice, the later
+   * object is used.
+   */
   #members(): Map<string, Watched> {
     const members = [...this.#pools].filter(({ isMember }) => isMember);
     const byId = new Map(members.map((pool) => [toHex(pool.ref[1]), pool]));
     return new Map([...byId].slice(0, WATCHED_POOLS_MAX));
   }
 
-  /** A pool whose look fails does not hold up the others. */
+  /** A pool whose listing fails does not delay the other pools. */
   async #listPools(ids: readonly string[]): Promise<void> {
     const listings: Promise<void>[] = [];
     for (const group of groupsOf(ids, LISTINGS_AT_ONCE)) {
       const poolsIn = (all: Map<string, Watched>) => group.flatMap((id) => all.get(id) ?? []);
-      // One request gets the tickets for all. A pool may be opened or closed meanwhile.
+      // One request fetches the tickets for the whole group. The pools are looked up again afterwards, because a pool
+      // may have been opened or closed meanwhile.
       await this.#withTickets(poolsIn(this.#members()));
       if (this.#scope.isClosed) break;
       listings.push(...poolsIn(this.#members()).map((pool) => pool.list()));
@@ -330,7 +343,7 @@ export class MailboxService {
     await Promise.all(listings);
   }
 
-  /** Resolves to the pools (hex) with news. */
+  /** Resolves with the ids (hex) of the pools whose namespaces have changed. */
   async #waitForList(all: Map<string, Watched>): Promise<readonly string[]> {
     const { session, platform } = this.engine;
     const nowMs = platform.clock.nowMs();
@@ -354,7 +367,7 @@ export class MailboxService {
     return list.ids.filter((_, at) => list.isRemembered && answer.changed.includes(at));
   }
 
-  /** Boxes that do not fit into the request that waits are checked before it, once in each round. */
+  /** Namespaces that do not fit into the waiting request are polled before it, once per round. */
   async #waitForEach(all: readonly Ticketed[]): Promise<readonly string[]> {
     const changed: string[] = [];
     for (const group of groupsOf(all, MAILBOX_TICKETS_MAX).toReversed()) {
@@ -382,7 +395,7 @@ export class MailboxService {
     if (first === undefined || pools.length === 0 || this.#waitedFor === undefined)
       return undefined;
     for (const { ref, cursor = NO_CURSOR } of pools) this.#waitedFor.set(toHex(ref[1]), cursor);
-    // After a failure the answer is wanted at once, because it tells that the mailbox is back.
+    // After a failure the request does not wait, because a prompt answer shows that the mailbox is back.
     const waitMs = isBrief || this.isDown || this.#unanswered > 0 ? 0 : MAILBOX_WAIT_MAX_MS;
     return this.#post('wait', { v: 1, ...request, waitMs }, first.ticket);
   }
@@ -392,7 +405,7 @@ export class MailboxService {
     this.#list = undefined;
   }
 
-  /** Leaves out the pools in which the node sees no membership. */
+  /** Omits the pools in which the node finds no membership. */
   async #withTickets(pools: readonly Watched[]): Promise<readonly Ticketed[]> {
     const tickets = await this.#ticketsFor(pools.map(({ ref }) => ref));
     return pools.flatMap((pool, at) =>
@@ -421,7 +434,8 @@ export class MailboxService {
       });
       for (const [at, pool] of due.entries()) {
         const bytes = answered.then((all) => all[at] ?? new Uint8Array(0));
-        // The caller gets the failure. Nobody waits for the ticket of an unopened pool yet.
+        // The caller gets the failure for its own pools. Nobody awaits the ticket of an unopened pool yet, so the
+        // rejection must be handled here.
         bytes.catch(() => {});
         tickets.set(toHex(pool[1]), { sinceMs: nowMs, bytes });
       }
@@ -429,7 +443,7 @@ export class MailboxService {
     return Promise.all(pools.map((pool) => ticketOf(pool)?.bytes));
   }
 
-  /** Undefined if the request was cancelled here. */
+  /** Returns undefined if this device cancelled the request. */
   async #post<Name extends MailboxRequestName>(
     name: Name,
     request: MailboxRequest<Name>,
@@ -483,10 +497,12 @@ export class MailboxService {
     const reason = REFUSALS[status ?? 0] ?? 'down';
     if (status === 401 || status === 403) this.#dropTickets();
     const mayRestart = status === undefined || status >= 500;
-    // The mailbox may have been taken away, or come back with other limits.
+    // The mailbox's description is fetched again, because the mailbox may have been removed, or may come back with
+    // other limits.
     if (status === 404 || status === 413 || (mayRestart && reason === 'down' && !this.hasBackup))
       this.#infoMs = Number.NEGATIVE_INFINITY;
-    // A single request without an answer is usual on a phone. Without a node it is this device that is offline.
+    // A single unanswered request is normal on a phone. Without a connection to a node, this device is offline rather
+    // than the mailbox.
     const isCertain = status !== undefined || ++this.#unanswered > 1;
     if (reason === 'down' && isCertain && this.engine.session.online) this.#setDown(true);
     return new NotNow(reason);

@@ -1,4 +1,5 @@
-// [BOX-15] What each device says that it has. A status is the receipt, and tells the others what to upload.
+// [BOX-15] Reads and writes statuses, in which each device says what it has. A status serves as a receipt, and tells
+// the other devices what to upload.
 
 import { type Bytes, encodeCbor, equalBytes, signInput, toHex, utf8 } from '@rockpool/protocol';
 import { MAILBOX_ITEM_LIFE_MAX_MS } from '@rockpool/protocol/limits';
@@ -30,14 +31,14 @@ import { allItemsOf, type Item, type Namespace, type Stream } from './namespace.
 import { type OldLogs, oldBeforeMs, oldLogsOf } from './old-logs.ts';
 import type { Switch } from './switch.ts';
 
-/** A status as this device has read it. Its logs and sets are by tag (hex). */
+/** Describes another device's status as this device has read it. `logs` and the sets of files are keyed by tag (hex). */
 export interface DeviceStatus {
   readonly ms: number;
   readonly logs: Map<
     string,
     { readonly length: number; readonly head: Bytes; readonly readable: number }
   >;
-  /** [BOX-22] The people (hex) in whose old logs that device has more records than this one. */
+  /** [BOX-22] The set has the people (hex) in whose old logs the status's device has more records than this device. */
   readonly ahead: Set<string>;
   readonly failed: ReadonlySet<string>;
   readonly has: ReadonlySet<string>;
@@ -45,13 +46,13 @@ export interface DeviceStatus {
   readonly lacksBackup?: 1;
 }
 
-/** What the other parts put into this device's status. */
+/** Lists the fields that the other mailbox components contribute to this device's status. */
 export interface OwnStatusFields extends Pick<Status, 'failed' | 'has' | 'wants' | 'lacksBackup'> {
   readonly contradicting: readonly StoredRecord[];
   readonly hasGap: boolean;
 }
 
-/** The status of a device that has no key yet, and so has fetched nothing from the box. */
+/** This status stands for a device that has no key yet, and so has fetched nothing from the mailbox. */
 const WITHOUT_KEY: DeviceStatus = {
   ms: 0,
   logs: new Map(),
@@ -62,28 +63,28 @@ const WITHOUT_KEY: DeviceStatus = {
 };
 const NO_BYTES = new Uint8Array(0);
 
-/** Names a log or the offer of a file. Without `secret`, every member can work it out. */
+/** Returns the tag that names a log or the offer of a file. Without `secret`, every member can compute the tag. */
 export function tagOf(name: string, secret: Bytes = NO_BYTES): Bytes {
   return taggedMac('mailbox', secret, utf8(`tag\0${name}`)).slice(0, TAG_BYTES);
 }
 
 export class Statuses {
-  /** By device (hex), without this one. */
+  /** Keeps the statuses of the other devices. The map's keys are device ids in hex. */
   readonly all = new Map<string, DeviceStatus>();
-  /** The held records that contradict their author's status, by log. */
+  /** Keeps the stored records that contradict their author's status, by log key. */
   readonly #contradicting = new Map<string, StoredRecord>();
   readonly #openPool: OpenPool;
   readonly #namespace: Namespace;
   readonly #keys: Keys;
-  /** By stream: the version that was read, and the key that it waits for, if any. */
+  /** Maps a stream id to the version that was read, and to the id of the key that is still needed to decrypt it, if any. */
   readonly #read = new Map<string, { readonly version: number; readonly key?: Bytes }>();
-  /** By device (hex): the lengths that have been passed on to the pool. */
+  /** Maps a device id (hex) to the log lengths that have been passed on to the pool. */
   readonly #counted = new Map<string, Map<string, number>>();
-  /** By log key. */
+  /** Caches each log's tag (hex) by log key. */
   readonly #tags = new Map<string, string>();
-  /** By the time before which their keys have expired. They are worked out again for each round of reading or counting. */
+  /** Caches the old logs by their cutoff time. The cache is cleared for each round of reading or counting. */
   readonly #old = new Map<number, ReadonlyMap<string, OldLogs>>();
-  /** This device's status in the box, without its time. */
+  /** Remembers this device's status in the mailbox. `content` is encoded without the time. */
   #own: { readonly content: Bytes; readonly ms: number } | undefined;
 
   constructor(openPool: OpenPool, namespace: Namespace, keys: Keys) {
@@ -92,12 +93,15 @@ export class Statuses {
     this.#keys = keys;
   }
 
-  /** In a larger pool, every device would have to read hundreds of statuses for each message. */
+  /**
+   * Routine statuses are written only in small pools. In a larger pool, every device would have to read hundreds of
+   * statuses for each message.
+   */
   get isSmallPool(): boolean {
     return this.#openPool.recipients.all().size > 0;
   }
 
-  /** Whether the status of a device (hex) was read and verified. */
+  /** Returns whether the status of `device` (hex) was read and verified. */
   hasOpened(device: string): boolean {
     return device === this.#openPool.deviceId ? this.#own !== undefined : this.all.has(device);
   }
@@ -108,7 +112,7 @@ export class Statuses {
     return tag;
   }
 
-  /** Reads the statuses that have changed. Returns the new ones. */
+  /** Reads the statuses that have changed, and returns the new statuses. */
   async read(wasSeen = (_: Stream) => false): Promise<readonly DeviceStatus[]> {
     const streams = this.#namespace.ofKind('status');
     const listed = new Set(streams.map(({ name }) => toHex(name)));
@@ -132,7 +136,7 @@ export class Statuses {
     const { members, deps, ref, deviceId } = this.#openPool;
     const device = toHex(stream.name);
     const user = members.all().get(toHex(stream.account))?.entry.user;
-    // In a large pool, this is how the others learn of a member's new device.
+    // In a large pool, a status from an unknown device is how the other devices learn that a member has a new device.
     if (user && members.device(device) === undefined) await deps.refreshChains(ref, user);
     const { lacks = [], sealed: encrypted } = decoded(item.data, statusItemSchema) ?? {};
     const key = encrypted && this.#keys.of(encrypted[0]);
@@ -160,10 +164,10 @@ export class Statuses {
       return undefined;
     }
     this.#keys.onLacking(device, lacks, wasSeen);
-    // Nothing can be concluded from a status that is sealed with a key that this device lacks.
+    // Nothing can be concluded from a status that is encrypted with a key that this device lacks.
     if (encrypted !== undefined && !isSigned) return undefined;
     const read = isSigned ? deviceStatusOf(status) : WITHOUT_KEY;
-    // A restored mailbox may have an earlier one.
+    // A mailbox that was restored from a backup may have an older status than this device has already read.
     if (read.ms < (this.all.get(device)?.ms ?? 0)) return undefined;
     this.#fillInOldLogs(read);
     this.all.set(device, read);
@@ -172,7 +176,10 @@ export class Statuses {
     return read;
   }
 
-  /** [BOX-22] A sum has the tag of its person. It is replaced by its logs once this device holds the same. */
+  /**
+   * [BOX-22] A summary of old logs has the tag of its person. The summary is replaced by the individual logs once this
+   * device has the same logs.
+   */
   #fillInOldLogs({ ms, logs, ahead }: DeviceStatus): void {
     const { state } = this.#openPool.members;
     const beforeMs = oldBeforeMs(ms);
@@ -193,7 +200,10 @@ export class Statuses {
     }
   }
 
-  /** Tells the pool how much each device has, as its `vector` would. To be called after records were fetched, too. */
+  /**
+   * Tells the pool how much of each log every device has, as that device's `vector` would. Also call this after records
+   * were fetched.
+   */
   async count(): Promise<void> {
     const { logs, members, entries, peers, programs } = this.#openPool;
     const stored = [...logs.logs()];
@@ -208,7 +218,8 @@ export class Statuses {
       for (const { key, length } of stored) {
         const said = status.logs.get(this.logTag(key));
         const readable = Math.min(said?.readable ?? 0, length);
-        // [CLI-47] A withdrawal may have come after a status that is newer than it.
+        // [CLI-47] The length is counted again if the pool has lost it, because a withdrawal may have arrived after a
+        // status that is newer than the withdrawal.
         const isCounted =
           readable === counted.get(key) && readable <= entries.holders.lengthOn(device, key);
         if (said === undefined || isCounted) continue;
@@ -221,7 +232,10 @@ export class Statuses {
     }
   }
 
-  /** Whether the log here has the record that a status names. Only the author of a log needs to be sure. */
+  /**
+   * Returns whether the local log has the record that a status names. The record is compared only if this device or the
+   * status's device wrote the log.
+   */
   async #agrees(
     device: string,
     logKey: string,
@@ -237,7 +251,10 @@ export class Statuses {
     return isSame;
   }
 
-  /** Whether a status names more of a log of this device (hex) than is here. A log that is not here at all could be anybody's. */
+  /**
+   * Returns whether a status reports more records of a log of `device` (hex) than are stored here. A log that is not
+   * stored here at all counts too, because it could belong to any device.
+   */
   nameMoreOf(device: string): boolean {
     const stored = new Map(
       [...this.#openPool.logs.logs()].map((log) => [this.logTag(log.key), log]),
@@ -253,7 +270,10 @@ export class Statuses {
     );
   }
 
-  /** Whether no status shows that all of the person's records are here, which a restored backup lacks too. Items end after 30 days. */
+  /**
+   * Returns true unless the statuses show that this device has all of the person's records. A device restored from a
+   * backup may lack such records too. Mailbox items expire after 30 days.
+   */
   mayLackOwn(): boolean {
     const { members, logs, userId } = this.#openPool;
     const devices = members.all().get(userId)?.devices ?? new Map();
@@ -265,11 +285,15 @@ export class Statuses {
     return statuses.length === 0 || lacksOld || [...logs.logs()].some(isShort);
   }
 
-  /** How much of a log a status says is there. A device that has other records than this one has none that count. */
+  /**
+   * Returns how many records of a log the status's device has. If that device's records differ from this device's, none
+   * of them count.
+   */
   lengthIn(device: string, status: DeviceStatus, logKey: string): number {
     const { members, authors } = this.#openPool;
     const said = status.logs.get(this.logTag(logKey));
-    // A device that has more of these old logs uploads them for this one, which can then tell what that device lacks.
+    // A device that has more of these old logs counts as lacking nothing. It uploads the logs for this device, which
+    // can then tell what that device lacks.
     const isAhead =
       status.ahead.has(authors.userOf(deviceOf(logKey)) ?? '') &&
       (members.device(deviceOf(logKey))?.entry.expiry ?? Infinity) < oldBeforeMs(status.ms);
@@ -278,7 +302,10 @@ export class Statuses {
     return isOwn ? Math.min(readable, this.#counted.get(device)?.get(logKey) ?? 0) : readable;
   }
 
-  /** Writes this device's status, unless the box has it. Until the switch is known to be on, it only asks, without a sealed part. */
+  /**
+   * Writes this device's status, unless the mailbox already has it. Until the mailbox is known to be on, the status has
+   * no encrypted part and only asks for what the device lacks.
+   */
   async write(
     update: OwnStatusFields,
     { isOn: mayEncrypt, lacksProof }: Pick<Switch, 'isOn' | 'lacksProof'>,
@@ -334,7 +361,7 @@ export class Statuses {
     };
   }
 
-  /** [BOX-22] Old logs are named by one sum for each person. */
+  /** [BOX-22] Each person's old logs are replaced by one summary. */
   #entriesAt(ms: number): Status['logs'] {
     const { logs } = this.#openPool;
     const awaited = logs.missingBodies.firstAwaited();

@@ -1,5 +1,5 @@
-// [BOX-23] [BKP-16] Keeps what was read of a box from one opening to the next, so that a visit reads only what has changed. The row
-// only saves work: without it the box is read again.
+// [BOX-23] [BKP-16] Stores what was read from a namespace between openings of the pool, so that a sync run reads only
+// what has changed. The row is only a cache: without it the namespace is read again.
 
 import {
   array,
@@ -40,7 +40,7 @@ export const listingSchema = map({
   keys: bytesUpTo(MAX),
 });
 
-/** What is stored beside the listing. */
+/** Describes the data that is stored together with the listing. */
 interface Contents {
   readonly keys?: Bytes;
   itemsOf?(stream: Stream): readonly Item[] | undefined;
@@ -50,7 +50,7 @@ export class StoredNamespace {
   readonly #openPool: OpenPool;
   readonly #namespace: Namespace;
   readonly #rowKey: string;
-  /** By id. */
+  /** The map's keys are stream ids. */
   #streams = new Map<string, SchemaType<typeof streamSchema>>();
   #keys: Bytes | undefined;
   #cursor: Bytes | undefined;
@@ -67,7 +67,8 @@ export class StoredNamespace {
     const { deps, self } = this.#openPool;
     const bytes = await deps.platform.store.get(this.#rowKey);
     const row = bytes && decodeCbor(bytes, listingSchema, MAX);
-    // Another person may sign in here after a sign-in has expired, and may be a late member.
+    // The listing is valid only for the user who stored it. Another person may sign in on this device after a sign-in
+    // has expired, and may be a late member.
     if (!row?.ok || !equalBytes(row.value.user, self.user[1])) return undefined;
     const { cursor, keys, streams } = row.value;
     [this.#cursor, this.#keys] = [cursor, keys];
@@ -78,7 +79,10 @@ export class StoredNamespace {
     };
   }
 
-  /** Whether the stream has not changed since an earlier opening has read the box to the end. */
+  /**
+   * Returns whether the stream is unchanged since the stored listing, which is saved only after the namespace was read
+   * completely.
+   */
   readonly has = ({ id, version }: Stream): boolean => this.#streams.get(id)?.version === version;
 
   readonly itemsOf = (stream: Stream): readonly Item[] | undefined => {
@@ -87,7 +91,7 @@ export class StoredNamespace {
     return items?.map(([from, to, data]) => ({ kind, name, from, to, data }));
   };
 
-  /** They are given once. */
+  /** Returns the stored keys on the first call, and undefined afterwards. */
   takeKeys(): Bytes | undefined {
     const keys = this.#keys;
     this.#keys = undefined;
@@ -95,8 +99,8 @@ export class StoredNamespace {
   }
 
   /**
-   * Notes the present listing. The result stores it, and is to be called once all that it lists has been read. The row may have
-   * megabytes, so it is written at most once while the room is open.
+   * Takes a snapshot of the current listing. Call the returned function to store the snapshot once everything in it has
+   * been read. The row can be megabytes large, so it is written at most once while the pool is open.
    */
   trackListing(): (contents?: () => Promise<Contents>) => Promise<void> {
     const { cursor } = this.#namespace;
@@ -104,7 +108,8 @@ export class StoredNamespace {
       return async () => {};
     const listed = [...this.#namespace.streams.values()];
     const isUseless = listed.length === 0 && this.#cursor === undefined;
-    // The cursor does not vouch for what this device has put since.
+    // A listing with UNLISTED streams is not stored, because the cursor does not cover what this device has uploaded
+    // since.
     if (isUseless || listed.some(({ version }) => version === UNLISTED)) return async () => {};
     return async (contents) => {
       const { keys = new Uint8Array(0), itemsOf } = (await contents?.()) ?? {};
@@ -122,7 +127,7 @@ export class StoredNamespace {
         };
       });
       const { deps, self, scope } = this.#openPool;
-      // The pool may have been left and erased meanwhile.
+      // The person may have left the pool, and its data may have been erased in the meantime.
       if (scope.isClosed) return;
       this.#isSaved = true;
       deps.writer.putUnawaited(

@@ -1,4 +1,5 @@
-// Which log or file each stream of a box has, as far as this device can open the labels.
+// Maps the streams of a namespace to the logs and files that they contain, as far as this device can decrypt their
+// labels.
 
 import { type Bytes, toHex } from '@rockpool/protocol';
 import { logKeyOf } from '../records/logs/device-log.ts';
@@ -13,7 +14,7 @@ export interface Source {
   readonly key: OpenKey;
 }
 
-/** By log key or entry id, and then by stream. */
+/** The outer key is a log key or an entry id, and the inner key is a stream id. */
 type ByName = Map<string, Map<string, Omit<Source, 'stream'>>>;
 
 export class StreamIndex {
@@ -21,13 +22,22 @@ export class StreamIndex {
   readonly #keys: KeyReader;
   readonly #logs: ByName = new Map();
   readonly #files: ByName = new Map();
-  /** By stream: where its label has put it. Undefined while the label is being opened, and if it is junk. */
+  /**
+   * Maps a stream id to the map and the key under which its label has filed it. The value is undefined while the label
+   * is being decrypted, and if the label is junk.
+   */
   readonly #labelled = new Map<string, readonly [ByName, string] | undefined>();
-  /** The streams that have changed since the last update. An upload of many files updates after each one. */
+  /**
+   * Only the streams in this set have changed since the last update. Tracking them keeps updates cheap, because an
+   * upload of many files updates the index after each file.
+   */
   readonly #changed = new Set<string>();
-  /** By the id of a key that is not open here: the streams that wait for it, and the name of one. */
+  /**
+   * Maps the id of a key that this device lacks to the streams that wait for the key, and to the name of one of those
+   * streams.
+   */
   readonly #locked = new Map<string, { readonly name: Bytes; readonly ids: Set<string> }>();
-  /** The map of the box at the last update. */
+  /** Remembers the namespace's `streams` map from the last update, to detect that the map was replaced. */
   #streams: Namespace['streams'] | undefined;
   readonly #opening = new Set<Promise<unknown>>();
 
@@ -37,7 +47,7 @@ export class StreamIndex {
     namespace.onStream = (id) => this.#changed.add(id);
   }
 
-  /** Opens the labels of new streams, and forgets the streams that are gone. */
+  /** Decrypts the labels of new streams, and forgets the streams that were deleted. */
   async update(): Promise<void> {
     const { streams } = this.#namespace;
     const isReplaced = streams !== this.#streams;
@@ -71,7 +81,7 @@ export class StreamIndex {
     this.#labelled.set(id, undefined);
     const label = await key.cipher.labelOf(name);
     if (label === undefined || (label[0] === 'file') !== (kind === 'file')) return;
-    // The stream may have gone meanwhile.
+    // The stream may have been deleted while its label was being decrypted.
     if (!this.#labelled.has(id)) return;
     const [layer, device, incarnation, seq] = label;
     const logKey = logKeyOf(device, incarnation);
@@ -88,18 +98,18 @@ export class StreamIndex {
     if (byName?.get(of)?.size === 0) byName.delete(of);
   }
 
-  /** The entry whose file a listed stream has. */
+  /** Returns the id of the entry whose file a listed stream contains. */
   entryOf({ id }: Stream): string | undefined {
     return this.#labelled.get(id)?.[1];
   }
 
-  /** Like `entryOf`, for a stream that need not be listed. */
+  /** Works like `entryOf`, but the stream need not be listed. */
   async readLabel({ name }: Stream): Promise<string | undefined> {
     const label = await this.#keys.of(name)?.cipher.labelOf(name);
     return label?.[0] === 'file' ? entryId(logKeyOf(label[1], label[2]), label[3]) : undefined;
   }
 
-  /** Whether some streams are sealed with a key that this device lacks. */
+  /** Returns whether some streams are encrypted with a key that this device lacks. */
   get hasLocked(): boolean {
     return this.#locked.size > 0;
   }
@@ -108,7 +118,7 @@ export class StreamIndex {
     return [...this.#logs.keys()];
   }
 
-  /** The entries whose files are there, at least in part. */
+  /** Returns the entries whose files are at least partly in the namespace. */
   fileEntries(): readonly string[] {
     return [...this.#files.keys()];
   }

@@ -1,4 +1,5 @@
-// [BOX-5] Whether an owner has turned the mailbox, or the backup, on. Only a signed setting counts; the box merely carries the newest one.
+// [BOX-5] Tracks whether an owner has turned the mailbox, or the backup, on. Only a signed setting counts; the
+// namespace merely carries the newest setting.
 
 import { type Bytes, encodeCbor, equalBytes, toHex, wireRecordSchema } from '@rockpool/protocol';
 import { membershipChange } from '../pool/members/membership-change.ts';
@@ -13,7 +14,7 @@ import type { Namespace } from './namespace.ts';
 
 interface Setting {
   readonly on: 0 | 1;
-  /** The CBOR of its record. */
+  /** The setting's record, encoded as CBOR. */
   readonly setting: Bytes;
   readonly position: Position;
 }
@@ -23,7 +24,7 @@ export class Switch {
   readonly #namespace: Namespace;
   readonly #key: string;
   readonly #settings: NewestRecords<Setting>;
-  /** The box's setting that the pool has been given. */
+  /** Remembers the setting from the namespace that was last passed to the pool. */
   #received: Bytes | undefined;
   #sent: { readonly setting: Setting; readonly ms: number } | undefined;
 
@@ -52,20 +53,20 @@ export class Switch {
     return (this.#confirmed ?? this.#ofLeaver)?.on === 1;
   }
 
-  /** Whether the newest setting says so, confirmed or not. */
+  /** Returns whether the newest setting is `off`, whether or not that setting is confirmed. */
   get isOff(): boolean {
     return this.#settings.of(this.#key)?.on === 0;
   }
 
-  /** [REC-15] An unconfirmed setting neither switches the box nor empties it. */
+  /** [REC-15] An unconfirmed setting neither switches the namespace nor empties it. */
   get #confirmed(): Setting | undefined {
     const newest = this.#settings.of(this.#key);
     return newest && this.#openPool.authors.isUnconfirmed(newest.position) ? undefined : newest;
   }
 
   /**
-   * [REC-15] The newest setting, if its author has left by their own signature. They could have named it in that statement, so
-   * counting it gives them no right that they did not have.
+   * [REC-15] Returns the newest setting if its author left the pool with a statement that they signed themselves. The
+   * author could have confirmed the setting in that statement, so counting it gives them no new right.
    */
   get #ofLeaver(): Setting | undefined {
     const { chainEnds, members, deps, ref } = this.#openPool;
@@ -81,8 +82,9 @@ export class Switch {
   }
 
   /**
-   * It seems to be on, and this device lacks the proof. Either others use a box that has lost its switch, or the author of the
-   * newest `on` was removed, and that counts only once the records before it have come.
+   * Returns whether the namespace seems to be on although this device lacks the proof. Either other devices use a
+   * namespace that has lost its switch, or the author of the newest `on` was removed, in which case the setting counts
+   * only once the records before it have arrived.
    */
   get lacksProof(): boolean {
     const newest = this.#settings.of(this.#key);
@@ -92,7 +94,7 @@ export class Switch {
     );
   }
 
-  /** Whether an owner has ever chosen, so that the box may have something of this device. */
+  /** Returns whether an owner has ever chosen a setting, in which case the namespace may have items from this device. */
   get wasChosen(): boolean {
     return this.#settings.size > 0;
   }
@@ -106,7 +108,7 @@ export class Switch {
       });
   }
 
-  /** Hands the box's setting to the pool. Resolves with false if it must be tried again once the chains have grown. */
+  /** Passes the namespace's setting to the pool. Resolves with false if the call must be repeated once the chains have grown. */
   async read(): Promise<boolean> {
     const { setting } = this.#namespace.switch ?? {};
     if (setting === undefined || (this.#received && equalBytes(setting, this.#received)))
@@ -118,7 +120,10 @@ export class Switch {
     return true;
   }
 
-  /** An owner's device gives the box the newest setting. `read` must have run, because the box may have a newer one. */
+  /**
+   * On an owner's device, uploads the newest setting. `read` must have run first, because the namespace may have a
+   * newer setting.
+   */
   async write(): Promise<void> {
     const [setting, there] = [this.#confirmed, this.#namespace.switch];
     if (setting === undefined || !this.#openPool.isOwner) return;

@@ -1,13 +1,16 @@
-// Work with the mailbox that many events ask for. It never runs twice at once, and is tried again after a failure.
+// Runs mailbox work that many events can request. A task never runs twice at once, and is retried after a failure.
 
 import { backoffMs } from '../base/backoff.ts';
 import { logOf } from '../base/log.ts';
 import type { Scope } from '../base/scope.ts';
 import { RETRY_PAUSES } from './limits.ts';
 
-/** An expected reason why the work cannot go on now. Whoever throws it has put it into the view, if people should know. */
+/**
+ * Signals an expected reason why the work cannot continue now. If people should know the reason, the code that throws
+ * has already put it into the view.
+ */
 export class NotNow extends Error {
-  /** `later`: a limit on requests, a node that does not answer, or a chain that is not here yet. */
+  /** `later` stands for a rate limit, a node that does not answer, or a chain that has not arrived yet. */
   readonly reason: 'down' | 'full' | 'off' | 'later';
 
   constructor(reason: NotNow['reason']) {
@@ -29,7 +32,7 @@ export class Task {
     this.#work = work;
   }
 
-  /** Runs the work now, or once more after the run that is under way. Resolves when that has ended or failed. */
+  /** Runs the work now, or once more after the current run. Resolves when the work has finished or failed. */
   run(): Promise<void> {
     this.#isDue = true;
     this.#running ??= Promise.resolve().then(() => this.#runWhileDue());
@@ -44,7 +47,7 @@ export class Task {
     return this.isWaiting || this.#running !== undefined;
   }
 
-  /** Runs the work now, if it waits for its time. */
+  /** Runs the work now if it is waiting for a timer. */
   hurry(): void {
     if (this.#timer === undefined) return;
     this.#timer.cancel();
@@ -52,14 +55,14 @@ export class Task {
     void this.run();
   }
 
-  /** Runs the work after this time, and not for an earlier `runAfter`. */
+  /** Runs the work after `delayMs`, and cancels any earlier `runAfter`. */
   postpone(delayMs: number): void {
     this.#timer?.cancel();
     this.#timer = undefined;
     this.runAfter(delayMs);
   }
 
-  /** Runs the work within this time. */
+  /** Runs the work within `delayMs`. A timer that fires sooner is kept. */
   runAfter(delayMs: number): void {
     const dueMs = this.#scope.nowMs() + delayMs;
     if (this.#timer !== undefined && this.#timer.dueMs <= dueMs) return;

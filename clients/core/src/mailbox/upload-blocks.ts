@@ -1,4 +1,4 @@
-// [BOX-16] Seals blocks of files, or their pointers, and puts them into a box.
+// [BOX-16] Encrypts file blocks, or pointers to files, and uploads them to a namespace.
 
 import { BLOCK_BYTES, fromHex } from '@rockpool/protocol';
 import type { Range } from '@rockpool/protocol/mailbox';
@@ -16,11 +16,11 @@ interface DueFile {
   readonly missing: readonly Range[];
 }
 
-/** Makes one request with the first of the missing blocks of each file, or with its pointer. */
+/** Makes one request with each file's first missing blocks, or with the file's pointer. */
 export async function uploadBlocks(deps: Deps, due: readonly DueFile[], pace: Pace): Promise<void> {
   const { openPool, namespace, keys, index, counts } = deps;
   const parts = [];
-  // In turn, because the first may make the key for all.
+  // The files are encrypted in order, because the first file may create the key for all of them.
   for (const { offer, missing } of due) {
     const [from, end] = missing[0] ?? [0, 0];
     const part = await encrypted(deps, offer, [from, Math.min(end, from + pace.blocks)]);
@@ -35,19 +35,20 @@ export async function uploadBlocks(deps: Deps, due: readonly DueFile[], pace: Pa
   await index.update();
   for (const { offer, range } of parts) counts.files.add(offer.entry.id, range);
   for (const { offer, name } of parts) {
-    // The message was deleted while these blocks were on their way, and its other blocks have been dropped.
+    // If the message was deleted during this upload, its other blocks have already been dropped, so these blocks are
+    // dropped too.
     const stream =
       openPool.files.ofEntry(offer.entry.id) === undefined && namespace.own('file', name);
     if (stream) await namespace.drop([{ stream, range: [0, offer.file.blocks + 1] }]);
   }
 }
 
-/** Undefined if this device may not upload the file. */
+/** Returns undefined if this device may not upload the file. */
 async function encrypted({ openPool, keys, counts }: Deps, offer: OfferedFile, range: Range) {
   const [{ entry, file }, [from, to]] = [offer, range];
   const record = await openPool.record(entry.id);
   const before = record && keys.rules.beforeFor(record.header);
-  // A member who joined after this offer gets no key that may seal its file, and so cannot upload it.
+  // A member who joined after the offer gets no key that may encrypt the file, and so cannot upload it.
   if (before === undefined || !keys.rules.admits(openPool.userId, before))
     return void counts.files.add(entry.id, [0, file.blocks + 1]);
   const isPointer = from === file.blocks;

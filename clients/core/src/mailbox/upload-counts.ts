@@ -1,4 +1,5 @@
-// How often this device has uploaded each record or block. A mailbox that keeps losing them must not use up a phone's data.
+// Counts how often this device has uploaded each record or block, so that a mailbox that keeps losing them cannot use
+// up a phone's data allowance.
 
 import { mergeRanges, type Range, rangesWithout } from '@rockpool/protocol/mailbox';
 import type { Clock } from '../base/ports.ts';
@@ -8,9 +9,9 @@ export type PoolCounts = Readonly<Record<'records' | 'files', UploadCounts>>;
 
 export class UploadCounts {
   readonly #clock: Clock;
-  /** By name: the ranges that were uploaded at least once, at least twice, and so on. */
+  /** Maps a name to the ranges that were uploaded at least once, at least twice, and so on. */
   readonly #counts = new Map<string, (readonly Range[])[]>();
-  /** By name: the ranges that were uploaded since a reader said that the items did not open. */
+  /** Maps a name to the ranges that were uploaded since a reader reported that the items did not decrypt. */
   readonly #sinceFailure = new Map<string, readonly Range[]>();
   #sinceMs: number;
 
@@ -37,12 +38,12 @@ export class UploadCounts {
     this.#sinceFailure.clear();
   }
 
-  /** A reader could not open what the box lists under this name. */
+  /** Records that a reader could not decrypt the items that the namespace lists under `name`. */
   distrust(name: string): void {
     this.#sinceFailure.set(name, []);
   }
 
-  /** The parts of a range that are to be uploaded, if the box lists these ranges. */
+  /** Returns the parts of `range` that must be uploaded, given the ranges that the namespace lists. */
   missing(name: string, range: Range, listed: readonly Range[]): readonly Range[] {
     if (this.#clock.nowMs() >= this.#sinceMs + UPLOADS_COUNTED_MS) this.clear();
     const since = this.#sinceFailure.get(name);

@@ -1,4 +1,4 @@
-// [BOX-17] Uploads the files that somebody lacks who is away. The box's list says where an upload goes on.
+// [BOX-17] Uploads the files that an offline recipient lacks. The namespace's listing says where an upload resumes.
 
 import { BLOCK_BYTES, toHex } from '@rockpool/protocol';
 import { type Range, rangesWithout } from '@rockpool/protocol/mailbox';
@@ -29,28 +29,34 @@ export interface FileUploadDeps extends UploadDeps {
   backup(): BackupRoute;
 }
 
-/** `online`: all who lack it are here, and get it directly unless they leave. */
+/** `online` means that all devices that lack the file are online, and get it directly unless they go offline. */
 type Demand = 'none' | 'online' | 'away';
 
 interface Plan {
   readonly offer: OfferedFile;
   readonly demand: Demand;
-  /** [BOX-24] What the mailbox gets: the `blocks`, a `pointer` to the backup, or nothing while it waits for the `backup`. */
+  /**
+   * [BOX-24] Says what the mailbox gets: the file's `blocks`, a `pointer` to the backup, or nothing while the file is
+   * going to the `backup`.
+   */
   readonly route: 'blocks' | 'pointer' | 'backup';
 }
 
 export class FileUploader {
-  /** The entries whose blocks are going to the mailbox. */
+  /** The set has the entries whose blocks are being uploaded to the mailbox. */
   uploading: ReadonlySet<string> = new Set();
-  /** One of this device's files is not in the box, and will have to go there unless its recipients fetch it directly. */
+  /**
+   * This is true if one of this device's files is not in the mailbox, and must be uploaded unless its recipients fetch
+   * it directly.
+   */
   hasUndecided = false;
   readonly #deps: FileUploadDeps;
   readonly #counts: UploadCounts;
   readonly #pace: Pace;
   readonly #turns: HelperTurns;
-  /** By entry: when the mailbox refused the file for lack of room. */
+  /** Maps an entry id to the time at which the mailbox refused the entry's file for lack of space. */
   readonly #refusedMs = new Map<string, number>();
-  /** Since when a file has been waiting for the first read of the backup. */
+  /** The time since which a file has been waiting for the first read of the backup. */
   #waitingSinceMs: number | undefined;
 
   constructor(deps: FileUploadDeps) {
@@ -67,7 +73,10 @@ export class FileUploader {
       if (failed.has(tagHex)) this.#counts.distrust(entry.id);
   }
 
-  /** Makes one request. `waiting`: nothing is due now, but it will be if a recipient leaves or the mailbox has room again. */
+  /**
+   * Makes one request. `waiting` means that nothing is due now, but an upload becomes due if a recipient goes offline
+   * or the mailbox has space again.
+   */
   async uploadSome(): Promise<'uploaded' | 'waiting' | 'done'> {
     const { ownItems, openPool, backup } = this.#deps;
     const offers = this.#deps.offers.all();
@@ -94,10 +103,10 @@ export class FileUploader {
     this.uploading = new Set(mailed.map(({ offer }) => offer.entry.id));
     const saving = due.filter(({ route }) => route === 'backup');
     if (saving.length > 0) backup().uploadSoon();
-    // A pointer from before the backup lost the file must be written again, or it would wake nobody.
+    // A pointer from before the backup lost the file must be written again, because the old pointer would wake nobody.
     for (const { offer } of saving)
       if (covers(this.#listed(offer), pointerOf(offer))) this.#counts.distrust(offer.entry.id);
-    // The smallest first, so that a photo does not wait behind a film.
+    // The smallest file goes first, so that a photo does not wait behind a film.
     const smallest = mailed.sort((a, b) => a.offer.file.size - b.offer.file.size).slice(0, 1);
     const next = pointers.length > 0 ? pointers.slice(0, POINTERS_AT_ONCE) : smallest;
     if (next.length === 0) return due.length + undecided.length > 0 ? 'waiting' : 'done';
@@ -106,19 +115,21 @@ export class FileUploader {
       const nowMs = openPool.deps.platform.clock.nowMs();
       for (const { offer } of next) this.#refusedMs.set(offer.entry.id, nowMs);
     });
-    // Another pass would find one more pointer, and so go over all offers for each file that the backup gets.
+    // The uploader pauses while the backup receives many files. Each further pass would find only one more pointer, and
+    // would scan all offers to do so.
     const isBehindBackup = saving.length > MAIL_PASSES_MAX && next.length === forMail.length;
     return isBehindBackup && mailed.length === 0 ? 'waiting' : 'uploaded';
   }
 
-  /** Leaves out the files of others that nobody lacks. */
+  /** Omits other people's files that nobody lacks. */
   #plan(offers: readonly OfferedFile[]): readonly Plan[] {
     const backup = this.#deps.backup();
     const nowMs = this.#deps.openPool.deps.platform.clock.nowMs();
     const sinceMs = this.#waitingSinceMs ?? nowMs;
     this.#waitingSinceMs = undefined;
     const routeOf = (offer: OfferedFile, demand: Demand): Plan['route'] => {
-      // The mailbox refuses an item beyond its limit for files, and so the pointer of a file that reaches it.
+      // The mailbox refuses an item beyond its size limit for files, so a file that reaches the limit cannot have a
+      // pointer.
       const hasPointer = offer.file.size + BLOCK_BYTES <= this.#deps.fileBytesMax();
       const state = hasPointer && !this.#isAskedOfMail(offer) ? backup.stateOf(offer) : 'absent';
       if (state === 'absent' || covers(this.#listed(offer), [0, offer.file.blocks]))
@@ -146,7 +157,7 @@ export class FileUploader {
     );
   }
 
-  /** A status that has one of this person's files is its receipt. */
+  /** A status that lists one of this person's files counts as the receipt for that file. */
   #countReceipts(offers: readonly OfferedFile[]): void {
     const { openPool, statuses } = this.#deps;
     for (const [device, { has }] of statuses.all) {
@@ -159,8 +170,8 @@ export class FileUploader {
   }
 
   /**
-   * A file that is gone while another one stays has been evicted. It goes again only when a status wants it, or two files would
-   * keep evicting each other.
+   * A file that has vanished while another file stays was evicted. An evicted file is uploaded again only when a status
+   * wants it, or two files would keep evicting each other.
    */
   #trackEvictions(offers: readonly OfferedFile[]): void {
     const { ownItems } = this.#deps;
@@ -182,7 +193,8 @@ export class FileUploader {
     const { openPool, statuses } = this.#deps;
     const { entry, file } = offer;
     if (!file.complete || lifeOf(openPool, entry.timeMs) <= 0) return 'none';
-    // Any member can ask for any file, which must not cost this person money.
+    // Any member can ask for any file, so requests are ignored on a metered network, where they would cost this person
+    // money.
     const helps = !openPool.deps.platform.network.isMetered?.();
     const wanting = (helps ? [...statuses.all] : []).filter(
       ([device, { wants }]) => wants.size > 0 && wants.has(offer.tagHex) && openPool.device(device),
@@ -195,13 +207,16 @@ export class FileUploader {
       ...wanting.map(([device]) => [device]),
       ...(isOffered ? recipients.without(offer) : []),
     ];
-    // [FILE-5] The offer of a known root must not fetch a file out of another pool.
+    // [FILE-5] Offering a known root must not get a file from another pool uploaded to this pool's mailbox.
     if (lacking.length === 0 || !openPool.files.hasCome(entry.id)) return 'none';
     if (isOffered && openPool.isHidden) return 'away';
     return lacking.some((devices) => devices.every(recipients.isAway)) ? 'away' : 'online';
   }
 
-  /** [BOX-24] The mailbox points to a backup that will not deliver the file, and its author may be away for long. */
+  /**
+   * [BOX-24] Returns whether the mailbox points to a backup that will not deliver the file. The file's author may be
+   * offline for a long time.
+   */
   #isStranded(offer: OfferedFile): boolean {
     return (
       !offer.entry.whisperTo &&
@@ -227,7 +242,7 @@ export class FileUploader {
     return nowMs < (this.#refusedMs.get(entry.id) ?? -Infinity) + ERROR_SHOWN_MS;
   }
 
-  /** The blocks that the box lists. For this person's files, only the streams of their own account count. */
+  /** Returns the blocks that the namespace lists. For this person's files, only the streams of the person's own account count. */
   #listed({ entry }: OfferedFile): readonly Range[] {
     const { index, openPool } = this.#deps;
     const sources = index
@@ -237,7 +252,7 @@ export class FileUploader {
   }
 
   #missing({ offer, route }: Plan): readonly Range[] {
-    // A pointer that is there already says nothing of a file that the backup has lost and is getting again.
+    // The pointer counts as missing even if it is listed, because it may date from before the backup lost the file.
     if (route === 'backup') return [pointerOf(offer)];
     const range: Range = route === 'blocks' ? [0, offer.file.blocks] : pointerOf(offer);
     return this.#counts.missing(offer.entry.id, range, this.#listed(offer));
@@ -256,7 +271,7 @@ export class FileUploader {
     if (demand !== 'away') return [];
     if (!this.#fits(offer)) return [[entry.id, { state: 'tooLarge' }]];
     const isStuck = this.#refusedMs.has(entry.id) || this.#staysEvicted(offer);
-    // Without a pointer, the recipients find the file in the backup when they next open the pool.
+    // Even without a pointer, the recipients find the file in the backup when they next open the pool.
     if (route !== 'backup' && (isStuck || this.#missing(plan).length === 0))
       return [[entry.id, { state: route === 'pointer' ? 'left' : 'noRoom' }]];
     const uploaded = route === 'blocks' ? listed : this.#deps.backup().blocksOf(offer);

@@ -1,4 +1,4 @@
-// [BOX-11] [BOX-12] Uploads the records that another device lacks and the box does not have.
+// [BOX-11] [BOX-12] Uploads the records that another device lacks and the namespace does not have.
 
 import { encodeCbor, toHex, type WireRecord } from '@rockpool/protocol';
 import {
@@ -33,7 +33,7 @@ export interface UploadDeps {
 
 type RecordDeps = Omit<UploadDeps, 'needs'> & { readonly needs: Pick<Needs, 'of' | 'isOwn'> };
 
-/** Consecutive records that become one item. */
+/** A run is a sequence of consecutive records that becomes one item. */
 interface Run {
   readonly logKey: string;
   readonly layer: Layer;
@@ -41,11 +41,11 @@ interface Run {
   readonly records: readonly StoredRecord[];
 }
 
-/** The bytes of a record beside its body. */
+/** A record needs about this many bytes in addition to its body. */
 const RECORD_OVERHEAD_BYTES = 400;
 const HOUR_MS = 3_600_000;
 
-/** How long the box may keep what was written at this time: 30 days, or until the pool's time limit. */
+/** Returns how long the mailbox may keep what was written at `writtenMs`: 30 days, or until the pool's retention limit. */
 export function lifeOf(
   { rules, deps }: OpenPool,
   writtenMs: number,
@@ -56,7 +56,7 @@ export function lifeOf(
   return Math.floor(Math.min(maxMs, leftMs));
 }
 
-/** [BKP-4] The `writtenMs` of an item with these records; 0 if no time limit deletes any of them. */
+/** [BKP-4] Returns the `writtenMs` of an item with the given records, or 0 if a retention limit would delete none of them. */
 export async function writtenMsOf(
   openPool: OpenPool,
   records: readonly StoredRecord[],
@@ -70,7 +70,7 @@ export async function writtenMsOf(
 export class RecordUploader {
   readonly #deps: RecordDeps;
   readonly #counts: UploadCounts;
-  /** By log: the records that this device cannot or need not upload with their bodies. */
+  /** Maps a log key to the ranges that this device cannot or need not upload with their bodies. */
   readonly #skipped = new Map<string, readonly Range[]>();
 
   constructor(deps: RecordDeps) {
@@ -78,22 +78,25 @@ export class RecordUploader {
     this.#counts = deps.counts.records;
   }
 
-  /** To be called when a status or the members have changed, so that other records may be needed. */
+  /** Call this when a status or the members have changed, because skipped records may then be needed. */
   reconsider(): void {
     this.#skipped.clear();
   }
 
-  /** The uploads so far were deleted on purpose, so repeating them is no waste. */
+  /** Resets the upload counts. Call this when earlier uploads were deleted on purpose, so that repeating them is not wasteful. */
   forgetUploads(): void {
     this.#counts.clear();
   }
 
-  /** A reader could not open the items of this log. */
+  /** Records that a reader could not decrypt the items of the log. */
   distrust(logKey: string): void {
     for (const layer of ['whole', 'headers']) this.#counts.distrust(`${layer}/${logKey}`);
   }
 
-  /** Makes one request for these logs. Resolves with the records that it has uploaded with bodies, or undefined if nothing was due. */
+  /**
+   * Makes one request for the logs that `isAmong` selects. Resolves with the records that were uploaded with bodies, or
+   * with undefined if nothing was due.
+   */
   async uploadSome(
     isAmong: (logKey: string) => boolean,
   ): Promise<readonly StoredRecord[] | undefined> {
@@ -117,11 +120,12 @@ export class RecordUploader {
     return runs.flatMap(({ layer, records }) => (layer === 'whole' ? records : []));
   }
 
-  /** The newest records that are due. They matter most, and a new message must not wait behind history. */
+  /** Returns the newest records that are due. The newest records matter most, and a new message must not wait behind history. */
   async #nextRun(logKey: string): Promise<Run | undefined> {
     const { openPool, namespace, needs } = this.#deps;
     const { logs } = openPool;
-    // [BOX-20] Readers store nothing beyond the end of a removal, and whoever may rule is asked about it.
+    // [BOX-20] Records that await a ruling are uploaded too. Readers store nothing beyond the end that a removal has
+    // set, and the people who may rule are asked about such records.
     const awaiting = logs.ends.removalEndOf(logKey) ? logs.unconfirmed.awaitingRuling() : [];
     const length = awaiting.find(([key]) => key === logKey)?.[1] ?? logs.confirmedLength(logKey);
     const loose = logs.confirmedLooseOf(logKey).map((record) => rangeOf({ records: [record] }));
@@ -143,7 +147,8 @@ export class RecordUploader {
       if (before !== undefined)
         return { logKey, layer: 'whole', before, records: await this.#revokedTogether(same) };
       const [from, to] = rangeOf({ records: same });
-      // Otherwise each visit to a backup would read all that has ever expired.
+      // In a backup, everything before an expired record is skipped too. Otherwise each sync run would read every
+      // record that has ever expired.
       const isPast = namespace.isBackup && same.some((it) => openPool.keeping.isExpired(it));
       const skipped = [...(this.#skipped.get(logKey) ?? []), [isPast ? 0 : from, to] as const];
       this.#skipped.set(logKey, mergeRanges(skipped));
@@ -155,19 +160,24 @@ export class RecordUploader {
       : { logKey, layer: 'headers', before: FOR_ALL, records };
   }
 
-  /** [BKP-9] Each late member needs all headers under a new key. In a backup, those who join within a day share one copy. */
+  /**
+   * [BKP-9] Each late member needs all headers under a new key. In a backup the upload waits, so that members who join
+   * within a day share one copy.
+   */
   #awaitsMoreJoins(logKey: string): boolean {
     const { openPool, namespace, keys, needs } = this.#deps;
     if (!namespace.isBackup || needs.isOwn(logKey) || openPool.members.all().size <= FEW_MEMBERS)
       return false;
-    // The limit that an owner writes hides the items that have the headers.
+    // An owner does not wait, because the retention limit that the owner writes hides the items that contain the
+    // headers.
     if (openPool.isOwner && this.#hasTimeLimit) return false;
     return openPool.deps.session.nowMs() < keys.rules.lastLateJoinMs + DAY_MS;
   }
 
   #missing(logKey: string, layer: Layer, needed: readonly Range[]): readonly Range[] {
     const { openPool, index, keys, needs } = this.#deps;
-    // Another member's stream may be junk, and the author must be able to say that a message is there.
+    // For this device's own logs, only its own account's streams count. Another member's stream may be junk, and the
+    // author must be able to say that a message is stored.
     const isTrusted = ({ stream }: Source) =>
       !needs.isOwn(logKey) || toHex(stream.account) === openPool.userId;
     const hasHeaders = (source: Source) =>
@@ -185,7 +195,7 @@ export class RecordUploader {
     return this.#deps.openPool.rules.current.keptDays > 0;
   }
 
-  /** As many records from the end of these ranges as fit into an item. */
+  /** Returns as many records from the end of the given ranges as fit into an item. */
   async #newestOf(logKey: string, ranges: readonly Range[]): Promise<readonly StoredRecord[]> {
     const [from, to] = ranges.at(-1) ?? [0, 0];
     if (from === to) return [];
@@ -202,7 +212,10 @@ export class RecordUploader {
     return records.slice(Math.max(0, full));
   }
 
-  /** The newest of these records that expire at about the same time. An item ends with its first body, and takes the others along. */
+  /**
+   * Returns the newest of the given records that expire at about the same time. An item expires with its earliest body,
+   * which deletes its other records too.
+   */
   async #revokedTogether(records: readonly StoredRecord[]): Promise<readonly StoredRecord[]> {
     if (!this.#hasTimeLimit) return records;
     const lives = await Promise.all(records.map((record) => this.#lifeOfBody(record)));
@@ -215,7 +228,7 @@ export class RecordUploader {
     return records.slice(apart + 1);
   }
 
-  /** Undefined if the record has no body that a time limit deletes. */
+  /** Returns undefined if the record has no body that a retention limit deletes. */
   async #lifeOfBody(record: StoredRecord): Promise<number | undefined> {
     if (record.wire.body === undefined || !expires(record)) return undefined;
     const { openPool, namespace } = this.#deps;
@@ -223,11 +236,15 @@ export class RecordUploader {
     return Math.max(1, lifeOf(openPool, ms, namespace.isBackup ? Infinity : undefined));
   }
 
-  /** [BOX-9] The `before` of the key for a record with its body. Undefined if it goes only into the layer `headers`. */
+  /**
+   * [BOX-9] Returns the `before` of the key for uploading a record with its body. Returns undefined if the record goes
+   * only into the `headers` layer.
+   */
   async #beforeFor(record: StoredRecord, lacking: readonly Need[]): Promise<number | undefined> {
     const { openPool, namespace, keys, needs } = this.#deps;
     const { header, wire, logKey } = record;
-    // Somebody else may have a missing body. A retracted one nobody needs, and one that its author has deleted will not come.
+    // A record whose body is missing is skipped, because another device may have the body. The exceptions are a
+    // retracted body, which nobody needs, and a body that its author has deleted, which will never arrive.
     const isGone =
       needs.isOwn(logKey) && !namespace.isBackup
         ? openPool.logs.isDeleted(record)
@@ -276,13 +293,16 @@ export class RecordUploader {
   }
 }
 
-/** The message of an edit or preview, or else the record itself. Both expire with their message, and are hidden with it. */
+/**
+ * Returns the message that an edit or a preview belongs to, or else the record itself. Edits and previews expire and
+ * are hidden together with their message.
+ */
 async function editedBy({ logs }: OpenPool, record: StoredRecord): Promise<StoredRecord> {
   const whole = wholeOf(record);
   return (whole && (await logs.reader.find(whole))) || record;
 }
 
-/** Whether the pool's time limit deletes the record's body. */
+/** Returns whether the pool's retention limit deletes the record's body. */
 function expires(record: StoredRecord): boolean {
   return hasContent(record) || isExpiringRelation(record);
 }

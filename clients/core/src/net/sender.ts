@@ -1,5 +1,6 @@
-// Sends the content of files on one connection: blocks of a pool, reads of a file link, parts of a shared folder, or slices for
-// a machine nearby. Whatever the format, it obeys the person's transfer limits, and reports when the buffer is full.
+// Sends the content of files on one connection: blocks of a pool, reads of a file link, chunks of a shared folder, or
+// slices for a machine nearby. Whatever the format, the sender obeys the user's transfer limits and reports when the
+// buffer is full.
 
 import type { Bytes } from '@rockpool/protocol';
 import { BLOCK_FRAME_PAYLOAD_BYTES } from '@rockpool/protocol';
@@ -7,12 +8,12 @@ import type { TransferLimitPort } from '../base/ports.ts';
 import { BULK_BUFFER_HIGH_BYTES } from './limits.ts';
 
 export interface Outlet {
-  /** False when the connection is closed. The frame may be reused after the call. */
+  /** Returns false if the connection is closed. The frame's buffer may be reused after the call. */
   send(frame: Bytes): boolean;
   bufferedBytes(): number;
 }
 
-/** `send` needs `turn`, and `maySend` needs `take`. */
+/** `send` needs `acquire`, and `maySend` needs `consume`. */
 type Limits = Partial<Pick<TransferLimitPort, 'acquire' | 'consume'>>;
 
 export class Sender {
@@ -24,7 +25,7 @@ export class Sender {
     this.#limits = limits;
   }
 
-  /** If false, the caller sends no more until the connection has drained. */
+  /** When `hasSpace` is false, the caller must send no more until the connection has drained. */
   get hasSpace(): boolean {
     return this.#outlet.bufferedBytes() <= BULK_BUFFER_HIGH_BYTES;
   }
@@ -36,7 +37,8 @@ export class Sender {
   ): Promise<boolean> {
     for (let offset = 0; offset < content.length; offset += BLOCK_FRAME_PAYLOAD_BYTES) {
       const piece = content.subarray(offset, offset + BLOCK_FRAME_PAYLOAD_BYTES);
-      // The limit is applied to each piece, so that a device whose block is waiting does not take this device for silent.
+      // The rate limit is applied to each piece, so that a device that waits for a block keeps receiving data and does
+      // not consider this device silent.
       const queued = this.#limits?.acquire?.('up', piece.length);
       if (queued !== undefined) await queued;
       if (!this.#outlet.send(frameOf(piece, offset))) return false;
@@ -44,7 +46,10 @@ export class Sender {
     return true;
   }
 
-  /** For a caller that cannot wait. Counts these bytes if they may go now; the limits' `watch` tells when to ask again. */
+  /**
+   * Returns true and counts the bytes if they may be sent at once. A caller that cannot wait uses this method, and the
+   * limits' `watch` tells it when to ask again.
+   */
   maySend(bytes: number): boolean {
     return this.#limits?.consume?.('up', bytes) !== false;
   }

@@ -1,4 +1,4 @@
-// The texts for people about servers and paths. Those of a path trouble have its code in their ids.
+// Defines the texts for users about servers and paths. The text ids of a path error contain the error's code.
 
 import { textsOf } from '../base/text/wording.ts';
 

@@ -1,4 +1,4 @@
-// Connects the logs of a pool to its room: what happens in the room when records come, go or stop counting.
+// Connects a pool's logs to the open pool, and defines what happens when records arrive, are removed or stop counting.
 
 import { toHex } from '@rockpool/protocol';
 import { logOf } from '../base/log.ts';
@@ -69,7 +69,7 @@ function recordEvents(openPool: OpenPool, readers: readonly RecordReader[]) {
   const removeUnread = (record: StoredRecord) => unread.onRemoved(positionOf(record));
   const isHistory = ({ header }: StoredRecord) =>
     openPool.keeping.isHistoryFor(toHex(openPool.self.device), header);
-  // A record that loses its body is removed and stored again, which is no arrival.
+  // A record that loses its body is removed and stored again, which must not count as a new arrival.
   const removed = new WeakSet<StoredRecord['header']>();
   return {
     onEarly: (record) => {
@@ -108,8 +108,8 @@ function recordEvents(openPool: OpenPool, readers: readonly RecordReader[]) {
     },
     onReplaced: (place, copies) => unread.onReplaced(place, copies),
     onCut: (logKey, length) => {
-      // A log that is only read again keeps its length, and its unread messages. It also keeps its rules, because an earlier
-      // time limit would delete in the meantime.
+      // A log that is only being reread keeps its length and its unread messages. The log also keeps its rules, because
+      // otherwise an earlier time limit would delete messages in the meantime.
       const stored = openPool.logs.log(logKey)?.length ?? 0;
       for (const reader of [...readers, entries])
         reader.cut?.(logKey, reader === openPool.rules ? stored : length);
@@ -119,7 +119,10 @@ function recordEvents(openPool: OpenPool, readers: readonly RecordReader[]) {
   } satisfies Partial<PoolLogsDeps>;
 }
 
-/** A whisper is opened after it has been stored. */
+/**
+ * Returns true for a message that cannot be shown yet: its body is missing, or it is a whisper, which is decrypted only
+ * after it has been stored.
+ */
 function isUnshown({ header: { kind }, wire }: StoredRecord): boolean {
   return kind === 'whisper' || (wire.body === undefined && (kind === 'text' || kind === 'file'));
 }

@@ -1,4 +1,4 @@
-// Connects the unread messages of a pool to its room.
+// Connects the tracking of unread messages to the open pool.
 
 import type { Ref } from '@rockpool/protocol';
 import type { Scope } from '../base/scope.ts';
@@ -41,7 +41,7 @@ export function createUnread(openPool: OpenPool): UnreadMessages {
       changed: openPool.changed,
     },
     values,
-    // In "My devices", a message from one of the person's devices is unread on the others.
+    // In "My devices", a message from one of the user's devices is unread on the user's other devices.
     isNew: (entry): entry is Entry =>
       (entry?.kind === 'text' || entry?.kind === 'file' || entry?.kind === 'unreadable') &&
       !isImported(entry) &&

@@ -1,52 +1,74 @@
-// The limits of this layer. Each name ends with its unit.
+// Defines the limits of the pool layer. Each name ends with its unit.
 
-/** Newest entries of a pool that are read before the pool is shown. The others in its view are read afterwards. */
+/** This many of a pool's newest entries are read before the pool is shown. The other entries of its view are read afterwards. */
 export const INITIAL_RECORDS = 100;
-/** Where pools sleep, one that comes onto the screen has at least this many entries in its view. */
+/** On platforms where pools sleep, a pool that comes onto the screen has at least this many entries in its view. */
 export const ENTRIES_ON_SCREEN_MIN = 500;
-/** The most reads for INITIAL_RECORDS. Each finds at least the next older entry, even if every entry has another author. */
+/**
+ * At most this many reads are made to find the INITIAL_RECORDS. Each read finds at least the next older entry, even if
+ * every entry has a different author.
+ */
 export const INITIAL_READS_MAX = 64;
-/** The most entries that one view reports as late: newly arrived, but older than all that it shows. */
+/**
+ * One view reports at most this many late entries, which have newly arrived but are older than all entries that the
+ * view shows.
+ */
 export const LATE_ENTRIES_MAX = 10_000;
 
-/** The newest edits of a text that are shown beside the original. */
+/** This many of a text's newest edits are shown beside the original. */
 export const EDITS_KEPT_MAX = 20;
-/** A device keeps this many replies, edits, reactions and pins in memory for each person and pool, and ignores more. */
+/** A device keeps this many replies, edits, reactions and pins in memory for each person and pool, and ignores any more. */
 export const RELATIONS_PER_PERSON_MAX = 200_000;
-/** The part of a message that its answers show. */
+/** A reply quotes at most this many characters of the message that it answers. */
 export const QUOTE_CHARACTERS_MAX = 200;
-/** Changes of a person's name for one pool that are shown. */
+/** At most this many changes of a person's name for one pool are shown. */
 export const ALIASES_KEPT_MAX = 16;
-/** Owners that a pool can require for an important message. */
+/** A pool can require at most this many owners to confirm an important message. */
 export const CONFIRMATIONS_MAX = 10;
-/** The longest limit on how long messages are kept. */
+/** A pool's time limit for keeping messages can be at most this many days. */
 export const KEPT_DAYS_MAX = 3650;
-/** A pool with such a limit looks for older messages this often. */
+/** A pool with a time limit checks for expired messages at this interval. */
 export const EXPIRY_CHECK_MS = 10 * 60_000;
 /**
- * While records are on their way here, the check for expired messages is put off by this time, at most EXPIRY_PAUSES_MAX times.
+ * While records are on their way to this device, the check for expired messages is postponed by this time, at most
+ * EXPIRY_PAUSES_MAX times.
  */
 export const EXPIRY_PAUSE_MS = 2_000;
 export const EXPIRY_PAUSES_MAX = 150;
-/** The same for a mailbox or backup that is not read yet. It is less, because the device may simply be offline. */
+/**
+ * While a mailbox or backup has not been read yet, the check for expired messages is postponed at most this many times.
+ * The limit is lower, because the device may simply be offline.
+ */
 export const EXPIRY_NAMESPACE_PAUSES_MAX = 20;
 
-/** News of who has which messages is combined for this time. */
+/** Updates about who has which messages are batched for this time. */
 export const DELIVERY_DELAY_MS = 500;
-/** Newest entries of a pool among which the person's waiting messages are counted. */
+/** The user's undelivered messages are counted among this many of a pool's newest entries. */
 export const DELIVERY_ENTRIES_MAX = 200;
 
-/** A device that was not heard of for this long may be lost, so it counts as no copy. It still gets everything. */
+/**
+ * A device that has not been heard of for this long may be lost, so its copies do not count. The device is still sent
+ * everything.
+ */
 export const SILENT_DEVICE_MS = 90 * 24 * 3600 * 1000;
-/** When a device was last heard of is noted in steps of this size, so that not every frame writes a row. */
+/** The time at which a device was last heard of is recorded in steps of this size, so that not every frame writes a row. */
 export const HEARD_STEP_MS = 24 * 3600 * 1000;
 
 /** A pool opens at least this often, so that its status in a mailbox is renewed and expired devices leave its view. */
 export const SLEEP_MAX_MS = 14 * 24 * 3600 * 1000;
-/** How often a sleeping pool with a time limit opens to delete what is older than its newest entries. */
+/**
+ * A sleeping pool with a time limit opens at this interval, to delete expired messages that are older than its newest
+ * entries.
+ */
 export const EXPIRY_ASLEEP_MS = 3_600_000;
-/** Headers that go along with a choice of records, to link them to the ends of their logs. Each has about 270 bytes. */
+/**
+ * At most this many headers accompany a selection of records, to connect those records to the ends of their logs. Each
+ * header has about 270 bytes.
+ */
 export const LINKING_HEADERS_MAX = 1_024;
 
-/** People are warned once this share is used of a limit that time alone reaches. In a pool of forty, a year or more is left then. */
+/**
+ * Users are warned once this share is used up of a limit that the passing of time alone reaches. In a pool of forty
+ * members, a year or more then remains.
+ */
 export const WORN_SHARE = 0.9;

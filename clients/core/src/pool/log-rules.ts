@@ -1,4 +1,5 @@
-// What the chains say about a pool's logs: which link a new record cites, who may write, and where a log ends.
+// Derives the rules for a pool's logs from the chains: which chain entry a new record cites, who may write, and where a
+// log ends.
 
 import type { Ref } from '@rockpool/protocol';
 import { toHex } from '@rockpool/protocol';
@@ -55,8 +56,8 @@ export function logRules(openPool: PoolWithChains) {
 }
 
 /**
- * [REC-8] The state after the newest join, or after the genesis. A message cites no later link, so that it reaches a member who
- * has no server to read that link from.
+ * [REC-8] Returns the state after the newest join, or after the genesis. A message cites no later chain entry, so that
+ * the message reaches a member who has no server from which to read that entry.
  */
 function newestJoin(chain: PoolChain | undefined) {
   return chain?.states.findLast(

@@ -1,4 +1,5 @@
-// A room as features see it. They cannot open, wire or close it, nor get at each other's parts.
+// Defines an open pool as features see it. Features cannot open, wire or close the pool, nor reach each other's
+// plugins.
 
 import type { Scope } from '../base/scope.ts';
 import type { PoolInstance } from './pool-instance.ts';
@@ -16,7 +17,7 @@ type Writing = 'write' | 'writeSecond' | 'retract' | 'privateMessages';
 type View = 'view' | 'isRead' | 'changed' | 'memberChanged';
 type Offered = Identity | State | People | Devices | Settings | Records | Entries | Writing | View;
 
-/** What one feature may tell or ask all others. */
+/** The plugin methods that one feature may call on the plugins of all other features. */
 type Told = 'onTyping' | 'onSending' | 'onSent' | 'onRevising' | 'onShown' | 'onMadeOwner';
 type Delivery = 'onCaughtUp' | 'hasUnsent' | 'onMadeFrom';
 type Services = 'platform' | 'writer' | 'sent' | 'session' | 'chains' | 'mesh' | 'swarm';

@@ -24,27 +24,27 @@ export interface PoolInstanceDeps {
   readonly swarm: Swarm;
   readonly paths: PathChoice;
   readonly relayQuota: RelayQuota;
-  /** Entries in a pool's view, and the most that `showOlder` adds. */
+  /** The number of entries in a pool's view, and the maximum that `showOlder` adds. */
   readonly entriesShown: number;
-  /** The entries that a room reads before it is on the screen. */
+  /** The number of entries that an open pool reads before it is on the screen. */
   readonly entriesUnshown: number;
-  /** Settled unless this device is changing its keys. */
+  /** This promise is pending only while this device is changing its keys. */
   readonly replacing: Promise<unknown>;
   /** Signs as this device. */
   sign(message: Bytes): Promise<Bytes>;
   /** Refreshes a pool's and a user's chain, each at most every few seconds. */
   refreshChains(pool: Ref, user?: Ref): Promise<void>;
-  /** Records or rulings have come that may let this device end or correct the logs of a removed one. */
+  /** Called when records or rulings have arrived that may let this device end or correct the logs of a removed device. */
   followUpRemovalsSoon(): void;
-  /** A message may have been deleted. Features must drop the name of its file from their lists. */
+  /** Called when a message may have been deleted. Features must drop the name of the message's file from their lists. */
   onDeleted(): void;
-  /** Logs a failure of background work, and tells the person. `failure` is the text for the log. */
+  /** Logs a failure of background work, and tells the user. `failure` is the text for the log. */
   fail(failure: string, cause: unknown): void;
   /** All pools of the device, open or asleep. */
   readonly pools: ReadonlyMap<string, { readonly isMember: boolean; view(): PoolView }>;
-  /** Resolves with the room of a pool (hex), which is opened if it sleeps. */
+  /** Resolves with the open pool that has this id (hex), and opens the pool first if it is asleep. */
   wake(pool: string): Promise<unknown>;
-  /** The view has changed, maybe because of a room (hex). */
+  /** Called when the view has changed. `poolId` (hex) names the pool that caused the change, if any. */
   changed(poolId?: string): void;
   notify(tone: Notice['tone'], text: Text): void;
 }

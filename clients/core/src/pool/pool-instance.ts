@@ -1,5 +1,5 @@
-// A room is a pool that is open on this device: its members and rules, its logs, its entries and its connections. It knows no
-// feature. Those add their parts to it before it loads.
+// Represents a pool that is open on this device: its members and rules, its logs, its entries and its connections. The
+// class knows no feature; features add their plugins before the pool loads.
 
 import type { Head, RecordBodies, Ref, SecondBodies, SecondKind } from '@rockpool/protocol';
 import { equalRefs, toHex } from '@rockpool/protocol';
@@ -60,7 +60,7 @@ export class PoolInstance {
   readonly deps: Deps;
   readonly scope: OwnScope;
   readonly ref: Ref;
-  /** This and the next two are hex. */
+  /** `id`, `userId` and `deviceId` are in hex. */
   readonly id: string;
   readonly userId: string;
   readonly deviceId: string;
@@ -76,7 +76,7 @@ export class PoolInstance {
   readonly removals: RemovalExchange;
   readonly rules: Rules;
   readonly keeping: Keeping;
-  /** By device (hex). Each device writes its own. */
+  /** The names of the devices, by device id in hex. Each device writes its own name. */
   readonly deviceNames: NewestRecords<string>;
   readonly programs: Programs;
   readonly entries: PoolEntries;
@@ -88,10 +88,10 @@ export class PoolInstance {
   readonly topics: Topics;
   readonly away: AwayDevices;
   readonly peers: PoolPeers;
-  /** By the name of their feature. */
+  /** The map's keys are the names of the plugins' features. */
   readonly plugins = new Map<string, PoolPlugin>();
   privateMessages: PrivateMessages | undefined;
-  /** The room has opened only to be read, as for a search, and nothing has happened in the pool since it fell asleep. */
+  /** True while the pool is open only to be read, as for a search, and nothing has happened in the pool since it fell asleep. */
   isPassive = true;
   readonly #readers: RecordReader[] = [];
   readonly #view: PoolViewBuilder;
@@ -185,13 +185,13 @@ export class PoolInstance {
     scope.own(this.peers.sync, this.topics, this.history, this.review);
   }
 
-  /** A conversation opens at its first unread message. */
+  /** The unread messages are loaded in addition, because a conversation opens at its first unread message. */
   get #entriesUnshown(): number {
     const { entriesUnshown, entriesShown } = this.deps;
     return entriesUnshown + (entriesUnshown < entriesShown ? this.unread.view().unread : 0);
   }
 
-  /** Must be called before `load`. */
+  /** Adds a feature's plugin. Must be called before `load`. */
   addPlugin(feature: string, plugin: PoolPlugin): void {
     this.plugins.set(feature, plugin);
     this.scope.own(plugin);
@@ -239,7 +239,8 @@ export class PoolInstance {
 
   #createHistory(): StoredHistory {
     return new StoredHistory({
-      // [CHAT-7] Only its offers tell which files of an opened chat are private.
+      // [CHAT-7] A chat that a third person has joined needs all offers, because only the offers tell which of its
+      // files are private.
       needsAllFiles: () => !!(this.deps.platform.readsAllFiles || this.authors.openedChat),
       swarm: this.deps.swarm,
       scope: this.scope,
@@ -257,7 +258,7 @@ export class PoolInstance {
 
   #onExpired(beforeMs: number): void {
     for (const id of this.entries.removeBefore(beforeMs)) this.unread.onRemoved(recordPlace(id));
-    // Bodies that were refused as too old may be wanted now.
+    // Bodies that were refused as too old may be wanted again.
     this.peers.sync.onRulesChanged();
     this.history.onStartChanged();
     this.deps.onDeleted();
@@ -271,14 +272,14 @@ export class PoolInstance {
     this.history.onStartChanged();
   }
 
-  /** Stored records could not be read. */
+  /** Logs that stored records could not be read, and tells the user. */
   readonly onReadFailed = (cause: unknown): void => {
     const { name: pool } = this;
     this.#log.error('Stored records could not be read.', cause);
     this.deps.notify('bad', pool === undefined ? say('notReadUnnamed') : say('notRead', { pool }));
   };
 
-  /** Resolves once the newest entries are loaded. Older ones are read afterwards. */
+  /** Resolves once the newest entries are loaded. Older entries are read afterwards. */
   async load(): Promise<void> {
     const { peers, known, keeping, entries, unread } = this;
     await Promise.all(
@@ -299,7 +300,10 @@ export class PoolInstance {
     for (const plugin of this.plugins.values()) plugin.onOpened?.();
   }
 
-  /** [CON-8] Whether this person's whisper can be read depends on the keys with which a device got it. */
+  /**
+   * [CON-8] Logs with this user's whispers keep their lengths under every device id, because whether a device can read
+   * a whisper depends on the keys with which it received the whisper.
+   */
   #dropRepeatedLengths(): void {
     const hasOwnWhispers = (logKey: string) =>
       !!this.privateMessages?.endOf(logKey) &&
@@ -313,7 +317,7 @@ export class PoolInstance {
     for (const plugin of this.plugins.values()) plugin.onActive?.();
   }
 
-  /** Whether all is read that the view shows. */
+  /** Returns true once everything that the view shows has been read from the store. */
   get isRead(): boolean {
     return this.#hasAllEntries && !this.history.isReading;
   }
@@ -330,7 +334,7 @@ export class PoolInstance {
     await this.privateMessages?.opened;
     this.peers.deliveries.save();
     this.#save();
-    // The pool's next room reads these rows first.
+    // The writes are awaited, because the pool's next instance starts by reading these rows.
     await this.deps.writer.settled();
   }
 
@@ -340,7 +344,7 @@ export class PoolInstance {
     this.unread.save();
   }
 
-  /** Whether this device may be stopped at any moment, so that no work should wait. */
+  /** Returns true if this device may be stopped at any moment, so that no work should be delayed. */
   get isHidden(): boolean {
     return this.deps.platform.visibility?.isHidden() === true;
   }
@@ -353,8 +357,9 @@ export class PoolInstance {
   }
 
   /**
-   * [REC-10] Ends the logs of keys that were renewed. If they were renewed before, this store is an old backup: the logs have
-   * ended already, and an earlier end would keep the rest from whoever gets it first.
+   * [REC-10] Ends the logs of keys that were renewed. If the keys had been renewed before, this store is an old backup:
+   * the logs have ended already, and an earlier end would hide their later records from any device that gets that end
+   * first.
    */
   async closeLogs(): Promise<void> {
     if (!this.members.isRenewedTwice(this.deviceId)) await this.logs.close();
@@ -372,18 +377,21 @@ export class PoolInstance {
     return this.members.all().has(this.userId);
   }
 
-  /** Whether this person may act as an owner from this device. */
+  /** Returns true if this user may act as an owner from this device. */
   get isOwner(): boolean {
     const { members, userId, self } = this;
     return members.all().get(userId)?.entry.role === 'owner' && !members.isTemporary(self.device);
   }
 
-  /** Whether this is "My devices". */
+  /** Returns true if this pool is "My devices". */
   get isOwn(): boolean {
     return this.members.isOwn;
   }
 
-  /** Whether the room must stay open and connected. Announcements travel only between connected devices. */
+  /**
+   * Returns true if the pool must stay open and connected. An active announcement counts, because announcements travel
+   * only between connected devices.
+   */
   get isBusy(): boolean {
     if (this.topics.announced().some((topic) => topic !== 'away')) return true;
     return [...this.plugins.values()].some((plugin) => plugin.isBusy?.());
@@ -401,7 +409,7 @@ export class PoolInstance {
     return this.entries.poolName;
   }
 
-  /** An unexpired device of a member, by its id in hex. */
+  /** Returns an unexpired device of a member, by its id in hex. */
   device(device: string): MeshDevice | undefined {
     return this.members.activeDevice(device, this.deps.session.nowMs());
   }
@@ -413,7 +421,7 @@ export class PoolInstance {
     const before = this.members.state;
     const members = this.members.poolChanged(newestState(chain));
     this.entries.addChainEntries(chain, this.#state === 'loading');
-    // Who may write and confirm depends on the roles.
+    // The aggregations are outdated when the owners change, because who may write and confirm depends on the roles.
     if (this.rules.current !== DEFAULT_RULES && !this.authors.hasSameOwnersSince(before))
       this.entries.aggregations.outdateAll();
     this.logs.chainChanged();
@@ -480,14 +488,17 @@ export class PoolInstance {
     return entryId(logKey, header.seq);
   }
 
-  /** The pool's current room. This one may have been closed, by sleep or for new keys, and must then write nothing. */
+  /**
+   * Resolves with the pool's current instance. This instance may have been closed, by sleep or for new keys, and must
+   * then write nothing.
+   */
   async current(): Promise<PoolInstance> {
     await this.deps.replacing;
     if (this.deps.platform.poolsSleep) await this.deps.wake(this.id);
     return this.deps.openPools.get(this.id) ?? this;
   }
 
-  /** The record of an entry; undefined if it comes from the pool's chain. */
+  /** Resolves with the record of an entry, or with undefined if the entry comes from the pool's chain. */
   async record(entry: string): Promise<StoredRecord | undefined> {
     const [logKey, seq] = recordPlace(entry);
     const loose = this.logs.looseAt([logKey, seq]);
@@ -497,7 +508,7 @@ export class PoolInstance {
     );
   }
 
-  /** The entry of a record, however old, and that record. */
+  /** Resolves with a message's entry and its record, however old the message is. */
   async message(id: string): Promise<{ entry?: Entry | undefined; record?: StoredRecord }> {
     const record = Number.isInteger(recordPlace(id)[1]) ? await this.record(id) : undefined;
     if (record === undefined) return {};
@@ -506,7 +517,7 @@ export class PoolInstance {
     return { entry, record };
   }
 
-  /** Deletes the text or file offer of an entry on every device, if this person wrote it or is an owner. */
+  /** Deletes the text or file offer of an entry on every device, if this user wrote it or is an owner. */
   async retract(entry: string): Promise<void> {
     const record = await this.record(entry);
     if (record === undefined) return;
@@ -524,7 +535,7 @@ export class PoolInstance {
     this.changed();
   }
 
-  /** Values about this pool have changed, here or on another device of the person. */
+  /** Must be called when the shared values about this pool have changed, on this device or on another device of the user. */
   valuesChanged(): void {
     const { ignored } = this;
     for (const plugin of this.plugins.values()) plugin.onValuesChanged?.();
@@ -542,7 +553,10 @@ export class PoolInstance {
     return this.entries.find(id);
   }
 
-  /** Resolves with the entries once they include all private messages, and all offers of files but the settled ones. */
+  /**
+   * Resolves with the entries once they include all whispers and all file offers, except the settled offers that a
+   * start skips.
+   */
   async allEntries(): Promise<PoolEntries> {
     await this.history.read;
     await this.privateMessages?.opened;
@@ -550,13 +564,13 @@ export class PoolInstance {
     return this.entries;
   }
 
-  /** [FILE-26] Like `allEntries`, with the settled offers too. That takes time in a pool with many files. */
+  /** [FILE-26] Works like `allEntries`, but also reads the settled offers, which takes time in a pool with many files. */
   async allFiles(): Promise<PoolEntries> {
     await this.history.readSettled();
     return this.allEntries();
   }
 
-  /** Devices (hex) came online, went offline or have another path. */
+  /** Must be called when devices (hex ids) have come online, gone offline or changed their path. */
   pathsChanged(devices: Iterable<string> = []): void {
     for (const device of devices) {
       this.#view.members.deviceChanged(device);
@@ -569,7 +583,7 @@ export class PoolInstance {
     return this.#view.current();
   }
 
-  /** The view that listeners get. Its late entries are not repeated in the next view. */
+  /** Returns the view for the listeners. The view's late entries are not repeated in the next view. */
   publishView(): PoolView {
     const view = this.view();
     this.entries.window.onPublished();
@@ -577,12 +591,12 @@ export class PoolInstance {
     return view;
   }
 
-  /** What the view shows of a member (hex) has changed. */
+  /** Marks the view of a member (hex id) as outdated. */
   memberChanged(user: string): void {
     this.#view.members.memberChanged(user);
   }
 
-  /** The view must be built again. */
+  /** Marks the pool's view as outdated, so that it is built again. */
   readonly changed = (): void => {
     this.#view.invalidate();
     if (this.#state !== 'loading') this.deps.changed(this.id);

@@ -1,4 +1,5 @@
-// The connected devices of one pool: passes their frames on, and knows whether something is on its way.
+// Dispatches the frames of one pool's connected devices, and tracks whether records are still on their way from those
+// devices.
 
 import type { Ref } from '@rockpool/protocol';
 import { toHex, type VectorEntry } from '@rockpool/protocol';
@@ -46,16 +47,22 @@ export interface PoolForPeers {
 }
 
 export class PoolPeers {
-  /** The devices (hex) that have told this one what they have, since it came online. Replaced when it changes. */
+  /**
+   * The devices (hex ids) that have sent their vectors since this device came online. The set is replaced whenever it
+   * changes.
+   */
   met: ReadonlySet<string> = new Set();
   readonly sync: PoolSync;
   readonly deliveries: Deliveries;
   readonly #openPool: PoolForPeers;
-  /** What each device had when it connected, as far as this device lacks it. */
+  /** For each peer, the log lengths that it reported when it connected and that this device has not reached yet. */
   readonly #missing = new Map<Peer, readonly VectorEntry[]>();
   /** The devices (hex) that were online when their path last changed. */
   readonly #online = new Set<string>();
-  /** The logs of which another device has another branch. They may never grow here, so nothing waits for them. */
+  /**
+   * The logs of which another device has a different branch. Such logs may never grow on this device, so nothing waits
+   * for them.
+   */
   readonly #forked = new Set<string>();
   #hasCaughtUp = false;
 
@@ -70,13 +77,14 @@ export class PoolPeers {
       pool,
       device: openPool.deviceId,
       recipients,
-      // Nobody is shown who has a reaction. Own logs count in full, because their private messages may not be read yet.
+      // Other people's second logs count only up to their last whisper, because nobody is shown who has received a
+      // reaction. This user's logs count in full, because their whispers may not have been read yet.
       lengthOf: (key) =>
         log.isSecond(key) && !isOwn(key)
           ? Math.min(this.#lengthOf(key), openPool.privateMessages?.endOf(key) ?? 0)
           : this.#lengthOf(key),
       authorDevices: (key) => this.#onlineDevices(openPool.authors.userOf(deviceOf(key)) ?? ''),
-      // The view shows the deliveries of this person's messages only.
+      // The view shows the deliveries of this user's messages only.
       changed: (key) => {
         if (!isOwn(key)) return;
         if (log.isSecond(key)) entries.recountPrivate();
@@ -131,13 +139,13 @@ export class PoolPeers {
     this.deliveries.onPathsChanged();
   }
 
-  /** Whether some device has said that a member (hex) has this record. */
+  /** Returns true if some device has reported that a member (hex id) has this record. */
   isDelivered(user: string, [logKey, seq]: Position): boolean {
     const recipient = this.#openPool.recipients.ofUser(user);
     return recipient !== undefined && seq < this.deliveries.lengthAt(recipient, logKey);
   }
 
-  /** Whether this device has, since it started, fetched all that some other device had. */
+  /** Returns true if this device has, since it started, fetched everything that at least one other device had. */
   get hasCaughtUp(): boolean {
     for (const [peer, entries] of this.#hasCaughtUp ? [] : this.#missing) {
       const missing = entries.filter(([device, incarnation, length]) => {
@@ -153,12 +161,16 @@ export class PoolPeers {
     return this.#hasCaughtUp;
   }
 
-  /** [CHAT-7] A third person may know the ids of the chat's files, because releases up to 0.3.0 passed them on. */
+  /**
+   * [CHAT-7] Returns true if the file belongs to the former private chat and must be withheld from this peer. A third
+   * person may know the ids of the chat's files, because releases up to 0.3.0 passed them on.
+   */
   #isPrivateFrom({ user }: Peer, fileId: string): boolean {
     const { keeping, entries, history } = this.#openPool;
     if (keeping.chatClosedTo(user) === undefined) return false;
     const offers = entries.files.offersOf(fileId);
-    // No entry offers the files of a shared folder. But the entry may also be among those that are not read yet.
+    // A file without an offer may belong to a shared folder, which is not private. But the file is withheld while its
+    // offer may be among the unread records.
     if (offers.length === 0) return history.isReading || history.hasUnreadFiles;
     return offers.every((it) => keeping.isPrivate(it));
   }
@@ -224,7 +236,10 @@ export class PoolPeers {
   }
 }
 
-/** Whether a device is the author (both hex), maybe with new keys. Once the author has ended, its person's other devices count. */
+/**
+ * Returns true if `device` is `author` (both hex ids), possibly with renewed keys. Once the author's device is out of
+ * use, the other devices of its user count instead.
+ */
 function speaksFor(
   { members, authors, deps }: PoolForPeers,
   device: string,

@@ -1,4 +1,5 @@
-// What a feature adds to one open pool. The pool tells its parts of events at once, in the order of the list of features.
+// Defines what a feature adds to one open pool. The pool calls its plugins synchronously on each event, in the order of
+// the list of features.
 
 import type { Bytes } from '@rockpool/protocol';
 import type { Peer, PeerHandlers } from '../net/mesh/peer.ts';
@@ -12,72 +13,90 @@ import type { PluginSummary } from './sleep/summary.ts';
 import type { Lengths } from './unread/read-markers.ts';
 
 export interface PoolPlugin {
-  /** They get each record after the rules, and before it becomes an entry. */
+  /** These readers get each record after the pool's rules have read it, and before it becomes an entry. */
   readonly readers?: readonly RecordReader[];
   readonly aggregator?: Aggregator;
-  /** At most one feature has these. */
+  /** At most one feature may provide private messages. */
   readonly privateMessages?: PrivateMessages;
-  /** Further fields of the pool's view. Each must keep its identity while it does not change. */
+  /** Returns additional fields of the pool's view. Each field must keep its identity while it does not change. */
   view?(pool: PoolView): Partial<PoolView>;
-  /** Further fields of a member's (hex) view. It is asked for again after `Room.memberChanged`. */
+  /** Returns additional fields of the view of a member (hex id). The method is called again after `OpenPool.memberChanged`. */
   memberView?(user: string): Partial<MemberView>;
-  /** Whether the room must stay open and connected. */
+  /** Returns true if the pool must stay open and connected. */
   isBusy?(): boolean;
-  /** Whether the room must stay open. Work that is done within a second or two of an event need not be named. */
+  /** Returns true if the pool must stay open. Work that finishes within a second or two of an event need not be reported. */
   hasWork?(): boolean;
-  /** Whether this part waits for something that any other device may have, so that each should be met once. */
+  /**
+   * Returns true if the plugin waits for something that any other device may have, so that this device should connect
+   * to each device once.
+   */
   isLacking?(): boolean;
-  /** What the feature needs while the pool sleeps. */
+  /** Returns what the feature needs to keep while the pool sleeps. */
   summary?(pool: PoolView): PluginSummary;
-  /** A device has connected. The handlers get its events before the pool does. */
+  /** Called when a device has connected. The returned handlers get the device's events before the pool does. */
   onPeer?(peer: Peer): PluginPeerHandlers | undefined;
-  /** The pool's mail has been fetched. `mayHaveLost`: the server may have lost some before. */
+  /** Called when the pool's mail has been fetched. `mayHaveLost` is true if the server may have lost some mail earlier. */
   onCaughtUp?(mayHaveLost?: boolean): void;
-  /** Whether a server has yet to take something that the person has sent here. Undefined if this part cannot tell yet. */
+  /**
+   * Returns true if something that the user has sent in this pool has not been uploaded to a server yet, or undefined
+   * if the plugin cannot tell yet.
+   */
   hasUnsent?(): boolean | undefined;
-  /** The page is hidden, and may be stopped within a second. Work that waits for a timer must begin now. */
+  /** Called when the page is hidden and may be stopped within a second. Work that waits for a timer must begin at once. */
   onHidden?(): void;
-  /** Another device has said that it is away, or is back. */
+  /** Called when another device has announced that it is away, or is back. */
   onAwayChanged?(): void;
-  /** The person has left the pool, which is about to be erased. Removes what the feature keeps of it elsewhere. May be repeated. */
+  /**
+   * Called, possibly more than once, when the user has left the pool and the pool is about to be erased. The plugin
+   * removes the pool's data that its feature keeps elsewhere.
+   */
   onLeft?(): Promise<unknown>;
-  /** Whether nothing of the pool may be erased for now. */
+  /** Returns true if nothing of the pool may be erased yet. */
   outlastsLeaving?(): boolean;
-  /** The whispers that must outlast leaving for now, because another pool shows them. */
+  /** Returns the whispers that must be kept after leaving the pool, because another pool still shows them. */
   whispersInUse?(): readonly Id[];
-  /** This device has just made the pool for some people of another one, whose settings it may take over. */
+  /** Called when this device has just created the pool for some people of another pool, whose settings the plugin may copy. */
   onMadeFrom?(other: PoolView): Promise<unknown>;
-  /** This device has just made a member an owner. The action waits for it, so it must not take long or reject. */
+  /**
+   * Called when this device has just made a member an owner. The action waits for the returned promise, which must not
+   * take long or reject.
+   */
   onMadeOwner?(userId: Id): Promise<unknown>;
-  /** The newest entries are loaded. */
+  /** Called when the newest entries are loaded. */
   onOpened?(): void;
-  /** Follows `onOpened`, but only once the room is not passive. Requests to servers should wait for it. */
+  /** Called after `onOpened`, but only once the pool is not passive. Requests to servers should wait for this call. */
   onActive?(): void;
-  /** The chain of the pool or of a member has grown. */
+  /** Called when the chain of the pool or of a member has grown. */
   onMembersChanged?(): void;
-  /** Values that the person's devices share about this pool have changed. */
+  /** Called when the values that the user's devices share about this pool have changed. */
   onValuesChanged?(): void;
-  /** The person has changed a text that they have not sent yet. */
+  /** Called when the user has changed a draft. */
   onTyping?(): void;
-  /** The person is writing a message on this device. A row that is put now is stored no later than its record. */
+  /**
+   * Called while the user's message is being written on this device. A row that is put during the call is stored no
+   * later than the message's record.
+   */
   onSending?(written: Promise<unknown>): void;
-  /** The person has written this message on this device. */
+  /** Called when the user has written this message on this device. */
   onSent?(entryId: Id, isUnpushed?: boolean): void;
-  /** The person is editing or deleting this message on this device. */
+  /** Called while the user's edit or deletion of this message is being written on this device. */
   onRevising?(entry: Message, written: Promise<unknown>): void;
-  /** The person has these entries of the pool's view on the screen, or wants all to count as read. */
+  /**
+   * Called when these entries of the pool's view are on the user's screen, or when the user wants all entries to count
+   * as read.
+   */
   onShown?(entryIds: readonly Id[] | 'all'): void;
-  /** The person has read these logs up to these lengths on this device. */
+  /** Called when the user has read these logs up to these lengths on this device. */
   onRead?(lengths: Lengths): void;
-  /** Records of a device (hex) were refused. */
+  /** Called when records from a device (hex id) were refused. */
   onRefused?(device: string, result: RecordsResult): void;
-  /** Listeners get this view. */
+  /** Called with each view that is published to the listeners. */
   onPublished?(view: PoolView): void;
-  /** The room closes. The timers and queues of `room.scope` end by themselves. */
+  /** Called when the pool closes. The timers and queues of the pool's `scope` end by themselves. */
   stop?(): void;
 }
 
 export interface PluginPeerHandlers extends Partial<Omit<PeerHandlers, 'onBulk'>> {
-  /** True if the frame was for this part. The frame's bytes are valid only during the call. */
+  /** Returns true if the frame was for this plugin. The frame's bytes are valid only during the call. */
   onBulk?(frame: Bytes): boolean;
 }

@@ -1,5 +1,5 @@
-// What a person's devices share about one pool. Features keep values of their own in `shared`, under keys that begin with
-// the pool's id.
+// Reads and writes the values that a user's devices share about one pool. Features keep their own values in `shared`,
+// under keys that begin with the pool's id.
 
 import {
   array,
@@ -18,15 +18,18 @@ import {
 import type { SharedValues } from '../identity/values/shared-values.ts';
 import type { Ignored } from '../view/pool.ts';
 
-/** Hex digits of a random id that are enough to tell it from the others of one person. */
+/** This many hex digits of a random id are enough to tell it from one user's other ids. */
 export const SHORT_ID_DIGITS = 16;
 const listedSchema = map({ name: text(FULL_NAME_BYTES_MAX) });
 const placeSchema = map({ v: oneOf(1), place: oneOf('pinned', 'archived') });
 const ignoredSchema = oneOf('muted', 'blocked');
 const bitSchema = oneOf(0, 1);
-/** This many runs of read messages fit into a shared value. Further ones stay unread on the other devices. */
+/** This many runs of read messages fit into a shared value. Messages in any further runs stay unread on the other devices. */
 const READ_RUNS_MAX = 300;
-/** [OWN-13] The rest of a section is for the marks that other devices add at the same time. */
+/**
+ * [OWN-13] A section is filled only to this point, to keep space for the read markers that other devices add at the
+ * same time.
+ */
 const READ_MARKERS_PER_SECTION = 0.9 * SHARED_SECTION_VALUES_MAX;
 const readRunsSchema = array(tuple(text(128), uint(), uint()), READ_RUNS_MAX);
 
@@ -35,12 +38,12 @@ type ReadRuns = readonly (readonly [logKey: string, from: number, to: number])[]
 /** [PER-15] */
 export const ORDER_SECTION = 'order';
 
-/** A key with the whole id would wake the pool on the person's other devices. */
+/** The key is a shortened id, because a key with the whole id would wake the pool on the user's other devices. */
 export function orderKey(pool: string): string {
   return pool.slice(0, SHORT_ID_DIGITS);
 }
 
-/** The pools that the person's devices have listed. */
+/** Returns the pools that the user's devices have listed. */
 export function listedPools(values: SharedValues): readonly Ref[] {
   return values.keys('pool').flatMap((key) => {
     const id = fromHex(key);
@@ -62,7 +65,7 @@ export class PoolValues {
     this.#marks = `read.${this.#pool.slice(0, SHORT_ID_DIGITS)}`;
   }
 
-  /** Whether one of these values is about this pool. */
+  /** Returns true if any of the values with these keys is about this pool. */
   isAmong(section: string, keys: readonly string[]): boolean {
     return (
       section.startsWith(this.#marks) ||
@@ -71,12 +74,15 @@ export class PoolValues {
     );
   }
 
-  /** The name under which another device knows the pool. */
+  /** Returns the name under which another device of the user has listed the pool. */
   get listedName(): string | undefined {
     return this.shared.get('pool', this.#pool, listedSchema)?.name || undefined;
   }
 
-  /** Sorts the pool among the others while it has no entries here. 0 if no device has saved a time. */
+  /**
+   * Returns the time by which the pool is sorted among the other pools while it has no entries on this device, or 0 if
+   * no device has saved a time.
+   */
   get listedMs(): number {
     return this.shared.version(ORDER_SECTION, orderKey(this.#pool));
   }
@@ -86,7 +92,7 @@ export class PoolValues {
     return this.shared.get('list', this.#pool, placeSchema)?.place;
   }
 
-  /** Puts the pool on the person's list, or takes it off. */
+  /** Adds the pool to the user's list of pools, or removes it from the list. */
   async list(isMember: boolean, name = this.listedName ?? ''): Promise<void> {
     const listed = this.shared.get('pool', this.#pool, listedSchema);
     if (listed?.name === (isMember ? name : undefined)) return;
@@ -95,7 +101,7 @@ export class PoolValues {
       await this.shared.set(ORDER_SECTION, orderKey(this.#pool), undefined);
   }
 
-  /** Whether the person's always-on devices take part in the pool. */
+  /** Returns true if the user's always-on devices take part in the pool. */
   get isKept(): boolean {
     return this.shared.get('keep', this.#pool, bitSchema) !== 0;
   }
@@ -104,7 +110,7 @@ export class PoolValues {
     return this.shared.set('keep', this.#pool, isKept ? 1 : 0);
   }
 
-  /** The users (hex) that the person muted in this pool, or blocked in any. */
+  /** Returns the users (hex ids) whom this user has muted in this pool, or blocked in any pool. */
   ignored(): ReadonlyMap<string, Ignored> {
     const prefix = `${this.#pool}.`;
     const ignored = new Map<string, Ignored>();
@@ -119,12 +125,12 @@ export class PoolValues {
     return ignored;
   }
 
-  /** Whether the person has muted or blocked the user in this very pool. */
+  /** Returns true if the given user was muted or blocked in this very pool. */
   wasIgnoredHere(user: string): boolean {
     return this.shared.get('ignored', `${this.#pool}.${user}`, ignoredSchema) !== undefined;
   }
 
-  /** A block is stored under the pool in which it was made. It is lifted from any pool. */
+  /** A block is stored under the pool in which it was made, but can be lifted from any pool. */
   async setIgnored(user: string, how: Ignored | undefined): Promise<void> {
     const { shared } = this;
     const own = `${this.#pool}.${user}`;
@@ -140,7 +146,10 @@ export class PoolValues {
     await Promise.all([...lifted, shared.set('ignored', own, how)]);
   }
 
-  /** How many records of a log the person has read. The mark is the version of its value, so it cannot go back. */
+  /**
+   * Returns how many records of a log the user has read. The read marker is stored as the version of its shared value,
+   * so it cannot go back.
+   */
   readLength(logKey: string): number {
     const key = readMarkerKey(logKey);
     return Math.max(...this.#readMarkerSections().map((name) => this.shared.version(name, key)));
@@ -154,7 +163,10 @@ export class PoolValues {
     return shared.raise(name ?? this.#marks, key, length);
   }
 
-  /** [OWN-13] Each renewal of a member's device takes one more mark. The last section is one that does not exist yet. */
+  /**
+   * [OWN-13] Read markers may fill several sections, because each key renewal of a member's device needs one more
+   * marker. The last name returned is of a section that does not exist yet.
+   */
   #readMarkerSections(): readonly string[] {
     const names = [this.#marks];
     while (this.shared.sections.has(names.at(-1) ?? ''))
@@ -162,7 +174,10 @@ export class PoolValues {
     return names;
   }
 
-  /** What the person has read beyond the marks. Each device has a value of its own, so that none replaces another's. */
+  /**
+   * Returns the runs of messages that the user has read beyond the read markers. Each device has its own value, so that
+   * no device overwrites another's runs.
+   */
   readRuns(): ReadRuns {
     const keys = this.shared.keys('shown').filter((key) => key.startsWith(this.#pool));
     return keys.flatMap((key) => this.shared.get('shown', key, readRunsSchema) ?? []);

@@ -86,7 +86,10 @@ export class PoolViewBuilder {
     return this.#last;
   }
 
-  /** The newest entries. The own pool leaves out renames and settings, because nobody needs to be told of their own. */
+  /**
+   * Returns the newest entries. The user's own pool leaves out renames and settings, because nobody needs to be told of
+   * their own changes.
+   */
   #newest(): readonly Entry[] {
     const all = this.#openPool.entries.newest();
     if (!this.#openPool.members.isOwn) return all;
@@ -122,7 +125,7 @@ export class PoolViewBuilder {
     };
   }
 
-  /** Returns the open invites, and sets a timer that rebuilds the view when the first one expires. */
+  /** Returns the open invites, and sets a timer that rebuilds the view when the first invite expires. */
   #invites(): PoolView['invites'] {
     const { deps, members, changed } = this.#openPool;
     const nowMs = deps.session.nowMs();
@@ -191,7 +194,8 @@ export class PoolViewBuilder {
 
 function unheard(people: readonly MemberView[], met: ReadonlySet<string>): readonly Id[] {
   const others = people.flatMap(({ devices }) => devices).filter(({ isThis }) => !isThis);
-  // An always-on device passes on the messages of offline devices, so none are missing once it is reached.
+  // An always-on device passes on the messages of offline devices, so no messages are missing once an always-on device
+  // is reached.
   const hasAll = others.some(({ deviceId, kind, path }) => {
     return kind === 'anchor' && (met.has(deviceId) || path === 'indirect');
   });

@@ -1,4 +1,5 @@
-// Remembers by their `sendId` which messages are stored. A client that has stopped cannot know that, and sends them again.
+// Remembers, by their `sendId`, which messages are stored. A client that has stopped cannot know whether its messages
+// were stored, and sends them again.
 
 import { utf8 } from '@rockpool/protocol';
 import type { StorePort } from '../base/ports.ts';
@@ -6,19 +7,19 @@ import { rowKeys } from '../base/store/row-keys.ts';
 import type { Row } from '../base/store/row-writer.ts';
 import type { Id } from '../view/entries.ts';
 
-/** A client repeats at its next start what it sent last, so older ids are not asked for. */
+/** Only the newest ids are kept, because at its next start a client repeats only the messages that it sent last. */
 export const SEND_IDS_MAX = 500;
 
 interface Sent {
-  /** It counts the messages, because a clock may go back. */
+  /** A counter orders the messages instead of a time, because a clock may go back. */
   readonly number: number;
   readonly entryId: Id;
 }
 
-/** One for all pools, because a private chat may send the repeat through another pool. */
+/** One instance serves all pools, because a private chat may send the repeated message through another pool. */
 export class SentMessages {
   readonly #store: StorePort;
-  /** The oldest comes first. */
+  /** The stored messages by `sendId`, oldest first. */
   readonly #sent = new Map<string, Sent>();
   readonly #writing = new Map<string, Promise<unknown>>();
   #loaded: Promise<void> | undefined;
@@ -28,7 +29,7 @@ export class SentMessages {
     this.#store = store;
   }
 
-  /** Resolves with the entry that this id has become. */
+  /** Resolves with the id of the entry that was stored for this `sendId`, if any. */
   async find(sendId: string | undefined): Promise<Id | undefined> {
     if (sendId === undefined) return undefined;
     this.#loaded ??= this.#load().catch((cause: unknown) => {
@@ -39,7 +40,10 @@ export class SentMessages {
     return this.#sent.get(sendId)?.entryId;
   }
 
-  /** Runs `write` unless the message is stored. It must store the rows in the batch of the message's record. */
+  /**
+   * Runs `write` unless the message is already stored. `write` must store the given rows in the same batch as the
+   * message's record.
+   */
   async once(
     sendId: string | undefined,
     write: (rowsOf?: (entryId: Id) => readonly Row[]) => Promise<Id | undefined>,

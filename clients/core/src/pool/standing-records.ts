@@ -1,4 +1,5 @@
-// [WEL-2] The records with which a device that has none of a pool's logs shows it rightly, and notifies its members.
+// [WEL-2] Selects the standing records, which a device without any of a pool's logs needs in order to show the pool
+// correctly and to notify its members.
 
 import { toHex, type WireRecord } from '@rockpool/protocol';
 import { meaningOf } from '@rockpool/protocol/conversation';
@@ -17,7 +18,10 @@ export function isStanding({ header }: StoredRecord): boolean {
   return meaningOf(header).standingRank !== undefined;
 }
 
-/** The most important come first. Any beginning of the list takes effect when it is handed to `PoolSync.receive`. */
+/**
+ * Returns the standing records, the most important first. Any prefix of the list takes effect when it is passed to
+ * `PoolSync.receive`.
+ */
 export async function standingRecords(openPool: OpenPool): Promise<readonly WireRecord[]> {
   return (await storedStandingRecords(openPool)).map(({ wire }) => wire);
 }
@@ -47,16 +51,20 @@ export async function storedStandingRecords(openPool: OpenPool): Promise<readonl
   return withoutOverruled(linked, newest);
 }
 
-/** Settings are ordered by the link that they cite before their time. */
+/** Settings are ordered by the chain entry that they cite, and only then by their time. */
 function citedBySetting({ header }: StoredRecord): number {
   return header.kind === 'setting' ? header.poolSeq : -1;
 }
 
-/** Of the records with the same subject, only the newest counts. Undefined for one that has no effect. */
+/**
+ * Returns a record's subject; of the records with the same subject, only the newest counts. Returns undefined for a
+ * record that has no effect.
+ */
 function subjectOf({ authors, members }: OpenPool, record: StoredRecord): string | undefined {
   const { kind } = record.header;
   const [body, user] = [secondBodyOf(record), authors.authorOf(record)];
-  // Earlier settings say what has expired, and from whom the history is hidden.
+  // Every setting is a subject of its own, because earlier settings say what has expired, and from whom the history is
+  // hidden.
   if (kind === 'setting') return authors.isByOwner(record) ? toHex(record.id) : undefined;
   if (kind === 'pool') return kind;
   if (kind === 'profile' || kind === 'alias') return `${kind} ${user}`;
@@ -68,7 +76,10 @@ function subjectOf({ authors, members }: OpenPool, record: StoredRecord): string
   return hasEnded ? undefined : `${kind} ${device}`;
 }
 
-/** A setting must not count again because the one that replaces it is left out. `all` has the newest first. */
+/**
+ * Strips the body of a setting whose replacement is left out, so that the old setting does not count again. `all` has
+ * the newest record first.
+ */
 function withoutOverruled(kept: readonly StoredRecord[], all: readonly StoredRecord[]) {
   const ids = new Set(kept.map(({ id }) => toHex(id)));
   const [brokenKeys, overruled] = [new Set<string>(), new Set<string>()];
@@ -81,7 +92,7 @@ function withoutOverruled(kept: readonly StoredRecord[], all: readonly StoredRec
   return kept.map((it) => (overruled.has(toHex(it.id)) ? withoutBody(it) : it));
 }
 
-/** [CLI-40] The record at this position with a verified signature, unless it is unconfirmed. */
+/** [CLI-40] Resolves with the record at this position, with a verified signature, unless the record is unconfirmed. */
 export async function recordToPassOn(
   { logs }: OpenPool,
   [logKey, seq]: Position,
@@ -91,8 +102,9 @@ export async function recordToPassOn(
 }
 
 /**
- * [CLI-22] In a log that a removal has ended, a loose record counts only if it chains back from the end. So each such record
- * comes after the headers that follow it in its log, or is left out if those are too many or not here.
+ * [CLI-22] In a log that a removal has ended, a loose record counts only if it chains back from the end. So each such
+ * record is placed after the headers that follow it in its log, or is left out if those headers are too many or not
+ * stored here.
  */
 export async function withLinkingHeaders(
   openPool: OpenPool,
@@ -100,7 +112,7 @@ export async function withLinkingHeaders(
 ): Promise<readonly StoredRecord[]> {
   const byId = new Map(records.map((it) => [toHex(it.id), it]));
   const linked: StoredRecord[] = [];
-  /** By log: the seq from which it is in the result. */
+  /** For each log key, the lowest seq that is already in the result. */
   const starts = new Map<string, number>();
   let remaining = LINKING_HEADERS_MAX;
   for (const record of records) {

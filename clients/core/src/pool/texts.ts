@@ -1,4 +1,4 @@
-// The texts for people about an open pool.
+// Defines the texts for users about an open pool.
 
 import { textsOf } from '../base/text/wording.ts';
 

@@ -1,4 +1,4 @@
-// Writes a text or the offer of a file, with what the author says about it, or as a private message. Each function refuses
+// Writes a text or a file offer, either with the author's relations about it or as a whisper. Each function refuses
 // what the other devices would ignore.
 
 import type { Bytes } from '@rockpool/protocol';
@@ -23,39 +23,49 @@ export type PoolForSending = Pick<
 >;
 
 export interface SendOptions {
-  /** The entry that this one answers. The answer to a whisper must be a whisper to the same person. */
+  /** The entry that this message answers. The answer to a whisper must be a whisper to the same person. */
   readonly replyTo?: Id;
-  /** The members who are notified. Without it: those whose name follows an `@` in the text, or everybody for `@all`. */
+  /**
+   * The members who are notified. By default, these are the members whose name follows an `@` in the text, or everybody
+   * for `@all`.
+   */
   readonly mentions?: readonly Id[];
-  /** The only member who can read it, beside the author. */
+  /** The only member, apart from the author, who can read the message. */
   readonly whisperTo?: Id;
   /** A random id, without a slash. A message whose id this device has stored already is not sent again. */
   readonly sendId?: string;
-  /** [PUSH-19] In "My devices", the other devices notify the person only of such a message. Other pools ignore it. */
+  /**
+   * [PUSH-19] In "My devices", the other devices notify the user of a message only if this option is set. Other pools
+   * ignore the option.
+   */
   readonly notifiesMe?: boolean;
 }
 
-/** Inside the engine, "everybody" must be said, so that no caller can forget a whisper. */
+/**
+ * Inside the engine, `whisperTo` is required even if it is undefined, so that no caller can send a whisper to everybody
+ * by forgetting the field.
+ */
 type Addressed = Omit<SendOptions, 'whisperTo'> & { readonly whisperTo: Id | undefined };
 
 type Content = { readonly text: string } | { readonly file: FileBody; readonly preview?: Preview };
 
-/** Writes the message, and resolves with the id of its entry. A whisper takes no notes. */
+/** Writes the message, and resolves with the id of its entry. A whisper gets no relations. */
 export type WriteMessage = (
   content: Content,
   relationsOf?: RecordBatch['relationsOf'],
 ) => Promise<ActionResult<{ readonly entryId: Id }>>;
 
 /**
- * Checks that the message may be sent before its content is needed, because reading a file takes long. With `isQuiet`, the pool's
- * parts are not told of it. With `isUnpushed` they are, but no push is sent.
+ * Checks that the message may be sent before its content is needed, because reading a file takes long. With `isQuiet`,
+ * the pool's plugins are not told of the message. With `isUnpushed` they are told, but no push is sent.
  */
 export async function prepareMessage(
   openPool: PoolForSending,
   { replyTo, mentions, whisperTo, sendId, notifiesMe = false }: Addressed,
   { isQuiet = false, isUnpushed = false } = {},
 ): Promise<ActionResult<WriteMessage>> {
-  // This comes first, because the rules may have changed since the message was stored.
+  // The check for an already stored message comes first, because the rules may have changed since the message was
+  // stored.
   const earlier = await openPool.deps.sent.find(sendId);
   if (earlier !== undefined) return succeeded(async () => succeeded({ entryId: earlier }));
   const recipient =
@@ -109,7 +119,7 @@ export async function prepareMessage(
   });
 }
 
-/** [CON-7] Undefined if this person may write to everybody. */
+/** [CON-7] Returns undefined if this user may write to everybody, and the refusal otherwise. */
 export function refusalToWrite(
   openPool: Pick<OpenPool, 'rules' | 'userId' | 'isOwner'>,
 ): Failure | undefined {
@@ -118,7 +128,7 @@ export function refusalToWrite(
   return failed(rules.silenced?.includes(openPool.userId) ? 'POOL_SILENCED' : 'POOL_OWNERS_WRITE');
 }
 
-/** [CON-13] Undefined unless an owner has silenced this person. */
+/** [CON-13] Returns a refusal if an owner has silenced this user, and undefined otherwise. */
 export function refusalIfSilenced(
   openPool: Pick<OpenPool, 'rules' | 'userId' | 'isOwner'>,
 ): Failure | undefined {
@@ -127,7 +137,10 @@ export function refusalIfSilenced(
   return isSilenced ? failed('POOL_SILENCED') : undefined;
 }
 
-/** A text for "My devices", below a line that says where it is from. That line is left out if both would be too long. */
+/**
+ * Returns a text for "My devices", below a line that says where the text is from. That line is left out if the result
+ * would be too long.
+ */
 export function withSource(source: string, text: string): string {
   const quoted = cleanLines(`${source}:\n${text}`);
   return utf8(quoted).length <= MESSAGE_TEXT_BYTES_MAX ? quoted : text;
@@ -149,7 +162,7 @@ async function findAnswered(
   return wouldTell ? failedFinally('MESSAGE_IS_WHISPER') : succeeded(record);
 }
 
-/** Undefined if neither the author nor the text tags anybody. */
+/** Returns the mentioned users, or undefined if neither the author's choice nor the text mentions anybody. */
 function taggedUsers(openPool: PoolForSending, text: string, chosen: readonly Id[] | undefined) {
   const named = text.includes('@') ? mentionedIn(text, openPool.view().members) : [];
   if (named.length === 0 && !chosen?.length) return undefined;
@@ -158,7 +171,10 @@ function taggedUsers(openPool: PoolForSending, text: string, chosen: readonly Id
   return users.map(fromHex).filter((id) => id !== undefined);
 }
 
-/** Runs an action that writes a note about a text or file. `of` is the id of its record. Whispers take no notes. */
+/**
+ * Runs an action that writes a relation about a text or file. `of` is the id of the message's record. Whispers are
+ * refused, because they have no relations.
+ */
 export async function withMessage(
   openPool: Pick<OpenPool, 'message'>,
   entryId: Id,

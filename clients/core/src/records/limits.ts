@@ -1,59 +1,68 @@
-// The limits of this layer. Each name ends with its unit.
+// Defines the limits of the records layer. Each name ends with its unit.
 
 /** Above this many buffered bytes on a control channel, no further history is sent. */
 export const CONTROL_BUFFER_HIGH_BYTES = 256 * 1024;
 export const VECTOR_DELAY_MS = 80;
 /** If a log has not grown this long after a device was asked for it, the next device is asked too. */
 export const WANT_TIMEOUT_MS = 1_000;
-/** A device that has sent none of the records that it announced is asked again this often. */
+/** A device that has sent none of the records that it announced is asked again at this interval. */
 export const SILENCE_CHECK_MS = 10_000;
-/** Once a device has left this many of those checks unanswered, each is a strike. */
+/** Once a device has left this many silence checks unanswered, each unanswered check is a strike against its score. */
 export const SILENT_CHECKS_MAX = 5;
-/** Frames of one peer that wait to be verified. */
+/** At most this many frames of one peer wait to be verified. */
 export const INBOX_FRAMES_MAX = 2_048;
-/** Frames of records that may be sent to a peer before it confirms the first of them. */
+/** At most this many frames of records are sent to a peer before the peer confirms the first frame. */
 export const FRAMES_UNCONFIRMED_MAX = 128;
-/** A peer that has not confirmed by then is assumed to have refused the records. */
+/** A peer that has not confirmed records within this time is assumed to have refused them. */
 export const CONFIRMATION_TIMEOUT_MS = 5_000;
-/** Pages of different logs that one device may ask another for at once. */
+/** One device may ask another device for at most this many pages of different logs at once. */
 export const PAGES_ASKED_MAX = 16;
-/** A device that has not sent a page by then is not asked for more of the log. Its channel may be slow. */
+/**
+ * A device that has not sent a requested page within this time is not asked for more of the log. The time is long
+ * because the device's channel may be slow.
+ */
 export const PAGE_TIMEOUT_MS = 30_000;
-/** Early records of one log that a device asks for before it has the older records. Newer records are requested regardless. */
+/**
+ * A device asks for at most this many early records of one log, which are shown before the older records arrive. Newer
+ * records are requested regardless.
+ */
 export const EARLY_RECORDS_PER_LOG_MAX = 256;
-/** Bytes of early records in memory, for each pool. Above this, the device asks for no more. */
+/** A pool keeps about this many bytes of early records in memory. Above the limit, the device asks for no more early records. */
 export const EARLY_BYTES_MAX = 8 * 1024 * 1024;
-/** Bytes of loose records in a pool, for each kind of log. Further ones are refused until gaps have closed. */
+/**
+ * A pool stores at most this many bytes of loose records (records after a gap) for each kind of log. Further loose
+ * records are refused until gaps have closed.
+ */
 export const LOOSE_BYTES_MAX = 8 * 1024 * 1024;
-/** One person's share of that, which is enough for some thousand messages. */
+/** One person's share of LOOSE_BYTES_MAX, which is enough for a few thousand messages. */
 export const LOOSE_BYTES_PER_AUTHOR_MAX = 2 * 1024 * 1024;
-/** Fewer records are verified one by one, which costs less than the row that notes them as unverified. */
+/** A shorter run of records is verified record by record, which costs less than the row that marks a run as unverified. */
 export const RUN_RECORDS_MIN = 8;
-/** Logs per pool. Each device of each member has one, and logs of expired devices stay. */
+/** The maximum number of logs in a pool. Each device of each member has a log, and the logs of expired devices stay. */
 export const RECORD_LOGS_MAX = 16_384;
 /** A device starts another log only after its store was rolled back or its clock was far ahead. */
 export const RECORD_LOGS_PER_DEVICE_MAX = 64;
 
 /**
- * Bytes of record bodies that are stored for each author, pool and day. A person who types all day writes less than 1 MiB.
- * Other bodies are fetched again after a restart.
+ * At most this many bytes of record bodies are stored for each author, pool and day. A person who types all day writes
+ * less than 1 MiB. Bodies over the limit are fetched again after a restart.
  */
 export const BODY_BYTES_PER_DAY_MAX = 16 * 1024 * 1024;
-/** Authors and days whose stored bytes are remembered. */
+/** The stored bytes are remembered for at most this many pairs of author and day. */
 export const BODY_DAYS_MAX = 10_000;
-/** Missing bodies that are asked for. */
+/** A device asks for at most this many missing bodies. */
 export const MISSING_BODIES_MAX = 4_096;
-/** Pause between two questions for missing bodies. */
+/** The pause between two requests for missing bodies. */
 export const BODIES_PAUSE_MS = 1_000;
-/** A device that was asked for a body and stays silent for so long counts as lacking it. */
+/** A device that was asked for a body and stays silent for this long counts as lacking the body. */
 export const BODIES_ANSWER_MS = 20_000;
 
-/** How long the store keeps records after the end of a log, which an owner may correct. */
+/** The store keeps records beyond the end of a log for this long, because an owner may correct the end. */
 export const HIDDEN_RECORDS_KEPT_MS = 30 * 24 * 3600 * 1000;
 
-/** Records of one log that are read from the store at once. */
+/** This many records of one log are read from the store at once. */
 export const RECORDS_PER_READ = 100;
 /** The size of a first, short read, for cases in which a few records may be enough. */
 export const RECORDS_PER_SHORT_READ = 10;
-/** Records of one log that one row summarizes for the search. Rows of another size need another name. */
+/** One summary row for the search covers this many records of a log. If the number changes, the rows need a new key name. */
 export const RECORDS_PER_SUMMARY = 100;

@@ -1,4 +1,4 @@
-// How the parts of a pool learn of its records.
+// Defines how a pool's components and plugins learn of its records.
 
 import { toHex } from '@rockpool/protocol';
 import { SECOND_KINDS } from '@rockpool/protocol/conversation';
@@ -8,43 +8,56 @@ import type { TimelineKey } from './timeline.ts';
 import { compareKeys, keyOf } from './timeline.ts';
 
 export interface RecordReader {
-  /** Gets records of every kind, in any order and more than once. `isNew`: it has just been written or received. */
+  /**
+   * Receives records of every kind, in any order and more than once. `isNew` is true if the record has just been
+   * written or received.
+   */
   add(record: StoredRecord, isNew: boolean): void;
-  /** A record does not count any more. It may be added again, with another body or time. */
+  /** Called when a record no longer counts. The record may be added again, with a different body or time. */
   remove?(record: StoredRecord): void;
-  /** The records of a log from seq `length` on do not count any more. */
+  /** Called when the records of a log from seq `length` on no longer count. */
   cut?(logKey: string, length: number): void;
 }
 
 export interface NewestRule<Value> {
-  /** What a record of any kind sets, if anything. Its kind must be declared with `isState`. */
+  /**
+   * Returns the named value that a record sets, if any. Records of all kinds are passed in, but a kind that sets a
+   * value must be declared with `isState`.
+   */
   read(record: StoredRecord): readonly [name: string, value: Value] | undefined;
-  /** A value has come or gone. `isNew`: its record has just been written or received. */
+  /** Called when a value has been set or removed. `isNew` is true if the value's record has just been written or received. */
   changed?(value: Value, name: string, isNew?: boolean): void;
-  /** Of two records with the same time, that with the greater id counts. Otherwise the order of the timeline decides. */
+  /**
+   * If set, the record with the greater id wins between two records with the same time. Otherwise the order of the
+   * timeline decides.
+   */
   readonly breaksTiesById?: true;
-  /** The record that cites the later link of the pool's chain counts, so that a former owner cannot overrule a later change. */
+  /**
+   * If set, the record that cites the later entry of the pool's chain wins, so that a former owner cannot overrule a
+   * later change.
+   */
   readonly ordersByLink?: true;
 }
 
 interface Newest<Value> {
   readonly value: Value;
   readonly key: TimelineKey;
-  /** Hex. */
+  /** The record's id, in hex. */
   readonly id: string;
   readonly position: Position;
   readonly poolSeq: number;
 }
 
 /**
- * Named values, such as pictures, for which the newest record wins. When that record stops counting, the previous value returns.
+ * Keeps named values, such as pictures, for which the newest record wins. When that record stops counting, the previous
+ * value returns.
  */
 export class NewestRecords<Value> implements RecordReader {
   readonly #rule: NewestRule<Value>;
   readonly #readAgain: () => void;
   readonly #newest = new Map<string, Newest<Value>>();
 
-  /** `readAgain` adds all stored records that have a state once more. */
+  /** `readAgain` must add all stored state records once more. */
   constructor(rule: NewestRule<Value>, readAgain: () => void) {
     this.#rule = rule;
     this.#readAgain = readAgain;

@@ -1,5 +1,5 @@
-// The entries of one pool in the order that all devices show: by hybrid time, then device, then seq. Kept
-// sorted, so that inserting costs the same in a long history.
+// Keeps the entries of one pool in the order that all devices show: by hybrid time, then device, then seq. The entries
+// stay sorted, so that an insertion costs the same in a long history.
 
 import { toHex } from '@rockpool/protocol';
 import { countBefore } from '../base/sorted-index.ts';
@@ -18,7 +18,7 @@ export interface TimelineItem<E extends Entry = Entry> {
 }
 
 export class Timeline<E extends Entry = Entry> {
-  /** Sorted. `#entries` has the entry for each key at the same index. */
+  /** The keys are sorted, and `#entries` has the entry for each key at the same index. */
   #keys: TimelineKey[] = [];
   #entries: E[] = [];
   readonly #keyOf = new Map<string, TimelineKey>();
@@ -36,7 +36,10 @@ export class Timeline<E extends Entry = Entry> {
     this.#newest = undefined;
   }
 
-  /** Inserts many entries in any order. Only the entries between the first and the last of them are gone through. */
+  /**
+   * Inserts many entries, given in any order. Only the existing entries between the oldest and the newest inserted
+   * entry are merged with them.
+   */
   insertAll(items: readonly TimelineItem<E>[]): void {
     const added = items.toSorted((a, b) => compareKeys(a.key, b.key));
     const [first, last] = [added[0], added.at(-1)];
@@ -72,7 +75,7 @@ export class Timeline<E extends Entry = Entry> {
     return this.#entries[this.#indexOf(id)];
   }
 
-  /** False if nothing changed. */
+  /** Returns false if nothing changed. */
   update(id: string, change: (entry: E) => E): boolean {
     return this.#updateAt(this.#indexOf(id), change);
   }
@@ -81,7 +84,7 @@ export class Timeline<E extends Entry = Entry> {
     for (const at of this.#entries.keys()) this.#updateAt(at, change);
   }
 
-  /** The entries from index `from` up to, but without, index `to`. */
+  /** Returns the entries from index `from` up to, but excluding, index `to`. */
   items(from = 0, to = this.length): readonly TimelineItem<E>[] {
     return this.#entries.slice(from, to).flatMap((entry, at) => {
       const key = this.#keys[from + at];
@@ -89,17 +92,17 @@ export class Timeline<E extends Entry = Entry> {
     });
   }
 
-  /** Number of entries that are not older than this key. */
+  /** Returns the number of entries that are not older than this key. */
   countFrom(key: TimelineKey): number {
     return this.length - countBefore(this.#keys, (stored) => compareKeys(stored, key) < 0);
   }
 
-  /** Number of entries from this time on. */
+  /** Returns the number of entries from this time on. */
   countSince(timeMs: number): number {
     return this.length - countBefore(this.#keys, ({ ms }) => ms < timeMs);
   }
 
-  /** Removes those among the oldest `count` entries for which `isRemoved` holds, and returns them. */
+  /** Among the oldest `count` entries, removes the entries for which `isRemoved` is true, and returns them. */
   removeOldest(count: number, isRemoved: (entry: E) => boolean): readonly TimelineItem<E>[] {
     const oldest = this.items(0, count);
     const kept = oldest.filter(({ entry }) => !isRemoved(entry));
@@ -112,7 +115,7 @@ export class Timeline<E extends Entry = Entry> {
     return removed;
   }
 
-  /** The newest entries, at most `count`. Returns the same array until the entries or their number change. */
+  /** Returns the newest entries, at most `count`. The same array is returned until the entries or their number change. */
   newest(count: number): readonly E[] {
     const length = Math.min(count, this.#entries.length);
     if (this.#newest?.length !== length) {
@@ -130,7 +133,7 @@ export class Timeline<E extends Entry = Entry> {
     return true;
   }
 
-  /** -1 if there is no such entry. */
+  /** Returns -1 if there is no such entry. */
   #indexOf(id: string): number {
     const key = this.#keyOf.get(id);
     if (key === undefined) return -1;
@@ -140,7 +143,7 @@ export class Timeline<E extends Entry = Entry> {
     return at;
   }
 
-  /** Index of the first key that is greater than this one. */
+  /** Returns the index of the first key that is greater than the given key. */
   #indexAfter(key: TimelineKey): number {
     return countBefore(this.#keys, (stored) => compareKeys(stored, key) <= 0);
   }

@@ -1,4 +1,4 @@
-// Serves the engine to its guests, and to the tab in which it runs.
+// Serves the engine to its clients, and to the tab in which the engine runs.
 
 import type { Rockpool } from '../rockpool.ts';
 import type { ClientView } from '../view/client.ts';
@@ -9,15 +9,18 @@ import { type Callable, Rpc, type RpcChannel } from './rpc.ts';
 
 const NO_ARRIVAL = { kind: 'none' } as const;
 
-/** A host needs only these parts of an engine, and passes on the actions that it has. */
+/** The server needs only these members of an engine, and passes on whichever actions the engine has. */
 type Served = Pick<Rockpool, 'view' | 'subscribe' | 'transfers' | 'setActivePool'> &
   Partial<Rockpool>;
 
 export class EngineServer implements Backend {
   readonly #rockpool: Served;
-  /** Each guest, with the view that it has got so far. */
+  /** Maps each client to the view that it has received so far. */
   readonly #clients = new Map<Rpc, Shown | undefined>();
-  /** The pool that each visible page shows; the newest choice last. The host's own page has no `Rpc`. */
+  /**
+   * The pool that each visible page shows, with the newest choice last. The engine's own tab has no `Rpc`, so its key
+   * is undefined.
+   */
   readonly #seen = new Map<Rpc | undefined, { poolId: Id; isScrolled: boolean }>();
   readonly #unsubscribe: () => void;
 
@@ -47,7 +50,10 @@ export class EngineServer implements Backend {
     return [...this.#seen.values()].map(({ poolId }) => poolId);
   }
 
-  /** `own`: functions that add to the actions, or replace some. Returns a function to call when the guest has gone. */
+  /**
+   * Accepts a client. `own` has functions that add to the actions or replace some of them. Returns a function to call
+   * when the client has gone.
+   */
   admit(channel: RpcChannel, own: Readonly<Record<string, Callable>>): () => void {
     const actions = ACTION_NAMES.filter((action) => ACTIONS[action] !== 'here');
     const offered = [...actions, 'setActivePool' as const].map((action) => [
@@ -69,7 +75,7 @@ export class EngineServer implements Backend {
     this.#clients.clear();
   }
 
-  /** `isScrolled`: the page says which entries it shows. */
+  /** `isScrolled` is true if the page reports which entries it shows. */
   #setSeen(client: Rpc | undefined, poolId: Id | undefined, isScrolled = false): void {
     this.#seen.delete(client);
     if (poolId !== undefined) this.#seen.set(client, { poolId, isScrolled });
@@ -87,7 +93,7 @@ export class EngineServer implements Backend {
     for (const [rpc, before] of this.#clients) {
       const patch = patchBetween(before, shown);
       this.#clients.set(rpc, shown);
-      // The call fails if the guest has gone. The code that has admitted the guest then removes it.
+      // The call fails if the client has gone. The code that admitted the client then removes it.
       if (patch !== undefined) rpc.call('show', patch).catch(() => {});
     }
   }

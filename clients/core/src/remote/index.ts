@@ -1,4 +1,4 @@
-// The protocol by which a page uses an engine that runs elsewhere: patches of the view, and calls of actions.
+// Exports the protocol by which a page uses an engine that runs elsewhere: patches of the view, and calls of actions.
 
 export { ACTION_NAMES, ACTIONS, type ActionName, type Backend, TAB_PROTOCOL } from './actions.ts';
 export { EngineClient } from './engine-client.ts';

@@ -1,12 +1,12 @@
-// Sends a changed view to a guest. The patch names what stayed the same, so that it is small, and so that unchanged
-// parts keep their object identity there too.
+// Computes and applies the patches that send a changed view to a client. A patch refers to what stayed the same, so
+// that it is small, and so that unchanged parts keep their object identity in the client too.
 
-/** Undefined if nothing changed. */
+/** A patch is undefined if nothing changed. */
 export type Patch =
   | undefined
   | { readonly value: unknown }
   | { readonly changed: Readonly<Record<string, Patch>>; readonly removed: readonly string[] }
-  /** Each item is that of the former array at an index, unchanged or patched. */
+  /** Each item refers to an index in the former array, and takes that element either unchanged or patched. */
   | { readonly items: readonly (number | readonly [index: number, patch: Patch])[] };
 
 type Fields = Readonly<Record<string, unknown>>;

@@ -1,5 +1,5 @@
-// Calls functions in another tab or process. Arguments and results are copied. A function among them, such as the `read` of a file,
-// stays on its side, and the other one gets an asynchronous function that calls it.
+// Calls functions in another tab or process. Arguments and results are copied. A function among them, such as the
+// `read` of a file, stays on its own side, and the other side gets an asynchronous proxy for it.
 
 import { isPlainObject } from './patch.ts';
 
@@ -15,11 +15,14 @@ export interface RpcChannel {
 export type Packet = readonly [number: number, message: Message];
 
 type Message =
-  /** `target`: the name of a function that the other side offers, or the number of one that it has passed. */
+  /**
+   * `target` is the name of a function that the other side offers, or the number of a function that the other side has
+   * passed.
+   */
   | { readonly call: number; readonly target: string | number; readonly args: unknown }
   | { readonly answer: number; readonly value: unknown }
   | { readonly answer: number; readonly error: string }
-  /** Nothing refers to this passed function any more. */
+  /** The sender no longer refers to the passed function with this number. */
   | { readonly release: number }
   /** The sender has missed a message. */
   | { readonly isBroken: true };
@@ -37,7 +40,10 @@ export class Rpc {
   #received = 0;
   #isClosed = false;
 
-  /** Chromium drops the messages for a page that is paused, so they are numbered, and both sides close when one is missing. */
+  /**
+   * Chromium drops the messages for a page that is paused, so messages are numbered, and both sides close when a
+   * message is missing.
+   */
   constructor(channel: RpcChannel, offered: Readonly<Record<string, Callable>>) {
     this.#functions = new Map(Object.entries(offered));
     this.#channel = channel;
@@ -82,7 +88,7 @@ export class Rpc {
       const waiting = this.#waiting.get(message.answer);
       if ('error' in message) waiting?.reject(new Error(message.error));
       else waiting?.resolve(this.#unpack(message.value));
-      // This comes last, so that `close` rejects the call if the answer cannot be read.
+      // The call is forgotten last, so that `close` rejects the call if the answer cannot be read.
       return void this.#waiting.delete(message.answer);
     }
     try {

@@ -1,5 +1,5 @@
-// What a window and its agent add to the protocol between tabs: the frames on their WebSocket, and the first answer.
-// It is an entry of its own, so that the first load of the web client does not contain it.
+// Defines what a window and its agent add to the protocol between tabs: the frames on their WebSocket, and the first
+// answer. This module is a separate entry point, so that the first load of the web client does not contain it.
 
 import { decode, encode, Tokenizer } from 'cborg';
 import { isPlainObject } from './patch.ts';
@@ -11,11 +11,14 @@ export type * from './window-requests/index.ts';
 export { FOLDER_ROWS_MAX, IGNORE_RULES_CHARACTERS_MAX } from './window-requests/shared-folders.ts';
 
 export const WINDOW_SOCKET_PATH = '/agent';
-/** The page offers two subprotocols: this one, and its secret. So the agent decides before it reads a frame. */
+/**
+ * The page offers two WebSocket subprotocols: this name, and the page's secret. So the agent decides whether to admit
+ * the page before it reads any frame.
+ */
 export const WINDOW_SUBPROTOCOL = 'rockpool-window';
-/** The fragment of the address that opens a window begins with this, and ends with the token. */
+/** The fragment of the address that opens a window begins with this prefix, and ends with the token. */
 export const TOKEN_FRAGMENT = '#window=';
-/** Followed by the `blobName` of a file that the window has opened. */
+/** This path is followed by the `blobName` of a file that the window has opened. */
 export const WINDOW_FILES_PATH = '/files/';
 /** The code with which the agent closes the socket when it stops: "going away" of RFC 6455. */
 export const AGENT_STOPS = 1001;
@@ -23,31 +26,34 @@ export const AGENT_STOPS = 1001;
 /** The result of `welcome`, which a window calls first. */
 export interface Welcome {
   readonly protocol: number;
-  /** Takes the place of the token for a reload. It is valid until the agent stops. */
+  /** The key replaces the token when the page is reloaded, and is valid until the agent stops. */
   readonly key: string;
-  /** The agent returns the same value for each use of `key`, which proves that no other program has taken its port. */
+  /** The agent returns the same proof for each use of `key`, which shows that no other program has taken the agent's port. */
   readonly proof: string;
   /** The address of the web client. */
   readonly origin: string;
-  /** Drafts and small settings. The window changes them by calling `setValue`. */
+  /** The window's drafts and small settings, which the window changes by calling `setValue`. */
   readonly values: Readonly<Record<string, string>>;
-  /** The fragment of the link with which `rockpool open` was called, without `#`. Only after a token. */
+  /**
+   * The fragment of the link with which `rockpool open` was called, without `#`. The fragment is sent only to a window
+   * that presented a token.
+   */
   readonly fragment?: string | undefined;
-  /** No agent runs yet, and `rockpool open` itself has questions. */
+  /** Set if no agent runs yet, and `rockpool open` itself has questions. */
   readonly isFirstStart?: true;
 }
 
 export function encodePacket(packet: Packet): Uint8Array {
-  // The order of keys is that of the view.
+  // Map keys are not sorted, so that they keep the order that they have in the view.
   return encode(packet, { mapSorter: () => 0 });
 }
 
 /**
- * [ENC-3] Packets have floats, booleans and keys in any order, which the protocol's decoder refuses. So the library decodes them,
- * and is stopped after so many items.
+ * [ENC-3] Packets have floats, booleans and keys in any order, which the protocol's decoder refuses. So the CBOR
+ * library decodes packets, and this tokenizer stops it after `itemsMax` items.
  */
 function countingTokenizer(bytes: Uint8Array, itemsMax: number) {
-  // The `slice` of a Buffer would not copy.
+  // The bytes are wrapped in a plain Uint8Array, because the `slice` of a Node.js Buffer would not copy.
   const plain = new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length);
   const tokens = new Tokenizer(plain, { allowUndefined: true, allowBigInt: true });
   let items = 0;
@@ -61,7 +67,7 @@ function countingTokenizer(bytes: Uint8Array, itemsMax: number) {
   };
 }
 
-/** Undefined if the bytes are no packet, or have more items than that. Never throws. */
+/** Returns undefined if the bytes are not a packet, or have more than `itemsMax` items. The function never throws. */
 export function decodePacket(
   bytes: Uint8Array,
   itemsMax = Number.POSITIVE_INFINITY,

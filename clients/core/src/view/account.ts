@@ -1,4 +1,5 @@
-// What a user interface shows of a person's own account: its devices and passkeys, and a device that is being added.
+// Defines what a user interface shows of the user's own account: its devices and passkeys, and a device that is being
+// added.
 
 import type { Worded } from '../base/text/wording.ts';
 import type { Id, PersonView } from './entries.ts';
@@ -6,38 +7,38 @@ import type { Id, PersonView } from './entries.ts';
 export type DeviceKind = 'browser' | 'desktop' | 'phone' | 'anchor';
 
 export interface Me extends PersonView, Worded<string> {
-  /** By this id whoever runs the servers finds the account, because servers know no names. */
+  /** The servers' operator finds the account by this id, because servers know no names. */
   readonly accountId: string;
   readonly deviceId: Id;
-  /** Others reach this device through a relay only, so that they do not learn its address. */
+  /** True if others reach this device only through a relay, so that they do not learn its address. */
   readonly hidesAddress: boolean;
-  /** Why this device cannot connect to any other device, if that is so. */
+  /** The reason why this device cannot connect to any other device, if that is the case. */
   readonly cannotConnect?: string;
-  /** This device will be signed out soon, because it could not extend its sign-in. */
+  /** A warning that this device will be signed out soon, because it could not extend its sign-in. */
   readonly signInWarning?: string;
   /**
-   * Set while keys of a removed device are still valid, because an earlier version removed it. `deviceIds` are those of
-   * `devices` that these keys have added since. Current devices refuse all of them already.
+   * Set while the keys of a removed device are still valid, because an earlier version removed the device. `deviceIds`
+   * lists the entries of `devices` that those keys have added since. Current devices already refuse all of them.
    */
   readonly leftOpen?: { readonly deviceIds: readonly Id[] };
-  /** This device comes from keys that were removed, so no current device connects to it. */
+  /** Set if this device was added by keys that were removed, so that no current device connects to it. */
   readonly isRemoved?: true;
-  /** Devices of this account: this one first, then the newest. */
+  /** The account's devices: this device first, then the others with the newest first. */
   readonly devices: readonly OwnDeviceView[];
-  /** Those whose sign-in has expired, the newest first. Pushes wake them until they are removed. */
+  /** The devices whose sign-in has expired, the newest first. Pushes wake these devices until they are removed. */
   readonly expiredDevices?: readonly OwnDeviceView[];
   readonly passkeys: readonly PasskeyView[];
-  /** When the paper key was made, if the account has one. */
+  /** The time at which the paper key was made, if the account has a paper key. */
   readonly paperKeyMs?: number;
-  /** The account was made with a paper key and has one, so it can be without passkeys. */
+  /** Set if the account was made with a paper key and still has a paper key, so that it needs no passkey. */
   readonly isPaperKeyEnough?: true;
-  /** When the paper key last added a device or changed the account, if that was after this device came. */
+  /** The time at which the paper key last added a device or changed the account, if that was after this device was added. */
   readonly paperKeyUsedMs?: number;
-  /** The same for the use before that one. */
+  /** The time of the paper key's use before `paperKeyUsedMs`, if that use was also after this device was added. */
   readonly paperKeyUsedBeforeMs?: number;
-  /** The person came back with the paper key and made no passkey, and has used none since. */
+  /** Set if the user recovered the account with the paper key, made no passkey, and has used no passkey since. */
   readonly passkeysMayBeLost?: true;
-  /** This device is signed in until then, for example on a borrowed computer. */
+  /** The time until which this device is signed in, if the sign-in is temporary, as on a borrowed computer. */
   readonly temporaryUntilMs?: number;
 }
 
@@ -46,13 +47,13 @@ export interface PasskeyView {
   /** The host name to which the passkey is bound. */
   readonly rpId: string;
   readonly addedMs: number;
-  /** It was made by somebody who came back with the paper key. */
+  /** Set if the passkey was made by somebody who recovered the account with the paper key. */
   readonly isByPaperKey?: true;
 }
 
 export interface OwnDeviceView {
   readonly deviceId: Id;
-  /** Omitted while it is not known. */
+  /** The name is omitted while it is not known. */
   readonly name?: string;
   readonly kind: DeviceKind;
   readonly isThis: boolean;
@@ -60,38 +61,37 @@ export interface OwnDeviceView {
   readonly addedMs: number;
   readonly expiryMs: number;
   readonly online: boolean;
-  /** It is one of `expiredDevices`. */
+  /** Set if the device is in `expiredDevices`. */
   readonly isExpired?: true;
-  /** Its ids before it got new keys, by which older entries name it. */
+  /** The device's ids from before it got new keys, by which older entries name the device. */
   readonly formerIds?: readonly Id[];
-  /** The id that the device had which added this one without a passkey. */
+  /** If another device added this device without a passkey, the id that the adding device had at that time. */
   readonly addedById?: Id;
-  /** It is signed in until `expiryMs` only, for example on a borrowed computer. */
+  /** Set if the device is signed in only until `expiryMs`, for example on a borrowed computer. */
   readonly isTemporary?: true;
-  /** The passkey with which it signed in, or that was made when it came with the paper key. */
+  /** The passkey with which the device signed in, or that was made when the device was added with the paper key. */
   readonly passkeyId?: Id;
-  /** It came with the paper key. */
+  /** Set if the device was added with the paper key. */
   readonly isByPaperKey?: true;
 }
 
 /** Progress of adding a device to an account, on the new device or on a device of the account. */
 export type PairingView =
-  /** New device: requests a pairing code from a node. */
+  /** The new device is requesting a pairing code from a node. */
   | { readonly step: 'opening' }
-  /** New device: the person types `code` (`K7QM-3XPA`) or scans `link` on a device of the account. */
+  /** The new device is waiting for the user to type `code` (`K7QM-3XPA`) or scan `link` on a device of the account. */
   | {
       readonly step: 'waiting';
       readonly code: string;
       readonly link: string;
       readonly expiryMs: number;
     }
-  /** Device of the account: looks up the code. */
+  /** The account's device is looking up the code. */
   | { readonly step: 'finding' }
   /**
-   * Both devices: a person compares six digits on both screens. `other` is set on the device of the account
-   * only. `answered` means that the person has confirmed the digits here, and the other device has not
-   * replied yet. A new device whose QR code was scanned needs no confirmation, so `answered` is true from the
-   * start.
+   * On both devices, the user compares six digits on the two screens. `other` is set only on the account's device.
+   * `answered` means that the user has confirmed the digits here, and the other device has not replied yet. A new
+   * device whose QR code was scanned needs no confirmation, so its `answered` is true from the start.
    */
   | {
       readonly step: 'comparing';
@@ -100,12 +100,12 @@ export type PairingView =
       readonly expiryMs: number;
       readonly other?: NewDeviceView;
     }
-  /** Both devices: the digits match, and the new device is being added to the account's chain. */
+  /** The digits match, and the new device is being added to the account's chain. Both devices show this step. */
   | { readonly step: 'adding' };
 
 export interface NewDeviceView {
   readonly kind: DeviceKind;
-  /** The network address that its node sees. `nearby`: both devices have the same public address. */
+  /** The new device's network address, as its node sees it. `nearby` is true if both devices have the same public address. */
   readonly address: string;
   readonly nearby: boolean;
 }

@@ -1,3 +1,5 @@
+// Describes in English the entries that are not messages, such as joins, renames and changes of settings.
+
 import type {
   Entry,
   FileEntry,
@@ -34,7 +36,7 @@ export function changeInWords(
   }
 }
 
-/** What follows the name of whoever has changed a setting. */
+/** Returns the words that follow the name of the person who changed a setting. */
 export function settingInWords(
   { key, value, folder }: Pick<SettingEntry, 'key' | 'value' | 'folder'>,
   whom = '',

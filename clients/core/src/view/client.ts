@@ -1,6 +1,6 @@
-// What a user interface shows. The engine publishes one immutable ClientView after every change; features add fields to it.
-// Unchanged parts keep their object identity, so that a user interface renders only what changed. Names are
-// ready to display; ids are lower-case hex.
+// Defines what a user interface shows. The engine publishes one immutable ClientView after every change; features add
+// fields to it. Unchanged parts keep their object identity, so that a user interface renders only what changed. Names
+// are ready to display; ids are lower-case hex.
 
 import type { Capabilities } from '../base/ports.ts';
 import type { ActionError } from '../base/result.ts';
@@ -14,20 +14,20 @@ export type Stage =
   | 'starting'
   /** This browser is not supported; see `capabilities.blockedBy`. */
   | 'blocked'
-  /** No account on this device. */
+  /** This device has no account. */
   | 'signedOut'
   | 'signedIn';
 
-/** What the link with which the page was opened is for. */
+/** The purpose of the link with which the page was opened. */
 export type Arrival =
   | { readonly kind: 'none' }
   | { readonly kind: 'firstAdmin' }
   | { readonly kind: 'invite'; readonly poolId: Id; readonly names?: InviteNames }
   /** The QR code of a new device was scanned. The device waits to be added to this account. */
   | { readonly kind: 'newDevice' }
-  /** A command asks for a change of the account. `deviceId`: the device to remove. */
+  /** A command asks for a change of the account. `deviceId` is the device to remove. */
   | { readonly kind: 'account'; readonly deviceId?: Id }
-  /** An invite link to a pool of which this person is a member already. */
+  /** The link is an invite to a pool of which this user is already a member. */
   | { readonly kind: 'member'; readonly poolId: Id }
   | ({ readonly kind: 'broken'; readonly reason: string } & Worded<'reason'>);
 
@@ -40,47 +40,56 @@ export interface NodeView {
 
 export interface ServerView {
   readonly status: 'connecting' | 'online' | 'offline';
-  /** Name of the node to which this device is connected. */
+  /** The name of the node to which this device is connected. */
   readonly node?: string;
   readonly nodes: readonly NodeView[];
-  /** So many nodes have stopped that changes of accounts and pools may be refused. */
+  /** Set if so many nodes have stopped that changes of accounts and pools may be refused. */
   readonly mayLackMajority?: true;
-  /** The cluster has no administrator yet. */
+  /** True if the cluster has no administrator yet. */
   readonly unclaimed: boolean;
   /**
-   * End of the recovery window. Until then, servers that were restored from an older state accept lost
-   * changes, but no new ones.
+   * The end of the recovery window. Until then, servers that were restored from an older state accept lost changes, but
+   * no new changes.
    */
   readonly graceEndsMs?: number;
-  /** The servers speak another version than this device: CLIENT_OUTDATED or SERVERS_OUTDATED. */
+  /** Set if the servers speak a different protocol version than this device. The code is CLIENT_OUTDATED or SERVERS_OUTDATED. */
   readonly versionError?: ActionError;
-  /** Another cluster answers at this address, which does not know this device's account. */
+  /** Set if a different cluster, which does not know this device's account, answers at this address. */
   readonly isOtherCluster?: true;
-  /** The servers do not accept this device any more: it was signed out elsewhere, or its account was deleted. */
+  /** Set if the servers no longer accept this device, because it was signed out elsewhere or its account was deleted. */
   readonly isDeviceUnknown?: true;
-  /** They have dropped the account because it joined no pool, or have lost it. `isDeviceUnknown` is set too. */
+  /**
+   * Set if the servers have dropped the account because it joined no pool, or have lost the account. `isDeviceUnknown`
+   * is set too.
+   */
   readonly isAccountUnknown?: true;
-  /** The servers lack changes that this device has, perhaps the device itself. Their operator can bring them back from it. */
+  /**
+   * Set if the servers lack changes that this device has, perhaps the device itself. The operator can restore those
+   * changes from this device.
+   */
   readonly isBehind?: true;
-  /** Whoever runs the servers has suspended this account. Devices that are connected with each other stay so. */
+  /** Set if the servers' operator has suspended this account. Devices that are connected to each other stay connected. */
   readonly isSuspended?: true;
-  /** They have deleted it. `isSuspended` is set too. */
+  /** Set if the servers' operator has deleted this account. `isSuspended` is set too. */
   readonly isDeleted?: true;
-  /** How to reach whoever runs the servers, in their own words. */
+  /** How to reach the servers' operator, in the operator's own words. */
   readonly contact?: string;
-  /** The origin that has their privacy notice at /privacy.html. */
+  /** The origin that serves the operator's privacy notice at /privacy.html. */
   readonly noticeAt?: string;
-  /** They do not want pages to offer `createPaperAccount`. */
+  /** Set if the operator does not want pages to offer `createPaperAccount`. */
   readonly hidesPaperOffer?: true;
-  /** The node that this device last connected to lets it use `administer`. */
+  /** Set if the node that this device last connected to lets the device use `administer`. */
   readonly isAdmin?: true;
   /** Who may create an account, if not everybody with an invite: `admin` (only with a link of the operator) or `everybody`. */
   readonly register?: string;
-  /** The cluster's origin, if this device uses a former one. */
+  /** The cluster's current origin, if this device uses a former origin. */
   readonly movedTo?: string;
-  /** Where phones on the local network open a cluster that has no public host name. */
+  /** The origin at which phones on the local network open a cluster that has no public host name. */
   readonly phoneOrigin?: string;
-  /** How far this device's clock is ahead of the servers' (negative: behind). Omitted where the clock is right. */
+  /**
+   * How far this device's clock is ahead of the servers' time (negative if behind). The field is omitted if the clock
+   * is right.
+   */
   readonly clockAheadMs?: number;
 }
 
@@ -96,21 +105,24 @@ export interface ClientView {
   readonly arrival: Arrival;
   readonly server: ServerView;
   readonly me?: Me;
-  /** Set while a device is being added, on the new device and on the one that adds it. */
+  /** Set while a device is being added, both on the new device and on the device that adds it. */
   readonly linking?: PairingView;
   readonly pools: readonly PoolView[];
   /**
-   * "My devices": notes and files for oneself. Its id is the user's, and it has no other members. Omitted on a device
-   * that is signed in for a limited time.
+   * The pool "My devices", for the user's own notes and files. Its id is the user's id, and it has no other members.
+   * The pool is omitted on a device that is signed in for a limited time.
    */
   readonly ownPool?: PoolView;
-  /** Newest last. Each disappears after a few seconds. */
+  /** The notices, with the newest last. Each notice disappears after a few seconds. */
   readonly notices: readonly Notice[];
-  /** When the keys of this device expired, if that ended the sign-in. */
+  /** The time at which this device's keys expired, if that ended the sign-in. */
   readonly signInEndedMs?: number;
 }
 
-/** What an invite link calls the pool and who made it. Anybody can change a link, so nobody has checked these names. */
+/**
+ * The names that an invite link gives for the pool and for the link's creator. Anybody can change a link, so these
+ * names are unverified.
+ */
 export interface InviteNames {
   readonly pool?: string;
   readonly by?: string;

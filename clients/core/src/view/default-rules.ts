@@ -1,3 +1,5 @@
+// Defines a pool's default rules, and the check of whether a member may write.
+
 import type { Id } from './entries.ts';
 import type { PoolRules } from './pool.ts';
 
@@ -8,7 +10,7 @@ export const DEFAULT_RULES: PoolRules = {
   keptDays: 0,
 };
 
-/** Whether these rules let a member write who is no owner. */
+/** Returns true if these rules let a member who is not an owner write. */
 export function letsWrite({ writers, silenced }: PoolRules, userId: Id): boolean {
   return writers === 'everybody' && !silenced?.includes(userId);
 }

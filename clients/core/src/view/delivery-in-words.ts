@@ -1,11 +1,13 @@
+// Describes in English which recipients have the user's messages, and for whom messages still wait.
+
 import { countInWords } from '../base/text/words.ts';
 import type { Delivery } from './pool.ts';
 
 const NAMES_SHOWN = 3;
-/** Only the newest entries are counted, so a number as high as this may be too low. */
+/** Only the newest entries are counted, so a count this high may be too low, and is shown as "Many". */
 const MANY = 50;
 
-/** For example `3 messages wait for Ben. Ada has them.` Empty if there is no recipient. */
+/** Returns a text such as `3 messages wait for Ben. Ada has them.`, or an empty string if there is no recipient. */
 export function deliveryInWords(delivery: readonly Delivery[]): string {
   const waiting = delivery.filter((recipient) => recipient.waiting > 0);
   const reached = delivery.filter((recipient) => recipient.waiting === 0);

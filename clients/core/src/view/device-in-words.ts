@@ -1,4 +1,4 @@
-// Names a member's device in a sentence, for example the one through which another is connected.
+// Names a member's device in a sentence, for example the device through which another device is connected.
 
 import type { DeviceKind } from './account.ts';
 import type { Id } from './entries.ts';
@@ -7,10 +7,10 @@ import type { MemberView } from './pool.ts';
 export interface MemberDevice {
   readonly deviceId: Id;
   readonly kind: DeviceKind;
-  /** Omitted while it is not known. */
+  /** The name is omitted while it is not known. */
   readonly name?: string;
   readonly person: { readonly userId: Id; readonly name: string };
-  /** It belongs to this person. */
+  /** True if the device belongs to this user. */
   readonly isMine: boolean;
 }
 
@@ -36,7 +36,7 @@ export function findMemberDevice(
   return undefined;
 }
 
-/** `Calm Otter (Laptop)`, or `your phone`. A device is unknown for a moment after it was removed. */
+/** Returns a text such as `Calm Otter (Laptop)` or `your phone`. A device is unknown for a moment after it was removed. */
 export function deviceInWords(device: MemberDevice | undefined): string {
   if (device === undefined) return 'another device';
   const name = device.name ?? KINDS[device.kind];

@@ -1,4 +1,4 @@
-// What a pool's conversation consists of, as the clients show it.
+// The types of the entries in a pool's conversation, as the clients show them.
 
 import type { ErrorCode } from '@rockpool/protocol';
 
@@ -7,13 +7,16 @@ export type Id = string;
 export interface PersonView {
   readonly userId: Id;
   readonly name: string;
-  /** The name with four characters of the id, if somebody else has the same one. Clients show it in place of `name`. */
+  /**
+   * The name plus four characters of the user id, set if somebody else has the same name. Clients show this in place of
+   * `name`.
+   */
   readonly distinctName?: string;
   /** Hue of the person's colour, in degrees. */
   readonly hue: number;
-  /** The name is generated from the id, because the person has chosen none or it has not arrived yet. */
+  /** True if the name is generated from the id, because the person has chosen no name or the name has not arrived yet. */
   readonly hasInventedName?: boolean;
-  /** The name has not arrived yet. */
+  /** True if the person's name has not arrived yet. */
   readonly isNameUnknown?: boolean;
 }
 
@@ -23,17 +26,17 @@ interface EntryBase {
   /** The device that wrote the entry; empty for entries from the pool's chain. */
   readonly deviceId: Id;
   readonly mine: boolean;
-  /** Time of the author's hybrid logical clock. */
+  /** The time of the entry, by the author's hybrid logical clock. */
   readonly timeMs: number;
-  /** How many other devices are known to store the entry. Of this person's whisper: only those of its recipient. */
+  /** How many other devices are known to store the entry. For a whisper by this person, only the recipient's devices count. */
   readonly heldByOthers: number;
   /** The entry was stored on this device before the engine started. */
   readonly wasStored?: boolean;
-  /** It is dated before the pool's `joinedMs` only because its author's clock is behind. */
+  /** True if the entry is dated before the pool's `joinedMs` only because its author's clock is behind. */
   readonly isAfterJoining?: true;
 }
 
-/** The message that another one answers. It has no fields while that is not on this device. */
+/** The message that a reply refers to. All fields are omitted while that message is not on this device. */
 export interface Quote {
   readonly entryId?: Id;
   readonly author?: PersonView;
@@ -42,7 +45,7 @@ export interface Quote {
   readonly text?: string;
 }
 
-/** What a text and a file can have. */
+/** The optional fields that text entries and file entries share. */
 export interface Aggregations {
   readonly replyTo?: Quote;
   /**
@@ -50,15 +53,21 @@ export interface Aggregations {
    * text.
    */
   readonly mentions?: readonly Id[];
-  /** The only member who can read it, beside the author. */
+  /** For a whisper, the only member besides the author who can read the message. */
   readonly whisperTo?: PersonView;
-  /** Its text cannot be edited, because others answer it as it is. */
+  /** True if the text cannot be edited, because other people's answers depend on its wording. */
   readonly isFixed?: true;
-  /** Stands for its text in quotes, copies and notifications, because notes have changed what it says. */
+  /** Replaces the message's text in quotes, copies and notifications, because relations have changed what the message says. */
   readonly shortText?: string;
-  /** The author wrote or edited it while silenced, or while only owners could write. It is not counted as unread. */
+  /**
+   * True if the author wrote or edited the message while silenced, or while only owners could write. Such a message is
+   * not counted as unread.
+   */
   readonly isUnpermitted?: true;
-  /** It, or its newest edit, came here before its author was removed, but the remover lacked it. Others may not see it. */
+  /**
+   * True if the message or its newest edit arrived here before its author was removed, but the remover did not have it.
+   * Other members may not see it.
+   */
   readonly isUnconfirmed?: true;
 }
 
@@ -69,20 +78,20 @@ export interface TextVersion {
 
 export interface TextEntry extends EntryBase, Aggregations {
   readonly kind: 'text';
-  /** The newest version. */
+  /** The newest version of the text. */
   readonly text: string;
-  /** If it was edited: the original and the newest edits, oldest first. The last one is `text`. */
+  /** For an edited text, the original and the newest edits, oldest first. The last version equals `text`. */
   readonly versions?: readonly TextVersion[];
-  /** If this person has edited it: the record of the newest edit, written like the id of an entry. */
+  /** The id of the newest edit's record, in the format of an entry id. Set only if this person has edited the text. */
   readonly editId?: Id;
 }
 
 /** A text or file that its author or an owner has deleted. */
 export interface RetractedEntry extends EntryBase {
   readonly kind: 'retracted';
-  /** The owner who did that, unless it was the author. */
+  /** The owner who deleted the message. Omitted if the author deleted it. */
   readonly by?: PersonView;
-  /** If this person did that: the number of the pool's devices that are not known to have deleted it. */
+  /** The number of the pool's devices that are not known to have deleted the message. Set only if this person deleted it. */
   readonly unreached?: number;
 }
 
@@ -93,31 +102,34 @@ export interface FileEntry extends EntryBase, Aggregations {
   readonly name: string;
   readonly size: number;
   readonly mediaType: string;
-  /** The file is the archive of a folder, which `openFolder` reads. `name` above is that of the archive. */
+  /** Set if the file is the archive of a folder, which `openFolder` reads. The entry's own `name` is the archive's name. */
   readonly folder?: { readonly name: string; readonly files: number };
   readonly transfer: {
     readonly state: TransferState;
-    /** Only while waiting: a connected device has the file, but other files are downloaded first. */
+    /** True if a connected device has the file, but other files are downloaded first. Set only in the state `waiting`. */
     readonly queued?: true;
-    /** Only while waiting: nothing arrives before `fetchFile` is called. */
+    /** True if the download does not start until `fetchFile` is called. Set only in the state `waiting`. */
     readonly onRequest?: true;
-    /** Only with `onRequest`: the person stopped the download, and a part is here. */
+    /** True if the person stopped the download after a part of the file had arrived. Set only with `onRequest`. */
     readonly isPaused?: true;
-    /** Only with `onRequest`: the original that this device offered was moved, changed or deleted. */
+    /** True if the original file that this device offered was moved, changed or deleted. Set only with `onRequest`. */
     readonly isOriginalLost?: true;
-    /** What this device has of the file is still being read from its store, so `state` is not known yet. */
+    /** True while this device is still reading from its store which blocks it has, so `state` is not known yet. */
     readonly isLoading?: true;
-    /** It would come, or go on, if this device had more free space. */
+    /** True if the download would start or continue if this device had more free space. */
     readonly lacksSpace?: true;
-    /** Names of the people whose connected devices have too little free space for it; omitted if there is none. */
+    /** The names of the people whose connected devices have too little free space for the file. Omitted if there are none. */
     readonly withoutSpace?: readonly string[];
-    /** The content is the original, which takes no space in Rockpool. */
+    /** True if the content is read from the original file, and so uses no space in Rockpool's store. */
     readonly isOriginal?: true;
-    /** The person has chosen to keep it on this device. */
+    /** True if the person has chosen to keep the file on this device. */
     readonly isKept?: true;
-    /** This device offered it, and no recipient has had all of it yet. */
+    /** True if this device offered the file, and no recipient has received all of it yet. */
     readonly isUnsent?: true;
-    /** Unless it is complete here: the people with a connected device that has all of it; omitted if there is none. */
+    /**
+     * The number of people with a connected device that has the whole file. Omitted if there are none, or if the file
+     * is complete here.
+     */
     readonly peopleOnline?: number;
     /** Bytes of verified blocks on this device. */
     readonly bytesHeld: number;
@@ -129,13 +141,16 @@ export interface FileEntry extends EntryBase, Aggregations {
     readonly bytesThroughServer: number;
     /** A member's device has relayed at least a part. */
     readonly isThroughMember?: true;
-    /** Devices with the complete file, including this one. */
+    /** The number of devices that have the complete file, including this device. */
     readonly completeOn: number;
     /** The devices with the complete file, other than this one. */
     readonly holders?: readonly Id[];
     /** Progress at the recipients: other people's devices, or the author's own if nobody else is in the pool. */
     readonly delivery: {
-      /** Recipients' devices with the complete file. At least 1 once one has had what this device offered. */
+      /**
+       * The number of recipients' devices that have the complete file. For a file that this device offered, the number
+       * stays at least 1 after the first delivery.
+       */
       readonly devices: number;
       /** Bytes on the recipient's device that has most of the file. */
       readonly bytes: number;
@@ -149,7 +164,7 @@ export interface FileEntry extends EntryBase, Aggregations {
 /** A member joined, according to the pool's chain. */
 export interface JoinEntry extends EntryBase {
   readonly kind: 'joined';
-  /** The id of the invite that they used. */
+  /** The id of the invite that the member used. */
   readonly inviteId?: Id;
 }
 
@@ -157,7 +172,7 @@ export interface JoinEntry extends EntryBase {
 export interface RenameEntry extends EntryBase {
   readonly kind: 'renamed';
   readonly nameBefore: string;
-  /** The name chosen at that time. `author` has the current one. */
+  /** The name that the member chose at that time. `author` has the current name. */
   readonly name: string;
 }
 
@@ -165,7 +180,7 @@ export interface RenameEntry extends EntryBase {
 export interface MembershipEntry extends EntryBase {
   readonly kind: 'membership';
   readonly change: 'ended' | 'owner' | 'member';
-  /** Who made the change; the author, if this is undefined. */
+  /** The person who made the change. Undefined if the author made it. */
   readonly by?: PersonView & { readonly isMe: boolean };
 }
 
@@ -180,11 +195,11 @@ export interface SettingEntry extends EntryBase {
     | 'name'
     | 'silence'
     | 'folder';
-  /** That of `silence` is `on` or `off`, and that of `folder` a `FolderTransition`. */
+  /** The new value of the setting: `on` or `off` for the key `silence`, and a `FolderTransition` for the key `folder`. */
   readonly value: string;
-  /** Only with `folder`: its name. */
+  /** The shared folder's name. Set only for the key `folder`. */
   readonly folder?: string;
-  /** Only with `silence`. */
+  /** The member who was silenced or may write again. Set only for the key `silence`. */
   readonly whom?: PersonView & { readonly isMe: boolean };
 }
 

@@ -3,58 +3,62 @@
 import type { Id } from './entries.ts';
 
 /**
- * - `down`: it does not answer, or these servers have none any more.
- * - `full`: it has refused something for lack of room.
- * - `emptied`: it has lost what this device left there, which is being uploaded again.
- * - `faulty`: it has returned something that does not open, or has not returned what it lists.
+ * - `down`: the mailbox does not answer, or these servers no longer have one.
+ * - `full`: the mailbox has refused an upload for lack of space.
+ * - `emptied`: the mailbox has lost this device's uploads, which are being repeated.
+ * - `faulty`: the mailbox has returned an item that cannot be decrypted, or has not returned an item that it lists.
  */
 export type MailboxError = 'down' | 'full' | 'emptied' | 'faulty';
 
-/** The servers' mailbox. */
+/** The limits and the state of the mailbox that the servers offer. */
 export interface MailboxOffer {
-  /** Larger files stay direct. */
+  /** Larger files are only transferred directly between devices. */
   readonly fileBytesMax: number;
   readonly usedPercent: number;
-  /** It also keeps backups of pools. */
+  /** True if the mailbox server also keeps pool backups. */
   readonly hasBackup?: true;
-  /** It did not answer the last request. */
+  /** True if the mailbox did not answer the last request. */
   readonly isDown?: true;
 }
 
-/** `uploading`: with the bytes so far. `left`: all of it is there, or in the backup. `tooLarge` and `noRoom`: it stays direct. */
+/**
+ * The state of a file's upload. `uploading` comes with the bytes uploaded so far. `left` means that the whole file is
+ * in the mailbox or the backup. With `tooLarge` and `noRoom`, the file is only transferred directly.
+ */
 export type MailboxFile =
   | { readonly state: 'uploading'; readonly bytes: number }
   | { readonly state: 'left' | 'tooLarge' | 'noRoom' };
 
 export interface PoolMailbox {
-  /** An owner has turned it on. */
+  /** True if an owner has turned the mailbox on for this pool. */
   readonly isOn: boolean;
-  /** Something waits there that this device cannot open until another member's device has come by. */
+  /** True if the mailbox has mail that this device cannot decrypt until it has connected to another member's device. */
   readonly waitsForKey?: true;
-  /** It is being read for the first time since the start, or records are being fetched from it. */
+  /** True while the mailbox is being read for the first time since the start, or records are being downloaded from it. */
   readonly isFetching?: true;
-  /** It does not show that this device has all that the person has written. */
+  /** True if the mailbox does not confirm that this device has everything that the person has written. */
   readonly mayLackOwn?: true;
   readonly error?: MailboxError;
-  /** For `isLeft`: by log of this person, the ranges of records that are there. */
+  /** The ranges of records that are in the mailbox, for each of this person's logs. `isLeft` reads them. */
   readonly uploaded: Readonly<Record<string, readonly (readonly [from: number, to: number])[]>>;
-  /** This person's files by the id of their entry, as far as the mailbox has to do with them. */
+  /** The upload state of those files of this person that concern the mailbox. The keys are entry ids. */
   readonly files: Readonly<Record<Id, MailboxFile>>;
-  /** The entries whose files this device lacks, and that are there at least in part. Omitted if there are none. */
+  /** The entries whose files this device lacks and the mailbox has at least in part. Omitted if there are none. */
   readonly listed?: readonly Id[];
 }
 
 export interface PoolBackup {
-  /** An owner has turned it on. */
+  /** True if an owner has turned the backup on for this pool. */
   readonly isOn: boolean;
   /**
-   * - `paused`: it gets nothing new, because an owner has turned the mailbox off.
-   * - `absent`: these servers keep no backups any more.
-   * - `down`: it does not answer.
-   * - `full`: it has refused messages for lack of room; `filesFull`: only files.
-   * - `atLimit`: it has refused either, because one pool can have no more, whatever room the servers have.
-   * - `emptied`: it has lost what it had, which this device is uploading again.
-   * - `faulty`: it has returned something that does not open, or has not returned what it lists.
+   * - `paused`: nothing new is backed up, because an owner has turned the mailbox off.
+   * - `absent`: these servers no longer keep backups.
+   * - `down`: the server does not answer.
+   * - `full`: the server has refused messages for lack of space; `filesFull`: it has refused only files.
+   * - `atLimit`: the server has refused messages or files because the pool has reached its limit, however much space is
+   * free.
+   * - `emptied`: the server has lost the backup, which this device is uploading again.
+   * - `faulty`: the server has returned an item that cannot be decrypted, or has not returned an item that it lists.
    */
   readonly error?:
     | 'paused'
@@ -65,14 +69,17 @@ export interface PoolBackup {
     | 'atLimit'
     | 'emptied'
     | 'faulty';
-  /** This person's records that it has. Only in a pool without other members, for whom nothing is left in the mailbox. */
+  /**
+   * The ranges of this person's records that the backup has. Set only in a pool without other members, where nothing is
+   * uploaded to the mailbox.
+   */
   readonly saved?: PoolMailbox['uploaded'];
-  /** Records are being fetched from it. */
+  /** True while records are being downloaded from the backup. */
   readonly isFetching?: true;
-  /** This device is uploading history or files that it lacks. */
+  /** True while this device is uploading history or files that the backup lacks. */
   readonly isSaving?: true;
-  /** It has something that this device cannot open until another member's device has come by. */
+  /** True if the backup has data that this device cannot decrypt until it has connected to another member's device. */
   readonly waitsForKey?: true;
-  /** The entries whose files it lists completely. Omitted if none is known, and while the pool sleeps. */
+  /** The entries whose files the backup lists as complete. Omitted if none is known, and while the pool is asleep. */
   readonly files?: readonly Id[];
 }

@@ -1,17 +1,17 @@
-// Who is tagged in a message.
+// Finds out which people a message mentions.
 
 import type { FileEntry, Id, PersonView, TextEntry } from './entries.ts';
 
 type Person = Pick<PersonView, 'userId' | 'name'>;
 
 const EVERYBODY = 'all';
-/** Scripts without spaces between words, in which a name may be followed by a letter. */
+/** These scripts have no spaces between words, so a letter may directly follow a mentioned name. */
 const UNSPACED = ['Thai', 'Lao', 'Khmer', 'Myanmar', 'Han', 'Hiragana', 'Katakana']
   .map((script) => `\\p{Script=${script}}`)
   .join('');
 const NAME_END = `(?![\\p{M}\\d]|(?![${UNSPACED}])\\p{L})`;
 
-/** The people whose whole name follows an `@`; all of them for `@all`. */
+/** Returns the ids of the people whose whole name follows an `@` in the text. `@all` mentions everybody. */
 export function mentionedIn(text: string, people: readonly Person[]): readonly Id[] {
   if (!text.includes('@')) return [];
   const isForAll = hasTag(text, EVERYBODY);
@@ -27,7 +27,7 @@ export function isMentioned(entry: TextEntry | FileEntry, { userId, name }: Pers
   return entry.kind === 'text' && mentionedIn(entry.text, [{ userId, name }]).length > 0;
 }
 
-/** Matches in upper and lower case, but not within a longer name or an e-mail address. */
+/** The match ignores case, and does not count within a longer name or an e-mail address. */
 function hasTag(text: string, name: string): boolean {
   const literal = name.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&');
   return new RegExp(`(?<![\\p{Script=Latin}\\d])@${literal}${NAME_END}`, 'iu').test(text);

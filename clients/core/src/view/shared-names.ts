@@ -7,7 +7,7 @@ type Person = Pick<PersonView, 'userId' | 'name'>;
 /** An id is shortened to the length that `rockpool pools show` prints. */
 const ID_CHARACTERS = 8;
 
-/** Returns a test of whether another of these people has the name of a person, whatever its case and spaces. */
+/** Returns a function that tests whether somebody else in `people` has a given person's name, ignoring case and spacing. */
 export function sharesNameWith(people: Iterable<Person>): (person: Person) => boolean {
   const usersByName = new Map<string, Set<string>>();
   for (const person of people) {
@@ -24,7 +24,7 @@ export function nameWithId({ userId, name }: Person): string {
   return `${name} (${userId.slice(0, ID_CHARACTERS)})`;
 }
 
-/** Four characters of a person's id, for screens. */
+/** Returns the four characters of a person's id that screens show beside an ambiguous name. */
 export function fingerprint({ userId }: Pick<Person, 'userId'>): string {
   return userId.slice(0, 4).toUpperCase();
 }
@@ -33,7 +33,7 @@ export function withFingerprint(person: Person): string {
   return `${person.name} ${fingerprint(person)}`;
 }
 
-/** Equal for names that look the same. */
+/** Returns a key that is equal for names that differ only in case or spacing. */
 export function nameKey(name: string): string {
   return name.toLowerCase().replace(/\s+/g, ' ');
 }

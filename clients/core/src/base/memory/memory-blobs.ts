@@ -1,10 +1,12 @@
+// Implements the blob port in memory.
+
 import type { Bytes } from '@rockpool/protocol';
 import type { BlobPort } from '../ports.ts';
 
-/** Keeps files in memory only. A write beyond `bytesMax` fails as it would on a full disk. */
+/** A write beyond `bytesMax` fails as it would on a full disk. */
 export class MemoryBlobs implements BlobPort {
   readonly #blobs = new Map<string, { buffer: Bytes; length: number }>();
-  /** The size limit for all files together. */
+  /** This limit applies to all files together. */
   bytesMax = Number.POSITIVE_INFINITY;
 
   async write(name: string, offset: number, data: Bytes): Promise<void> {

@@ -1,6 +1,7 @@
+// Implements the key store in memory.
+
 import type { KeyStore } from '../webcrypto/device-keys.ts';
 
-/** Keeps keys in memory only. */
 export class MemoryKeys implements KeyStore {
   protected readonly pairs = new Map<string, CryptoKeyPair>();
 

@@ -1,12 +1,16 @@
+// Implements the store port in memory.
+
 import type { Bytes } from '@rockpool/protocol';
 import type { StorePort } from '../ports.ts';
 
-/** Keeps rows in memory only. */
 export class MemoryStore implements StorePort {
   readonly rows = new Map<string, Bytes>();
-  /** Keys by their part up to the first slash, so that writing one kind of row does not slow down listing another. */
+  /**
+   * Groups the keys by their prefix up to the first slash, so that writing one kind of row does not slow down listing
+   * another kind.
+   */
   readonly #kinds = new Map<string, { readonly keys: string[]; isSorted: boolean }>();
-  /** Number of keys in `#kinds`; -1 if they are out of date. */
+  /** Counts the keys in `#kinds`, or is -1 if `#kinds` is out of date. */
   #count = 0;
 
   async get(key: string): Promise<Bytes | undefined> {
@@ -84,7 +88,7 @@ function kindOf(key: string): string {
   return key.slice(0, key.indexOf('/') + 1);
 }
 
-/** Index of the first key that is not less than this one. */
+/** Returns the index of the first key that is not less than `key`. */
 function firstIndexFrom(sorted: readonly string[], key: string): number {
   let low = 0;
   let high = sorted.length;

@@ -1,4 +1,4 @@
-// An ICE candidate line (RFC 8839 section 5.1), reduced to the fields that describe the network.
+// Parses an ICE candidate line (RFC 8839 section 5.1) into the fields that describe the network.
 
 export type CandidateKind = 'host' | 'srflx' | 'prflx' | 'relay';
 
@@ -7,7 +7,7 @@ export interface Candidate {
   readonly address: string;
   readonly port: number;
   readonly ipv6: boolean;
-  /** Address and port of the local socket; empty where the platform hides them. */
+  /** The base is the address and port of the local socket. It is empty where the platform hides them. */
   readonly base: string;
   readonly foundation: string;
 }
@@ -18,7 +18,7 @@ const IN_DESCRIPTION = /^a=candidate:.*$/gm;
 const PRIVATE_IPV4 =
   /^(?:10\.|127\.|169\.254\.|192\.168\.|172\.(?:1[6-9]|2\d|3[01])\.|100\.(?:6[4-9]|[7-9]\d|1[01]\d|12[0-7])\.)/;
 
-/** Undefined if the line is no UDP candidate. Never throws. */
+/** Returns undefined if the line is not a UDP candidate. Never throws. */
 export function parseCandidate(line: string): Candidate | undefined {
   const [, foundation, address, port, kind, baseAddress, basePort] = LINE.exec(line) ?? [];
   if (foundation === undefined || address === undefined || kind === undefined) return undefined;
@@ -38,7 +38,7 @@ export function candidatesInDescription(sdp: string): readonly string[] {
   return sdp.match(IN_DESCRIPTION) ?? [];
 }
 
-/** Whether the address is public: neither private nor an mDNS name (`….local`). */
+/** Returns whether the address is public, meaning neither private nor an mDNS name (`….local`). */
 export function isPublicAddress(address: string): boolean {
   if (address.includes(':')) return /^[23][0-9a-f]{3}:/i.test(address);
   return /^\d+\.\d+\.\d+\.\d+$/.test(address) && !PRIVATE_IPV4.test(address);

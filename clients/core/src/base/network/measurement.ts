@@ -1,51 +1,51 @@
-// Raw measurements of a network.
+// Defines the raw results of measuring a device's network.
 
 import type { CandidateKind } from './candidate.ts';
 import type { Mapping } from './seen-candidates.ts';
 
-/** The reply of one STUN server. */
+/** Describes the reply of one STUN server. */
 export interface ServerMeasurement {
   readonly url: string;
   readonly answered: boolean;
   readonly roundTripMs?: number;
 }
 
-/** From which addresses the router accepts packets to a port that this device has used. */
+/** Says from which addresses the router accepts packets to a port that this device has used. */
 export type Filtering = 'anyone' | 'sameAddress' | 'samePort' | 'unknown';
 
 export interface NetworkMeasurement {
   readonly servers: readonly ServerMeasurement[];
-  /** Whether the public address differs from the device's own (NAT). */
+  /** Says whether the public address differs from the device's own address (NAT). */
   readonly translated: boolean | 'unknown';
   readonly mapping: Mapping;
-  /** Always 'unknown' in browsers. A program can test it if a STUN server has two addresses. */
+  /** Filtering is always 'unknown' in browsers. A native program can test it if a STUN server has two addresses. */
   readonly filtering: Filtering;
-  /** 'address': the device has an IPv6 address, but no server to test it with. */
+  /** 'address' means that the device has an IPv6 address, but no server with which to test it. */
   readonly ipv6: 'works' | 'address' | 'none' | 'unknown';
 }
 
-/** Result of testing the servers' relay as a device uses it. */
+/** Describes the result of testing the servers' relay in the way that a device uses it. */
 export interface RelayMeasurement {
   readonly url: string;
   /**
-   * 'refused': the relay rejects this device. 'closed': it accepts the device, but no data arrives through
-   * it. 'sameNetwork': not testable, because the relay only forwards to the internet and sees this device in
-   * its own network.
+   * 'refused' means that the relay rejects this device. 'closed' means that the relay accepts the device, but passes no
+   * data. 'sameNetwork' means that no test is possible, because the relay forwards only to the internet and sees this
+   * device in the relay's own network.
    */
   readonly outcome: 'works' | 'closed' | 'sameNetwork' | 'refused' | 'silent';
 }
 
-/** The platform's statistics of the path in use. */
+/** The platform reports these statistics about the network path in use. */
 export interface PathMeasurement {
   readonly roundTripMs?: number;
-  /** Omitted while no path is selected. */
+  /** The field is omitted while no path is selected. */
   readonly relayed?: boolean;
   readonly own?: CandidateKind;
   readonly other?: CandidateKind;
   readonly ipv6?: boolean;
-  /** Whether the other device has a private IP address. Omitted if the platform hides the address. */
+  /** Says whether the other device has a private IP address. The field is omitted if the platform hides the address. */
   readonly isOtherPrivate?: boolean;
-  /** The bytes since the connection was opened. */
+  /** Both byte counts start when the connection is opened. */
   readonly bytesSent?: number;
   readonly bytesReceived?: number;
 }

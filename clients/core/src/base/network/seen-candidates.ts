@@ -9,7 +9,7 @@ import {
 
 const CANDIDATES_MAX = 128;
 
-/** Whether the router uses one public port per socket for all destinations ('steady') or several ('changing'). */
+/** Says whether the router maps a socket to one public port for all destinations ('steady') or to several ports ('changing'). */
 export type Mapping = 'steady' | 'changing' | 'unknown';
 
 export class SeenCandidates {
@@ -34,17 +34,14 @@ export class SeenCandidates {
     return [...this.#seen.values()].some(({ kind }) => kind === 'relay');
   }
 
-  /** Whether one of the addresses is reachable from outside. */
+  /** Returns whether any candidate has an address that is reachable from outside. */
   get isSeenOutside(): boolean {
     return [...this.#seen.values()].some(({ kind, address }) => {
       return kind !== 'host' || isPublicAddress(address);
     });
   }
 
-  /**
-   * Two public ports for one socket prove 'changing'. A single one proves 'steady' only if several servers
-   * answered.
-   */
+  /** Two public ports for one socket prove 'changing'. A single port proves 'steady' only if several servers answered. */
   mapping(serversAnswered: number): Mapping {
     const ports = new Map<string, Set<string>>();
     for (const { kind, ipv6, address, port, base, foundation } of this.#seen.values()) {

@@ -1,4 +1,4 @@
-// Settings for this device only.
+// Loads and saves the settings that apply to this device only.
 
 import { decodeCbor, encodeCbor, map, oneOf } from '@rockpool/protocol';
 import type { StorePort } from '../ports.ts';
@@ -9,11 +9,11 @@ const settingsSchema = map({ v: oneOf(1), hidesAddress: oneOf(0, 1) });
 const SETTINGS_BYTES_MAX = 256;
 
 export interface DeviceSettings {
-  /** Whether this device hides its network address from other devices. */
+  /** Says whether this device hides its network address from other devices. */
   readonly hidesAddress: boolean;
 }
 
-/** Unreadable settings count as a hidden address, so that damage never reveals it. */
+/** If the settings are unreadable, the address is hidden, so that damage never reveals it. */
 export async function loadDeviceSettings(store: StorePort): Promise<DeviceSettings> {
   const row = await store.get(rowKeys.settings);
   if (row === undefined) return { hidesAddress: false };

@@ -1,4 +1,4 @@
-// Keys of the engine's rows. Ids are lower-case hex and numbers have ten digits, so that the rows of a log
+// Defines the keys of the engine's rows. Ids are lower-case hex and numbers have ten digits, so that the rows of a log
 // sort in order.
 
 import { type Bytes, toHex } from '@rockpool/protocol';
@@ -6,43 +6,49 @@ import { type Bytes, toHex } from '@rockpool/protocol';
 export type ChainName = 'user' | 'pool';
 
 const DIGITS = 10;
-/** How many bytes of a record's id the index keeps. */
+/** The record index keeps this many bytes of a record's id. */
 const ID_BYTES = 16;
 const digits = (n: number) => n.toString().padStart(DIGITS, '0');
 
-/** Keys of the rows of one pool's first or second logs. `logKey` is device and incarnation, with a slash between. */
+/** Builds the row keys for one pool's first or second logs. `logKey` is the device and the incarnation, joined by a slash. */
 export interface LogKeys {
   readonly records: string;
   record(logKey: string, seq: number): string;
-  /** Records beyond a gap. They have rows of another name, so that a log's last row gives its length. */
+  /** Records beyond a gap are stored under a different prefix, so that a log's last `record` row gives the log's length. */
   readonly looseRecords: string;
   looseRecord(logKey: string, seq: number): string;
   readonly ownLog: string;
-  /** Positions of the records with current names. Only 0.1.0 stored them. */
+  /** This row has the positions of the records that carry current names. Only version 0.1.0 stored the row. */
   readonly names: string;
-  /** Times at which records arrived whose own time was too far ahead. */
+  /** These rows have the arrival times of records whose own time was too far in the future. */
   readonly arrivals: string;
   arrival(logKey: string, seq: number): string;
-  /** Key of the row with the time at which this device hid the records after the end of this log. */
+  /** The row has the time at which this device hid the records after the end of the log. */
   hidden(logKey: string): string;
-  /** Key of the row that says how many records of this log are also in the branch that its end names. */
+  /** The row says how many of the log's records are also in the branch that the log's end names. */
   fork(logKey: string): string;
-  /** Followed by a log's key, this names the row that says which of its signatures are unverified. */
+  /** This prefix, followed by a log's key, names the row that says which of the log's signatures are unverified. */
   readonly vouched: string;
-  /** Followed by a log's key, this names the row that says how much of that log is in the index. */
+  /** This prefix, followed by a log's key, names the row that says how much of the log is in the index. */
   readonly indexed: string;
-  /** Key of the row that has the position of a record, or of one `edit` of it. Listing the key without `edit` finds all. */
+  /**
+   * The row has the position of a record, or of one `edit` of the record. Listing the key without `edit` finds the
+   * record and all its edits.
+   */
   byId(id: Bytes, edit?: Bytes): string;
-  /** Listing this key finds all notes on a message, with or without a date. */
+  /** Listing this key finds all relations to a message, with or without a date. */
   relationsTo(message: Bytes): string;
-  /** Key of the row that has the position of a note on a message. Without `note`, it lists those of `month`, or the undated ones. */
+  /**
+   * The row has the position of a relation to a message. Without `relation`, the key is the prefix of the relations of
+   * `month`, or of the undated relations.
+   */
   relationTo(message: Bytes, relation?: Bytes, month?: string): string;
   tags(tag: string): string;
   tag(tag: string, logKey: string, seq: number): string;
   summary(logKey: string, page: number): string;
 }
 
-/** Second logs have rows of other names. */
+/** The rows of second logs have a `2` appended to their names. */
 export function logKeys(pool: Bytes, log: 'first' | 'second'): LogKeys {
   const named = (name: string) => `${name}${log === 'first' ? '' : '2'}/${toHex(pool)}`;
   const [records, arrivals, ids] = [`${named('record')}/`, `${named('arrival')}/`, named('id')];
@@ -72,18 +78,21 @@ export function logKeys(pool: Bytes, log: 'first' | 'second'): LogKeys {
   };
 }
 
-/** The key of a slice of a recording, below that of its whole content. */
+/** Returns the key of a slice of a recording, below the key of the recording's whole content. */
 export function sliceKey(contentKey: string, index: number): string {
   return `${contentKey}/${digits(index)}`;
 }
 
-/** The position at the end of the key of a record or a mark. */
+/** Returns the log position at the end of the key of a record or a tag. */
 export function positionIn(key: string): readonly [logKey: string, seq: number] {
   const [device, incarnation, seq] = key.split('/').slice(-3);
   return [`${device}/${incarnation}`, Number(seq)];
 }
 
-/** The names of a pool's rows, which are followed by a slash and its id. A new name must be added here, or its rows outlast leaving. */
+/**
+ * These lists name all rows of a pool; each name is followed by a slash and the pool's id. A new name must be added
+ * here, or its rows remain after the pool is left.
+ */
 const INDEX_ROWS = ['indexed', 'summary', 'id', 'note', 'mark'];
 const LOG_ROWS = ['record', 'loose', 'arrival', 'names', 'log'];
 const OTHER_ROWS = [
@@ -93,7 +102,10 @@ const OTHER_ROWS = [
 ];
 const ROWS_FOR_WHISPERS = ['hidden', 'keeping', 'retraction'];
 
-/** The prefixes of all rows of a pool apart from its chain, or of all that its whispers do not need. */
+/**
+ * Returns the prefixes of all rows of a pool apart from its chain. With `keepsWhispers`, the rows that the pool's
+ * whispers need are left out.
+ */
 export function poolPrefixes(pool: Bytes, keepsWhispers: boolean): readonly string[] {
   const second = (names: readonly string[]) => names.map((name) => `${name}2`);
   const names = [
@@ -103,20 +115,23 @@ export function poolPrefixes(pool: Bytes, keepsWhispers: boolean): readonly stri
   return names.map((name) => `${name}/${toHex(pool)}`);
 }
 
-/** The prefix of the summaries of sleeping pools, which is followed by a pool's id. */
+/** This prefix, followed by a pool's id, names the summary of a sleeping pool. */
 export const SUMMARY_ROWS = 'asleep/';
 
 export const rowKeys = {
   summaries: SUMMARY_ROWS,
   storeVersion: 'storeVersion',
   account: 'account',
-  /** An account with only a paper key, from the signing of its first links until this device has taken it. */
+  /**
+   * This row stores an account that has only a paper key, from the signing of its first chain entries until this device
+   * has adopted the account.
+   */
   unfinishedAccount: 'unfinishedAccount',
-  /** The name of new keys, from their creation until this device uses them. */
+  /** This row stores the name of new keys, from their creation until this device uses them. */
   renewal: 'renewal',
-  /** Replaced keys that are still valid. */
+  /** This row lists replaced keys that are still valid. */
   formerKeys: 'formerKeys',
-  /** Renewed keys that may still open whispers. */
+  /** This row lists keys that were renewed but may still decrypt whispers. */
   retiredKeys: 'retiredKeys',
   profile: 'profile',
   deviceName: 'deviceName',
@@ -124,9 +139,9 @@ export const rowKeys = {
   chains: (name: ChainName) => `chain/${name}/`,
   chainEntry: (name: ChainName, id: Bytes, seq: number) =>
     `chain/${name}/${toHex(id)}/${digits(seq)}`,
-  /** Prefix that is followed by the hash of a removal that only other devices have shown. */
+  /** This prefix is followed by the hash of a removal that only other devices have shown. */
   suspensions: 'suspension/',
-  /** Prefix that is followed by the id of a user whose account a node has called deleted. */
+  /** This prefix is followed by the id of a user whose account a node has reported as deleted. */
   deletedUsers: 'deletedUser/',
   forks: 'fork/',
   fork: (name: ChainName, id: Bytes) => `fork/${name}/${toHex(id)}`,
@@ -136,31 +151,34 @@ export const rowKeys = {
   pool: (pool: Bytes) => `pool/${toHex(pool)}`,
   unread: (pool: Bytes) => `unread/${toHex(pool)}`,
   knownLengths: (pool: Bytes) => `known/${toHex(pool)}`,
-  /** Prefix that is followed by the id of a record whose body is awaited. */
+  /** This prefix is followed by the id of a record whose body is awaited. */
   awaitedBodies: (pool: Bytes) => `awaited/${toHex(pool)}/`,
   deliveries: (pool: Bytes) => `delivered/${toHex(pool)}/`,
-  /** By user, because another person may sign in after a sign-in has expired. */
+  /** These rows are kept per user, because another person may sign in after a sign-in has expired. */
   shared: (user: Bytes) => `shared/${toHex(user)}/`,
   personKeys: (user: Bytes) => `personKeys/${toHex(user)}`,
   passkeyTrials: (user: Bytes) => `personKeys/${toHex(user)}/trials`,
   firstSync: (user: Bytes) => `firstSync/${toHex(user)}`,
-  /** Prefix that is followed by the id of a pool that this device joined because it offers itself to everybody. */
+  /** This prefix is followed by the id of a pool that this device joined because it offers itself to everybody. */
   keptForOthers: 'keptForOthers/',
-  /** Prefix that is followed by the id of a pool whose name is known only from an invite link. */
+  /** This prefix is followed by the id of a pool whose name is known only from an invite link. */
   invitedAs: 'invitedAs/',
-  /** Prefix that is followed by the id of a pool whose welcome this device has yet to read. */
+  /** This prefix is followed by the id of a pool whose welcome this device has yet to read. */
   welcomeLinks: 'welcomeLink/',
-  /** The hash of what this device's newest `push` record says. */
+  /** This row has the hash of the content of this device's newest `push` record. */
   push: (pool: Bytes) => `push/${toHex(pool)}`,
-  /** It exists while messages of this device may lack their pushes. */
+  /** This row exists while pushes for this device's messages may still be unsent. */
   duePushes: (pool: Bytes) => `push/${toHex(pool)}/due`,
-  /** When this device began to wait with the end of the logs of a lost device (hex). */
+  /** This row has the time at which this device began to delay ending the logs of a lost device. `device` is an id in hex. */
   logEndWait: (pool: Bytes, device: string) => `logEndWait/${toHex(pool)}/${device}`,
-  /** It exists while the rows of a pool that was left are being erased. */
+  /** This row exists while the rows of a pool that was left are being erased. */
   erasing: (pool: Bytes) => `erasing/${toHex(pool)}`,
   keeping: (pool: Bytes) => `keeping/${toHex(pool)}`,
   whisperKey: (record: Bytes) => `whisper/${toHex(record)}`,
-  /** By the tag of a whisper that this device wrote: how much of the recipient's chain it knew then. */
+  /**
+   * For the tag of a whisper that this device wrote, this row says how much of the recipient's chain the device knew at
+   * the time.
+   */
   encryptedFor: (tag: Bytes) => `sealedFor/${toHex(tag)}`,
   retractions: (pool: Bytes) => `retraction/${toHex(pool)}/`,
   vectors: (pool: Bytes) => `vector/${toHex(pool)}/`,
@@ -171,26 +189,26 @@ export const rowKeys = {
   fileTotals: 'fileTotals',
   fileUse: (id: string) => `fileUse/${id}`,
   fileCopies: (id: string) => `fileCopies/${id}`,
-  /** It exists while files come only on request, because too many must stay. */
+  /** This row exists while files are downloaded only on request, because too many stored files must be kept. */
   fileCacheFull: 'fileCacheFull',
   fileLinks: (user: Bytes) => `fileLink/${toHex(user)}/`,
-  /** Prefix that is followed by the id of an app pass that this device has signed. */
+  /** This prefix is followed by the id of an app pass that this device has signed. */
   appPasses: (user: Bytes) => `appPass/${toHex(user)}/`,
-  /** Prefix that is followed by the `sendId` of a message that is stored. */
+  /** This prefix is followed by the `sendId` of a message that is stored. */
   sent: 'sent/',
-  /** Prefixes that are followed by pool, user and key of a file that is not offered yet. */
+  /** These two prefixes are followed by the pool, user and key of a file that is not offered yet. */
   outgoing: 'outgoing/',
   outgoingContent: 'outgoingContent/',
-  /** Prefix that is followed by the id of a batch that a guest has of this shared folder. */
+  /** This prefix is followed by the id of a batch of the shared folder that an on-demand device has. */
   folderBatches: (pool: Bytes, folder: string) => `folderBatch/${toHex(pool)}/${folder}/`,
-  /** Prefix that is followed by the stream of a parcel in the backup. The row has the head of that parcel. */
+  /** This prefix is followed by the stream of a bundle in the backup. The row has the head of that bundle. */
   folderHeads: (pool: Bytes, folder: string) => `folderBatch/${toHex(pool)}/${folder}.heads/`,
   fileSettings: 'fileSettings',
   relayQuota: 'relayQuota',
   credibility: 'credibility',
   hashPages: (blob: string) => `hashes/${blob}/`,
   hashPage: (blob: string, page: number) => `hashes/${blob}/${digits(page)}`,
-  // Hashes in the first version's format.
+  // These rows have hashes in the first version's format.
   leaves: (id: string) => `leaves/${id}`,
   treeParts: (id: string) => `tree/${id}/`,
 } as const;

@@ -1,5 +1,5 @@
-// Group commit for the engine's rows: while one batch is being written, further rows are collected for the
-// next one.
+// Implements group commit for the engine's rows: while one batch is being written, further rows are collected for the
+// next batch.
 
 import type { Bytes } from '@rockpool/protocol';
 import type { StorePort } from '../ports.ts';
@@ -8,7 +8,7 @@ import type { StorePort } from '../ports.ts';
 export type Row = readonly [key: string, value: Bytes | undefined];
 
 export class RowWriter {
-  /** Gets the key of each row, and its batch. The rows that it puts are in the same batch. */
+  /** The callback gets each row's key and the promise of the row's batch. Rows that the callback puts go into the same batch. */
   onPut: ((key: string, written: Promise<void>) => void) | undefined;
   readonly #store: StorePort;
   #pending = new Map<string, Bytes | undefined>();
@@ -30,18 +30,21 @@ export class RowWriter {
     return this.#next;
   }
 
-  /** Like `put`. The rows are in one batch. */
+  /** Works like `put`, and writes all the rows in one batch. */
   async putAll(rows: readonly Row[]): Promise<void> {
     await Promise.all(new Set(rows.map(([key, value]) => this.put(key, value))));
   }
 
-  /** For a row that only saves work after a restart, or is written again with its next change. */
+  /**
+   * Puts a row without reporting a failure. Use it for a row that only saves work after a restart, or is written again
+   * with its next change.
+   */
   putUnawaited(key: string, value: Bytes | undefined): void {
-    // The engine logs each failure of its store.
+    // The error can be dropped, because the engine logs each failure of its store.
     this.put(key, value).catch(() => {});
   }
 
-  /** Like `put`, but the former value must not stay in the store's files. */
+  /** Works like `put`, but also removes the former value from the store's files. */
   erase(key: string, value?: Bytes): Promise<void> {
     this.#erased.add(key);
     return this.put(key, value);
@@ -56,7 +59,7 @@ export class RowWriter {
     await (this.#next ?? this.#running);
   }
 
-  /** Resolves once a read finds all rows so far. Those who have put them get any failure. */
+  /** Resolves once a read finds all rows put so far. Never rejects: a failure goes to the callers of `put`. */
   async settled(): Promise<void> {
     await Promise.allSettled([this.#next ?? this.#running]);
   }

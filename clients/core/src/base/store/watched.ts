@@ -1,4 +1,5 @@
-// Logs failures of the platform's storage where they arise, and remembers them so that they can be told from bugs of the engine.
+// Logs failures of the platform's storage where they arise, and remembers them so that they can be told apart from bugs
+// in the engine.
 
 import type { Log } from '../log.ts';
 
@@ -8,7 +9,7 @@ export function isStorageFailure(cause: unknown): boolean {
   return typeof cause === 'object' && cause !== null && failures.has(cause);
 }
 
-/** Wraps a port so that its failures are logged. Its methods return the same promises. */
+/** Wraps a port so that its failures are logged. The wrapper's methods return the port's own promises. */
 export function watched<Port extends object>(port: Port, log: Log): Port {
   return new Proxy(port, {
     get(target, name) {

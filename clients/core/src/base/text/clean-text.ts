@@ -7,13 +7,13 @@ const HIDDEN = /[\p{Cc}\u061c\u200b\u200e\u200f\u2028-\u202e\u2060-\u206f\ufeff]
 
 /** Cleans a text of several lines. Keeps the indentation of the first line, as pasted code needs it. */
 export function cleanLines(text: string): string {
-  // Without its blank lines, the text may begin with a byte order mark again.
+  // Removing the leading blank lines may expose another byte order mark, which is removed too.
   return toCleanLines(text)
     .trimEnd()
     .replace(/^\s*\n\ufeff*/, '');
 }
 
-/** Whether a text has no visible character. */
+/** Returns whether a text has no visible character. */
 export function isBlank(text: string): boolean {
   return !/[^\s\p{Default_Ignorable_Code_Point}]/u.test(text);
 }
@@ -32,7 +32,7 @@ export function cleanFileName(name: string, bytesMax: number): string {
   return truncate(stem, bytesMax - utf8(ending).length) + ending;
 }
 
-/** Cuts between graphemes: a family emoji is one, but has eleven code points. */
+/** Cuts only between graphemes. A family emoji, for example, is one grapheme but has eleven code points. */
 export function truncate(text: string, bytesMax: number): string {
   if (utf8(text).length <= bytesMax) return text.trim();
   let end = 0;

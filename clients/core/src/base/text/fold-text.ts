@@ -1,11 +1,16 @@
-/** Accents, and the optional vowel marks of Hebrew and Arabic. The vowel signs of other scripts are part of their words. */
+// Normalises text for searching.
+
+/**
+ * Matches accents, and the optional vowel marks of Hebrew and Arabic. The vowel signs of other scripts are kept,
+ * because they are part of their words.
+ */
 const OPTIONAL_MARKS = /[\u0300-\u036f]|[\u0591-\u05c7]|[\u064b-\u065f]/g;
-/** Characters that affect only the layout: soft hyphen, tatweel, joiners, direction marks, variation selectors. */
+/** Matches characters that affect only the layout: soft hyphen, tatweel, joiners, direction marks and variation selectors. */
 const LAYOUT_CHARACTERS =
   /[\u00ad\u0640\u200b-\u200f\u2060]|\p{Bidi_Control}|\p{Variation_Selector}/gu;
-/** Arabic and Persian digits. The last four bits of each code point are the digit's value. */
+/** Matches Arabic and Persian digits. The last four bits of each code point are the digit's value. */
 const OTHER_DIGITS = /[\u0660-\u0669\u06f0-\u06f9]/g;
-/** For each plain form, the characters that are searched as it. */
+/** Maps each plain form to the characters that the search treats as that form. */
 const FORMS = {
   ss: 'ß',
   σ: 'ς',

@@ -1,13 +1,14 @@
-// Turns the file name that another person chose into one that is safe to create in a directory, on any operating system.
+// Turns a file name that another person chose into a name that is safe to create in a directory, on any operating
+// system.
 
 import { utf8 } from '@rockpool/protocol';
 
-/** File systems allow 255 bytes. This leaves space for a number, see numberedFileName(). */
+/** File systems allow 255 bytes. The lower limit leaves space for the number that numberedFileName() adds. */
 const NAME_BYTES_MAX = 230;
 const EXTENSION_CHARACTERS_MAX = 16;
 
 const CONTROL = /[\p{Cc}\p{Cs}\u200b\u200e\u200f\u2028-\u202e\u2060-\u206f\ufeff\ufff9-\ufffb]/gu;
-/** Path separators, and the characters that Windows does not allow in names. */
+/** Matches path separators, and the characters that Windows does not allow in names. */
 const SEPARATORS = /[/\\:*?"<>|]/g;
 /** Windows reserves these names for devices, with any extension. */
 const RESERVED = /^(con|prn|aux|nul|clock\$|conin\$|conout\$|(com|lpt)[0-9¹²³])\s*(\.|$)/i;
@@ -21,13 +22,13 @@ export function safeFileName(name: string): string {
   return unreserved(shortened(plain));
 }
 
-/** For a name inside a received folder, which may be hidden or look like an option, as `.git` does. */
+/** Cleans a name inside a received folder. Such a name may be hidden, as `.git` is, or look like an option. */
 export function portableFileName(name: string): string {
   const visible = name.normalize('NFC').replace(CONTROL, '').replace(SEPARATORS, '_');
   return unreserved(shortened(trimDotsAtEnd(visible.trim())) || '_');
 }
 
-/** "film.mkv", "film (2).mkv", … */
+/** Numbers a name: "film.mkv", "film (2).mkv", … */
 export function numberedFileName(name: string, number: number): string {
   if (number === 1) return name;
   const { stem, extension } = splitExtension(name);
@@ -55,7 +56,7 @@ function shortened(name: string): string {
 
 /** Windows ignores dots and spaces at the end of a name. */
 function trimDotsAtEnd(name: string): string {
-  // A pattern that is anchored at the end would take quadratic time.
+  // A loop is used because a pattern that is anchored at the end would take quadratic time.
   let end = name.length;
   while (end > 0 && /[.\s]/u.test(name.charAt(end - 1))) end--;
   return name.slice(0, end);

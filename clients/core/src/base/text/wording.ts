@@ -1,9 +1,10 @@
-// Texts for people. Each layer or feature declares its own in a table in its texts.ts. A text leaves the engine in English, with
-// its id and values beside it, by which a user interface translates it (docs/internals/translating.md).
+// Builds the texts that people read. Each layer or feature declares its own texts in a table in its texts.ts. A text
+// leaves the engine in English, together with its id and values, by which a user interface translates it
+// (docs/internals/translating.md).
 
 export type TextValues = Readonly<Record<string, string | number>>;
 
-/** The declared texts of which a text consists, in order. In English, a blank joins them. */
+/** A wording lists, in order, the declared texts of which a text consists. In English they are joined by a space. */
 export type Wording = readonly { readonly id: string; readonly values?: TextValues }[];
 
 export interface Text {
@@ -11,13 +12,13 @@ export interface Text {
   readonly wording: Wording;
 }
 
-/** An object with English texts in these fields. */
+/** Marks an object that has English texts in the given fields. */
 export interface Worded<Field extends string> {
-  /** The ids and values of the texts, by field. It is omitted where the id is `CODE.field`. */
+  /** Gives the ids and values of the texts, by field. A field's wording is omitted where its id is `CODE.field`. */
   readonly wording?: { readonly [Name in Field]?: Wording };
 }
 
-/** The names in braces. */
+/** Extracts the names of the placeholders in braces. */
 type ValueNames<English> = English extends `${string}{${infer Name}}${infer Rest}`
   ? Name | ValueNames<Rest>
   : never;
@@ -25,7 +26,10 @@ type ValuesFor<English> = [ValueNames<English>] extends [never]
   ? []
   : [values: Record<ValueNames<English>, string | number>];
 
-/** Returns the function that makes a text of this table. A texts.ts exports it as `say`. No two tables have the same id. */
+/**
+ * Returns the function that builds a text from the table. Each texts.ts exports that function as `say`. No two tables
+ * may have the same id.
+ */
 export function textsOf<const Table extends Readonly<Record<string, string>>>(table: Table) {
   const say = <Id extends keyof Table & string>(id: Id, ...rest: ValuesFor<Table[Id]>): Text => {
     const [values]: readonly TextValues[] = rest;
@@ -42,7 +46,10 @@ export function joined(...texts: readonly Text[]): Text {
   };
 }
 
-/** Turns texts into fields of a view or an error: each in English, and `wording` for all. Undefined ones are left out. */
+/**
+ * Turns texts into fields of a view or an error: each text in English, and one `wording` for all. Undefined texts are
+ * left out.
+ */
 export function worded<Texts extends Readonly<Record<string, Text | undefined>>>(texts: Texts) {
   const given = Object.entries(texts).flatMap(([field, text]) => (text ? [{ field, text }] : []));
   const each = (part: keyof Text) =>
@@ -52,18 +59,18 @@ export function worded<Texts extends Readonly<Record<string, Text | undefined>>>
   } & { readonly [Field in keyof Texts]?: string } & Worded<keyof Texts & string>;
 }
 
-/** An error, a notice, a finding or another part of a view with a text in this field. */
+/** Describes an error, a notice, a finding or another part of a view that has a text in the given field. */
 export type WithText<Field extends string> = {
   readonly [Name in Field]?: string | undefined;
 } & Worded<NoInfer<Field>> & { readonly code?: string };
 
-/** The reverse of `worded`, for one field. The wording is empty if the text has no id. */
+/** Reverses `worded` for one field. The wording is empty if the text has no id. */
 export function textIn<Field extends string>(holder: WithText<NoInfer<Field>>, field: Field): Text {
   const byCode = holder.code === undefined ? [] : [{ id: `${holder.code}.${field}` }];
   return { english: holder[field] ?? '', wording: holder.wording?.[field] ?? byCode };
 }
 
-/** A copy of plain data without any `wording`, for output whose fields are fixed. */
+/** Returns a copy of plain data without any `wording`, for output whose fields are fixed. */
 export function withoutWording<Value extends object>(value: Value): Value {
   return JSON.parse(JSON.stringify(value, (key, each) => (key === 'wording' ? undefined : each)));
 }

@@ -5,7 +5,7 @@ import { joined, type Text } from './wording.ts';
 
 const UNITS = ['B', 'KB', 'MB', 'GB', 'TB'] as const;
 
-/** Decimal units, as file managers and browsers show them. */
+/** Uses decimal units, as file managers and browsers do. */
 export function bytesInWords(bytes: number): string {
   let value = bytes;
   let unit = 0;
@@ -41,7 +41,7 @@ const SPANS = [
  */
 export function clockText(aheadMs: number): Text {
   const offMs = Math.abs(aheadMs);
-  // Use the largest unit of which there are at least two: "90 minutes" is more precise than "2 hours".
+  // The largest unit that fits at least twice is used, because "90 minutes" is more precise than "2 hours".
   const { name, ms } = SPANS.find((span) => offMs >= 2 * span.ms) ?? SPANS[2];
   const count = Math.round(offMs / ms);
   const way = aheadMs > 0 ? 'clockAhead' : 'clockBehind';

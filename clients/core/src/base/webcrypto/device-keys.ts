@@ -11,7 +11,7 @@ export interface KeyStore {
   get(name: string): Promise<CryptoKeyPair | undefined>;
   put(name: string, pair: CryptoKeyPair): Promise<void>;
   delete(name: string): Promise<void>;
-  /** Whether somebody may have a copy of this pair. Default: no. */
+  /** Resolves with whether somebody may have a copy of the key pair. Without this method, no pair counts as exposed. */
   isExposed?(name: string): Promise<boolean>;
 }
 
@@ -21,13 +21,13 @@ const SIGNATURE = { name: 'ECDSA', hash: 'SHA-256' };
 
 export interface DeviceKeyOptions {
   /**
-   * Whether private keys passed to the store are extractable. Required by stores that cannot keep handles:
-   * they encrypt the bytes, and return non-extractable keys.
+   * Makes the private keys that are passed to the store extractable. A store that cannot keep key handles needs this
+   * option: it encrypts the keys' bytes, and returns non-extractable keys.
    */
   readonly exportable?: boolean;
 }
 
-/** For browsers and Node. */
+/** Works both in browsers and in Node. */
 export function createDeviceKeys(
   subtle: Subtle,
   store: KeyStore,

@@ -1,6 +1,6 @@
-// HPKE (RFC 9180): DHKEM(P-256, HKDF-SHA256), HKDF-SHA256, AES-256-GCM, base mode. A sealed message is the
-// encapsulated key (65 bytes) followed by the ciphertext. The library receives the whole key pair, because it
-// cannot derive the public key from a non-extractable private key.
+// Implements HPKE (RFC 9180) in base mode with DHKEM(P-256, HKDF-SHA256), HKDF-SHA256 and AES-256-GCM. An encrypted
+// message is the encapsulated key (65 bytes) followed by the ciphertext. The library receives the whole key pair,
+// because it cannot derive the public key from a non-extractable private key.
 
 import { Aes256Gcm, CipherSuite, DhkemP256HkdfSha256, HkdfSha256 } from '@hpke/core';
 import { type Bytes, concatBytes, ENCRYPTION_KEY_BYTES } from '@rockpool/protocol';
@@ -25,7 +25,7 @@ export async function encrypt(point: Bytes, plain: Bytes, info: Bytes): Promise<
   return concatBytes(new Uint8Array(enc), new Uint8Array(ct));
 }
 
-/** Undefined if the message was not sealed to this key with this info. */
+/** Resolves with undefined if the message was not encrypted to this key with this `info`. */
 export async function decryptWith(
   pair: CryptoKeyPair,
   encrypted: Bytes,

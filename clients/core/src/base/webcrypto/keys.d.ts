@@ -1,4 +1,4 @@
-// WebCrypto's keys as opaque handles.
+// Declares WebCrypto's keys as opaque handles.
 
 interface CryptoKey {
   readonly type: string;

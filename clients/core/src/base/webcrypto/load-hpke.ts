@@ -1,4 +1,6 @@
+// Loads the HPKE code on demand.
+
 import { loadOnce } from '../load-once.ts';
 
-/** The code of HPKE is large, and the first page does not need it. */
+/** The HPKE code is large, and the first page does not need it. */
 export const loadHpke = loadOnce(() => import('./hpke.ts'));

@@ -1,4 +1,5 @@
-// The part of SubtleCrypto that the engine uses, typed so that both the browser's and Node's match.
+// Declares the subset of SubtleCrypto that the engine uses, with types that match both the browser's and Node's
+// implementation.
 
 type Data = Uint8Array<ArrayBuffer>;
 

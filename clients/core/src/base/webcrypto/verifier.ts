@@ -7,7 +7,7 @@ import type { Subtle, SubtleKey } from './subtle.ts';
 export const ECDSA = { name: 'ECDSA', namedCurve: 'P-256' };
 export const ES256 = { name: 'ECDSA', hash: 'SHA-256' };
 const RS256 = { name: 'RSASSA-PKCS1-v1_5', hash: 'SHA-256' };
-/** Imported device keys that are cached, because all records of a device are verified with the same key. */
+/** Imported device keys are cached, because all records of a device are verified with the same key. */
 const POINTS_CACHED_MAX = 256;
 
 export const asArrayBuffer = (bytes: Bytes) => bytes as Uint8Array<ArrayBuffer>;

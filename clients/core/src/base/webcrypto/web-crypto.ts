@@ -8,13 +8,13 @@ import { asArrayBuffer, createVerifier, ECDSA, ES256 } from './verifier.ts';
 
 const ECDH = { name: 'ECDH', namedCurve: 'P-256' };
 
-/** For browsers and Node. */
+/** Works both in browsers and in Node. */
 export function createWebCrypto(subtle: Subtle): CryptoPort {
   return {
     ...createVerifier(subtle),
     encrypt: async (point, plain, info) => (await loadHpke()).encrypt(point, plain, info),
     open: async (pair, encrypted, info) => {
-      // Importing fails for halves that do not belong together.
+      // The import fails if the private and public keys do not belong together.
       const keys = await importPair(subtle, pair).catch(() => undefined);
       return keys && (await loadHpke()).decryptWith(keys, encrypted, info);
     },

@@ -1,4 +1,5 @@
-// Samples the speed of active transfers, gives up silent sources, and updates the view every SPEED_SAMPLE_MS.
+// Samples the speed of active transfers, cancels requests to silent sources, and updates the view every
+// SPEED_SAMPLE_MS.
 
 import type { Clock } from '../../base/ports.ts';
 import { FAST_PEERS_BYTES_PER_SECOND, SLOW_PEERS_MS, SPEED_SAMPLE_MS } from '../limits.ts';
@@ -7,12 +8,12 @@ import type { FileState } from './file-state.ts';
 export class TransferActivity {
   readonly #clock: Clock;
   readonly #onChanged: (id: string) => void;
-  /** Files with a current or very recent transfer. */
+  /** These files have a current or very recent transfer. */
   readonly #active = new Set<FileState>();
   #cancel: (() => void) | undefined;
   #stopped = false;
   #slowMs = 0;
-  /** Since the last sample. */
+  /** Counts the bytes received from peers since the last sample. */
   #bytesFromPeers = 0;
 
   constructor(clock: Clock, onChanged: (id: string) => void) {
@@ -30,7 +31,7 @@ export class TransferActivity {
     this.#bytesFromPeers += bytes;
   }
 
-  /** Whether downloads from connected devices are under way, and have been slow for a while. */
+  /** Returns whether downloads from connected devices are under way and have been slow for a while. */
   get arePeersSlow(): boolean {
     return this.#slowMs >= SLOW_PEERS_MS;
   }

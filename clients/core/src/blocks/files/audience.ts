@@ -1,5 +1,6 @@
-// An audience is the set of devices to which a file is offered and served: all devices in a pool or, for a whispered file, the
-// devices of one member there. Both kinds have an id of 32 bytes in hex, and the other files of this folder call both a pool.
+// An audience is the set of devices to which a file is offered and served: all devices in a pool or, for a whispered
+// file, the devices of one member of the pool. Both kinds of audience have an id of 32 bytes in hex, and the other
+// files in this folder call both kinds a pool.
 
 import { sha256Bytes, toHex, utf8 } from '@rockpool/protocol';
 import type { Peer } from '../../net/mesh/peer.ts';
@@ -11,19 +12,19 @@ export function memberAudience(pool: string, user: string): string {
   return toHex(sha256Bytes(utf8(`${pool}/${user}`)));
 }
 
-/** The audiences that a connected device belongs to, the smaller one first. */
+/** Returns the audiences to which a connected device belongs, the smaller audience first. */
 export function audiencesOf(peer: Peer): readonly string[] {
   const audiences = known.get(peer) ?? [memberAudience(peer.pool, peer.user), peer.pool];
   known.set(peer, audiences);
   return audiences;
 }
 
-/** The smallest of these that the device belongs to. */
+/** Returns the smallest audience in `pools` to which the peer belongs. */
 export function audienceAmong(pools: ReadonlySet<string>, peer: Peer): string | undefined {
   return audiencesOf(peer).find((audience) => pools.has(audience));
 }
 
-/** Keeps some files from a device, although it belongs to their audience. */
+/** Withholds some files from a device, although the device belongs to their audience. */
 export function withholdFrom(peer: Peer, isWithheld: (fileId: string) => boolean): void {
   withheld.set(peer, isWithheld);
 }

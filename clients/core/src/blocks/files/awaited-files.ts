@@ -1,6 +1,7 @@
+// Tracks the files that are wanted but incomplete, and how many bytes they lack.
+
 import type { FileState } from './file-state.ts';
 
-/** Files that are wanted but incomplete, and how many bytes they lack. */
 export class AwaitedFiles {
   readonly #missing = new Map<FileState, number>();
   #bytes = 0;
@@ -17,7 +18,7 @@ export class AwaitedFiles {
     return this.#missing.keys();
   }
 
-  /** Recomputes the missing bytes. To be called after each new block, too. */
+  /** Recomputes the file's missing bytes. Must also be called after each new block. */
   update(fileState: FileState): void {
     const { file } = fileState;
     this.#bytes -= this.#missing.get(fileState) ?? 0;

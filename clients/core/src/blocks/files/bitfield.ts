@@ -1,4 +1,5 @@
-// Which blocks of a file are stored: one bit each, the first block in the highest bit of the first byte.
+// Records which blocks of a file are stored, with one bit per block. The first block is the highest bit of the first
+// byte.
 
 import type { Bytes } from '@rockpool/protocol';
 
@@ -12,7 +13,7 @@ export class Bitfield {
     if (bits !== undefined) this.merge(0, bits);
   }
 
-  /** Allocated at first use, because a false offer of a huge file costs its author nothing. */
+  /** The bytes are allocated only at first use, because a false offer of a huge file costs its author nothing. */
   get bits(): Bytes {
     this.#bits ??= new Uint8Array(Math.ceil(this.length / 8));
     return this.#bits;
@@ -26,7 +27,7 @@ export class Bitfield {
     return this.#count === this.length;
   }
 
-  /** The number of set bits before the first one that is not set. */
+  /** Returns the number of set bits before the first clear bit. */
   get leadingCount(): number {
     let count = 0;
     while (this.#bits?.[count >> 3] === 255) count += 8;
@@ -38,7 +39,7 @@ export class Bitfield {
     return (((this.#bits?.[index >> 3] ?? 0) >> (7 - (index & 7))) & 1) === 1;
   }
 
-  /** False if the bit was set already or is out of range. */
+  /** Returns false if the bit was set already or is out of range. */
   set(index: number): boolean {
     if (index < 0 || index >= this.length || this.has(index)) return false;
     this.bits[index >> 3] = (this.bits[index >> 3] ?? 0) | (128 >> (index & 7));

@@ -1,5 +1,5 @@
-// Copies the blocks of a download that are here already in other files, so that only the others are fetched. The download
-// does not wait for the search: it is held back only once a block has been found.
+// Copies those blocks of a download that this device already has in other files, so that only the remaining blocks are
+// fetched. The download does not wait for the search: its requests are delayed only once a block has been found.
 
 import { type Bytes, LEAVES_PER_FRAME_MAX } from '@rockpool/protocol';
 import { freeBuffer } from '../../base/free-buffer.ts';
@@ -23,12 +23,12 @@ import type { BlockSource } from './source.ts';
 export interface ReuseDeps {
   readonly platform: Platform;
   readonly registry: FileRegistry;
-  /** Whether only this person's devices are in the pool (hex). */
+  /** Returns whether only this person's devices are in the pool. `pool` is an id in hex. */
   isOwnPool(pool: string): boolean;
 }
 
 interface Progress {
-  /** The first block of each frame of leaves that is still to be examined, in order. */
+  /** Lists, in order, the first block of each frame of Merkle leaves that is still to be examined. */
   readonly frames: number[];
   /** Each source is tried once. */
   readonly tried: WeakSet<BlockSource>;
@@ -52,7 +52,10 @@ export class BlockReuse {
     this.leafRequests.stop();
   }
 
-  /** Called for each request, so that only downloads whose turn has come search, and another source can take over. */
+  /**
+   * Is called for each block request, so that only downloads that have started are searched, and so that another source
+   * can take over the search.
+   */
   onRequest({ file, pools }: FileState, { download, source, block }: BlockRequest): void {
     const { peer, has } = source;
     if (download.file !== file || file.blocks < REUSE_BLOCKS_MIN || !download.wantsAll) return;
@@ -62,7 +65,8 @@ export class BlockReuse {
     if (progress.isRunning || progress.frames.length === 0 || progress.tried.has(source)) return;
     progress.isRunning = true;
     progress.tried.add(source);
-    // For a file offered to the whole pool, only that pool's files are searched, because everybody sees how fast it arrives.
+    // For a file offered to the whole pool, only that pool's files are searched, because every member sees how fast the
+    // file arrives.
     const audiences = pools.has(peer.pool) ? [peer.pool] : audiencesOf(peer);
     void this.#search(peer, audiences, file.size)
       .then((find) => find && this.#copyAll(download, source, progress.frames, find))
@@ -73,7 +77,7 @@ export class BlockReuse {
       });
   }
 
-  /** [FILE-17] The leaves of a draft cannot be verified, so they are only counted. */
+  /** [FILE-17] The leaves of a prefetch cannot be verified, so the returned function only counts how many of them are known. */
   watchPrefetch(peer: Peer, size: number): (leaves: Bytes) => Promise<boolean> {
     const searching = this.#search(peer, audiencesOf(peer), size);
     let [seen, known] = [0, 0];
@@ -88,8 +92,8 @@ export class BlockReuse {
   }
 
   /**
-   * [FILE-16] Searches only files that these audiences could download from here, because a sender sees which blocks are not
-   * requested.
+   * [FILE-16] Searches only the files that the given audiences could download from this device, because a sender sees
+   * which blocks are not requested.
    */
   #search(peer: Peer, audiences: readonly string[], size: number) {
     const isOwn = this.#deps.isOwnPool(peer.pool);
@@ -126,7 +130,7 @@ function newProgress(blocks: number, start: number): Progress {
   return { frames, tried: new WeakSet(), isRunning: false };
 }
 
-/** The missing blocks of the frame of leaves that begins at block `from`. */
+/** Returns the missing blocks of the frame of leaves that begins at block `from`. */
 function missingBlocks({ file }: Download, from: number): readonly number[] {
   const length = Math.min(LEAVES_PER_FRAME_MAX, file.blocks - from);
   return Array.from({ length }, (_, at) => from + at).filter((block) => !file.stored.has(block));
@@ -166,7 +170,7 @@ async function copyFrame(copying: Copying, from: number, proven: ProvenLeaves): 
         await download.addCopy(source, block, data, proven.proof(block - from));
         freeBuffer(data);
       }
-      // It could not be read, or has changed on the disk.
+      // The block is requested after all if its copy could not be read or has changed on disk.
       if (!download.file.stored.has(block)) request([block]);
     }
   };
@@ -174,8 +178,8 @@ async function copyFrame(copying: Copying, from: number, proven: ProvenLeaves): 
 }
 
 /**
- * If one block was found in another file, more probably will be. So blocks of later frames are not requested until those frames
- * are examined.
+ * Returns the blocks that are stored or lie in one of `frames`. If one block was found in another file, more probably
+ * will be, so the blocks of later frames are not requested until those frames are examined.
  */
 function storedOrIn({ file }: Download, frames: readonly number[]): Bitfield {
   const blocks = new Bitfield(file.blocks, file.stored.bits);

@@ -1,4 +1,5 @@
-// Downloads with at least one source, smallest file first, so that pictures need not wait for a film.
+// Schedules the downloads that have at least one source, the smallest file first, so that pictures need not wait for a
+// film.
 
 import { countBefore } from '../../base/sorted-index.ts';
 import type { Peer } from '../../net/mesh/peer.ts';
@@ -6,11 +7,11 @@ import { BLOCKS_PENDING_MAX, DOWNLOADS_ACTIVE_MAX } from '../limits.ts';
 import type { Download } from './download.ts';
 
 export class DownloadQueue {
-  /** Sorted by size. */
+  /** The downloads are sorted by file size. */
   readonly #downloads: Download[] = [];
   #pumping = false;
 
-  /** Number of downloads for which the peer is a usable source. */
+  /** Returns the number of downloads for which the peer is a usable source. */
   countFrom(peer: Peer): number {
     return this.#downloads.filter((download) => download.hasUsableSourceOn(peer)).length;
   }
@@ -30,7 +31,7 @@ export class DownloadQueue {
     if (at >= 0) this.#downloads.splice(at, 1);
   }
 
-  /** Requests more blocks soon, once for many calls. */
+  /** Requests more blocks in a microtask, which runs once for many calls. */
   pumpSoon(): void {
     if (this.#pumping) return;
     this.#pumping = true;
@@ -48,7 +49,7 @@ export class DownloadQueue {
       if (!download.hasUsableSource) continue;
       if (active >= DOWNLOADS_ACTIVE_MAX && blocks >= BLOCKS_PENDING_MAX) return;
       download.pump();
-      // Its sources may have nothing more to give.
+      // A download whose sources have no more blocks to give does not count as active.
       if (!download.wantsAll || !(download.receiving || download.isQueued)) continue;
       active++;
       blocks += download.file.blocks - download.file.stored.count;

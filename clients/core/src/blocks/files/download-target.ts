@@ -1,9 +1,11 @@
+// Defines what a download needs from the content that it fetches.
+
 import type { Bytes } from '@rockpool/protocol';
 import type { Bitfield } from './bitfield.ts';
 
-/** A file, a draft, or a sample of a file. */
+/** A target is a file, a prefetch, or a sample of a file. */
 export interface DownloadTarget {
-  /** The id by which requests name the target. */
+  /** Block requests name the target by this id. */
   readonly root: Bytes;
   readonly size: number;
   readonly blocks: number;

@@ -18,7 +18,7 @@ import { hasMissingBlock, type PickState, pickBlock, pickEndgame } from './pick-
 import { BlockSource } from './source.ts';
 import { Speed } from './speed.ts';
 
-/** Space before each block for the prefix byte of a leaf, so that hashing needs no copy. */
+/** Each buffer has space before the block for the prefix byte of a Merkle leaf, so that hashing needs no copy. */
 const LEAF_PREFIX_BYTES = 1;
 
 export interface BlockRequest {
@@ -26,10 +26,10 @@ export interface BlockRequest {
   readonly source: BlockSource;
   readonly block: number;
   readonly length: number;
-  /** Whether the source may name another block instead. */
+  /** If true, the source may suggest another block instead. */
   readonly isAnyWelcome: boolean;
   readonly askedMs: number;
-  /** The prefix byte and the block; allocated with the first frame. */
+  /** The buffer contains the prefix byte and the block, and is allocated when the first frame arrives. */
   buffer: Bytes | undefined;
   received: number;
   proof: readonly Bytes[] | undefined;
@@ -45,11 +45,11 @@ export interface DownloadDeps {
    */
   request(peer: Peer, request: BlockRequest): number | undefined;
   cancel(peer: Peer, transfer: number): void;
-  /** Blocks to request before all others. */
+  /** Returns the blocks to request before all others. */
   urgentBlocks?(): Iterable<number>;
-  /** If false, only the urgent blocks are requested. */
+  /** If the result is false, only the urgent blocks are requested. */
   wantsAll?(): boolean;
-  /** Whether other connected devices could pass blocks on. */
+  /** Returns whether other connected devices could pass blocks on. */
   hasOthers?(): boolean;
   /** `bytes` is 0 for a block that was copied. */
   onBlock?(from: Peer, bytes: number): void;
@@ -62,20 +62,21 @@ export class Download {
   readonly speed: Speed;
   failure: ErrorCode | StoreFailure | undefined;
   /**
-   * Set while blocks are copied from other files: the blocks that are held or may be copied. Only a waiting read requests them.
+   * While blocks are being copied from other files, this field marks the blocks that are stored or may be copied. Only
+   * a waiting read requests such a block.
    */
   notToRequest: Bitfield | undefined;
-  /** The number of its newest request among those of all downloads. */
+  /** This is the sequence number of the download's newest request, counted across all downloads. */
   lastRequest = 0;
   readonly #deps: DownloadDeps;
   readonly #sources = new Map<Peer, BlockSource>();
-  /** Number of open requests per block. */
+  /** Maps each block to its number of open requests. */
   readonly #inFlight = new Map<number, number>();
-  /** The block at which searches start. */
+  /** The search for the next block to request starts at this block. */
   #searchStart: number;
-  /** Buffers of written blocks, for reuse: allocating one per block burdens the garbage collector. */
+  /** The buffers of written blocks are reused, because allocating one buffer per block burdens the garbage collector. */
   readonly #freeBuffers: Bytes[] = [];
-  /** Received blocks that are not yet verified and written. */
+  /** These blocks have been received but are not yet verified and written. */
   readonly #pending = new Map<number, Promise<void>>();
   #requestCount = 0;
   #isStopped = false;
@@ -99,19 +100,19 @@ export class Download {
     return this.#deps.wantsAll?.() ?? true;
   }
 
-  /** Resolves when the blocks that have arrived so far are written or given up. */
+  /** Resolves when the blocks that have arrived so far are written or discarded. */
   written(): Promise<unknown> {
     return Promise.all(this.#pending.values());
   }
 
-  /** Whether a connected source may still be asked. */
+  /** Returns whether any connected source may still be asked. */
   get hasUsableSource(): boolean {
     if (this.failure !== undefined) return false;
     for (const { isUsable } of this.#sources.values()) if (isUsable) return true;
     return false;
   }
 
-  /** Nothing is requested, although a connected source offers missing blocks: other downloads go first. */
+  /** Returns whether nothing is requested although a connected source offers missing blocks, because other downloads go first. */
   get isQueued(): boolean {
     if (this.receiving || this.failure !== undefined || !this.wantsAll) return false;
     for (const { has, isUsable, refused } of this.#sources.values()) {
@@ -129,8 +130,9 @@ export class Download {
   }
 
   /**
-   * The blocks for another way to fetch, unless the sources will soon be done. It works towards them from the far end, so only the
-   * blocks where both meet come twice, and neither waits for the other.
+   * Yields the blocks to fetch by a route other than connected devices, unless those devices will soon be done. The
+   * blocks are yielded from the far end, so that neither route waits for the other, and only the blocks where both
+   * routes meet are fetched twice.
    */
   *blocksToShare(): Iterable<number> {
     const { blocks, stored } = this.file;
@@ -161,7 +163,7 @@ export class Download {
     for (const source of this.#sources.values()) this.#cancelRequests(source);
   }
 
-  /** False if the peer was no source of this file. */
+  /** Returns false if the peer was not a source of this file. */
   removePeer(peer: Peer): boolean {
     const source = this.#sources.get(peer);
     if (source === undefined) return false;
@@ -189,7 +191,7 @@ export class Download {
   #requestNext(source: BlockSource): boolean {
     for (const block of this.#deps.urgentBlocks?.() ?? []) {
       if (!this.#isNeededFrom(source, block)) continue;
-      // A player will read on from here.
+      // A media player will go on reading from this block.
       this.#searchStart = block;
       return this.#request(source, block);
     }
@@ -200,7 +202,8 @@ export class Download {
     if (block !== undefined) {
       return this.#request(source, block, source.has.full && this.#deps.hasOthers?.() === true);
     }
-    // A block is requested twice only at the end. Earlier, that would waste the upload of a device that passes blocks on.
+    // A block is requested twice only at the end of a download. Earlier, a second request would waste the upload
+    // bandwidth of a device that passes blocks on.
     const { stored, blocks } = this.file;
     if (stored.count + this.#pending.size + this.#inFlight.size < blocks) return false;
     const again = pickEndgame(pick, source.has, asked);
@@ -240,7 +243,7 @@ export class Download {
   #pickState(): PickState {
     const { blocks } = this.file;
     const stored = this.notToRequest ?? this.file.stored;
-    // Advance past stored blocks once, not in each search.
+    // The start is moved past stored blocks once, so that later searches need not skip them again.
     while (!stored.full && stored.has(this.#searchStart))
       this.#searchStart = (this.#searchStart + 1) % blocks;
     const sources = [...this.#sources.values()];
@@ -257,7 +260,7 @@ export class Download {
     };
   }
 
-  /** False if the frame is not the next part of its block. */
+  /** Returns false if the frame is not the next piece of its block. */
   addFrame(request: BlockRequest, { offset, payload }: BlockFrame): boolean {
     if (offset !== request.received || offset + payload.length > request.length) return false;
     request.buffer ??= this.#buffer(request.length);
@@ -277,12 +280,12 @@ export class Download {
     return proof !== undefined && received === length;
   }
 
-  /** The block and its proof are complete, and the request is closed. */
+  /** Closes a request whose block and proof have arrived completely. */
   finish(request: BlockRequest): void {
     this.release(request);
     const { source, block } = request;
     source.onBlock(this.#now() - request.askedMs);
-    // Of two copies of a block, the first counts. If it is invalid, the block is requested again.
+    // If a block arrives twice, only the first copy is used. If that copy is invalid, the block is requested again.
     if (!this.#pending.has(block) && !this.#isStopped) void this.#store(request, 'source');
     this.pump();
   }
@@ -311,7 +314,7 @@ export class Download {
     return storing;
   }
 
-  /** The source refused to send this block. [FILE-14] `instead` is another block that the source would rather send. */
+  /** Handles a source's refusal to send a block. [FILE-14] `instead` is another block that the source would rather send. */
   onRefused(request: BlockRequest, instead: number | undefined): void {
     const { source, block, isAnyWelcome } = request;
     this.release(request);
@@ -323,7 +326,7 @@ export class Download {
     this.pump();
   }
 
-  /** The source sent an invalid block, or was silent. */
+  /** Penalises a source that has sent an invalid block or was silent. */
   strike(source: BlockSource, reason: 'invalid' | 'silent' = 'invalid'): void {
     source.strike(reason);
     if (!source.isUsable) this.#cancelRequests(source);
@@ -366,7 +369,8 @@ export class Download {
     this.notToRequest?.set(block);
     this.cancelDuplicates(block);
     this.#deps.onBlock?.(source.peer, origin === 'source' ? length : 0);
-    // This runs even if the download was stopped during the write. Otherwise the complete file would never be saved.
+    // Completion is reported even if the download was stopped during the write. Otherwise the complete file would never
+    // be saved.
     if (file.stored.full) {
       this.#isStopped = true;
       this.#deps.onComplete?.();

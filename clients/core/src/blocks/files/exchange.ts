@@ -1,5 +1,6 @@
-// Exchanges blocks with the connected devices: who has which, downloads, and uploads. A device can download only files offered
-// in the pool of its connection. A pool may also be a smaller audience (audience.ts).
+// Exchanges blocks with the connected devices: tracks which device has which blocks, and runs downloads and uploads. A
+// device can download only files offered in the pool of its connection. In this file, a pool may also be a smaller
+// audience (audience.ts).
 
 import { type Bytes, blockLength, type ChannelFrame, leafInput } from '@rockpool/protocol';
 import { logOf } from '../../base/log.ts';
@@ -42,9 +43,9 @@ export interface ExchangeDeps
     ReuseDeps {
   readonly copies: KnownCopies;
   save(file: SharedFile): void;
-  /** Calls `run` once the stored files with these roots are in the registry, and at once if they are. */
+  /** Calls `run` once the stored files with the given roots are in the registry, which may be at once. */
   whenLoaded(roots: readonly Bytes[], run: () => void): void;
-  /** The state of the file with this id has changed. */
+  /** Is called when the state of the file with the given id has changed. */
   onChanged(id: string): void;
   onDownloaded(id: string): void;
   /** Replaces the file with this id if its original is lost. */
@@ -142,7 +143,7 @@ export class BlockExchange {
     this.#downloads.pumpSoon();
   }
 
-  /** False if the device was neither a source nor known to have the file. */
+  /** Returns false if the device was neither a source nor known to have the file. */
   #removeSource(fileState: FileState, peer: Peer): boolean {
     const wasHolder = fileState.connectedHolders.delete(peer);
     if (fileState.download?.removePeer(peer) !== true) return wasHolder;
@@ -226,7 +227,7 @@ export class BlockExchange {
     this.#tell(file, [haveNothing(file.root)]);
   }
 
-  /** A device (hex) that is not connected has all of the file. */
+  /** Records that a device that is not connected has the whole file. `device` is an id in hex. */
   addHolder(id: string, device: string): void {
     const fileState = this.#registry.get(id);
     if (fileState === undefined || fileState.completeOn.has(device)) return;
@@ -234,7 +235,7 @@ export class BlockExchange {
     this.#deps.onChanged(id);
   }
 
-  /** [FILE-20] The devices (hex) that have confirmed a copy of the file. */
+  /** [FILE-20] Returns the ids, in hex, of the devices that have confirmed a copy of the file. */
   copiesOf(id: string): readonly string[] {
     const isConnected = (device: string) =>
       this.#registry.get(id)?.completeOn.has(device) === true &&
@@ -242,14 +243,20 @@ export class BlockExchange {
     return this.#deps.copies.of(id, isConnected);
   }
 
-  /** Connected devices send files in about the order of this number. Undefined if none sends this one, now or after others. */
+  /**
+   * Returns a number that roughly orders files by when connected devices send them. Returns undefined if no connected
+   * device is sending the file or will send it after other files.
+   */
   turnOf(id: string): number | undefined {
     const download = this.#registry.get(id)?.download;
     if (download?.receiving) return download.lastRequest;
     return download?.isQueued ? this.#requestCount + download.file.size : undefined;
   }
 
-  /** The blocks that somebody waits for, the most urgent first. There are none while connected devices send fast. */
+  /**
+   * Yields the blocks that somebody is waiting for, the most urgent first. Yields nothing while connected devices are
+   * sending fast.
+   */
   *unservedBlocks(id: string, onlyForReads = false): Iterable<number> {
     const { file, download, otherWay, reads } = this.#registry.get(id) ?? {};
     if (file === undefined || reads === undefined || file.isLost || (!file.wanted && reads.isEmpty))
@@ -257,7 +264,7 @@ export class BlockExchange {
     if (download?.failure || otherWay?.failure) return;
     const isServed = download?.receiving || download?.isQueued;
     if (isServed && (!this.#activity.arePeersSlow || file.prefetch !== undefined)) return;
-    // No other block is written before the blocks of a draft are proven.
+    // No other block is written before the prefetched blocks are proven.
     if (file.prefetch !== undefined) return yield file.prefetch.leaves.length;
     for (const block of reads.blocks()) if (!file.stored.has(block)) yield block;
     if (onlyForReads) return;
@@ -267,8 +274,8 @@ export class BlockExchange {
   }
 
   /**
-   * Stores a block that has come by another way, for these audiences. Resolves with false if it is not valid. A failure of the store
-   * is shown with the file.
+   * Stores a block that has come by another route than a connected device, for the given audiences. Resolves with false
+   * if the block is not valid. A failure of the store is shown with the file.
    */
   async addBlock(
     id: string,
@@ -307,7 +314,7 @@ export class BlockExchange {
     return true;
   }
 
-  /** [FILE-5] Serves a complete file to audiences that have shown that they have it too. */
+  /** [FILE-5] Serves a complete file to audiences that have proved that they have the file too. */
   serveProven(id: string, audiences: readonly string[]): void {
     const fileState = this.#registry.get(id);
     if (!fileState?.file.complete) return;
@@ -336,12 +343,13 @@ export class BlockExchange {
     const served = known.filter(({ file }) => isServedTo(peer, file));
     for (const { file } of served)
       this.#ifStillHere(file, () => sendHave(peer, file, haveFrames(file)));
-    // [FILE-20] The answer is the same for a file that is unknown, deleted, or here for others.
+    // [FILE-20] The answer is the same for a file that is unknown, deleted, or stored only for other audiences.
     if (isForAll && served.every(({ file }) => file.stored.count === 0)) sendLack(peer, root);
   }
 
   /**
-   * Checks an original before calling `tell`, because the other device may delete its own copy on hearing that the file is here.
+   * Checks an original before calling `tell`, because the other device may delete its own copy on hearing that this
+   * device has the file.
    */
   #ifStillHere(file: SharedFile, tell: () => void): void {
     const tellIfSame = () => this.#registry.get(file.id)?.file === file && tell();
@@ -355,7 +363,7 @@ export class BlockExchange {
     else tellIfSame();
   }
 
-  /** Announces the file again after a pause, because a device does not ask for a refused block again until then. */
+  /** Announces the file again after a pause, because a device asks for a refused block again only after a new announcement. */
   #onUnreadable(fileState: FileState): void {
     const { file } = fileState;
     this.#deps
@@ -425,7 +433,10 @@ export class BlockExchange {
     if (isNew || before !== shown()) this.#deps.onChanged(file.id);
   }
 
-  /** [FILE-5] Whether the device may already download the file from here in another pool. Then it need not prove that it has it. */
+  /**
+   * [FILE-5] Returns whether the device may already download the file from this device in another pool. If so, the
+   * device need not prove that it has the file.
+   */
   #isServedElsewhere(file: SharedFile, device: string): boolean {
     const peers = [...this.#peers.keys()];
     return peers.some((peer) => peer.device === device && isServedTo(peer, file));
@@ -447,7 +458,7 @@ export class BlockExchange {
     const start = this.#peers.size > 1 ? a * 65_536 + b * 256 + c : 0;
     const moved = { sinceMs: this.#now(), bytes: 0 };
     fileState.moved = moved;
-    /** The blocks that were announced, and to how many pools. */
+    /** `told` records the blocks that were announced, and to how many pools. */
     let told = { bits: new Uint8Array(0), pools: -1 };
     const announce = () => {
       const pools = file.servedPools.size;
@@ -455,7 +466,7 @@ export class BlockExchange {
       if (fileState.file === file) this.#tell(file, newHaveFrames(file, told.bits));
     };
     return this.#startDownload(fileState, file, start, {
-      // No other block is written before the blocks of a draft are proven.
+      // No other block is written before the prefetched blocks are proven.
       urgentBlocks: () =>
         file.prefetch === undefined ? reads.blocks() : [file.prefetch.leaves.length],
       wantsAll: () => file.wanted && file.prefetch === undefined,
@@ -514,7 +525,8 @@ export class BlockExchange {
     const { file } = fileState;
     this.endDownload(fileState);
     fileState.connectedHolders.clear();
-    // Reads may have completed it. Only a file that this device offered is complete without being wanted.
+    // Reads alone may have completed the file, so it is marked as wanted. Only a file that this device offered is
+    // complete without being wanted.
     file.wanted = true;
     this.#deps.copies.save(file.id);
     if (file.use.usedMs > 0) file.use.usedMs = this.#now();

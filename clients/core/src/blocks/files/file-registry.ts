@@ -1,5 +1,5 @@
-// All files that this device knows, by root and size. Offers with the same root and different sizes are
-// different files, because an offer may be false: it must not replace a true one or its stored blocks.
+// Indexes all files that this device knows, by root and size. Offers with the same root and different sizes are
+// different files, because a false offer must not replace a true offer or its stored blocks.
 
 import { type Bytes, toHex } from '@rockpool/protocol';
 import type { Clock } from '../../base/ports.ts';
@@ -33,7 +33,10 @@ export class FileRegistry {
     return this.#byRoot.get(toHex(root)) ?? [];
   }
 
-  /** The file from which a device may get the block. If several sizes match the root, the most complete one. */
+  /**
+   * Returns the file from which the peer may get the block. If several sizes match the root, the most complete file is
+   * chosen.
+   */
   toServe(peer: Peer, { root, block }: { root: Bytes; block: number }): FileState | undefined {
     let best: FileState | undefined;
     for (const fileState of this.ofRoot(root)) {
@@ -45,12 +48,12 @@ export class FileRegistry {
     return best;
   }
 
-  /** Files that may be asked of a device, in the order in which the offers were read. */
+  /** Returns the files for which the peer may be asked, in the order in which their offers were read. */
   sharedWith(peer: Peer): readonly FileState[] {
     return audiencesOf(peer).flatMap((pool) => [...(this.#byPool.get(pool) ?? [])]);
   }
 
-  /** Undefined if too many sizes are claimed for this root. */
+  /** Returns undefined if too many sizes are already claimed for the file's root. */
   add(file: SharedFile): FileState | undefined {
     const root = toHex(file.root);
     const others = this.#byRoot.get(root) ?? [];
@@ -68,7 +71,7 @@ export class FileRegistry {
     this.#byPool.set(pool, inPool.add(fileState));
   }
 
-  /** The file is neither asked for nor served in these pools any more. Removes it and returns true if no other has it. */
+  /** Stops asking for and serving the file in the given pools. If no other pool has the file, removes it and returns true. */
   withdraw(fileState: FileState, pools: readonly string[]): boolean {
     const { file } = fileState;
     for (const pool of pools) {

@@ -1,4 +1,4 @@
-// This device's settings for files, and what follows from them: which files are downloaded automatically.
+// Stores this device's settings for files, and decides from them which files are downloaded automatically.
 
 import { array, decodeCbor, encodeCbor, map, oneOf, text, tuple, uint } from '@rockpool/protocol';
 import type { Platform } from '../../base/ports.ts';
@@ -15,13 +15,13 @@ import {
 
 /** The settings apply to this device only. Files in "My devices" are always downloaded, and never deleted automatically. */
 export interface FileSettings {
-  /** Beyond this, the oldest files that can be deleted are deleted. */
+  /** When the stored files exceed this size, the oldest files that can be deleted are deleted. */
   readonly cacheBytes: number;
-  /** A larger file comes only on request. */
+  /** A file above this size is downloaded only on request. */
   readonly askAboveBytes: number;
-  /** Replaces `askAboveBytes` on a metered network, if it is lower. */
+  /** On a metered network, this limit replaces `askAboveBytes` if it is lower. */
   readonly askAboveMeteredBytes: number;
-  /** Replaces `askAboveBytes` in these pools. */
+  /** Maps a pool's id to a limit that replaces `askAboveBytes` in that pool. */
   readonly askAboveBytesByPool: Readonly<Record<Id, number>>;
 }
 
@@ -35,7 +35,7 @@ const rowSchema = map({
   pools: array(tuple(text(64), uint()), POOLS_MAX),
 });
 
-/** Whether a computer with the default settings downloads a file of this size without a request. */
+/** Returns whether a computer with the default settings downloads a file of this size without a request. */
 export function isAutoDownloaded(size: number): boolean {
   return size <= AUTO_DOWNLOAD_BYTES_MAX;
 }
@@ -43,19 +43,20 @@ export function isAutoDownloaded(size: number): boolean {
 export interface FileSettingsDeps {
   readonly platform: Platform;
   readonly writer: RowWriter;
-  /** Whether only this person's devices are in the pool (hex). */
+  /** Returns whether only this person's devices are in the pool. `pool` is an id in hex. */
   isOwnPool(pool: string): boolean;
 }
 
 export class StoredFileSettings {
   current: FileSettings;
-  /** [FILE-23] So many files must stay that others come only on request. */
+  /** [FILE-23] Is true if so many files must be kept that other files are downloaded only on request. */
   isFull = false;
   readonly #deps: FileSettingsDeps;
 
   constructor(deps: FileSettingsDeps) {
     const isPhone = deps.platform.deviceKind === 'phone';
-    // Programs rely on an agent's downloads on any network, and no command changes this limit.
+    // An agent has no limit for metered networks, because programs rely on its downloads on any network, and no command
+    // changes that limit.
     const isAgent = ['desktop', 'anchor'].includes(deps.platform.deviceKind);
     this.#deps = deps;
     this.current = {
@@ -77,7 +78,7 @@ export class StoredFileSettings {
     this.current = { ...limits, askAboveBytesByPool: Object.fromEntries(pools) };
   }
 
-  /** False unless every size is a non-negative integer. */
+  /** Resolves with false unless every size is a non-negative integer. */
   async change(changes: Partial<FileSettings>): Promise<boolean> {
     const settings = { ...this.current, ...changes };
     const { askAboveBytesByPool, ...limits } = settings;
@@ -88,14 +89,14 @@ export class StoredFileSettings {
     return true;
   }
 
-  /** It is stored, because a start decides on downloads before it knows which files must stay. */
+  /** The flag is stored, because at startup the engine decides on downloads before it knows which files must be kept. */
   async setFull(isFull: boolean): Promise<void> {
     if (isFull === this.isFull) return;
     this.isFull = isFull;
     await this.#deps.writer.put(rowKeys.fileCacheFull, isFull ? encodeCbor({ v: 1 }) : undefined);
   }
 
-  /** [FILE-13] Whether a file of this size in this pool (hex) is downloaded without a request. */
+  /** [FILE-13] Returns whether a file of the given size in the given pool (id in hex) is downloaded without a request. */
   comesByItself(pool: string, size: number): boolean {
     const { cacheBytes, askAboveBytes, askAboveMeteredBytes, askAboveBytesByPool } = this.current;
     if (this.#deps.isOwnPool(pool)) return true;

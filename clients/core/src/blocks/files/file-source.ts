@@ -1,30 +1,33 @@
-// The content of a file, as a platform hands it to the engine.
+// Defines how a platform hands the content of a file to the engine.
 
-/** A file to import: anything that can be read in slices. */
+/** A file to import can be anything that can be read in slices. */
 export interface FileSource {
   readonly name: string;
   readonly size: number;
   readonly mediaType: string;
-  /** Name of the content in the BlobPort, for platforms that can open it without copying. Only if it is complete. */
+  /**
+   * Names the content in the BlobPort, for platforms that can open a blob without copying it. The name is set only if
+   * the content is complete.
+   */
   readonly blobName?: string;
-  /** Of an incomplete file: how many bytes at the start of this blob are verified. They never change. */
+  /** For an incomplete file, this field says how many bytes at the start of the blob are verified. These bytes never change. */
   readonly verified?: { readonly blobName: string; readonly bytes: number };
   /**
-   * What the platform's `BlobPort.link` needs to read the file in place. Without it, the file is copied. With it, the
-   * engine may free what `read` returns.
+   * The platform's `BlobPort.link` needs this value to read the file in place. Without `original`, the file is copied.
+   * With `original`, the engine may free what `read` returns.
    */
   readonly original?: unknown;
-  /** Each read returns new bytes, which the engine may free. */
+  /** If true, each read returns new bytes, which the engine may free. */
   readonly returnsCopies?: boolean;
   read(offset: number, length: number): Promise<Uint8Array>;
   /**
-   * Called after the last read. False if the content may have changed in the meantime. Omitted where that
-   * cannot be detected.
+   * Is called after the last read, and resolves with false if the content may have changed in the meantime. The method
+   * is omitted where changes cannot be detected.
    */
   isUnchanged?(): Promise<boolean>;
 }
 
-/** Content whose size is known only at its end, such as a pipe. It is read once, in order. */
+/** A stream is content whose size is known only at its end, such as a pipe. A stream is read once, in order. */
 export interface StreamSource extends Pick<FileSource, 'name' | 'mediaType'> {
   readonly size?: undefined;
   /** Returns fewer than `length` bytes only at the end. */

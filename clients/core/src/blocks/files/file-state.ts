@@ -1,4 +1,4 @@
-// The state of one known file: the pools in which it was offered, and its transfers.
+// Defines the state of one known file: the pools in which the file was offered, and its transfers.
 
 import type { Peer } from '../../net/mesh/peer.ts';
 import type { FileEntry } from '../../view/entries.ts';
@@ -10,26 +10,29 @@ import { Speed } from './speed.ts';
 import { WaitingReads } from './waiting-reads.ts';
 
 export interface FileState {
-  /** Pools (hex) in which the file was offered; their devices are asked for it. */
+  /** The file was offered in these pools (ids in hex), whose devices are asked for it. */
   readonly pools: Set<string>;
-  /** For each source of the download: the audiences in which its blocks count. */
+  /** Maps each source of the download to the audiences for which that source's blocks count. */
   readonly audiencesOfSources: WeakMap<Peer, readonly string[]>;
   file: SharedFile;
   download: Download | undefined;
-  /** Set while blocks come by another way than from a connected device. */
+  /** Is set while blocks come by another route than from a connected device. */
   otherWay: Pick<Download, 'speed' | 'failure'> | undefined;
-  /** Devices (hex) that reported the complete file. */
+  /** These devices (ids in hex) have reported that they have the complete file. */
   readonly completeOn: Set<string>;
-  /** If the file is complete here: the blocks that connected devices (hex) reported or were sent. */
+  /**
+   * If the file is complete on this device, maps each connected device (id in hex) to the blocks that it has reported
+   * or was sent.
+   */
   readonly partlyOn: Map<string, Bitfield>;
-  /** Unless the file is complete here: the connected devices that have all of it. */
+  /** While the file is incomplete on this device, lists the connected devices that have the whole file. */
   readonly connectedHolders: Set<Peer>;
-  /** The connected devices that have too little free space for it. */
+  /** These connected devices have too little free space for the file. */
   readonly withoutSpace: Set<Peer>;
-  /** The file would have been downloaded automatically if there had been more free space. */
+  /** Is true if the file would have been downloaded automatically had there been more free space. */
   wasTooLargeForDisk: boolean;
   readonly reads: WaitingReads;
-  /** What has been downloaded or, if the file is complete, uploaded, and since when. */
+  /** Counts the bytes downloaded since `sinceMs` or, if the file is complete, the bytes uploaded. */
   moved: { readonly sinceMs: number; bytes: number } | undefined;
   readonly sentSpeed: Speed;
   bytesSent: number;
@@ -59,8 +62,8 @@ export function createFileState(file: SharedFile, nowMs: number): FileState {
 }
 
 /**
- * Blocks that a peer has of a file that is complete here. Not recorded for other files, because false
- * offers of huge files would fill the memory.
+ * Returns the blocks that a peer has of a file that is complete on this device. A peer's blocks of other files are not
+ * recorded, because false offers of huge files would fill the memory.
  */
 export function partialBlocksOf(peer: Peer, fileState: FileState): Bitfield | undefined {
   const { file, completeOn, partlyOn } = fileState;
@@ -70,34 +73,37 @@ export function partialBlocksOf(peer: Peer, fileState: FileState): Bitfield | un
   return part;
 }
 
-/** Serves the file to those of the audiences in which it is still offered. An offer may be deleted while its blocks come. */
+/**
+ * Serves the file to those audiences in which it is still offered. An offer may be deleted while the file's blocks are
+ * arriving.
+ */
 export function serveIfOffered({ file, pools }: FileState, audiences: readonly string[]): void {
   for (const audience of audiences) if (pools.has(audience)) file.servedPools.add(audience);
 }
 
-/** Whether only the free space of this device keeps the file from coming. */
+/** Returns whether only this device's lack of free space prevents the download. */
 export function lacksSpace({ file, download, otherWay, wasTooLargeForDisk }: FileState): boolean {
   if (file.complete) return false;
   if (file.wanted) return (download?.failure ?? otherWay?.failure) === 'STORE_FULL';
   return wasTooLargeForDisk && !file.use.isDeclined;
 }
 
-/** The state of a file's transfer, for the view. */
+/** Describes a file's transfer for the view. */
 export interface TransferFacts {
   readonly state: 'waiting' | 'receiving' | 'complete' | 'failed';
-  /** A connected device offers blocks that are missing here, but other downloads go first. */
+  /** Is true if a connected device offers missing blocks, but other downloads go first. */
   readonly queued: boolean;
   readonly onRequest: boolean;
   readonly bytesHeld: number;
-  /** Download speed; upload speed once the file is complete. */
+  /** This is the download speed, or the upload speed once the file is complete. */
   readonly bytesPerSecond: number;
   readonly secondsLeft: number | undefined;
   readonly users: readonly string[];
   readonly bytesThroughServer: number;
   readonly isThroughMember?: true;
-  /** Other devices (hex) with the complete file. */
+  /** These other devices (ids in hex) have the complete file. */
   readonly completeDevices: ReadonlySet<string>;
-  /** Blocks of connected devices without the complete file. */
+  /** Maps each connected device that lacks the complete file to the blocks that it has. */
   readonly partlyOn: ReadonlyMap<string, Bitfield>;
   readonly withoutSpace: ReadonlySet<Peer>;
   readonly bytesSent: number;

@@ -1,5 +1,5 @@
-// [FILE-27] Sums over the rows of all files, so that a start need not read those rows to know whether the cache is full. The sums
-// are written in the batch of each row that changes them.
+// [FILE-27] Keeps sums over the rows of all files, so that the engine need not read those rows at startup to know
+// whether the cache is full. The sums are written in the same batch as each row that changes them.
 
 import { decodeCbor, encodeCbor, map, oneOf, uint } from '@rockpool/protocol';
 import type { StorePort } from '../../base/ports.ts';
@@ -10,16 +10,16 @@ import { FILES_READ_AT_START_MAX } from '../limits.ts';
 const ROW_BYTES_MAX = 128;
 const rowSchema = map({ v: oneOf(1), files: uint(), bytes: uint(), spare: uint() });
 
-/** `spare` counts the files that the cache has left to other devices. */
+/** `spare` counts the files that the cache has deleted because other devices keep them. */
 export type Totals = Readonly<Record<'files' | 'bytes' | 'spare', number>>;
 
 const NONE: Totals = { files: 0, bytes: 0, spare: 0 };
 
 export class FileTotals {
-  /** Of the rows that have not been read. */
+  /** These totals cover the rows that have not been read yet. */
   unread = NONE;
   readonly #writer: RowWriter;
-  /** By id: what the row of each file that was read or written adds. */
+  /** Maps the id of each file whose row was read or written to that row's share of the totals. */
   readonly #shares = new Map<string, Totals>();
   #read = NONE;
   #hasRow = false;
@@ -42,7 +42,7 @@ export class FileTotals {
     this.unread = sum(this.unread, share, -1);
   }
 
-  /** This also mends sums that are too high because the platform has lost content. */
+  /** Resetting `unread` also corrects sums that are too high because the platform has lost content. */
   onAllRead(): void {
     this.unread = NONE;
     this.#save();

@@ -1,5 +1,5 @@
-// What this device has decided about a file, as opposed to which blocks it has. It has a row of its own, because earlier
-// versions refuse a file's row with further fields.
+// Stores what this device has decided about a file, as opposed to which blocks it has. The decisions have a row of
+// their own, because earlier versions refuse a file's row with further fields.
 
 import {
   array,
@@ -15,7 +15,7 @@ import {
 
 const POOLS_STORED_MAX = 64;
 const ROW_BYTES_MAX = 16 * 1024;
-/** Each flag, and its name in the row. */
+/** Pairs each flag with its name in the row. */
 const FLAGS = [
   ['isKept', 'isKept'],
   ['isDeclined', 'isDeclined'],
@@ -25,10 +25,10 @@ const FLAGS = [
   ['isThroughMember', 'isThroughMember'],
   ['wasSpare', 'wasSpare'],
 ] as const;
-/** A flag that begins like this names an audience. */
+/** A flag with this prefix names an audience. */
 const REQUEST_FLAG = 'for:';
 const REQUEST_ID_DIGITS = 24;
-/** With `FLAGS`, they must fit into the row's list. */
+/** The stored requests and `FLAGS` together must fit into the row's list of flags. */
 const REQUESTS_STORED_MAX = 8;
 const rowSchema = map(
   {
@@ -41,31 +41,34 @@ const rowSchema = map(
 );
 
 export interface FileUse {
-  /** The person wants it never to be deleted to make room. */
+  /** The person wants the file never to be deleted to free space. */
   isKept: boolean;
-  /** The file was paused or deleted here, so earlier offers do not start a download. */
+  /** The file was paused or deleted on this device, so earlier offers do not start a download. */
   isDeclined: boolean;
-  /** The person has paused its download, so the part that is here is not deleted to make room. */
+  /** The person has paused the download, so the blocks stored so far are not deleted to free space. */
   isPaused: boolean;
-  /** Its content is the original, which the platform reads in place. */
+  /** The file's content is the person's original, which the platform reads in place. */
   isInPlace: boolean;
   /** The file was stored by a version that had no cache and promised to keep files. */
   isOlderThanCache: boolean;
-  /** A member's device has relayed at least one of its blocks. */
+  /** A member's device has relayed at least one of the file's blocks. */
   isThroughMember: boolean;
-  /** The cache has deleted it, and not the person. It comes again if this device becomes one of its keepers. */
+  /**
+   * The file was deleted by the cache rather than by the person. It is downloaded again if this device becomes one of
+   * its keepers.
+   */
   wasSpare: boolean;
-  /** When it was last requested or opened; 0 if never. */
+  /** This is the time when the file was last requested or opened, or 0 if it never was. */
   usedMs: number;
-  /** The time of its newest offer. A newer one brings a deleted file back. */
+  /** This is the time of the file's newest offer. A newer offer brings a deleted file back. */
   offeredMs: number;
-  /** By `requestKey`: the audiences in which the person has asked for it. */
+  /** Lists, by `requestKey`, the audiences in which the person has asked for the file. */
   readonly requests: Set<string>;
-  /** By `offerKey`, for each offer of this device: whether a recipient has had all of it. */
+  /** Maps the `offerKey` of each of this device's offers to whether a recipient has received the whole file. */
   readonly offers: Map<string, 'unsent' | 'sent'>;
 }
 
-/** Names to whom a file is offered: a pool or, for a whisper, one user there. Both in hex. */
+/** Builds the key for those to whom a file is offered: a pool or, for a whisper, one user in the pool. Both ids are in hex. */
 export function offerKey(pool: string, whisperTo?: string): string {
   return whisperTo === undefined ? pool : `${pool}/${whisperTo}`;
 }
@@ -79,16 +82,17 @@ export function poolOfOffer(key: string): string {
 }
 
 /**
- * Whether newly imported content replaces the same content that is here. A copy is safer than an original. A new original is
- * safer than an old one, which may be deleted soon, unless an offer of the old one is still unsent.
+ * Returns whether newly imported content replaces the same content that is stored already. A copy is safer than an
+ * original. A new original is safer than an old original, which may be deleted soon, unless an offer of the old
+ * original is still unsent.
  */
 export function isBetterContent(added: FileUse, known: FileUse): boolean {
   return known.isInPlace && !(added.isInPlace && [...known.offers.values()].includes('unsent'));
 }
 
 /**
- * A newer offer lets a file that was deleted here be downloaded again, because its sender waits for it. A paused file stays
- * paused.
+ * A newer offer lets a file that was deleted on this device be downloaded again, because the sender is waiting for the
+ * download. A paused file stays paused.
  */
 export function trackOffer(use: FileUse, offeredMs: number): void {
   if (offeredMs <= use.offeredMs) return;
@@ -123,7 +127,7 @@ export function encodeFileUse(use: FileUse): Bytes {
   });
 }
 
-/** Without a valid row, the file is not deleted by itself. */
+/** Without a valid row, the file is never deleted automatically. */
 export function decodeFileUse(row: Bytes | undefined): FileUse {
   const decoded = row && decodeCbor(row, rowSchema, ROW_BYTES_MAX);
   if (!decoded?.ok) return { ...newFileUse(), isOlderThanCache: true };

@@ -1,5 +1,5 @@
-// Reads block hashes in the format of the first version: one row with all leaves of a complete file; for
-// other files, the known tree nodes, each with the range of leaves below it.
+// Reads block hashes in the format of the first version. In that format, a complete file has one row with all its
+// leaves, and any other file has its known tree nodes, each with the range of leaves below it.
 
 import type { Bytes } from '@rockpool/protocol';
 import type { StorePort } from '../../base/ports.ts';
@@ -18,7 +18,10 @@ export interface FirstVersionFile {
   readonly stored: Bitfield;
 }
 
-/** Copies the hashes into the tree and returns the keys of their rows; none if the file has the current format. */
+/**
+ * Copies the hashes into the tree, and returns the keys of their old rows. The list is empty if the file has the
+ * current format.
+ */
 export async function readFirstVersionHashes(
   { store, id, stored }: FirstVersionFile,
   into: HashTree,
@@ -57,7 +60,7 @@ async function fillTree(leaves: Bytes, into: HashTree): Promise<void> {
   await into.fillTop(roots);
 }
 
-/** Leaf ranges of the siblings on the path from a leaf to the root (RFC 9162 section 2.1.3.1). */
+/** Returns the leaf ranges of the siblings on the path from a leaf to the root (RFC 9162 section 2.1.3.1). */
 function siblingRanges(leaf: number, count: number): readonly string[] {
   const ranges: string[] = [];
   let from = 0;

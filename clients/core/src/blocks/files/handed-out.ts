@@ -1,5 +1,5 @@
-// [FILE-14] The blocks of a complete file that devices have lately asked for. A receiver does not know what the others have
-// requested, so only the source can make sure that it uploads each block just once.
+// [FILE-14] Tracks the blocks of a complete file that devices have recently requested. A receiver does not know what
+// the other receivers have requested, so only the source can make sure that it uploads each block just once.
 
 import type { Platform } from '../../base/ports.ts';
 import { HANDED_OUT_KEPT_MS } from '../limits.ts';
@@ -15,7 +15,8 @@ export class HandedOut {
   }
 
   /**
-   * Notes a request. If any block is welcome and `block` was handed out already, returns a block that was not, and notes it too.
+   * Records a request. If the receiver accepts any block and `block` was handed out already, returns and records a
+   * block that has not been handed out.
    */
   take(file: SharedFile, block: number, isAnyWelcome: boolean): number | undefined {
     if (!file.complete || file.blocks < 2) return undefined;

@@ -1,5 +1,5 @@
-// A Merkle tree over up to 4,096 hashes in one array, level by level from the leaves up. Unknown hashes are
-// zero. The tree has the shape defined in protocol/src/files/merkle.ts.
+// Stores a Merkle tree over up to 4,096 hashes in one array, level by level from the leaves up. Unknown hashes are
+// zero. The tree's structure is defined in protocol/src/files/merkle.ts.
 
 import { type Bytes, nodeHash } from '@rockpool/protocol';
 
@@ -12,7 +12,7 @@ export class HashPage {
   #changes = 0;
   #savedChanges = 0;
 
-  /** `stored`: the nodes as an earlier run saved them. */
+  /** `stored` has the nodes as an earlier run saved them. */
   constructor(leaves: number, stored?: Bytes) {
     let nodes = leaves;
     for (let width = leaves; width > 1; nodes += width) width = Math.ceil(width / 2);
@@ -21,7 +21,7 @@ export class HashPage {
       stored?.length === nodes * HASH_BYTES ? stored : new Uint8Array(nodes * HASH_BYTES);
   }
 
-  /** Whether the page has unsaved changes. */
+  /** Returns whether the page has unsaved changes. */
   get changed(): boolean {
     return this.#changes !== this.#savedChanges;
   }
@@ -33,13 +33,13 @@ export class HashPage {
     this.#savedChanges = changes;
   }
 
-  /** Sibling hashes from a leaf up to this page's root; undefined if one is unknown. */
+  /** Returns the sibling hashes from a leaf up to this page's root, or undefined if any of them is unknown. */
   proof(leaf: number): readonly Bytes[] | undefined {
     const hashes = this.#siblings(leaf).map((at) => this.nodes.slice(at, at + HASH_BYTES));
     return hashes.every((hash) => hash.some((byte) => byte !== 0)) ? hashes : undefined;
   }
 
-  /** A copy of up to `count` leaves. */
+  /** Returns a copy of up to `count` leaves. */
   slice(from: number, count: number): Bytes {
     return this.nodes.slice(from * HASH_BYTES, Math.min(this.leaves, from + count) * HASH_BYTES);
   }
@@ -77,7 +77,7 @@ export class HashPage {
     return this.nodes.subarray(index * HASH_BYTES, (index + 1) * HASH_BYTES);
   }
 
-  /** Array offsets of the siblings on the path from a leaf to the root. */
+  /** Returns the array offsets of the siblings on the path from a leaf to the root. */
   #siblings(leaf: number): readonly number[] {
     const offsets: number[] = [];
     let start = 0;

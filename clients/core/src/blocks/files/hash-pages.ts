@@ -1,5 +1,5 @@
-// A cache of hash tree pages. Pages in use, recently used or with unsaved changes are in memory; the others
-// are read from the store. Memory use does not depend on file sizes.
+// Caches the pages of hash trees. Pages that are in use, were recently used or have unsaved changes stay in memory;
+// other pages are read from the store. Memory use therefore does not depend on file sizes.
 
 import type { Bytes } from '@rockpool/protocol';
 import type { StorePort } from '../../base/ports.ts';
@@ -14,7 +14,7 @@ interface CachedPage {
 
 export class HashPages {
   readonly #store: StorePort;
-  /** By row key, least recently used first. */
+  /** The map's keys are row keys, the least recently used first. */
   readonly #cached = new Map<string, CachedPage>();
 
   constructor(store: StorePort) {
@@ -39,7 +39,7 @@ export class HashPages {
     }
   }
 
-  /** Pages with unsaved changes whose keys start with `prefix`. */
+  /** Returns the pages with unsaved changes whose keys start with `prefix`. */
   changed(prefix: string): readonly (readonly [key: string, page: HashPage])[] {
     const changed: (readonly [string, HashPage])[] = [];
     for (const [key, { page }] of this.#cached) {

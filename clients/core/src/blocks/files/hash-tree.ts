@@ -1,6 +1,6 @@
-// The Merkle tree of one file, from which blocks are proven to other devices. It is complete for imported
-// files, and contains the received proofs for downloads. It is split into pages, plus one page over the roots
-// of the others.
+// Stores the Merkle tree of one file, from which blocks are proven to other devices. The tree of an imported file is
+// complete, and the tree of a download contains the received proofs. The tree is split into pages, plus a top page over
+// the roots of those pages.
 
 import type { Bytes } from '@rockpool/protocol';
 import { rowKeys } from '../../base/store/row-keys.ts';
@@ -21,9 +21,9 @@ export class HashTree {
     this.#pageCount = Math.ceil(blockCount / PAGE_LEAVES);
   }
 
-  /** Sibling hashes of a block up to the root; undefined if one is unknown. */
+  /** Resolves with the sibling hashes of a block up to the root, or with undefined if any of them is unknown. */
   async proof(block: number): Promise<readonly Bytes[] | undefined> {
-    // The hash of a single block is the root, so nothing is stored for it.
+    // In a file with a single block, the block's hash is the root, so no hashes are stored.
     if (this.#blockCount <= 1) return [];
     const number = Math.floor(block / PAGE_LEAVES);
     const below = await this.#use(number, (page) => page.proof(block % PAGE_LEAVES));
@@ -31,7 +31,7 @@ export class HashTree {
     return below && above && [...below, ...above];
   }
 
-  /** The leaves of up to `count` blocks within one page, concatenated. Unknown ones are zero. */
+  /** Resolves with the concatenated leaves of up to `count` blocks within one page. Unknown leaves are zero. */
   leaves(from: number, count: number): Promise<Bytes> {
     return this.#use(Math.floor(from / PAGE_LEAVES), (page) =>
       page.slice(from % PAGE_LEAVES, count),
@@ -59,7 +59,7 @@ export class HashTree {
     return this.#useTop((top) => top.fill(roots), roots);
   }
 
-  /** Saves the changed pages. All rows are passed to the writer before this returns. */
+  /** Saves the changed pages. All rows are passed to the writer synchronously, before the call returns. */
   async save(writer: RowWriter): Promise<void> {
     const changed = this.#pages.changed(rowKeys.hashPages(this.#blob));
     await Promise.all(changed.map(([key, page]) => page.save((nodes) => writer.put(key, nodes))));
@@ -79,10 +79,7 @@ export class HashTree {
     return this.#pages.use(rowKeys.hashPage(this.#blob, number), leaves, run);
   }
 
-  /**
-   * The top page contains the roots of the other pages and has the number after theirs. A tree with one page
-   * has no top page.
-   */
+  /** The top page contains the roots of the other pages, and is numbered after them. A tree with one page has no top page. */
   async #useTop<T>(run: (page: HashPage) => T, otherwise: T): Promise<T> {
     if (this.#pageCount <= 1) return otherwise;
     const key = rowKeys.hashPage(this.#blob, this.#pageCount);

@@ -1,3 +1,5 @@
+// Builds and interprets the `have` frames, which say which blocks of a file a device has.
+
 import { type Bytes, type ChannelFrame, equalBytes, sha256Bytes } from '@rockpool/protocol';
 import type { Peer } from '../../net/mesh/peer.ts';
 import { audiencesOf, isServedTo } from './audience.ts';
@@ -10,7 +12,7 @@ const PAGE_BYTES = 32 * 1024;
 /** Changes that are closer together than this share a frame, because one frame is then shorter than two. */
 const GAP_BYTES = 128;
 
-/** The frames that tell another device which blocks of a file are stored here. */
+/** Returns the frames that tell another device which blocks of a file this device has. */
 export function haveFrames({ root, size, stored, complete }: SharedFile): readonly Have[] {
   const blocks = stored.count;
   if (blocks === 0 && size > 0) return [];
@@ -23,7 +25,7 @@ export function haveFrames({ root, size, stored, complete }: SharedFile): readon
   return frames;
 }
 
-/** The frames for the blocks of an incomplete file that are not in `told`. Adds them to `told`. */
+/** Returns the frames for those blocks of an incomplete file that are not in `told`, and adds the blocks to `told`. */
 export function newHaveFrames({ root, stored }: SharedFile, told: Bytes): readonly Have[] {
   const frames: Have[] = [];
   const { bits, count } = stored;
@@ -42,12 +44,15 @@ export function newHaveFrames({ root, stored }: SharedFile, told: Bytes): readon
   return frames;
 }
 
-/** Says that the file was deleted here. */
+/** Returns the frame that says that this device has deleted the file. */
 export function haveNothing(root: Bytes): Have {
   return { type: 'have', root, blocks: 0, from: 0, bits: new Uint8Array(0) };
 }
 
-/** Says that a file is not here. Of the empty file, the same frame would say that it is. */
+/**
+ * Tells the peer that this device lacks a file. Nothing is sent for the empty file, for which the same frame would mean
+ * that the device has it.
+ */
 export function sendLack(peer: Peer, root: Bytes): void {
   if (!equalBytes(root, EMPTY_ROOT)) peer.send(haveNothing(root));
 }
@@ -60,8 +65,8 @@ export function sendHave(peer: Peer, file: SharedFile, frames: readonly Have[]):
 }
 
 /**
- * [FILE-19] Those of the `offered` audiences for which the device has the file. The frame of a whispered file can arrive before
- * its whisper, and must not count for somebody else's offer of that root to the whole pool.
+ * [FILE-19] Returns those `offered` audiences for which the peer has the file. The frame of a whispered file can arrive
+ * before its whisper, and must not count for somebody else's offer of that root to the whole pool.
  */
 export function audiencesMeant(
   peer: Peer,

@@ -1,5 +1,5 @@
-// Hashes a file or a stream block by block with constant memory. Unless the platform can read it in place, the same pass copies
-// it into this device's store, from which it is served after a restart.
+// Hashes a file or a stream block by block with constant memory. Unless the platform can read the file in place, the
+// same pass copies the content into this device's store, from which it is served after a restart.
 
 import { BLOCK_BYTES, type Bytes, blockCount, concatBytes, sha256Bytes } from '@rockpool/protocol';
 import { freeBuffer } from '../../base/free-buffer.ts';
@@ -17,17 +17,20 @@ const HASH_BYTES = 32;
 export interface ImportTarget {
   readonly blob: string;
   readonly stores: FileStores;
-  /** The first `blocks` blocks have their full length and can be read from the blob. `leaves` has the hashes of the new ones. */
+  /**
+   * Is called when the first `blocks` blocks have their full length and can be read from the blob. `leaves` has the
+   * hashes of the new blocks.
+   */
   readonly onStored: ((blocks: number, leaves: Bytes) => void) | undefined;
 }
 
 interface Import extends ImportTarget {
   isInPlace: boolean;
-  /** The bytes that were read so far. */
+  /** Counts the bytes that have been read so far. */
   size: number;
 }
 
-/** If the import fails, all its data is deleted. */
+/** If the import fails, everything that it has stored is deleted. */
 export async function importFile(
   platform: Platform,
   source: FileSource | StreamSource,
@@ -59,7 +62,10 @@ export async function importFile(
   }
 }
 
-/** The tree of the blocks so far. Its full pages are those of the whole file, whatever follows. */
+/**
+ * Returns the tree of the blocks read so far. The tree's full pages are the same as in the whole file's tree, whatever
+ * follows.
+ */
 function treeOf({ stores, blob, size }: Import): HashTree {
   return new HashTree(stores.pages, blob, blockCount(size));
 }
@@ -100,13 +106,13 @@ async function copyAndHash(
         onStored?.(blocks, newLeaves.slice(0, leafBytes));
       });
       pending = [...work, done];
-      // Awaited above or below. Until then, a failure must not count as an unhandled rejection.
+      // `done` is awaited later, through `pending`. Until then, a failure must not count as an unhandled rejection.
       done.catch(() => {});
       if (blockCount(state.size) % PAGE_LEAVES === 0) await endPage();
     }
     await endPage();
   } finally {
-    // A pending write would recreate the content after its deletion.
+    // The writes are awaited, because a pending write would recreate the content after a failed import has deleted it.
     await Promise.allSettled(pending);
   }
   if (state.size === 0) return sha256Bytes(new Uint8Array(0));
@@ -128,7 +134,7 @@ async function* piecesOf(source: FileSource | StreamSource): AsyncGenerator<Byte
   }
 }
 
-/** `inputs` are buffers for a leaf's prefix, which is 0, and a block. They are used again for the next piece. */
+/** Each buffer in `inputs` takes a leaf's prefix byte, which is 0, and a block. The buffers are reused for the next piece. */
 async function hashBlocks(
   platform: Platform,
   piece: Bytes,

@@ -1,5 +1,5 @@
-// [FILE-20] Which other devices have said that they have all of a file, and when. It is stored for the files that are complete
-// here, because phones are seldom online together.
+// [FILE-20] Tracks which other devices have said that they have the whole of a file, and when. For files that are
+// complete on this device the knowledge is stored, because phones are seldom online together.
 
 import {
   array,
@@ -25,7 +25,7 @@ const rowSchema = map({ v: oneOf(1), copies: array(tuple(bytes(32), uint()), COP
 export class KnownCopies {
   readonly #stores: Pick<FileStores, 'store' | 'writer'>;
   readonly #clock: Clock;
-  /** By file, then by device (hex), the oldest first. */
+  /** The outer map's keys are file ids. The inner map's keys are device ids in hex, the oldest confirmation first. */
   readonly #confirmedMs = new Map<string, Map<string, number>>();
 
   constructor(stores: Pick<FileStores, 'store' | 'writer'>, clock: Clock) {
@@ -33,7 +33,10 @@ export class KnownCopies {
     this.#clock = clock;
   }
 
-  /** Takes in the stored rows about these files, and deletes those of files that are not complete here, as earlier versions left them. */
+  /**
+   * Loads the stored rows about the given files. Rows of files that are not complete on this device are deleted,
+   * because earlier versions left such rows behind.
+   */
   add(rows: readonly (readonly [string, Bytes])[], files: readonly SharedFile[]): void {
     const prefix = rowKeys.fileCopies('');
     const complete = new Set(files.flatMap(({ id, complete }) => (complete ? id : [])));
@@ -46,7 +49,10 @@ export class KnownCopies {
     }
   }
 
-  /** The devices (hex) whose copy counts. A connected device would have said that it has deleted its copy. */
+  /**
+   * Returns the ids, in hex, of the devices whose copy counts. A connected device's copy counts at any age, because the
+   * device would have reported deleting it.
+   */
   of(id: string, isConnected: (device: string) => boolean): readonly string[] {
     const sinceMs = this.#clock.nowMs() - COPY_TRUSTED_MS;
     const all = [...(this.#confirmedMs.get(id) ?? [])];
@@ -72,7 +78,7 @@ export class KnownCopies {
     return true;
   }
 
-  /** Forgets the copies that a device (hex) has confirmed before this time. Returns their files. */
+  /** Forgets the copies that a device (id in hex) confirmed before `beforeMs`. Returns the ids of the affected files. */
   withdraw(device: string, beforeMs: number): readonly string[] {
     const stale = [...this.#confirmedMs].filter(
       ([, it]) => (it.get(device) ?? Infinity) < beforeMs,

@@ -16,14 +16,14 @@ export interface StoredBlock {
 export type FindBlock = (leaf: Bytes) => StoredBlock | undefined;
 
 interface Entry extends StoredBlock {
-  /** The same block in another file. */
+  /** Points to the same block in another file. */
   readonly next: Entry | undefined;
 }
 
 interface Table {
-  /** By `keyOf`. */
+  /** The map's keys are the results of `keyOf`. */
   readonly entries: Map<number, Entry>;
-  /** Resolves when the file's leaves are added. */
+  /** Each promise resolves when the file's leaves have been added. */
   readonly files: Map<SharedFile, Promise<void>>;
   blocks: number;
 }
@@ -45,7 +45,10 @@ export class LeafIndex {
     this.#cancelTimer?.();
   }
 
-  /** Prepares a search for the blocks of a file of this size, in the allowed files. Undefined if there are none. */
+  /**
+   * Prepares a search of the allowed files for the blocks of a file of the given size. Resolves with undefined if no
+   * file is allowed.
+   */
   async search(
     size: number,
     isAllowed: (file: SharedFile) => boolean,
@@ -64,7 +67,7 @@ export class LeafIndex {
       if (!table.files.has(file))
         table.files.set(
           file,
-          // The store logs its failure, and the blocks of this file are just not reused.
+          // The error can be dropped: the store logs its failure, and the blocks of this file are just not reused.
           this.#add(table, file).catch(() => {}),
         );
       await table.files.get(file);
@@ -75,7 +78,7 @@ export class LeafIndex {
       for (let entry = table.entries.get(keyOf(leaf)); entry !== undefined; entry = entry.next) {
         const { file } = entry;
         if (this.#registry.get(file.id)?.file !== file || !isAllowed(file)) continue;
-        // An original may have changed unnoticed, so a copy is better.
+        // An original may have changed unnoticed, so a copy in the store is preferred.
         if (!file.use.isInPlace) return entry;
         original ??= entry;
       }
@@ -84,7 +87,7 @@ export class LeafIndex {
   }
 
   #keptTable(): Table {
-    // The timer of a full index is not restarted, because the files in it may be deleted by now.
+    // The expiry timer of a full index is not restarted, because the indexed files may have been deleted since.
     if (this.#table !== undefined && this.#table.blocks >= REUSE_INDEX_BLOCKS_MAX)
       return this.#table;
     this.#cancelTimer?.();
@@ -109,7 +112,7 @@ export class LeafIndex {
   }
 }
 
-/** The first 48 bits. If two leaves share them, a block is read in vain and then fetched. */
+/** Returns the first 48 bits of a leaf. If two leaves share these bits, a block is read in vain and then fetched. */
 function keyOf(leaf: Bytes): number {
   let key = 0;
   for (let at = 0; at < 6; at++) key = key * 256 + (leaf[at] ?? 0);

@@ -21,7 +21,7 @@ const REFUSAL: Answer = { leaves: new Uint8Array(0), hashes: [] };
 
 export interface ProvenLeaves {
   readonly leaves: readonly Bytes[];
-  /** The proof of `leaves[at]`, up to the root of the file. */
+  /** Returns the proof of `leaves[at]`, up to the root of the file. */
   proof(at: number): readonly Bytes[];
 }
 
@@ -31,7 +31,7 @@ export function splitLeaves(leaves: Bytes): readonly Bytes[] {
   );
 }
 
-/** Undefined unless the answer has exactly the leaves of the file from block `from` on. */
+/** Returns undefined unless the answer has exactly the file's leaves from block `from` on. */
 export function provenLeaves(
   { root, blocks }: Pick<SharedFile, 'root' | 'blocks'>,
   from: number,
@@ -51,9 +51,9 @@ export function provenLeaves(
 export class LeafRequests {
   readonly #clock: Clock;
   readonly #registry: FileRegistry;
-  /** By transfer number. A download has one at most. */
+  /** The map's keys are transfer numbers. Each download has at most one pending request. */
   readonly #pending = new Map<number, { readonly peer: Peer; end(answer: Answer): void }>();
-  /** The number of answers that are being prepared. */
+  /** Counts, for each peer, the answers that are being prepared. */
   readonly #serving = new WeakMap<Peer, number>();
   #next = 0;
 
@@ -62,7 +62,7 @@ export class LeafRequests {
     this.#registry = registry;
   }
 
-  /** The answer is not verified. It has no leaves if the device refuses, is silent or leaves. */
+  /** The answer is not verified. The answer has no leaves if the peer refuses, stays silent or disconnects. */
   ask(peer: Peer, root: Bytes, from: number): Promise<Answer> {
     const transfer = this.#next;
     this.#next = (transfer + 1) % 2 ** 32;

@@ -1,10 +1,11 @@
-// [FILE-18] A device that has too little free space for a file says so, and the sender need not wait without knowing why.
+// [FILE-18] Lets a device say that it has too little free space for a file, so that the sender need not wait without
+// knowing why.
 
 import type { Peer } from '../../net/mesh/peer.ts';
 import { audienceAmong } from './audience.ts';
 import { type FileState, lacksSpace } from './file-state.ts';
 
-/** If the file does not fit here, tells the devices among `peers` that have the whole file. */
+/** If the file does not fit on this device, tells those `peers` that have the whole file. */
 export function tellIfNoSpace(fileState: FileState, peers: Iterable<Peer>): void {
   if (!lacksSpace(fileState)) return;
   for (const peer of peers) {
@@ -13,7 +14,7 @@ export function tellIfNoSpace(fileState: FileState, peers: Iterable<Peer>): void
   }
 }
 
-/** Records whether the device has said that it lacks room for these files. */
+/** Records whether the peer has said that it lacks space for the given files. */
 export function setNoSpace(
   files: Iterable<FileState>,
   peer: Peer,

@@ -1,5 +1,5 @@
 // Decides which offered files are downloaded automatically: those that the settings allow, if there is enough free
-// space. Others wait for a request.
+// space. Other files wait for a request.
 
 import { type Bytes, toHex } from '@rockpool/protocol';
 import { logOf } from '../../base/log.ts';
@@ -14,13 +14,16 @@ import { type FileStores, fileId, SharedFile } from './shared-file.ts';
 import type { StoredFiles } from './stored-files.ts';
 
 export interface OfferedFile {
-  /** The pool, or a smaller audience in it. */
+  /** The audience is the pool, or a smaller audience within the pool. */
   readonly audience: string;
   readonly root: Bytes;
   readonly size: number;
-  /** The pool whose settings say whether the file comes by itself. Without it, only a request downloads the file. */
+  /**
+   * This pool's settings say whether the file is downloaded automatically. If the field is missing, only a request
+   * downloads the file.
+   */
   readonly automaticIn?: string;
-  /** The time of its message. */
+  /** This is the time of the message that offers the file. */
   readonly offeredMs?: number;
 }
 
@@ -33,17 +36,16 @@ export interface OffersDeps {
   readonly stored: StoredFiles;
   /** Resolves when the stored files with these roots are known. */
   load(roots: readonly Bytes[]): Promise<void>;
-  /** Files were offered in a pool, so its devices can be asked for them. */
+  /** Is called when files were offered in a pool, so that the pool's devices can be asked for them. */
   onOffered(pool: string, files: readonly FileState[]): void;
-  /** Whether only this person's devices are in the pool (hex). */
+  /** Returns whether only this person's devices are in the pool. `pool` is an id in hex. */
   isOwnPool(pool: string): boolean;
-  /** A file is complete in a further pool without a download. */
+  /** Is called when a file has become complete in a further pool without a download. */
   onServed(fileState: FileState): void;
 }
 
 export class Offers {
   readonly #deps: OffersDeps;
-  /** Offers that are not processed yet. */
   #pending: OfferedFile[] = [];
   #processing: Promise<void> | undefined;
 
@@ -51,7 +53,7 @@ export class Offers {
     this.#deps = deps;
   }
 
-  /** Adds an offer. Resolves once it is processed, together with others that arrive meanwhile. */
+  /** Adds an offer. Resolves once the offer is processed, together with other offers that arrive meanwhile. */
   add(offer: OfferedFile): Promise<void> {
     this.#pending.push(offer);
     this.#processing ??= this.#process().catch(
@@ -65,7 +67,7 @@ export class Offers {
     await this.#processing;
   }
 
-  /** Adds the file to the registry. Undefined if too many sizes are claimed for this root. */
+  /** Adds the file to the registry. Returns undefined if too many sizes are already claimed for the file's root. */
   register({ audience: pool, root, size }: OfferedFile): FileState | undefined {
     const { registry } = this.#deps;
     const fileState = registry.get(fileId(root, size)) ?? registry.add(this.#newFile(root, size));
@@ -89,7 +91,10 @@ export class Offers {
     return file;
   }
 
-  /** Refuses a draft if a file of the same size is known here. It is most likely the same file, which need not come again. */
+  /**
+   * Refuses a prefetch if this device knows a file of the same size. That is most likely the same file, which need not
+   * be downloaded again.
+   */
   async acceptsPrefetch(
     pool: string,
     { size, addedBytes, isStream }: PrefetchGrowth,
@@ -147,8 +152,8 @@ export class Offers {
   }
 
   /**
-   * Files beyond the size of the cache would only be deleted again. Small files always fit, so that large files that never arrive
-   * cannot hold up a photo.
+   * Files beyond the size of the cache would only be deleted again. Small files always fit, so that large files that
+   * never arrive cannot block a photo.
    */
   #fitsCache(pool: string, bytes: number): boolean {
     const { registry, settings, isOwnPool } = this.#deps;
@@ -160,9 +165,9 @@ export class Offers {
     return this.#deps.settings.isFull && !this.#deps.isOwnPool(pool);
   }
 
-  /** Free space for further automatic downloads, after those that are pending. */
+  /** Resolves with the space that remains for further automatic downloads once the pending downloads are done. */
   async #remainingFreeBytes(): Promise<number> {
-    // The blobs log their failure. It counts like a platform that does not report its space.
+    // The blob port logs its own failure, which is treated like a platform that does not report its free space.
     const freeBytes = await this.#deps.platform.blobs.freeBytes().catch(() => undefined);
     const { registry, prefetches } = this.#deps;
     const pending = registry.awaited.bytes + prefetches.bytes;

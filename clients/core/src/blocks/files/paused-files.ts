@@ -1,5 +1,5 @@
-// While the person's limits pause all transfers, this device answers each request for a block by saying that it has no blocks.
-// The other device then turns to other sources, and gives this device no strike for silence.
+// While the person's limits pause all transfers, this device answers each request for a block by saying that it has no
+// blocks. The requesting device then turns to other sources, and does not penalise this device for silence.
 
 import type { Bytes } from '@rockpool/protocol';
 import type { TransferLimitPort } from '../../base/ports.ts';
@@ -23,7 +23,7 @@ export class PausedFiles {
     this.stop = () => unwatch?.();
   }
 
-  /** True if the request is answered. */
+  /** Returns true if the request has been answered with a denial. */
   denies(peer: Peer, root: Bytes, fileState: FileState | undefined): boolean {
     if (!this.#limits?.isPaused || fileState === undefined) return false;
     this.#denied.add(fileState);

@@ -1,25 +1,25 @@
-// Chooses the next block to request from a source: the rarest missing one, or, near the end of a download,
-// one that was already requested from another source.
+// Chooses the next block to request from a source: the rarest missing block or, near the end of a download, a block
+// that was already requested from another source.
 
 import { PICK_SCAN_BLOCKS_MAX } from '../limits.ts';
 import type { Bitfield } from './bitfield.ts';
 
 export interface PickState {
   readonly stored: Bitfield;
-  /** Number of open requests per block; blocks without one have no entry. */
+  /** Maps each block to its number of open requests. Blocks without a request have no entry. */
   readonly inFlight: ReadonlyMap<number, number>;
-  /** Number of connected sources that have the block. */
+  /** Returns the number of connected sources that have the block. */
   sourcesOf(block: number): number;
-  /** Number of sources that have all blocks. */
+  /** Counts the sources that have all blocks. */
   readonly fullSources: number;
-  /** Where the search starts. Devices start at different blocks, so that they can exchange them. */
+  /** The search starts at this block. Devices start at different blocks, so that they have blocks to exchange. */
   readonly start: number;
 }
 
 /** Near the end, a block is requested from at most this many sources at once. */
 const ENDGAME_COPIES_MAX = 2;
 
-/** The block to request; undefined if this source has nothing useful. */
+/** Returns the block to request, or undefined if the source has no useful block. */
 export function pickBlock(
   state: PickState,
   source: Bitfield,
@@ -28,7 +28,10 @@ export function pickBlock(
   return findBlock(state, source, 0, asked);
 }
 
-/** For when every missing block is requested: picks one that is requested only once, in case its source is slow. */
+/**
+ * Once every missing block has been requested, picks a block with only one open request, in case that request's source
+ * is slow.
+ */
 export function pickEndgame(
   state: PickState,
   source: Bitfield,
@@ -50,7 +53,7 @@ function findBlock(
   let seen = 0;
   for (let step = 0; step < count && seen < PICK_SCAN_BLOCKS_MAX; step++) {
     const block = (start + step) % count;
-    // Skip eight blocks at once if the source has none of the missing ones: large files have millions of
+    // Eight blocks are skipped at once if the source has none that is missing, because large files have millions of
     // blocks.
     if (block % 8 === 0 && !hasMissing(stored, source, block / 8)) {
       step += Math.min(7, count - 1 - block);
@@ -63,14 +66,15 @@ function findBlock(
     if (score < bestScore) {
       best = block;
       bestScore = score;
-      // Stop at the best possible score: no other source, or only complete ones, have this block.
+      // The search stops at the best possible score, which means that no other source, or only complete sources, have
+      // the block.
       if (score <= Math.max(1, state.fullSources)) break;
     }
   }
   return best;
 }
 
-/** Whether a source has any block that is missing here. */
+/** Returns whether a source has any block that this device lacks. */
 export function hasMissingBlock(stored: Bitfield, source: Bitfield): boolean {
   return source.bits.some((_, byte) => hasMissing(stored, source, byte));
 }

@@ -1,21 +1,21 @@
-// The blocks that arrived before a file's root was known. They are the first blocks of the file, so the proof of the next
-// block, together with their own hashes, gives a proof for each of them.
+// Builds proofs for the blocks that arrived before a file's root was known. These are the first blocks of the file, so
+// their own hashes and the proof of the next block give a proof for each of them.
 
 import { type Bytes, nodeHash } from '@rockpool/protocol';
 
 export interface PrefetchBlocks {
-  /** The content, which becomes that of the file. */
+  /** This blob has the prefetched content, and becomes the file's blob. */
   readonly blob: string;
-  /** The leaf hashes of the first blocks, in order. At least the file's last block is not among them. */
+  /** Lists the leaf hashes of the first blocks, in order. The file's last block is never among them. */
   readonly leaves: readonly Bytes[];
-  /** Resolves when nothing of the draft is being written any more. */
+  /** Resolves when no prefetched block is being written any more. */
   readonly written: Promise<unknown>;
 }
 
 /**
- * `leaf` and `proof` are those of the block after `leaves`, and are verified. Returns a function that gives the proof of an
- * earlier block. The earlier blocks form subtrees, one for each left sibling in `proof`. One wrong block makes the proofs of
- * its whole subtree invalid, and no others.
+ * `leaf` and `proof` belong to the block after `leaves`, and are verified. Returns a function that gives the proof of
+ * an earlier block. The earlier blocks form subtrees, one for each left sibling in `proof`. A wrong block invalidates
+ * the proofs of its whole subtree, and no other proofs.
  */
 export function prefetchProofs(
   leaves: readonly Bytes[],
@@ -23,7 +23,7 @@ export function prefetchProofs(
   { leaf, proof }: { readonly leaf: Bytes; readonly proof: readonly Bytes[] },
 ): (block: number) => readonly Bytes[] {
   const given = [...proof];
-  /** Each level has its hashes from the first to the sibling of the verified block's ancestor. */
+  /** Each level lists its hashes from the first up to the sibling of the verified block's ancestor. */
   const levels: (readonly Bytes[])[] = [];
   let level = [...leaves, leaf];
   for (let width = blocks; width > 1; width = Math.ceil(width / 2)) {

@@ -1,5 +1,5 @@
-// Verifies the proofs of one file. Those of neighbouring blocks differ only near the leaf, so the last hash of each level is
-// remembered: blocks that come in order cost one inner hash each, instead of one for each level.
+// Verifies the Merkle proofs of one file. The proofs of neighbouring blocks differ only near the leaf, so the last hash
+// of each level is cached: blocks that come in order cost one inner hash each, instead of one hash per level.
 
 import {
   type Bytes,
@@ -17,7 +17,7 @@ export function proofVerifier(root: Bytes, blocks: number): ProofVerifier {
     const known = last[level];
     if (known && equalBytes(known.left, left) && equalBytes(known.right, right)) return known.hash;
     const hash = nodeHash(left, right);
-    // Copies, because the caller may use its buffers again.
+    // The hashes are copied, because the caller may reuse its buffers.
     last[level] = { left: concatBytes(left), right: concatBytes(right), hash };
     return hash;
   };

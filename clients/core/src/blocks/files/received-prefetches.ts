@@ -1,5 +1,5 @@
-// [FILE-10] Downloads the first blocks of a file while its sender still hashes it. Nobody sees these blocks, and no row names
-// them, until the signed offer proves them.
+// [FILE-10] Downloads the first blocks of a file while the sender is still hashing the file. Nobody sees these blocks,
+// and no row refers to them, until the signed offer proves them.
 
 import {
   BLOCK_BYTES,
@@ -20,9 +20,9 @@ import { fileId } from './shared-file.ts';
 type Frame<T> = Extract<ChannelFrame, { type: T }>;
 
 export interface PrefetchGrowth {
-  /** The size of the file, or of what was read of a stream so far. */
+  /** This is the size of the file or, for a stream, the bytes read so far. */
   readonly size: number;
-  /** The part of `size` that was not accepted before. */
+  /** This many bytes of `size` have not been accepted before. */
   readonly addedBytes: number;
   readonly isStream: boolean;
 }
@@ -30,41 +30,44 @@ export interface PrefetchGrowth {
 export interface ReceivedPrefetchesDeps extends Pick<DownloadDeps, 'request' | 'cancel'> {
   readonly platform: Platform;
   newBlobName(): string;
-  /** Whether a file of this size from this device would come without a request. */
+  /** Resolves with whether a file of the given size from this peer would be downloaded without a request. */
   accepts(peer: Peer, growth: PrefetchGrowth): Promise<boolean>;
-  /** Returns a function that takes the leaves of a new draft, and says whether enough of its blocks are here already. */
+  /**
+   * Returns a function that takes the leaves of a new prefetch, and says whether this device already has enough of the
+   * blocks.
+   */
   watchPrefetch(peer: Peer, size: number): (leaves: Bytes) => Promise<boolean>;
 }
 
 interface Prefetch {
   readonly id: Bytes;
-  /** Undefined for a stream. */
+  /** The size is undefined for a stream. */
   readonly size: number | undefined;
   readonly blob: string;
   readonly leaves: Bytes[];
-  /** The number of blocks that the sender has read. */
+  /** Counts the blocks that the sender has read. */
   readyBlocks: number;
   /** No bytes beyond this number are requested. */
   acceptedBytes: number;
-  /** A refused draft is remembered until its end, so that it does not begin again. */
+  /** A refused prefetch is remembered until it ends, so that it does not begin again. */
   state: 'open' | 'checking' | 'refused';
-  /** Undefined unless the draft is accepted. */
+  /** The download is undefined unless the prefetch is accepted. */
   download?: Download | undefined;
   isKnown?: (leaves: Bytes) => Promise<boolean>;
-  /** Set once the sender has named the root. */
+  /** Is set once the sender has named the file's root. */
   ended?: { readonly file: string; readonly blocks: number; cancelTimer(): void };
 }
 
 export class ReceivedPrefetches {
   readonly #deps: ReceivedPrefetchesDeps;
-  /** A device has one draft at most. */
+  /** Each peer has at most one prefetch. */
   readonly #prefetches = new Map<Peer, Prefetch>();
 
   constructor(deps: ReceivedPrefetchesDeps) {
     this.#deps = deps;
   }
 
-  /** What the drafts that are being downloaded may still add to the store. */
+  /** Returns how many bytes the running prefetches may still add to the store. */
   get bytes(): number {
     let bytes = 0;
     for (const { download, ended, acceptedBytes } of this.#prefetches.values())
@@ -87,7 +90,10 @@ export class ReceivedPrefetches {
     this.pump(peer);
   }
 
-  /** [FILE-17] Stops a draft if enough of its blocks are here in other files. After the offer, they can be proven and copied. */
+  /**
+   * [FILE-17] Stops a prefetch if this device has enough of its blocks in other files. After the offer, those blocks
+   * can be proven and copied.
+   */
   async #stopIfKnown(peer: Peer, prefetch: Prefetch, leaves: Bytes): Promise<void> {
     prefetch.isKnown ??= this.#deps.watchPrefetch(peer, prefetch.size ?? PREFETCH_BYTES_MIN);
     if (await prefetch.isKnown(leaves)) prefetch.download?.stop();
@@ -97,7 +103,8 @@ export class ReceivedPrefetches {
     const prefetch = this.#prefetches.get(peer);
     if (prefetch === undefined || prefetch.ended !== undefined || !equalBytes(prefetch.id, id))
       return;
-    // The content of a smaller file would end with bytes that nothing proves.
+    // The prefetch is also discarded if the file is smaller than the accepted bytes, because the content would end with
+    // bytes that nothing proves.
     if (
       file === undefined ||
       prefetch.download === undefined ||
@@ -107,7 +114,8 @@ export class ReceivedPrefetches {
       return;
     }
     prefetch.download.stop();
-    // The file's last block is left out and fetched with its proof, so that there is always a proof for the draft's blocks.
+    // The file's last block is left out and fetched with its proof, so that there is always a proof for the prefetched
+    // blocks.
     let blocks = 0;
     while (prefetch.download.file.stored.has(blocks) && blocks < blockCount(file.size) - 1)
       blocks++;
@@ -115,7 +123,7 @@ export class ReceivedPrefetches {
     prefetch.ended = { file: fileId(file.root, file.size), blocks, cancelTimer };
   }
 
-  /** Hands over the draft of the file with this id. The caller owns its content from then on. */
+  /** Hands over the prefetch of the file with the given id. The caller owns the prefetched content from then on. */
   take(file: string): PrefetchBlocks | undefined {
     for (const [peer, { ended, download, blob, leaves }] of this.#prefetches) {
       if (ended?.file !== file || download === undefined) continue;
@@ -146,7 +154,7 @@ export class ReceivedPrefetches {
     download.pump();
   }
 
-  /** What cannot be deleted now is deleted at the next start. */
+  /** Content that cannot be deleted at once is deleted at the next start. */
   #refuse(prefetch: Prefetch): void {
     const { download, ended, blob } = prefetch;
     prefetch.state = 'refused';

@@ -1,4 +1,4 @@
-// Saves and announces which blocks of an incomplete file are here, each at most once in a while.
+// Saves and announces which blocks of an incomplete file this device has. Both saving and announcing are throttled.
 
 import type { Clock } from '../../base/ports.ts';
 import { BITFIELD_SAVE_MS, HAVE_BYTES_PER_UPDATE, HAVE_UPDATE_MS } from '../limits.ts';
@@ -6,15 +6,15 @@ import type { FileState } from './file-state.ts';
 
 interface Reports {
   save(): void;
-  /** Undefined if no other device could use the blocks. */
+  /** The function is undefined if no other device could use the blocks. */
   readonly announce: (() => void) | undefined;
 }
 
-/** To be called after each new block. */
+/** Must be called after each new block. */
 export function reportProgress(clock: Clock, fileState: FileState, reports: Reports): void {
   const { save, announce } = reports;
   if (fileState.file.complete) return;
-  // A file that is not wanted any more may be deleted by then.
+  // A file that is no longer wanted may have been deleted by the time a timer fires.
   const isLoading = () =>
     (fileState.file.wanted || fileState.download !== undefined) && !fileState.file.complete;
   if (!fileState.isSaving) {
@@ -26,7 +26,7 @@ export function reportProgress(clock: Clock, fileState: FileState, reports: Repo
   }
   if (!fileState.isAnnouncing && announce !== undefined) {
     fileState.isAnnouncing = true;
-    // Block lists of large files are large, so compare them less often to keep the work constant.
+    // A large file has a large bitfield, which is compared less often so that the work stays constant.
     const share = Math.max(1, fileState.file.stored.bits.length / HAVE_BYTES_PER_UPDATE);
     clock.after(HAVE_UPDATE_MS * share, () => {
       fileState.isAnnouncing = false;

@@ -1,4 +1,5 @@
-// Open block requests to one device, on all connections to it. The reply is a proof and the content.
+// Tracks the open block requests to one device, on all connections to that device. The reply to a request is a proof
+// and the block's content.
 
 import { type Bytes, blockLength, type ChannelFrame, decodeBlockFrame } from '@rockpool/protocol';
 import type { TransferLimitPort } from '../../base/ports.ts';
@@ -23,7 +24,7 @@ export class BlockRequests {
     this.#onEnded = onEnded;
   }
 
-  /** The transfer number; undefined if the device cannot be asked now. */
+  /** Returns the transfer number, or undefined if the device cannot be asked at the moment. */
   send(request: BlockRequest): number | undefined {
     if (this.#open.size >= REQUESTS_PER_PEER_MAX) return undefined;
     const transfer = this.#next;
@@ -46,7 +47,7 @@ export class BlockRequests {
     via?.send({ type: 'cancel', transfer });
   }
 
-  /** Without `hashes`, the device refuses to send the block. */
+  /** A `proof` frame without `hashes` means that the device refuses to send the block. */
   onProof({ transfer, hashes, instead }: Extract<ChannelFrame, { type: 'proof' }>): void {
     const request = this.#open.get(transfer)?.request;
     if (request === undefined) return;
@@ -80,7 +81,7 @@ export class BlockRequests {
     this.#finishIfWhole(frame.transfer, request);
   }
 
-  /** [EXT-1] Ends the requests on an extra connection, so that they can be made on another one. */
+  /** [EXT-1] Ends the requests on an extra connection that has closed, so that they can be repeated on another connection. */
   onClosed(connection: FileConnection): void {
     for (const [transfer, { request, via }] of this.#open) {
       if (via !== connection) continue;
@@ -89,7 +90,7 @@ export class BlockRequests {
     }
   }
 
-  /** A faster connection has fewer open requests, and so gets more of the new ones. */
+  /** A faster connection has fewer open requests, and so gets more of the new requests. */
   #leastBusy(): FileConnection {
     const connections = this.#peer.extra?.preferred ?? [this.#peer];
     const load = (connection: FileConnection) =>

@@ -1,5 +1,5 @@
-// Asks one device which blocks of the pool's files it has: one page of files at a time, and the next page
-// only when few downloads are left. This bounds memory and traffic in pools of any size.
+// Asks one device which blocks of the pool's files it has. Files are asked for one page at a time, and the next page
+// only when few downloads remain, which bounds memory and traffic in pools of any size.
 
 import type { Clock } from '../../base/ports.ts';
 import type { Peer } from '../../net/mesh/peer.ts';
@@ -13,14 +13,14 @@ export class FileSeeker {
   readonly #peer: Peer;
   readonly #hasEnoughDownloads: () => boolean;
   readonly #copies: KnownCopies;
-  /** The files that were asked for on this connection. */
+  /** These files have been asked for on this connection. */
   readonly #asked = new WeakSet<FileState>();
-  /** Files that are missing here are asked for first; for complete ones only the number of copies matters. */
+  /** Incomplete files are asked for first, because for complete files only the number of copies matters. */
   readonly #missing: FileState[] = [];
   readonly #complete: FileState[] = [];
   #pausing = false;
 
-  /** `hasEnoughDownloads`: whether this device already provides enough downloads. */
+  /** `hasEnoughDownloads` tells whether the peer is already a source for enough downloads. */
   constructor(clock: Clock, peer: Peer, hasEnoughDownloads: () => boolean, copies: KnownCopies) {
     this.#copies = copies;
     this.#clock = clock;
@@ -40,7 +40,8 @@ export class FileSeeker {
     if (this.#missing.length + this.#complete.length === 0) return;
     const files = this.#hasEnoughDownloads() ? [] : this.#takePage();
     const roots = files.map(({ root }) => root);
-    // [FILE-20] The device may have deleted its copy since the last connection.
+    // [FILE-20] `all` asks for an answer even about files that the peer lacks, because the peer may have deleted its
+    // copy since the last connection.
     const all = files.some(({ id }) => this.#copies.has(id, this.#peer.device));
     if (roots.length > 0 && !this.#peer.send({ type: 'seek', roots, ...(all && { all: 1 }) }))
       return;
@@ -57,7 +58,8 @@ export class FileSeeker {
       const next = this.#missing.pop() ?? this.#complete.pop();
       if (next === undefined) break;
       const { file, completeOn, pools } = next;
-      // [FILE-5] A file from another pool is served in this one only after a device has said here that it has it.
+      // [FILE-5] A file from another pool is served in this pool only after a device has said, in this pool, that it
+      // has the file.
       const isKnown = file.complete && completeOn.has(this.#peer.device) && this.#asked.has(next);
       this.#asked.add(next);
       const isUnproven = audiencesOf(this.#peer).some(

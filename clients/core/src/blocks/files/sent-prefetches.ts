@@ -1,4 +1,5 @@
-// [FILE-10] Serves the blocks of a file that this device still hashes, so that a large file or a stream leaves at once.
+// [FILE-10] Serves the blocks of a file that this device is still hashing, so that the transfer of a large file or a
+// stream starts at once.
 
 import { BLOCK_BYTES, type Bytes, type ChannelFrame, concatBytes, toHex } from '@rockpool/protocol';
 import type { Platform } from '../../base/ports.ts';
@@ -10,21 +11,21 @@ import type { ServedBlock } from './upload.ts';
 interface Prefetch {
   readonly blob: string;
   readonly pools: ReadonlySet<string>;
-  /** How many blocks, from the start of the file, can be served. None of them is partial. */
+  /** This many blocks, from the start of the file, can be served. All of these blocks have their full length. */
   blocks: number;
 }
 
 export interface SentPrefetch {
-  /** The first `blocks` blocks can be read from the blob. `leaves` has the hashes of the new ones. */
+  /** Reports that the first `blocks` blocks can be read from the blob. `leaves` has the hashes of the new blocks. */
   onStored(blocks: number, leaves: Bytes): void;
-  /** Without a file, nothing will be offered. */
+  /** Ending without `file` means that no offer will follow. */
   end(file?: { readonly root: Bytes; readonly size: number }): void;
 }
 
 export class SentPrefetches {
   readonly #platform: Platform;
   readonly #peers: () => Iterable<Peer>;
-  /** By id (hex). */
+  /** The map's keys are prefetch ids in hex. */
   readonly #prefetches = new Map<string, Prefetch>();
 
   constructor(platform: Platform, peers: () => Iterable<Peer>) {
@@ -64,7 +65,7 @@ export class SentPrefetches {
     };
   }
 
-  /** Undefined if `id` names no draft from which this device may get the block. */
+  /** Returns undefined if `id` names no prefetch from which the peer may get the block. */
   toServe(peer: Peer, id: Bytes, block: number): ServedBlock | undefined {
     const prefetch = this.#prefetches.size === 0 ? undefined : this.#prefetches.get(toHex(id));
     if (prefetch === undefined || block >= prefetch.blocks || !audienceAmong(prefetch.pools, peer))

@@ -1,4 +1,4 @@
-// A block of a file that this device sends, and what follows for the file's state once it has left.
+// Prepares a block of a file for sending, and updates the file's state once the block has been sent.
 
 import { blockLength } from '@rockpool/protocol';
 import type { Clock } from '../../base/ports.ts';

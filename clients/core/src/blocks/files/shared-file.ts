@@ -1,4 +1,4 @@
-// One file as this device stores it, completely or in part, with the rows that persist it. A block's bit is
+// Represents one file as this device stores it, completely or in part, with the rows that persist it. A block's bit is
 // set only after the block was verified and written.
 
 import {
@@ -40,24 +40,24 @@ const rowSchema = map({
   size: uint(FILE_BYTES_MAX),
   blob: text(64),
   bits: bytesUpTo(FILE_BYTES_MAX / BLOCK_BYTES / 8),
-  /** Users whose devices sent the file here, or received it if it was offered here. */
+  /** These users' devices sent the file to this device or, if this device offered the file, received it. */
   users: array(bytes(32), USERS_STORED_MAX),
-  /** Pools whose devices may download the file from here. */
+  /** The devices of these pools may download the file from this device. */
   pools: array(bytes(32), POOLS_STORED_MAX),
-  /** Number of rows with hashes in the first version's format; see first-version-hashes.ts. */
+  /** Counts the rows with hashes in the first version's format; see first-version-hashes.ts. */
   parts: uint(),
   wanted: flag,
   throughServer: uint(),
 });
 const ROW_BYTES_MAX = 1024 * 1024;
 
-/** Where files are stored. */
+/** Groups the stores in which files are kept. */
 export interface FileStores {
   readonly store: StorePort;
   readonly writer: RowWriter;
   readonly blobs: BlobPort;
   readonly pages: HashPages;
-  /** Only on a platform that need not read all rows at a start. */
+  /** The totals exist only on a platform that need not read all rows at startup. */
   readonly totals?: FileTotals;
 }
 
@@ -73,17 +73,18 @@ export class SharedFile {
   readonly blocks: number;
   readonly blob: string;
   readonly stored: Bitfield;
-  /** The file was requested, or is downloaded automatically. */
+  /** Is true if the file was requested, or is downloaded automatically. */
   wanted = false;
   use = newFileUse();
-  /** Blocks that are written but not proven. The block after them proves them. */
+  /** The prefetched blocks are written but not yet proven. The proof of the block after them proves them. */
   prefetch: PrefetchBlocks | undefined;
   bytesThroughServer = 0;
-  /** Users (hex) whose devices sent the file here, or received it if it was offered here. */
+  /** These users' devices sent the file to this device or, if this device offered the file, received it. The ids are in hex. */
   readonly users = new Set<string>();
   /**
-   * Pools (hex) whose devices may download the file from here: those in which this device offered it or
-   * received verified blocks of it. An offer of the same root in another pool gives no access.
+   * The devices of these pools (ids in hex) may download the file from this device. They are the pools in which this
+   * device offered the file or received verified blocks of it. An offer of the same root in another pool gives no
+   * access.
    */
   readonly servedPools = new Set<string>();
   readonly #stores: FileStores;
@@ -111,7 +112,7 @@ export class SharedFile {
     return this.stored.full;
   }
 
-  /** The original was moved, changed or deleted. Nothing may be written to this file. */
+  /** Returns whether the original was moved, changed or deleted. Nothing may be written to a lost file. */
   get isLost(): boolean {
     return this.use.isInPlace && !this.complete;
   }
@@ -122,31 +123,34 @@ export class SharedFile {
     return (this.stored.count - 1) * BLOCK_BYTES + blockLength(this.size, last);
   }
 
-  /** The space that the file takes in this device's store. */
+  /** Returns the space that the file takes in this device's store. */
   get bytesStored(): number {
     if (this.use.isInPlace) return 0;
     return Math.max(this.bytesHeld, (this.prefetch?.leaves.length ?? 0) * BLOCK_BYTES);
   }
 
-  /** What its row adds to the totals. */
+  /** Returns what the file's row adds to the totals. */
   get share(): Totals {
     const { isInPlace, wasSpare } = this.use;
     return { files: 1, bytes: isInPlace ? 0 : this.bytesHeld, spare: Number(wasSpare) };
   }
 
-  /** Sibling hashes of a block; undefined if they are unknown. */
+  /** Resolves with the sibling hashes of a block, or with undefined if they are unknown. */
   async proof(block: number): Promise<readonly Bytes[] | undefined> {
     await this.#migrateHashes();
     return this.#hashes.proof(block);
   }
 
-  /** The leaves of one frame, concatenated. The file must be complete, and have several blocks. */
+  /** Resolves with the concatenated leaves of one frame. The file must be complete, and have several blocks. */
   async leaves(from: number): Promise<Bytes> {
     await this.#migrateHashes();
     return this.#hashes.leaves(from, LEAVES_PER_FRAME_MAX);
   }
 
-  /** Verifies the leaf hash of a block. If it is valid, stores it with its proof, to prove the block to others. */
+  /**
+   * Verifies the leaf hash of a block. A valid leaf is stored with its proof, so that the block can be proven to other
+   * devices.
+   */
   async verifyLeaf(block: number, leaf: Bytes, proof: readonly Bytes[]): Promise<boolean> {
     this.#verify ??= proofVerifier(this.root, this.blocks);
     if (!this.#verify(leaf, block, proof)) return false;
@@ -157,7 +161,7 @@ export class SharedFile {
     return true;
   }
 
-  /** [FILE-10] Blocks of the draft that have no valid proof stay missing, and are downloaded again. */
+  /** [FILE-10] Prefetched blocks without a valid proof stay missing, and are downloaded again. */
   async #provePrefetch(
     prefetch: PrefetchBlocks,
     next: Parameters<typeof prefetchProofs>[2],
@@ -174,20 +178,20 @@ export class SharedFile {
     return this.#stores.blobs.write(this.blob, block * BLOCK_BYTES, data);
   }
 
-  /** Undefined if the block cannot be read. */
+  /** Resolves with undefined if the block cannot be read. */
   async readBlock(block: number): Promise<Bytes | undefined> {
     const length = blockLength(this.size, block);
     const reading = this.#stores.blobs.read(this.blob, block * BLOCK_BYTES, length);
-    // The blobs log their failure.
+    // The error can be dropped, because the blob port logs its own failures.
     const data = await reading.catch(() => undefined);
     return data?.length === length ? data : undefined;
   }
 
   /** Saves all changes. No bit becomes durable before its block and its hashes. */
   save(): Promise<void> {
-    // Save one at a time: an older row written last would undo newer bits.
+    // Saves run one at a time, because an older row written last would undo newer bits.
     const saved = this.#saving.then(() => this.#save());
-    // The caller gets the failure.
+    // The failure is ignored here because the caller gets it through `saved`.
     this.#saving = saved.catch(() => {});
     return saved;
   }
@@ -207,7 +211,7 @@ export class SharedFile {
     ]);
   }
 
-  /** Returns the same file without any blocks. Its row is saved only after the pending saves of this object. */
+  /** Returns the same file without any blocks. The new object's row is saved only after the pending saves of this object. */
   withoutContent(blob: string): SharedFile {
     const empty = new SharedFile(this.root, this.size, blob, this.#stores);
     empty.#saving = this.#saving;
@@ -216,14 +220,14 @@ export class SharedFile {
     return empty;
   }
 
-  /** The same file after its original was lost. It is never saved. */
+  /** Returns the same file marked as having lost its original. The result is never saved. */
   withoutOriginal(): SharedFile {
     const lost = this.withoutContent(this.blob);
     lost.use.isInPlace = true;
     return lost;
   }
 
-  /** Takes over what was decided about another copy of the same file. */
+  /** Takes over the decisions that were made about another copy of the same file. */
   replaces(other: SharedFile): void {
     const { isKept, offers } = other.use;
     Object.assign(this.use, { isKept, offers });
@@ -231,7 +235,10 @@ export class SharedFile {
     for (const pool of other.servedPools) this.servedPools.add(pool);
   }
 
-  /** Deletes the file from this device. `written`: its pending writes, which would recreate the content. */
+  /**
+   * Deletes the file from this device. `written` stands for the file's pending writes, which are awaited because they
+   * would recreate the content.
+   */
   async remove(written?: Promise<unknown>): Promise<void> {
     const { writer } = this.#stores;
     await this.#saving;
@@ -268,7 +275,7 @@ export class SharedFile {
     await Promise.all([this.#hashes.save(writer), ...changes]);
   }
 
-  /** Notes by which way a block has come or gone. */
+  /** Records whether a block was transferred through the relay or through a member's device. */
   countPath(peer: { readonly relayed: boolean; readonly through?: string }, bytes: number): void {
     if (peer.relayed) this.bytesThroughServer += bytes;
     this.use.isThroughMember ||= peer.through !== undefined;
@@ -293,8 +300,8 @@ export class SharedFile {
   }
 
   /**
-   * Restores a file from its row and that of its use; undefined if the row is invalid. Its blocks count only if `hasContent`
-   * confirms that the content still exists.
+   * Restores a file from its row and the row of its FileUse. Resolves with undefined if the file's row is invalid. The
+   * stored blocks count only if `hasContent` confirms that the content still exists.
    */
   static async restore(
     [key, row, useRow]: readonly [key: string, row: Bytes, useRow?: Bytes | undefined],

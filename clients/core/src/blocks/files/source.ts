@@ -1,4 +1,4 @@
-// A device from which a download gets blocks, and how many it is asked for at once.
+// Tracks a device from which a download gets blocks, and how many blocks the device is asked for at once.
 
 import type { Peer } from '../../net/mesh/peer.ts';
 import {
@@ -14,15 +14,18 @@ import { Bitfield } from './bitfield.ts';
 export class BlockSource {
   readonly peer: Peer;
   readonly has: Bitfield;
-  /** Transfer numbers of open requests by block. */
+  /** Maps each block with an open request to the request's transfer number. */
   readonly outstanding = new Map<number, number>();
   readonly refused = new Set<number>();
   lastActiveMs = 0;
   #window = REQUESTS_PER_CONNECTION_MIN;
   #invalidBlocks = 0;
-  /** No block has come since the last strike, or from a device that is known to be silent. */
+  /**
+   * Is true if no block has arrived since the last strike, or if none has arrived yet from a device that is known to be
+   * silent.
+   */
   #isDoubted: boolean;
-  /** [MESH-12] As it was when the download began. */
+  /** [MESH-12] The peer's credibility is read once, when the download begins. */
   readonly credibility: number;
 
   constructor(peer: Peer, blocks: number) {
@@ -32,7 +35,10 @@ export class BlockSource {
     this.credibility = peer.score?.credibility?.() ?? 0;
   }
 
-  /** [CLI-4] False after SOURCE_STRIKES_MAX invalid blocks of this file, and while the device rests. */
+  /**
+   * [CLI-4] Returns false after SOURCE_STRIKES_MAX invalid blocks of this file, and while the peer's score suspends it
+   * as a source.
+   */
   get isUsable(): boolean {
     return this.#invalidBlocks < SOURCE_STRIKES_MAX && this.peer.score?.rests('source') !== true;
   }
@@ -41,20 +47,22 @@ export class BlockSource {
   isSilent(nowMs: number): boolean {
     const isBusy = nowMs - (this.peer.bulkMovedMs ?? Number.NEGATIVE_INFINITY) < SOURCE_SILENCE_MS;
     const limitMs = isBusy ? BUSY_SOURCE_SILENCE_MS : SOURCE_SILENCE_MS;
-    // Requests are served in order, and on a slow uplink those of other files take minutes.
+    // A block of any file counts as activity, because requests are served in order, and on a slow uplink the requests
+    // for other files take minutes.
     const activeMs = Math.max(this.lastActiveMs, (isBusy && this.peer.blockArrivedMs) || 0);
     return this.outstanding.size > 0 && nowMs - activeMs >= limitMs;
   }
 
-  /** The number of requests that may be open. It follows the source's rate. */
+  /** Returns how many requests may be open. The number follows the source's rate. */
   get window(): number {
     const connections = this.peer.extra?.preferred?.length ?? 1;
     return this.#isDoubted ? 1 : Math.max(this.#window, REQUESTS_PER_CONNECTION_MIN * connections);
   }
 
   /**
-   * `tookMs` is the time from a request to its block. The window grows until blocks wait for REQUEST_QUEUE_MS. So a slow source
-   * delays few blocks, and a source that serves many devices is asked for a block only shortly before it can send it.
+   * `tookMs` is the time from a request to its block. The window grows until requests wait for REQUEST_QUEUE_MS. A slow
+   * source therefore delays few blocks, and a source that serves many devices is asked for a block only shortly before
+   * it can send the block.
    */
   onBlock(tookMs: number): void {
     const step = tookMs <= (this.peer.roundTripMs ?? 0) + REQUEST_QUEUE_MS ? 1 : -1;

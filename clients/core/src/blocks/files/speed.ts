@@ -1,7 +1,8 @@
-// Transfer speed for display: smoothed over a few seconds, and zero when nothing is transferred.
+// Measures transfer speed for display. The speed is smoothed over a few seconds, and is zero when nothing is
+// transferred.
 
 const SMOOTHING = 0.25;
-/** Empty samples in a row after which the speed is zero. */
+/** After this many empty samples in a row, the speed is zero. */
 const IDLE_SAMPLES_MAX = 3;
 
 export class Speed {
@@ -14,7 +15,7 @@ export class Speed {
     this.#lastMs = nowMs;
   }
 
-  /** Whether bytes were transferred recently. */
+  /** Returns whether bytes were transferred recently. */
   get active(): boolean {
     return this.#bytes > 0 || this.bytesPerSecond > 0;
   }

@@ -1,5 +1,5 @@
-// Loads the files that earlier runs stored, and deletes content without a row, which an interrupted import
-// left behind.
+// Loads the files that earlier runs stored, and deletes content without a row, which an interrupted import has left
+// behind.
 
 import { BLOCK_BYTES, type Bytes, toHex } from '@rockpool/protocol';
 import { rowKeys } from '../../base/store/row-keys.ts';
@@ -11,22 +11,26 @@ import { type FileStores, SharedFile } from './shared-file.ts';
 
 /** Root hashes are evenly distributed, so their first digit splits the rows into pages of similar size. */
 const KEY_PAGES = [...'0123456789abcdef'];
-/** Each page is a round trip to the store before the first pool is shown, so a few files are read at once. */
+/**
+ * Each page costs a round trip to the store before the first pool is shown, so up to this many files are read as a
+ * single page.
+ */
 const FILES_IN_ONE_PAGE_MAX = 1000;
 
 /**
- * [FILE-27] A device with many files reads only the rows of the roots that it needs. Nothing may add a file to the registry before
- * its root is loaded, or it would replace the stored one. So a row that is not loaded never changes, and may be read twice.
+ * [FILE-27] A device with many files reads only the rows of the roots that it needs. Nothing may add a file to the
+ * registry before the file's root is loaded, or the new file would replace the stored file. A row that is not loaded
+ * therefore never changes, and may be read twice.
  */
 export class StoredFiles {
-  /** Some rows have not been read. */
+  /** Is true while some rows have not been read. */
   hasUnread = false;
-  /** The names of the content that this run has made, which may have no row yet. */
+  /** Lists the blobs that this run has created, which may have no row yet. */
   readonly newBlobs = new Set<string>();
   readonly #stores: FileStores;
   readonly #registry: FileRegistry;
   readonly #copies: KnownCopies;
-  /** The loaded roots (hex), while `hasUnread`. */
+  /** While `hasUnread` is true, this set has the loaded roots in hex. */
   readonly #roots = new Set<string>();
   #loadingAll: Promise<void> | undefined;
 
@@ -36,7 +40,7 @@ export class StoredFiles {
     this.#copies = copies;
   }
 
-  /** Must have ended before the other methods are used. */
+  /** `start` must have finished before the other methods are used. */
   async start(readsAll: boolean): Promise<void> {
     const areMany = await this.#stores.totals?.load(this.#stores.store);
     this.hasUnread = areMany === true && !readsAll;
@@ -104,7 +108,7 @@ export class StoredFiles {
 
 type Rows = readonly (readonly [key: string, row: Bytes])[];
 
-/** Leaves out the rows that are unreadable. */
+/** Unreadable rows are left out. */
 async function restoreAll(
   rows: Rows,
   useRows: Rows,
@@ -144,13 +148,13 @@ export async function loadStoredFiles(
   }
   for (const { blob } of files) orphans?.delete(blob);
   for (const blob of newBlobs) orphans?.delete(blob);
-  // Keep everything if a row is unreadable, because any content may belong to it. Failed deletions are
-  // retried when all rows are read again.
+  // Nothing is deleted if a row is unreadable, because any content may belong to that row. Failed deletions are retried
+  // when all rows are read again.
   if (orphans !== undefined && unread === 0) removeOrphans([...orphans], stores).catch(() => {});
   return files;
 }
 
-/** One file whose content is known to exist. */
+/** Loads one file whose content is known to exist. */
 export async function loadStoredFile(stores: FileStores, id: string) {
   const key = rowKeys.file(id);
   const [row, use] = await Promise.all(

@@ -1,4 +1,4 @@
-// The files of all pools on this device, from their offer to their deletion. `exchange` moves their blocks.
+// Manages the files of all pools on this device, from their offer to their deletion. `exchange` transfers their blocks.
 
 import { BLOCK_BYTES, type Bytes, fromHex } from '@rockpool/protocol';
 import { logOf } from '../../base/log.ts';
@@ -18,12 +18,12 @@ import type { FileStores, SharedFile } from './shared-file.ts';
 import { loadStoredFile, StoredFiles } from './stored-files.ts';
 
 export interface SwarmDeps extends FileSettingsDeps {
-  /** The state of the file with this id has changed. */
+  /** Is called when the state of the file with the given id has changed. */
   onChanged(id: string): void;
   onDownloaded(id: string): void;
-  /** A recipient in the pool (hex) has all of a file that this device offered there. */
+  /** Is called when a recipient in the pool (id in hex) has the whole of a file that this device offered there. */
   onSent(id: string, pool: string): void;
-  /** An entry that offered a file was deleted. */
+  /** Is called when an entry that offered a file was deleted. */
   onWithdrawn?(): void;
 }
 
@@ -36,7 +36,7 @@ export class Swarm {
   readonly #registry: FileRegistry;
   readonly #offers: Offers;
   readonly #copies: KnownCopies;
-  /** Pending writes. `stop` waits for them before the store is closed. */
+  /** `stop` waits for these pending writes before the store is closed. */
   readonly #writes = new Set<Promise<unknown>>();
   readonly #runningOffers = new Map<string, Promise<unknown>>();
   #loading: Promise<void> | undefined;
@@ -85,20 +85,20 @@ export class Swarm {
     });
   }
 
-  /** Loads the files that this device stores, or prepares for loading them one by one. All other methods need that. */
+  /** Loads the files that this device stores, or prepares for loading them one by one. All other methods depend on this step. */
   load(): Promise<void> {
     const { readsAllFiles = false } = this.#deps.platform;
     this.#loading ??= this.settings.load().then(() => this.stored.start(readsAllFiles));
     return this.#loading;
   }
 
-  /** Afterwards `files` has all of them. */
+  /** Afterwards, `files` returns every stored file. */
   async loadAll(): Promise<void> {
     await this.load();
     await this.stored.loadAll();
   }
 
-  /** The sums over the files that `files` lacks. */
+  /** Returns the totals of the stored files that are not loaded yet. */
   get unread(): Totals | undefined {
     return this.stored.hasUnread ? this.#stores.totals?.unread : undefined;
   }
@@ -130,7 +130,10 @@ export class Swarm {
     await Promise.allSettled(this.#writes);
   }
 
-  /** Hashes a file, and copies it into this device's store or reads it in place. Devices in `pools` get its blocks meanwhile. */
+  /**
+   * Hashes a file, and copies it into this device's store or reads it in place. Meanwhile the devices in `pools` can
+   * prefetch the file's blocks.
+   */
   async importFile(
     source: FileSource | StreamSource,
     pools: readonly string[] = [],
@@ -155,7 +158,7 @@ export class Swarm {
     }
   }
 
-  /** Serves an imported file in these pools from now on. Resolves with true if the file was new here. */
+  /** Serves an imported file in the given pools from then on. Resolves with true if the file was new to this device. */
   async shareFile(pools: readonly string[], file: SharedFile): Promise<boolean> {
     if (!this.stored.isLoaded(file.root)) await this.stored.load([file.root]);
     await this.checkOriginal(file.id);
@@ -195,10 +198,10 @@ export class Swarm {
     return known === undefined;
   }
 
-  /** Nothing may delete the file with this id while `offer` shares it and writes its entry. */
+  /** Nothing may delete the file with the given id while `offer` shares the file and writes its entry. */
   async whileOffering<T>(id: string, offer: () => Promise<T>): Promise<T> {
     const running = Promise.resolve(this.#runningOffers.get(id)).then(offer);
-    // The caller gets the failure.
+    // The failure is ignored here because the caller gets it through `running`.
     const ended = running.catch(() => {});
     this.#runningOffers.set(id, ended);
     await ended;
@@ -206,7 +209,7 @@ export class Swarm {
     return running;
   }
 
-  /** Asks again who has the file. Those who had it may have deleted it since. */
+  /** Asks again which devices have the file, because those that had it may have deleted it since. */
   forgetHolders(id: string): void {
     const fileState = this.#registry.get(id);
     if (fileState === undefined) return;
@@ -214,7 +217,10 @@ export class Swarm {
     for (const pool of fileState.pools) this.exchange.seek(pool, [fileState]);
   }
 
-  /** [CLI-47] The copies that a device (hex) has confirmed before this time count again only once it confirms them anew. */
+  /**
+   * [CLI-47] The copies that a device (id in hex) confirmed before `beforeMs` no longer count, until the device
+   * confirms them again.
+   */
   async withdrawCopies(device: string, beforeMs: number): Promise<void> {
     await this.loadAll();
     for (const id of this.#stopped ? [] : this.#copies.withdraw(device, beforeMs)) {
@@ -226,12 +232,12 @@ export class Swarm {
     }
   }
 
-  /** Settles when the running offer of the file has ended; undefined if none is running. */
+  /** Returns a promise that settles when the file's running offer has ended, or undefined if no offer is running. */
   runningOffer(id: string): Promise<unknown> | undefined {
     return this.#runningOffers.get(id);
   }
 
-  /** A recipient has all of the file. `offer` is an `offerKey`. */
+  /** Records that a recipient has the whole file. `offer` is an `offerKey`. */
   markSent(id: string, offer: string): void {
     const file = this.file(id);
     if (file?.use.offers.get(offer) !== 'unsent' || this.#stopped) return;
@@ -240,7 +246,7 @@ export class Swarm {
     this.#deps.onSent(id, poolOfOffer(offer));
   }
 
-  /** Serves what this device has of a file, now and later, in a further pool. */
+  /** Serves a file in a further pool, including the blocks that arrive later. */
   serve(id: string, pool: string): void {
     const file = this.file(id);
     if (file === undefined || file.servedPools.has(pool)) return;
@@ -248,7 +254,7 @@ export class Swarm {
     this.exchange.announce(file);
   }
 
-  /** These pools offer the file no more. Deletes it unless another one does. */
+  /** Records that the given pools no longer offer the file. Deletes the file unless another pool offers it. */
   async withdraw(id: string, pools: readonly string[]): Promise<void> {
     this.#deps.onWithdrawn?.();
     const root = fromHex(id.slice(0, id.indexOf('/')));
@@ -264,7 +270,7 @@ export class Swarm {
     await this.#trackWrite(fileState.file.remove(written));
   }
 
-  /** Withdraws all files but the `kept` ones (ids) from these pools. Rejects if some may be left. */
+  /** Withdraws all files from the given pools, except those whose ids are in `kept`. Rejects if some files may remain. */
   async withdrawAll(pools: ReadonlySet<string>, kept: ReadonlySet<string>): Promise<void> {
     if (this.stored.hasUnread) await this.stored.loadAll();
     await this.#offers.settled();
@@ -282,7 +288,7 @@ export class Swarm {
     return this.#offers.add(offer);
   }
 
-  /** Ends a download. If `isDeclined`, later offers and starts do not continue it either. */
+  /** Ends a download. If `isDeclined`, neither later offers nor restarts continue the download. */
   pause(id: string, isDeclined: boolean): void {
     const fileState = this.#registry.get(id);
     if (fileState === undefined || fileState.file.complete) return;
@@ -296,7 +302,7 @@ export class Swarm {
     this.#save(file);
   }
 
-  /** Deletes a file's content. Its row stays, and says that it is not wanted. */
+  /** Deletes a file's content. The file's row stays, and says that the file is not wanted. */
   async dropContent(id: string, { wasSpare = false } = {}): Promise<void> {
     const fileState = this.#registry.get(id);
     if (fileState === undefined) return;
@@ -308,12 +314,15 @@ export class Swarm {
     fileState.reads.cancel();
     this.exchange.announceDeletion(file);
     for (const pool of fileState.pools) this.exchange.seek(pool, [fileState]);
-    // A pending write would recreate the content.
+    // The download's writes are awaited, because a pending write would recreate the content.
     await download?.written();
     await this.#trackWrite(file.removeContent().then(() => fileState.file.save()));
   }
 
-  /** Notices that an original was moved, changed or deleted, or that it is back. Its row stays meanwhile. */
+  /**
+   * Detects that an original was moved, changed or deleted, or that it is back. The file's row is kept while the
+   * original is missing.
+   */
   async checkOriginal(id: string): Promise<void> {
     const file = this.file(id);
     if (!file?.use.isInPlace) return;
@@ -335,7 +344,7 @@ export class Swarm {
     const { file, download, otherWay } = fileState;
     file.use.requests.add(requestKey(pool));
     if (file.complete) {
-      // [FILE-5] If it is here from another pool, a feature may have a way to get the sample.
+      // [FILE-5] If the file came from another pool, a feature may have a way to get the sample blocks.
       if (!file.servedPools.has(pool)) this.#deps.onChanged(file.id);
       return;
     }
@@ -349,7 +358,7 @@ export class Swarm {
       this.exchange.endDownload(fileState);
     this.exchange.seek(pool, [fileState]);
     this.#deps.onChanged(file.id);
-    // Remember the request across restarts, unless the disk is full.
+    // Saving keeps the request across restarts. A failure, as on a full disk, is ignored.
     await this.#trackWrite(file.save()).catch(() => {});
   }
 
@@ -361,7 +370,7 @@ export class Swarm {
     return fileState;
   }
 
-  /** Reads a part of a file, after downloading the blocks that are missing. Rejects if they do not arrive. */
+  /** Reads a range of a file, after downloading the blocks that are missing. Rejects if the blocks do not arrive. */
   async read(id: string, offset: number, wanted: number): Promise<Bytes> {
     const { clock, blobs } = this.#deps.platform;
     const fileState = this.#registry.get(id);
@@ -400,7 +409,10 @@ export class Swarm {
     return Array.from(this.#registry.all(), ({ file }) => file);
   }
 
-  /** Files that were requested in a pool, and that no connected device sends. Whispered ones are not in the pool. */
+  /**
+   * Returns the roots of the files that were requested in a pool and that no connected device is sending. Whispered
+   * files do not count as being in the pool.
+   */
   stalledRoots(pool: string): readonly Bytes[] {
     return [...this.#registry.awaited.all()]
       .filter(({ file, pools }) => file.use.usedMs > 0 && pools.has(pool))
@@ -409,7 +421,7 @@ export class Swarm {
   }
 
   servesRoot(pool: string, root: Bytes): boolean {
-    // The device that lacks the file asks again.
+    // An unloaded root is loaded in the background, because the device that lacks the file will ask again.
     this.#whenLoaded([root], () => {});
     return this.#registry
       .ofRoot(root)
@@ -421,7 +433,10 @@ export class Swarm {
     return fileState && transferFacts(fileState);
   }
 
-  /** The average speed of the file's download or, once it is complete, of its uploads; 0 if nothing was moved. */
+  /**
+   * Returns the average speed of the file's download or, once the file is complete, of its uploads. Returns 0 if
+   * nothing was transferred.
+   */
   averageSpeed(id: string): number {
     const { bytes = 0, sinceMs = 0 } = this.#registry.get(id)?.moved ?? {};
     return Math.round((bytes * 1000) / Math.max(1, this.#deps.platform.clock.nowMs() - sinceMs));
@@ -437,7 +452,7 @@ export class Swarm {
     }
   }
 
-  /** Ends the download, and shows the state of `file`, which may be the same as before. */
+  /** Ends the download and makes `file` the current file, which may be the same object as before. */
   #replace(fileState: FileState, file: SharedFile): void {
     this.exchange.endDownload(fileState);
     fileState.file = file;

@@ -8,7 +8,7 @@ import type { FileConnection } from '../../net/mesh/peer.ts';
 import { Sender } from '../../net/sender.ts';
 import { READ_AHEAD_BLOCKS, REQUESTS_SERVED_MAX } from '../limits.ts';
 
-/** A block that a device may get. If `read` or `proof` fails or has no result, the request is refused. */
+/** Describes a block that a device may get. If `read` or `proof` fails or has no result, the request is refused. */
 export interface ServedBlock {
   /** The caller owns the result. */
   read(): Promise<Bytes | undefined>;
@@ -24,7 +24,7 @@ interface Job {
 
 export class Upload {
   readonly #connection: FileConnection;
-  /** Reused for every frame, because a channel copies what it sends. */
+  /** One buffer is reused for every frame, because a channel copies what it sends. */
   readonly #frame = new Uint8Array(BLOCK_FRAME_BYTES_MAX);
   readonly #sender: Sender;
   #jobs: Job[] = [];
@@ -90,7 +90,7 @@ export class Upload {
   }
 
   #read({ block }: Job): Promise<Bytes | undefined> {
-    // The blobs log their failure, and the request is refused.
+    // The blob port logs its failure, and the request is refused.
     return block.read().catch(() => undefined);
   }
 }

@@ -1,11 +1,12 @@
-// Reads of a file that wait for blocks, such as those of a player. Their blocks are downloaded before all others.
+// Tracks the reads of a file that wait for blocks, such as a media player's reads. Their blocks are downloaded before
+// all others.
 
 import type { Clock } from '../../base/ports.ts';
 import { READ_WAIT_MS } from '../limits.ts';
 import type { Bitfield } from './bitfield.ts';
 
 interface Read {
-  /** The first block that is still missing. */
+  /** `next` is the read's first block that is still missing. */
   next: number;
   readonly end: number;
   restartTimer(): void;
@@ -19,7 +20,10 @@ export class WaitingReads {
     return this.#reads.size === 0;
   }
 
-  /** Resolves with true once the blocks from `first` to before `end` are here; with false if none arrives for a while. */
+  /**
+   * Resolves with true once the blocks from `first` (inclusive) to `end` (exclusive) are stored, or with false if no
+   * block arrives for a while.
+   */
   wait(clock: Clock, first: number, end: number): Promise<boolean> {
     return new Promise((resolve) => {
       let cancelTimer = () => {};
@@ -41,12 +45,12 @@ export class WaitingReads {
     });
   }
 
-  /** The blocks of the oldest read first. Some may be here already. */
+  /** Yields the blocks of the waiting reads, the oldest read first. Some of the blocks may be stored already. */
   *blocks(): Iterable<number> {
     for (const { next, end } of this.#reads) for (let at = next; at < end; at++) yield at;
   }
 
-  /** To be called after each new block. */
+  /** Must be called after each new block. */
   update(stored: Bitfield): void {
     for (const read of this.#reads) {
       while (read.next < read.end && stored.has(read.next)) read.next++;

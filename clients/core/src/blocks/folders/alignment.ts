@@ -1,19 +1,22 @@
-// Chooses the files whose content starts at a block boundary of the archive. The blocks from such a file on do not depend on what
-// lies before it, so a receiver finds them in an earlier version of the folder. Each aligned file costs half a block of padding
-// on average. Changing the choice would break existing offers, because a device that reads a folder in place computes its archive
-// again after each start.
+// Chooses the files whose content starts at a block boundary of the archive. The blocks from such a file onwards do not
+// depend on what lies before the file, so a receiver finds them in an earlier version of the folder. Each aligned file
+// costs half a block of padding on average. Changing the choice would break existing offers, because a device that
+// reads a folder in place computes the folder's archive again after each start.
 
 import type { Bytes } from '@rockpool/protocol';
 import { FOLDER_ALIGNED_BYTES } from '../limits.ts';
 import type { FolderEntry, ManifestEntry } from './manifest.ts';
 import { RECORD_BYTES } from './tar.ts';
 
-/** A small file is not aligned this soon after another aligned one. That bounds the padding, and evens out the distances. */
+/**
+ * A small file is not aligned within this distance of the previous aligned file. The gap bounds the padding, and evens
+ * out the distances.
+ */
 const GAP_BYTES_MIN = FOLDER_ALIGNED_BYTES / 4;
 
 /**
- * A large file is always aligned, so its blocks are those of the same file outside a folder. A small one is chosen by its
- * path, with a chance in proportion to its size, so that two versions of a folder mostly choose the same.
+ * A large file is always aligned, so its blocks equal those of the same file outside a folder. A small file is chosen
+ * by its path, with a chance in proportion to its size, so that two versions of a folder mostly choose the same files.
  */
 export function withAlignment<T extends FolderEntry>(entries: readonly T[]): (T & ManifestEntry)[] {
   let gap = 0;
@@ -26,7 +29,10 @@ export function withAlignment<T extends FolderEntry>(entries: readonly T[]): (T 
   });
 }
 
-/** From 0 to 1: FNV-1a, mixed like the end of MurmurHash3 because paths often differ in their last bytes only. */
+/**
+ * Hashes a path to a number from 0 to 1. FNV-1a is followed by MurmurHash3's finaliser, because paths often differ only
+ * in their last bytes.
+ */
 function fractionOf(path: Bytes): number {
   let hash = 0x811c9dc5;
   for (const byte of path) hash = Math.imul(hash ^ byte, 0x01000193);

@@ -1,4 +1,5 @@
-// Makes one file of a folder, and opens such a file again. Neither stores anything: each read computes its slice.
+// Packs a folder into one archive file, and opens such an archive. Neither direction stores anything: each read
+// computes its slice.
 
 import type { Bytes } from '@rockpool/protocol';
 import type { ActionResult } from '../../base/result.ts';
@@ -16,18 +17,18 @@ import {
 } from './manifest.ts';
 import { headerOf, layOut, type Place } from './tar.ts';
 
-/** An entry of a folder with its content. */
+/** A member is an entry of a folder together with its content. */
 export interface FolderMember extends FolderEntry {
   read(offset: number, length: number): Promise<Bytes>;
 }
 
-/** `offset`: where the content begins in the archive. Members are in the order of their offsets. */
+/** `offset` is where the member's content begins in the archive. Members are in the order of their offsets. */
 export type ArchivedMember = FolderMember & Pick<Place, 'offset'>;
 
 interface PackOptions {
   /**
-   * Tells tar which paths are not UTF-8. It is optional because it changes the archive's bytes, and a folder that is read in
-   * place must keep the bytes with which it was offered.
+   * Tells tar which paths are not UTF-8. The marking is optional because it changes the archive's bytes, and a folder
+   * that is read in place must keep the bytes with which it was offered.
    */
   readonly marksBinaryPaths?: boolean | undefined;
 }
@@ -72,7 +73,7 @@ async function copyContent(member: FolderMember & Place, slice: Bytes, sliceOffs
   slice.set(content, from - sliceOffset);
 }
 
-/** Both offsets are places in the archive. */
+/** Both offsets are positions in the archive. */
 function copyOverlap(part: Bytes, partOffset: number, slice: Bytes, sliceOffset: number): void {
   const from = Math.max(partOffset, sliceOffset);
   const end = Math.min(partOffset + part.length, sliceOffset + slice.length);
@@ -80,8 +81,8 @@ function copyOverlap(part: Bytes, partOffset: number, slice: Bytes, sliceOffset:
 }
 
 /**
- * Reads the manifest only. The paths are as the sender wrote them: pass them through `safePaths` before they reach a disk.
- * Rejects if `archive` does.
+ * Reads only the manifest. The paths are as the sender wrote them, so pass them through `safePaths` before they reach a
+ * disk. Rejects if a read of `archive` rejects.
  */
 export async function openFolder(
   archive: Pick<FileSource, 'size' | 'read'>,

@@ -1,4 +1,5 @@
-// A folder is offered as one file, a tar archive. Its media type says that it is a folder, and how many files it has.
+// A folder is offered as one file, a tar archive. The file's media type says that it is a folder, and how many files
+// the folder has.
 
 import type { FileEntry } from '../../view/entries.ts';
 
@@ -9,7 +10,7 @@ export function folderOffer(name: string, files: number) {
   return { name: name + EXTENSION, mediaType: `application/x-tar; rockpool-files=${files}` };
 }
 
-/** Undefined for a plain file. The number is the author's claim. */
+/** Returns undefined for a plain file. The number of files is only the author's claim. */
 export function offeredFolder(name: string, mediaType: string): FileEntry['folder'] {
   const files = FOLDER_TYPE.exec(mediaType)?.[1];
   if (files === undefined) return undefined;

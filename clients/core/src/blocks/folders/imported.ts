@@ -1,4 +1,4 @@
-// The files of an imported chat are known by their media type (docs/internals/protocol/files.md, "Imported chats").
+// Recognises the files of an imported chat by their media type (docs/internals/protocol/files.md, "Imported chats").
 
 import type { Entry, FileEntry } from '../../view/entries.ts';
 
@@ -8,7 +8,10 @@ export function isImported(entry: Entry): boolean {
   return entry.kind === 'file' && entry.mediaType.endsWith(IMPORTED);
 }
 
-/** [FILE-25] A second import of an export, such as one with better names, uses the folders of the first, so they stay for it. */
+/**
+ * [FILE-25] A second import of the same export, for example with better names, uses the first import's folders, so the
+ * folders are kept while that import exists.
+ */
 export function foldersDeletedWith(history: FileEntry, files: readonly FileEntry[]): FileEntry[] {
   const title = history.name.replace(/\.jsonl$/, '');
   const others = files.filter(

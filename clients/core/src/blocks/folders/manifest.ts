@@ -1,34 +1,38 @@
-// The list of what a folder contains, as it stands at the end of the folder's archive (docs/internals/protocol/files.md, "Folders").
+// Encodes and decodes the manifest, which lists a folder's contents at the end of the folder's archive
+// (docs/internals/protocol/files.md, "Folders").
 
 import type { Bytes } from '@rockpool/protocol';
 import { FOLDER_ENTRIES_MAX, FOLDER_MANIFEST_BYTES_MAX, FOLDER_PATH_BYTES_MAX } from '../limits.ts';
 
 export interface FolderEntry {
-  /** Names with `/` between them, relative to the folder. Bytes, because a name on Linux need not be UTF-8. */
+  /**
+   * The path is relative to the folder, with `/` between names. It consists of bytes, because a name on Linux need not
+   * be UTF-8.
+   */
   readonly path: Bytes;
   readonly kind: 'file' | 'executable' | 'folder';
-  /** 0 for a folder. */
+  /** The size is 0 for a folder. */
   readonly size: number;
   readonly modifiedMs: number;
 }
 
 export interface ManifestEntry extends FolderEntry {
-  /** Its content starts at a block boundary of the archive. */
+  /** Is true if the entry's content starts at a block boundary of the archive. */
   readonly isAligned?: boolean;
 }
 
-/** Added to the kind byte of an aligned entry. */
+/** This value is added to the kind byte of an aligned entry. */
 const ALIGNED = 128;
 const KINDS = ['file', 'executable', 'folder'] as const;
-/** Kind (1 byte), length of the path (2), size (6), time (6). */
+/** Before its path, an entry has its kind (1 byte), the path's length (2), its size (6) and its time (6). */
 const ENTRY_BYTES = 15;
-/** "RPF1" */
+/** The magic number is "RPF1" in ASCII. */
 const MAGIC = 0x52504631;
-/** Length of the entries (4 bytes) and MAGIC (4). */
+/** The trailer has the length of the entries (4 bytes) and MAGIC (4 bytes). */
 export const TRAILER_BYTES = 8;
 const UINT48_MAX = 2 ** 48 - 1;
 
-/** Undefined if the entries are too many, or a path is too long. */
+/** Returns undefined if there are too many entries, or a path is too long. */
 export function encodeManifest(entries: readonly ManifestEntry[]): Bytes | undefined {
   const length = entries.reduce((sum, { path }) => sum + ENTRY_BYTES + path.length, 0);
   if (entries.length > FOLDER_ENTRIES_MAX || length > FOLDER_MANIFEST_BYTES_MAX) return undefined;
@@ -49,7 +53,10 @@ export function encodeManifest(entries: readonly ManifestEntry[]): Bytes | undef
   return bytes;
 }
 
-/** The length of the entries before this trailer; undefined if it is no trailer, or names too many bytes. */
+/**
+ * Returns the length of the entries before the trailer. Returns undefined if the bytes are not a trailer, or the length
+ * is too large.
+ */
 export function manifestLength(trailer: Bytes): number | undefined {
   const view = viewOf(trailer);
   if (trailer.length !== TRAILER_BYTES || view.getUint32(4) !== MAGIC) return undefined;
@@ -57,7 +64,7 @@ export function manifestLength(trailer: Bytes): number | undefined {
   return length <= FOLDER_MANIFEST_BYTES_MAX ? length : undefined;
 }
 
-/** Decodes the entries without the trailer. Undefined if they are malformed or too many. */
+/** Decodes the entries without the trailer. Returns undefined if the entries are malformed or too many. */
 export function decodeManifest(bytes: Bytes): readonly ManifestEntry[] | undefined {
   const view = viewOf(bytes);
   const entries: ManifestEntry[] = [];

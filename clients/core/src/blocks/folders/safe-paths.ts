@@ -6,36 +6,39 @@ import { FOLDER_DEPTH_MAX, FOLDER_ENTRIES_MAX } from '../limits.ts';
 import type { FolderEntry } from './manifest.ts';
 
 /**
- * `linux` keeps all names that Linux allows, but for control characters. `portable` makes names that Windows, macOS and
- * browsers accept, and takes names that differ only in case or Unicode form for the same.
+ * `linux` keeps all names that Linux allows, except for control characters. `portable` makes names that Windows, macOS
+ * and browsers accept, and treats names that differ only in case or Unicode form as the same.
  */
 export type NameRules = 'linux' | 'portable';
 
 export interface SafePath {
-  /** From the outermost folder inward. With `portable`, all are UTF-8. */
+  /** The names go from the outermost folder inward. With `portable`, all names are UTF-8. */
   readonly names: readonly Bytes[];
-  /** The person should be told, because it is not the sender's path. */
+  /** Is true if the path differs from the sender's path, in which case the person should be told. */
   readonly isRenamed: boolean;
 }
 
 interface Folder extends SafePath {
-  /** By the sender's name. */
+  /** The map's keys are the names that the sender gave. */
   readonly folders: Map<string, Folder>;
-  /** The last number that was tried for each name; a name is taken if it is here. */
+  /** Maps each name that is in use to the last number that was tried for it. */
   readonly taken: Map<string, number>;
 }
 
 const NAME_BYTES_MAX = 255;
-/** Leaves space for a number. */
+/** A name that needs a number is cut to this length, to leave space for the number. */
 const SHORT_NAME_BYTES = 230;
 const UTF8 = new TextDecoder();
 
-/** A path for people. Bytes that are not UTF-8 and control characters become U+FFFD. */
+/** Formats a path for people. Control characters, and bytes that are not UTF-8, become U+FFFD. */
 export function pathInWords(path: Bytes): string {
   return UTF8.decode(path).replace(/[\p{Cc}\u202a-\u202e\u2066-\u2069]/gu, '\ufffd');
 }
 
-/** [FILE-12] One path for each entry, in the same order. Only entries of the same folder get the same one. */
+/**
+ * [FILE-12] Returns one path for each entry, in the same order. Two entries get the same path only if both name the
+ * same folder.
+ */
 export function safePaths(
   entries: readonly Pick<FolderEntry, 'path' | 'kind'>[],
   rules: NameRules,
@@ -44,7 +47,7 @@ export function safePaths(
   let folders = 0;
   return entries.map(({ path, kind }) => {
     const parts = oneCharacterPerByte(path).split('/');
-    // Few deep paths can imply millions of folders.
+    // The number of folders is limited here, because a few deep paths can imply millions of folders.
     const depthMax = folders < FOLDER_ENTRIES_MAX ? FOLDER_DEPTH_MAX : 1;
     const last = parts.splice(depthMax - 1).join('/') || undefined;
     const name = last ?? parts.pop() ?? '';

@@ -1,5 +1,5 @@
-// Where the entries of a folder lie in its archive, and their headers. The format is pax (POSIX.1-2017, "pax Interchange
-// Format"). Nothing here reads a header: readers compute the same places from the manifest.
+// Computes where the entries of a folder lie in its archive, and builds their headers. The format is pax (POSIX.1-2017,
+// "pax Interchange Format"). Nothing here parses a header: readers compute the same positions from the manifest.
 
 import { BLOCK_BYTES, type Bytes, concatBytes, utf8 } from '@rockpool/protocol';
 import type { FolderEntry, ManifestEntry } from './manifest.ts';
@@ -9,17 +9,17 @@ const NAME_BYTES_MAX = 100;
 /** A header has 11 octal digits for a size or time. */
 const NUMBER_MAX = 8 ** 11 - 1;
 const SPACE = 0x20;
-/** Room for the shortest field that pads an extended header. */
+/** The shortest comment field that pads an extended header needs this much space. */
 const COMMENT_BYTES_MIN = 16;
 const STRICT_UTF8 = new TextDecoder('utf-8', { fatal: true });
 
 export interface Place {
   readonly headerOffset: number;
-  /** Where the content begins in the archive. */
+  /** The entry's content begins at this offset in the archive. */
   readonly offset: number;
 }
 
-/** The entries with their places, and the length of the archive with the two empty records that end it. */
+/** Returns the entries with their positions, and the length of the archive including the two empty records that end it. */
 export function layOut<T extends ManifestEntry>(entries: readonly T[]) {
   let end = 0;
   const placed = entries.map((entry): T & Place => {
@@ -33,7 +33,7 @@ export function layOut<T extends ManifestEntry>(entries: readonly T[]) {
   return { placed, length: end + 2 * RECORD_BYTES };
 }
 
-/** All that stands between `headerOffset` and `offset`. */
+/** Returns all bytes between the entry's `headerOffset` and `offset`. */
 export function headerOf(entry: ManifestEntry & Place, marksBinaryPaths = false): Bytes {
   const { path, kind, size, modifiedMs } = entry;
   const mode = kind === 'file' ? 0o644 : 0o755;
@@ -53,8 +53,9 @@ function padded(length: number, unit = RECORD_BYTES): number {
 }
 
 /**
- * A path in an extended header counts as UTF-8 unless this field comes with it, and bsdtar fails on one that is not. The
- * field may only take the place of padding, because readers of all releases compute the places of entries without it.
+ * A path in an extended header counts as UTF-8 unless the `hdrcharset` field comes with it, and bsdtar fails on a path
+ * that is not UTF-8. The field may only replace padding, because readers of all releases compute the positions of
+ * entries without it.
  */
 function withCharset(fields: Bytes, path: Bytes, bytesMax: number): Bytes {
   if (isUtf8(path)) return fields;
@@ -80,8 +81,8 @@ function withComment(fields: Bytes, length: number): Bytes {
 }
 
 /**
- * The pax fields for what a plain header cannot hold. That includes non-ASCII names, which Windows programs would read in their
- * own code page.
+ * Returns the pax fields for what a plain header cannot represent. That includes non-ASCII names, which Windows
+ * programs would read in their own code page.
  */
 function paxFields({ path, size }: FolderEntry): Bytes {
   const isPlain = path.length <= NAME_BYTES_MAX && path.every((byte) => byte < 0x80);
@@ -91,7 +92,7 @@ function paxFields({ path, size }: FolderEntry): Bytes {
   );
 }
 
-/** "LENGTH key=value\n", where LENGTH counts its own digits too. */
+/** A field has the form "LENGTH key=value\n", where LENGTH counts its own digits too. */
 function paxField(key: string, value: Bytes): Bytes {
   const rest = ` ${key}=\n`.length + value.length;
   const length = rest + String(rest + String(rest).length).length;

@@ -1,3 +1,5 @@
+// Connects the account's actions (passkeys, revoking devices, closing the account) to the engine.
+
 import type { FeatureContext } from '../../engine/context.ts';
 import type { DevicePluginOf } from '../../engine/feature.ts';
 import type { account } from './api.ts';

@@ -1,12 +1,13 @@
-// Changes of the person's account that a passkey must sign. If an action gets `paperKey`, the text of the account's paper key,
-// that signs instead. Without it, the action fails with PAPER_KEY_NEEDED where only the paper key can sign.
+// Declares the account changes that a passkey must sign. If an action is given `paperKey`, the text of the account's
+// paper key, the paper key signs instead. Without `paperKey`, an action that only the paper key can sign fails with
+// PAPER_KEY_NEEDED.
 
 import { failuresOf } from '../../base/result.ts';
 import type { Acted } from '../../engine/feature.ts';
 import { onDevice } from '../../engine/feature.ts';
 import type { Id } from '../../view/entries.ts';
 
-/** A passkey that does not belong to the account yet. */
+/** Describes a passkey that has been created but not yet added to the account. */
 export interface NewPasskey {
   readonly id: Uint8Array;
   readonly key: Uint8Array;
@@ -50,17 +51,23 @@ export const account = {
   errors: ERRORS,
   actions: {
     /**
-     * Asks for a passkey. `passkeyId`: a passkey to remove as well, because it may be on the lost device. `otherIds`: devices
-     * to remove with it, such as those that it has added.
+     * Revokes a device after a passkey prompt. `passkeyId` is a passkey to remove as well, because it may be on the
+     * lost device. `otherIds` are further devices to revoke, such as those that the lost device added.
      */
     shutOutDevice: onDevice<
       (deviceId: Id, passkeyId?: Id, otherIds?: readonly Id[], paperKey?: string) => Acted
     >({ remote: 'here', order: 'queued' }),
-    /** Asks for a passkey, and shuts out what `Me.leftOpen` is about. */
+    /** Revokes the keys and devices that `Me.leftOpen` reports, after a passkey prompt. */
     completeRemovals: onDevice<(paperKey?: string) => Acted>({ remote: 'here', order: 'queued' }),
-    /** Makes a passkey in a place that has none of this account. If the person's things are saved, a second prompt lets it open them. */
+    /**
+     * Creates a passkey in an authenticator that has none for this account. If the person's data is saved for
+     * restoring, a second prompt enables the new passkey to decrypt that data.
+     */
     createPasskey: onDevice<() => Acted<NewPasskey>>({ remote: 'here', order: 'queued' }),
-    /** Asks for a passkey that the account has. Call it after a new click, because some browsers allow one prompt per click. */
+    /**
+     * Adds the new passkey after a prompt for an existing one. Call this action after a new click, because some
+     * browsers allow only one prompt per click.
+     */
     addPasskey: onDevice<(passkey: NewPasskey, paperKey?: string) => Acted>({
       remote: 'here',
       order: 'queued',
@@ -69,7 +76,10 @@ export const account = {
       remote: 'here',
       order: 'queued',
     }),
-    /** Leaves all pools and ends the account for good. What this person wrote stays with the others. Asks for a passkey. */
+    /**
+     * Leaves all pools and closes the account for good, after a passkey prompt. The other members keep what this person
+     * wrote.
+     */
     closeAccount: onDevice<(paperKey?: string) => Acted>({
       remote: 'here',
       order: 'queued',

@@ -1,4 +1,5 @@
-// Changes that a passkey or the paper key must sign, so that a stolen device cannot make them: other passkeys, and the end of other devices.
+// Makes the account changes that a passkey or the paper key must sign, so that a stolen device cannot make them:
+// changing the passkeys and revoking other devices.
 
 import {
   type Bytes,
@@ -29,30 +30,31 @@ import { failed } from './api.ts';
 
 export interface AccountChange {
   readonly change: Pick<UserChange, 'add' | 'passkeys' | 'devices' | 'recovery'>;
-  /** The passkeys of which one signs. */
+  /** Any one of these passkeys may sign the change. */
   readonly signers: readonly Bytes[];
-  /** A new paper key signs too. */
+  /** If the change sets a new paper key, this function adds that key's signature. */
   readonly paperKeySigns?: (chainEntry: Bytes) => Promise<Signature>;
-  /** What must be done before the link is submitted. It runs after the prompt, so that cancelling changes nothing. */
+  /** Runs before the chain entry is submitted but after the prompt, so that cancelling the prompt changes nothing. */
   readonly onceSigned?: () => Promise<ActionResult>;
 }
 
 const CHALLENGE_BYTES = 32;
 
-/** The new passkey does not belong to the account before `addPasskey`. */
+/** Creates a passkey, which belongs to the account only after `addPasskey`. */
 export async function createPasskey(engine: FeatureContext): Promise<ActionResult<NewPasskey>> {
   const state = ownState(engine);
   const rpId = engine.session.hello?.rpId;
   if (state === undefined || rpId === undefined) return failed('OFFLINE');
   const made = await registerPasskey(engine, rpId, state);
-  // The new passkey is at hand now, and may be in a drawer once the other one has confirmed it.
+  // The new passkey is tried at once, because the person may have put it away by the time the existing passkey has
+  // confirmed it.
   const isSaving = engine.view().me?.restore?.isOn;
   const trial = made.ok && isSaving && (await tryNewPasskey(engine, made.value));
   if (trial) trialsOf(engine)?.track(trial);
   return made;
 }
 
-/** Makes a passkey with the handle of this account, in a place that has none of it. */
+/** Creates a passkey with this account's user handle, in an authenticator that has no passkey for the account. */
 export async function registerPasskey(
   { names, platform }: FeatureContext,
   rpId: string,
@@ -71,7 +73,7 @@ export async function registerPasskey(
   return succeeded({ id, key, rpId, origins: [platform.sockets.origin] });
 }
 
-/** A passkey that the account has signs that the new one belongs to it. */
+/** Adds a new passkey to the account. One of the account's existing passkeys signs the change. */
 export function addPasskey(
   engine: FeatureContext,
   add: NewPasskey,
@@ -84,7 +86,7 @@ export function addPasskey(
   );
 }
 
-/** Does not delete the passkey from its authenticator, because it may still unlock a browser. */
+/** Removes a passkey from the account but not from its authenticator, because the passkey may still unlock a browser. */
 export async function removePasskey(
   engine: FeatureContext,
   passkey: Id,
@@ -97,15 +99,15 @@ export async function removePasskey(
 }
 
 /**
- * Builds the link, and has one of the passkeys in `signers` sign its hash. If another link was added to the chain first, the
- * person is asked for the passkey again. With the text of the paper key, that signs instead.
+ * Builds the chain entry, and has one of the passkeys in `signers` sign its hash. If another entry reaches the chain
+ * first, the person is prompted again. If `paperKey` is given, the paper key signs instead.
  */
 export async function changeAccount(
   engine: FeatureContext,
   changeOf: (state: UserState) => AccountChange,
   paperKey?: string,
 ): Promise<ActionResult> {
-  // The person is not asked for a passkey in vain.
+  // An offline device fails early, so that the person is not prompted for a passkey in vain.
   if (engine.session.hello === undefined) return failed('OFFLINE');
   let failure: ActionResult | undefined;
   const submitted = await submitUserChainEntry(engine, async (state) => {
@@ -132,7 +134,7 @@ export async function changeAccount(
   return succeeded();
 }
 
-/** [CLI-45] Returns the first signature of the link. A placeholder cannot sign, and is no way into the account. */
+/** [CLI-45] Returns the chain entry's first signature. A placeholder passkey cannot sign, and gives no access to the account. */
 async function authorize(
   engine: FeatureContext,
   chainEntry: Bytes,
@@ -143,7 +145,7 @@ async function authorize(
   if (chain === undefined) return failed('CHAIN_UNKNOWN');
   const state = newestState(chain);
   const allow = signers.filter((it) => passkeysOf(chain).some(({ id }) => equalBytes(id, it)));
-  // Browsers take an empty list for permission to use any passkey.
+  // Browsers treat an empty allow list as permission to use any passkey.
   if (allow.length === 0) {
     if (!isPaperKeyEnough(chain)) return failed('PASSKEY_LAST');
     const closes = change.passkeys?.length === state.credentials.length;
@@ -152,7 +154,7 @@ async function authorize(
   }
   const { crypto, passkeys } = engine.platform;
   if (paperKey !== undefined) {
-    // Its library for elliptic curves would otherwise be part of the first load.
+    // The signer is imported lazily, to keep its elliptic-curve library out of the first page load.
     const { ownPaperKey, signByPaperKey } = await import('../../identity/paper-signer.ts');
     const paper = ownPaperKey(crypto, state, paperKey);
     return paper ? succeeded(await signByPaperKey(paper, chainEntry)) : failed('PAPER_KEY_WRONG');
@@ -168,7 +170,7 @@ async function authorize(
   return succeeded({ by: 'passkey', credential, authData, clientData, sig });
 }
 
-/** A passkey that is being removed may be lost, so another one signs. */
+/** Returns the ids of the passkeys that may sign. The passkey being removed is excluded, because it may be lost. */
 export function remaining({ credentials }: UserState, removed?: Bytes): readonly Bytes[] {
   const ids = credentials.map(({ id }) => id);
   return removed === undefined ? ids : ids.filter((id) => !equalBytes(id, removed));

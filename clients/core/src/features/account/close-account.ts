@@ -1,4 +1,4 @@
-// Closes an account for good: it leaves all pools, and then nothing can sign for it any more.
+// Closes an account for good: the account leaves all pools, and afterwards no key can sign for it.
 
 import { isDeviceActive, NO_PAPER_KEY, toHex, type UserState } from '@rockpool/protocol';
 import { logOf } from '../../base/log.ts';
@@ -13,7 +13,7 @@ import { failed } from '../pools/api.ts';
 import { endMembership, isOnlyOwner } from '../pools/revoke-access.ts';
 import { changeAccount, ownState } from './change-account.ts';
 
-/** Changes nothing until the passkey has signed, and nothing if others would be left in a pool without an owner. */
+/** Changes nothing until the passkey has signed, and nothing at all if other members would remain in a pool without an owner. */
 export async function closeAccount(
   engine: FeatureContext,
   paperKey?: string,
@@ -29,7 +29,8 @@ export async function closeAccount(
   const leaveAll = async (signedSeq: number): Promise<ActionResult> => {
     const refreshed = await engine.chains.refreshUser(account.user);
     if (refreshed === 'offline') return failed('OFFLINE');
-    // Another link came first during the prompt, so the node will refuse this one, and a further prompt follows.
+    // Another chain entry arrived during the prompt, so the node will refuse the signed entry and the person will be
+    // prompted again.
     if (ownState(engine)?.seq !== signedSeq) return succeeded();
     if (isNeeded()) return failed('POOL_ONLY_OWNER');
     for (const openPool of pools()) {
@@ -39,7 +40,7 @@ export async function closeAccount(
     const own = engine.openPools.get(userId);
     if (own?.view().backup?.isOn) {
       backedUp = own;
-      // A closed account gets no ticket with which it could delete its backup.
+      // The backup is switched off first, because a closed account cannot get a ticket to delete its backup.
       await switchBackup(own, 'off');
     }
     return succeeded();

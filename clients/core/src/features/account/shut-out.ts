@@ -1,4 +1,5 @@
-// Shuts devices out of the account, with every id that they have had. A passkey or the paper key signs that.
+// Revokes devices of the account, including every id that they have had. A passkey or the paper key signs the
+// revocation.
 
 import {
   type Bytes,
@@ -17,7 +18,7 @@ import { deviceRevocations, withFormerIds } from '../../identity/chains/ended-de
 import type { Id } from '../../view/entries.ts';
 import { changeAccount, remaining } from './change-account.ts';
 
-/** With `passkey`, the passkey that may be on the lost device is removed by the same signature. */
+/** If `passkey` is given, the same signature also removes that passkey, which may be on the lost device. */
 export async function shutOutDevices(
   engine: FeatureContext,
   devices: readonly Id[],
@@ -29,7 +30,8 @@ export async function shutOutDevices(
   const lost = passkey === undefined ? undefined : fromHex(passkey);
   const changeOf = (state: UserState) => {
     const ids = allIdsOf(engine, state, devices);
-    // If no id is left to shut out, the named ones are sent, so that the node says why: unknown, or shut out before.
+    // If no id remains to be revoked, the requested ids are sent anyway, so that the node says whether they are unknown
+    // or already revoked.
     const change = { devices: ids.length > 0 ? ids : named, ...(lost && { passkeys: [lost] }) };
     return { change, signers: remaining(state, lost) };
   };
@@ -38,7 +40,7 @@ export async function shutOutDevices(
   return done;
 }
 
-/** Shuts out the keys that an earlier removal has left valid, and the devices that they have added since. */
+/** Revokes the keys that stayed valid after an earlier removal, and the devices that those keys have added since. */
 export async function completeRemovals(
   engine: FeatureContext,
   paperKey?: string,
@@ -48,8 +50,9 @@ export async function completeRemovals(
 }
 
 /**
- * The former ids of these devices, and the later ones: a device may renew its keys while the person reads the question.
- * Leaves out what was shut out before. If one link cannot name all, it names those that can still sign.
+ * Returns the devices' ids with their former and later ids, because a device may renew its keys while the person reads
+ * the confirmation. Ids that are already revoked are omitted. If one chain entry cannot list all ids, those that can
+ * still sign are preferred.
  */
 export function allIdsOf(
   engine: FeatureContext,

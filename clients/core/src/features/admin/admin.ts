@@ -1,4 +1,5 @@
-// Sends a request of the administrators' page, once: the page asks again by itself, and a person decides to repeat a change.
+// Sends the requests of the administrators' page. No request is retried, because the page repeats its reads by itself
+// and a person decides whether to repeat a change.
 
 import {
   type AdminRequest,

@@ -1,20 +1,20 @@
-// The page for the administrators of a cluster.
+// Declares the actions of the page for a cluster's administrators.
 
 import type { AccountPage, AdminRequest, Overview } from '@rockpool/protocol';
 import type { Acted } from '../../engine/feature.ts';
 import { onDevice } from '../../engine/feature.ts';
 
-/** Has the field that was asked for. It is empty if the request was a change. */
+/** The answer has only the field that was requested, and is empty if the request was a change. */
 export interface AdminAnswer {
   readonly overview?: Overview;
   readonly page?: AccountPage;
-  /** A link that makes one account. */
+  /** The invite's link can be used to create one account. */
   readonly invite?: { readonly link: string; readonly expiryMs: number };
 }
 
 declare module '../../view/account.ts' {
   interface Me {
-    /** What this person calls accounts, by their id. Omitted if there are none. */
+    /** The labels that this person has given to accounts are keyed by account id. The field is omitted if there are none. */
     readonly accountLabels?: Readonly<Record<string, string>>;
   }
 }
@@ -22,11 +22,11 @@ declare module '../../view/account.ts' {
 export const admin = {
   name: 'admin',
   actions: {
-    /** For administrators: reads the state of the cluster or its accounts, or changes an account or the settings. */
+    /** Lets an administrator read the state of the cluster or its accounts, or change an account or the settings. */
     administer: onDevice<(request: AdminRequest) => Acted<AdminAnswer>>(),
-    /** The names that this device knows from its pools, by the id of the account. */
+    /** Returns the names that this device knows from its pools, keyed by account id. */
     accountNames: onDevice<() => Acted<Readonly<Record<string, string>>>>(),
-    /** Only the devices of this person learn the label. An empty one removes it. */
+    /** Sets a label that only this person's devices see. An empty label removes the existing one. */
     labelAccount: onDevice<(accountId: string, label: string) => Acted>(),
   },
 } as const;

@@ -1,3 +1,5 @@
+// The events that an always-on agent reports about its disk limit and about the pools that it keeps.
+
 import type { ActionError } from '../../base/result.ts';
 import type { Id } from '../../view/entries.ts';
 
@@ -6,7 +8,7 @@ interface PoolName {
   readonly name: string;
 }
 
-/** The file that an event is about. Only its size is known if no pool of the person offers it any more. */
+/** Describes the file that an event is about. If none of the person's pools offers the file any more, only its size is known. */
 interface AboutFile {
   readonly pool?: PoolName;
   readonly entry?: Id;
@@ -14,15 +16,18 @@ interface AboutFile {
   readonly size: number;
 }
 
-/** What an agent has decided by itself. */
+/** Describes a decision that an agent has made by itself. */
 export type AlwaysOnUpdate =
-  /** The content of a file was deleted for the disk limit. */
+  /** A file's content was deleted to stay within the disk limit. */
   | ({ readonly event: 'deleted' } & AboutFile)
-  /** A file is not downloaded, because it does not fit. `lastCopyBytes`: what the last copies of others' files take. */
+  /**
+   * A file is not downloaded, because it does not fit. `lastCopyBytes` is the space used by other people's files of
+   * which this device has the last copy.
+   */
   | ({ readonly event: 'skipped'; readonly lastCopyBytes?: number } & AboutFile)
-  /** Messages and the files that must stay exceed the limit. */
+  /** The messages and the files that cannot be deleted together exceed the disk limit. */
   | { readonly event: 'overLimit'; readonly lastCopyBytes?: number }
-  /** Whether the servers accept that this device offers itself to everybody. */
+  /** The servers have accepted or refused this device's offer to keep pools for everybody. */
   | { readonly event: 'offering'; readonly refusal?: ActionError }
   /** The agent could not join a pool with an invite that answered its offer. */
   | { readonly event: 'notJoined'; readonly refusal: ActionError }

@@ -1,3 +1,6 @@
+// Connects the actions for always-on devices to the engine, and shows in a pool's view whether those devices keep the
+// pool.
+
 import { logOf } from '../../base/log.ts';
 import { succeeded } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';

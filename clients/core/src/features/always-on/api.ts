@@ -1,4 +1,5 @@
-// Devices that keep pools for members who are away. docs/using/always-on.md says how people see it.
+// Declares the actions for always-on devices, which keep pools for members who are offline. docs/using/always-on.md
+// describes the feature for users.
 
 import { failuresOf } from '../../base/result.ts';
 import type { Acted } from '../../engine/feature.ts';
@@ -7,7 +8,7 @@ import type { Id } from '../../view/entries.ts';
 
 declare module '../../view/pool.ts' {
   interface PoolView {
-    /** The person's always-on devices do not take part. */
+    /** The field is set if the person's always-on devices do not take part in this pool. */
     readonly isNotKept?: true;
   }
 }
@@ -35,14 +36,20 @@ export const alwaysOn = {
   name: 'always-on',
   errors: ERRORS,
   actions: {
-    /** Whether the person's always-on devices take part in a pool. They do until this says otherwise. */
+    /** Sets whether the person's always-on devices take part in a pool. By default they do. */
     keepPool: inPool<(poolId: Id, isKept: boolean) => Acted>({
       isNotForOwnPool: true,
       isLocal: true,
     }),
-    /** Whether an always-on device of whoever runs the servers offers to join pools now. Not if it is the person's own. */
+    /**
+     * Resolves to whether the server operator's always-on device currently offers to join pools. Resolves to false if
+     * that device is the person's own.
+     */
     hasServerAnchor: atOnce<() => Promise<boolean>>({ otherwise: async () => false }),
-    /** Makes that device a member, which can read everything. Resolves when it has joined; a failure is also a notice. */
+    /**
+     * Makes the server operator's always-on device a member, which lets it read everything in the pool. Resolves when
+     * the device has joined. A failure is also shown as a notice.
+     */
     addServerAnchor: inPool<(poolId: Id) => Acted>({ isNotForOwnPool: true, order: 'queued' }),
   },
 } as const;

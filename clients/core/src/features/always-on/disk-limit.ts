@@ -1,5 +1,6 @@
-// Keeps a device within a disk limit. It decides which files are fetched, and stands between the engine and the disk: before a
-// block is written that would exceed the limit, files of lower rank are deleted. So a false offer of a huge file deletes nothing.
+// Keeps a device within a disk limit. The class decides which files are fetched, and wraps the engine's blob port:
+// files of lower rank are deleted only when a block is about to be written that would exceed the limit. So a false
+// offer of a huge file deletes nothing.
 
 import type { BlobPort } from '../../base/ports.ts';
 import { SerialQueue } from '../../base/serial-queue.ts';
@@ -15,10 +16,10 @@ import { type RankedFile, rankFiles } from './rank-files.ts';
 export interface DiskLimitDeps {
   readonly blobs: BlobPort;
   readonly limitBytes: number;
-  /** Whether the files of pinned messages are deleted last. */
+  /** If true, the files of pinned messages are deleted last. */
   readonly countsPins: boolean;
   engine(): FeatureContext;
-  /** What the store with the messages takes on the disk. */
+  /** Resolves to the disk space that the message store uses. */
   storeBytes(): Promise<number>;
   report(update: AlwaysOnUpdate): void;
 }
@@ -28,25 +29,28 @@ class DiskLimitError extends Error {
 }
 
 export class DiskLimit {
-  /** The port that the engine uses, which keeps to the limit. */
+  /** The engine uses this wrapper of the blob port, which enforces the limit. */
   readonly blobs: BlobPort;
   readonly #deps: DiskLimitDeps;
-  /** By blob; with writes that are running, and files that are being imported. */
+  /** The map has the bytes used by each blob, including writes in progress and files that are being imported. */
   readonly #bytes = new Map<string, number>();
-  /** By blob: the offsets that `#bytes` includes. A block may arrive again while its first write waits. */
+  /**
+   * For each blob, the map has the offsets already counted in `#bytes`, because a block may arrive again while its
+   * first write is pending.
+   */
   readonly #offsets = new Map<string, Set<number>>();
   readonly #requestedMs = new Map<string, number>();
   readonly #skipped = new Set<string>();
-  /** By file: the entry of its newest offer that arrived in this run. */
+  /** For each file id, the map has the entry id of the newest offer that arrived in this run. */
   readonly #lastOffers = new Map<string, string>();
   #usedBytes = 0;
-  /** The part of the limit that is left for the content of files. */
+  /** This much of the disk limit is available for the content of files. */
   #capacityBytes = 0;
   #ranked: readonly RankedFile[] | undefined;
   #isOverLimit = false;
   #isStopped = false;
   #onRanked: () => void = () => {};
-  /** Nothing is written or deleted before the files have a rank. */
+  /** Nothing is written or deleted before the files have been ranked once. */
   readonly #firstRanking = new Promise<void>((resolve) => {
     this.#onRanked = resolve;
   });
@@ -81,20 +85,20 @@ export class DiskLimit {
     await this.#queue.settled();
   }
 
-  /** Whether a file fits if all that can be deleted is deleted. */
+  /** Resolves to whether a file of this size would fit after deleting every file that may be deleted. */
   async fits(size: number): Promise<boolean> {
     await this.#firstRanking;
     return size <= this.#bytesForOthers();
   }
 
-  /** A file that the person asks for counts as new. */
+  /** A file that the person requests is ranked as if it had just been offered. */
   onRequested(id: string): void {
     this.#requestedMs.set(id, this.#deps.engine().session.nowMs());
     if (this.#ranked !== undefined)
       this.#ranked = rankFiles(this.#deps.engine(), this.#requestedMs, this.#deps);
   }
 
-  /** To be called when files, pools or messages have changed, but not before all pools are read. */
+  /** Call this method when files, pools or messages have changed, but not before all pools have been read. */
   update(): Promise<void> {
     return this.#queue.run(async () => {
       if (this.#isStopped) return;
@@ -131,7 +135,10 @@ export class DiskLimit {
     this.#usedBytes += bytes;
   }
 
-  /** Returns a test of whether a file is never deleted: the person has offered it, keeps it, or has a valid link to it, or it is a last copy. */
+  /**
+   * Returns a predicate for the files that are never deleted: those that the person has offered, has chosen to keep or
+   * has a valid file link to, and last copies.
+   */
   #stays(): (file: SharedFile | undefined) => boolean {
     const engine = this.#deps.engine();
     const openPools = [...engine.openPools.values()];
@@ -150,7 +157,7 @@ export class DiskLimit {
         isLastCopy(keepers.standing(file.id)));
   }
 
-  /** What the person could save elsewhere to make room. */
+  /** Returns the size of the last copies, which the person could save elsewhere to free space. */
   #lastCopies(): { lastCopyBytes?: number } {
     const { swarm, openPools } = this.#deps.engine();
     const keepers = new FileKeepers(openPools);
@@ -172,7 +179,7 @@ export class DiskLimit {
     );
   }
 
-  /** True if the block is counted now, or was before. */
+  /** Adds the block to the used bytes if it fits. Returns true if the block was counted by this call or an earlier one. */
   #countIfFits(blob: string, offset: number, bytes: number): boolean {
     const offsets = this.#offsets.get(blob) ?? new Set();
     if (offsets.has(offset)) return true;
@@ -191,14 +198,18 @@ export class DiskLimit {
       // The download itself may have been deleted while this block waited.
       const isGone = download !== undefined && swarm.file(download.id) !== download;
       if (isGone) throw new DiskLimitError();
-      // Other blocks may take the room while files are deleted. Each round deletes one more, or ends.
+      // Other blocks may use up the freed space while files are being deleted. The loop ends, because each round
+      // deletes another file or throws.
       while (!this.#countIfFits(blob, offset, bytes)) {
         if (!(await this.#makeSpace(bytes, download?.id))) throw new DiskLimitError();
       }
     });
   }
 
-  /** Deletes files from the lowest rank up to the file `forId`. False if that is not enough. */
+  /**
+   * Deletes files, lowest rank first, until `bytes` fit, but stops at the file `forId`. Resolves to false if there is
+   * still too little space.
+   */
   async #makeSpace(bytes: number, forId?: string): Promise<boolean> {
     const { swarm } = this.#deps.engine();
     const hasSpace = () => this.#usedBytes + bytes <= this.#capacityBytes;
@@ -233,7 +244,7 @@ export class DiskLimit {
     }
   }
 
-  /** A file that is known but not wanted was deleted. It comes again only if somebody offers it again. */
+  /** A file that is known but not wanted has been deleted, and is fetched again only if somebody offers it again. */
   #isToFetch(
     { id, isAutomatic }: RankedFile,
     entry: FileEntry,

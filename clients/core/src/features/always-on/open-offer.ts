@@ -1,5 +1,5 @@
-// Offers this always-on device to everybody on its servers: it joins the pools whose invites reach it, and leaves those of them in
-// which nobody else is left.
+// Offers this always-on device to everybody on its servers. The device joins the pools to which it is invited, and
+// leaves such a pool when it is the last member.
 
 import { ANCHOR_POOL, type Bytes, equalRefs, type ServerFrame } from '@rockpool/protocol';
 import { failedBy } from '../../base/result.ts';
@@ -23,7 +23,7 @@ export class OpenOffer {
   readonly #actions: Actions;
   readonly #report: (update: AlwaysOnUpdate) => void;
   #pendingInvites = 0;
-  /** The servers' last answer to the offer. */
+  /** The field has the servers' last answer to the offer: 'ok' or an error code. */
   #answer: string | undefined;
 
   constructor(engine: FeatureContext, actions: Actions, report: (update: AlwaysOnUpdate) => void) {
@@ -32,10 +32,11 @@ export class OpenOffer {
     this.#report = report;
   }
 
-  /** An offer lasts as long as its socket. A refused one may be accepted later. */
+  /** Sends the offer, which is valid until the socket closes. A refused offer may be accepted later. */
   async offer(): Promise<void> {
     const { session } = this.#engine;
-    // New keys bring a new socket.
+    // A device that is registered as another kind needs new keys first, and makes the offer on the new socket that
+    // follows.
     if (hasOtherKind(this.#engine)) return;
     const refused = await session.sendOnce({ type: 'anchorOffer' });
     const answer = refused === 'offline' ? this.#answer : (refused?.code ?? 'ok');
@@ -61,7 +62,7 @@ export class OpenOffer {
     const before = this.#engine.view().pools.map(({ id }) => id);
     const joined = await this.#actions.acceptInvite(String.fromCharCode(...secret));
     if (!joined.ok) return this.#report({ event: 'notJoined', refusal: joined.error });
-    // The person's own pools are never left.
+    // A pool that the person was already in is not recorded as kept for others, so this device never leaves it.
     if (before.includes(joined.value.poolId)) return;
     const { poolId: id } = joined.value;
     await writer.put(rowKeys.keptForOthers + id, Uint8Array.of(1));

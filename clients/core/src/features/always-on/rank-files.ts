@@ -1,4 +1,4 @@
-// Puts the files that a device stores, or could fetch, in the order in which they deserve its disk.
+// Ranks the files that a device stores or could fetch by their priority for disk space.
 
 import type { Bytes } from '@rockpool/protocol';
 import type { FeatureContext } from '../../engine/context.ts';
@@ -8,13 +8,13 @@ export interface RankedFile {
   readonly id: string;
   readonly root: Bytes;
   readonly size: number;
-  /** The time of its newest offer or request. */
+  /** This is the time at which the file was last offered or requested. */
   readonly timeMs: number;
   readonly isKept: boolean;
   readonly isPinned: boolean;
-  /** The device fetches it without a request. */
+  /** If true, the device fetches the file without a request. */
   readonly isAutomatic: boolean;
-  /** The offer that counts; none if the person has left its pool, or it was deleted. */
+  /** The rank is based on this offer. The field is omitted if the person has left the offer's pool or the offer was deleted. */
   readonly offer?: {
     readonly pool: { readonly id: string; readonly name: string };
     readonly entry: FileEntry;
@@ -29,7 +29,10 @@ function byRank(a: RankedFile, b: RankedFile): number {
   );
 }
 
-/** Files of kept pools first, then those of pinned messages, then the newest. `requestedMs`: when the person asked for a file. */
+/**
+ * Returns the files of kept pools first, then those of pinned messages, then the newest. `requestedMs` maps a file id
+ * to the time at which the person requested the file.
+ */
 export function rankFiles(
   { openPools, swarm, platform }: Pick<FeatureContext, 'openPools' | 'swarm' | 'platform'>,
   requestedMs: ReadonlyMap<string, number>,

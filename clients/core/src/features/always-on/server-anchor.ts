@@ -1,4 +1,4 @@
-// Invites the always-on device that whoever runs the servers offers to everybody (docs/internals/protocol/own-devices.md).
+// Invites the always-on device that the server operator offers to everybody (docs/internals/protocol/own-devices.md).
 
 import { type Bytes, concatBytes, equalRefs, toHex, utf8 } from '@rockpool/protocol';
 import type { ActionResult } from '../../base/result.ts';
@@ -10,7 +10,7 @@ import { withdrawInvite } from '../pools/revoke-access.ts';
 import { failed } from './api.ts';
 import { ANCHOR_JOIN_MS } from './limits.ts';
 
-/** [OWN-9] HPKE info of an invite. */
+/** [OWN-9] Returns the HPKE info for an invite to the device `to`. */
 export function anchorInviteInfo(to: Bytes): Bytes {
   return concatBytes(utf8('rockpool/anchor-invite/v1'), new Uint8Array(1), to);
 }

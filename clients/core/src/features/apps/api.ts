@@ -1,4 +1,5 @@
-// Passes for apps that use `rockpool/room` (docs/internals/protocol/apps.md).
+// Declares the actions that issue and revoke passes for apps that use `rockpool/room`
+// (docs/internals/protocol/apps.md).
 
 import { failuresOf } from '../../base/result.ts';
 import type { Acted } from '../../engine/feature.ts';
@@ -8,25 +9,25 @@ import type { Id } from '../../view/entries.ts';
 export interface AppPassView {
   readonly id: Id;
   readonly poolId: Id;
-  /** Omitted for a program that meets no pages. */
+  /** The origin is omitted for a program that does not connect to any web pages. */
   readonly origin?: string;
   readonly madeMs: number;
   readonly expiryMs: number;
-  /** The person has ended it, but no node has confirmed that, so it may still work. */
+  /** The person has revoked the pass, but no node has confirmed the revocation, so the pass may still work. */
   readonly isEnding?: true;
 }
 
 export interface ProgramPassOptions {
-  /** The origin of the servers, as the program reaches them. */
+  /** The program reaches the servers at this origin. */
   readonly server: string;
-  /** The program meets the pages of this origin. */
+  /** The program can connect to the web pages of this origin. */
   readonly origin?: string | undefined;
   readonly days?: number | undefined;
 }
 
 declare module '../../view/account.ts' {
   interface Me {
-    /** The valid passes that this device has signed, the newest first. Omitted if there are none. */
+    /** Lists the valid passes that this device has signed, newest first. The field is omitted if there are none. */
     readonly appPasses?: readonly AppPassView[];
   }
 }
@@ -50,15 +51,18 @@ export const apps = {
   name: 'apps',
   errors: ERRORS,
   actions: {
-    /** `request` is the fragment that the app has opened, without its `#`. `address` takes the pass to the app. */
+    /**
+     * Signs a pass for an app. `request` is the URL fragment that the app opened, without its `#`. Opening the returned
+     * `address` delivers the pass to the app.
+     */
     approveApp: inPool<(poolId: Id, request: string) => Acted<{ readonly address: string }>>({
       isNotForOwnPool: true,
     }),
-    /** `line` has the pass's private key, which this device does not keep. */
+    /** Signs a pass for a program. The returned `line` contains the pass's private key, which this device does not keep. */
     makeProgramPass: inPool<
       (poolId: Id, options: ProgramPassOptions) => Acted<AppPassView & { readonly line: string }>
     >({ isNotForOwnPool: true }),
-    /** Succeeds once a node has stored the end. After a failure, this device goes on trying. */
+    /** Revokes a pass, and succeeds once a node has stored the revocation. After a failure, this device keeps trying. */
     endAppPass: onDevice<(id: Id) => Acted>({ remote: 'idempotent' }),
   },
 } as const;

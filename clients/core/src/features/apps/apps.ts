@@ -1,4 +1,4 @@
-// Signs passes for pages and programs.
+// Signs app passes for web pages and programs.
 
 import type { Bytes } from '@rockpool/protocol';
 import {
@@ -29,11 +29,11 @@ export function start(engine: FeatureContext, signIn: SignIn): DevicePluginOf<ty
 
   /** [APP-30] */
   async function sign(openPool: OpenPool, origin: string, key: Bytes, lifeMs: number) {
-    // The expiry is by the servers' time, and a page that has just opened does not know that yet.
+    // The expiry uses the servers' time, which a newly opened page knows only once it has connected.
     if ((await engine.session.connection('auth')) === undefined) return failed('OFFLINE');
     const { realm, user, device, expiry: signedInUntilMs } = openPool.self;
     const person = openPool.people.person(openPool.userId);
-    // A new device may know the person's name before it has their records in this pool.
+    // A new device may know the person's name before it has received their records in this pool.
     const { name } = (person.isNameUnknown && engine.view().me) || person;
     const member = { name, salt: engine.platform.random.bytes(NAME_SALT_BYTES) };
     const untilMs = Math.floor(engine.session.nowMs() + lifeMs);

@@ -1,4 +1,4 @@
-// [APP-30] [APP-31] The passes that this device has signed, and their ends.
+// [APP-30] [APP-31] Stores the app passes that this device has signed, and revokes them.
 
 import {
   decodeCbor,
@@ -81,7 +81,10 @@ export class KeptPasses {
     return answer === 'offline' ? failed('APP_END_WAITS') : failedBy(answer);
   }
 
-  /** Sends the ends that wait, and forgets passes that are over. Only a device that is online knows the servers' time. */
+  /**
+   * Sends pending revocations and forgets expired passes. Does nothing while offline, because only an online device
+   * knows the servers' time.
+   */
   catchUp(): void {
     const { session, platform } = this.#engine;
     if (!session.online) return;
@@ -98,7 +101,8 @@ export class KeptPasses {
   #askForEnd(pass: AppPass) {
     const engine = this.#engine;
     const account = engine.account();
-    // A node takes an end only from the keys that have signed the pass. Former keys can end themselves, and their passes with them.
+    // A node accepts a revocation only from the keys that signed the pass. If former keys of this device signed it,
+    // those keys revoke themselves, which also revokes their passes.
     if (account && !equalBytes(pass.device, account.device)) return endRetiredKeys(engine);
     const { expiry } = pass;
     return engine.session.request({ type: 'endAppPass', pass: appPassId(pass), expiry });
@@ -110,7 +114,7 @@ export class KeptPasses {
     if (pool === undefined || user === undefined) return true;
     const states = { realm: pass.realm, pool: newestState(pool), user: newestState(user) };
     const judged = validateAppPass(pass, states, session.nowMs());
-    // APP_PASS_INVALID may only mean that this device's clock is behind.
+    // APP_PASS_INVALID does not count, because it may only mean that this device's clock is behind.
     return !judged.ok && judged.code !== 'APP_PASS_INVALID';
   }
 

@@ -1,2 +1,4 @@
-/** How long a device waits before it asks again for the end of an app pass that the nodes have refused. */
+// The limits of app passes.
+
+/** If the nodes refuse to revoke an app pass, the device tries again after this time. */
 export const APP_END_RETRY_MS = 60_000;

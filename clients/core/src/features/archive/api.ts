@@ -1,24 +1,24 @@
-// What the shells see of exports and imports. They only write and read the files, as a folder or as a ZIP file.
+// Declares exports and imports for the user interfaces, which only write and read the files, as a folder or as a ZIP
+// file.
 
 import { failuresOf } from '../../base/result.ts';
 import type { Acted } from '../../engine/feature.ts';
 import { onDevice } from '../../engine/feature.ts';
 
-/** One file of an export. */
 export interface ExportedFile {
-  /** With `/` between its folders, such as `Harbour/files/plan.pdf`. */
+  /** The path uses `/` as its separator, as in `Harbour/files/plan.pdf`. */
   readonly path: string;
   /** Reads the content from its start, piece by piece. */
   content(): AsyncIterable<Uint8Array>;
 }
 
 export interface Export {
-  /** About how much all files have together. */
+  /** This is an estimate of the total size of all files. */
   readonly bytes: number;
   readonly files: readonly ExportedFile[];
 }
 
-/** One file of an export that is being imported. */
+/** Describes one file of an export that is being imported. */
 export interface ArchivedFile {
   readonly path: string;
   readonly size: number;
@@ -27,27 +27,27 @@ export interface ArchivedFile {
 }
 
 export interface ArchiveReader {
-  /** The next `length` bytes, or fewer at the end. */
+  /** Resolves to the next `length` bytes, or to fewer at the end of the file. */
   read(length: number): Promise<Uint8Array>;
   close(): Promise<void>;
 }
 
-/** What became of the parts of an export. */
+/** Counts what an import has added, skipped and refused. */
 export interface ImportReport {
-  /** The numbers of messages and files that were new on this device. */
+  /** These two fields count the messages and files that were new on this device. */
   readonly messages: number;
   readonly files: number;
-  /** Messages and files that were here already. */
+  /** Counts the messages and files that this device already had. */
   readonly present: number;
-  /** Messages that are damaged, or that no member signed. */
+  /** Counts the messages that are damaged or that no member signed. */
   readonly refusedMessages: number;
-  /** Files that nobody offered in their pool in this form. */
+  /** Counts the files whose content matches no offer in their pool. */
   readonly refusedFiles: number;
-  /** Pools of which this person is no member, as far as this device knows. */
+  /** Counts the pools of which this person is not a member, as far as this device knows. */
   readonly foreignPools: number;
-  /** Histories that are damaged or incomplete. What comes before the damage was read. */
+  /** Counts the pools whose history is damaged or incomplete. Everything before the damage was imported. */
   readonly damagedPools: number;
-  /** How many of `damagedPools` were written by a newer version, and may be intact. Omitted if there are none. */
+  /** Counts the `damagedPools` that a newer version wrote, which may be intact. The field is omitted if there are none. */
   readonly newerPools?: number;
 }
 
@@ -70,9 +70,9 @@ export const archive = {
   name: 'archive',
   errors: ERRORS,
   actions: {
-    /** Everything that this person has in their pools, to be written to a folder or ZIP file. */
+    /** Exports everything that this person has in their pools, for the caller to write to a folder or ZIP file. */
     exportPools: onDevice<() => Acted<Export>>({ remote: 'here', opensAllPools: true }),
-    /** Adds what is missing here from an export of this person or another member. */
+    /** Imports whatever this device lacks from an export by this person or another member. */
     importPools: onDevice<
       (files: readonly ArchivedFile[], onProgress?: (bytes: number) => void) => Acted<ImportReport>
     >({ remote: 'here', opensAllPools: true }),

@@ -1,3 +1,5 @@
+// Connects the export and import actions to the engine.
+
 import { succeeded } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import type { DevicePluginOf } from '../../engine/feature.ts';

@@ -1,5 +1,5 @@
-// A pool's conversation as files for people and programs: `messages.html` and `messages.json`. Both are made piece by
-// piece, because a long history would not fit into one string.
+// Writes a pool's conversation as `messages.html` for people and `messages.json` for programs. Both files are generated
+// piece by piece, because a long history would not fit into one string.
 
 import type { Message } from '../../pool/relations/aggregate-entry.ts';
 import { changeInWords } from '../../view/change-in-words.ts';
@@ -7,9 +7,9 @@ import type { Entry, FileEntry, PersonView, TextEntry } from '../../view/entries
 
 export interface Conversation {
   readonly pool: { readonly id: string; readonly name: string };
-  /** The path of an offered file beside the conversation; undefined if this device does not have it. */
+  /** Returns the path of an offered file relative to the conversation, or undefined if this device does not have the file. */
   pathOf(entry: FileEntry): string | undefined;
-  /** A name that tells the person apart from all others. */
+  /** Returns a name that tells the person apart from all others. */
   nameOf(person: PersonView): string;
 }
 
@@ -24,12 +24,12 @@ blockquote{margin:0;padding-inline-start:.5rem;border-inline-start:2px solid;opa
 audio{display:block;max-width:100%}
 img{display:block;max-width:100%;max-height:20rem}`;
 
-/** Formats that all browsers show and that contain no scripts. */
+/** All browsers display these image formats, and the formats cannot contain scripts. */
 const IMAGES = ['image/png', 'image/jpeg', 'image/gif', 'image/webp', 'image/avif'];
-/** No playlists, which would make the browser fetch the addresses in them. */
+/** Playlist formats are excluded, because they would make the browser fetch the URLs that they list. */
 const AUDIO = /^audio\/(ogg|webm|mp4|mpeg|wav|flac)(;|$)/;
 
-/** Oldest first. */
+/** The entries come oldest first. */
 type Entries = Iterable<Entry> | AsyncIterable<Entry>;
 
 export async function* htmlPieces(
@@ -63,7 +63,7 @@ export async function* htmlPieces(
   yield '</html>\n';
 }
 
-/** As HTML. */
+/** Returns the labels in a message's header, such as "edited" or "pinned", as HTML. */
 function factsOf(entry: Message, who: Conversation['nameOf']): readonly string[] {
   const { whisperTo, isPinned, importance, poll, reactions = [] } = entry;
   return [
@@ -135,7 +135,7 @@ function contentOf(entry: Entry, pathOf: Conversation['pathOf']): object {
   return { name, size, mediaType, path: pathOf(entry), ...marksOf(entry) };
 }
 
-/** JSON leaves out what is undefined. */
+/** Fields may be undefined here, because `JSON.stringify` omits them. */
 function marksOf(entry: Message): object {
   const { replyTo, whisperTo, reactions, isPinned, importance, isUnpermitted, poll } = entry;
   const versions = entry.kind === 'text' ? entry.versions : undefined;

@@ -15,9 +15,12 @@ import { WholeHistory } from './whole-history.ts';
 
 const PIECE_BYTES = 1024 * 1024;
 const PIECE_CHARACTERS = 64 * 1024;
-/** A message is in three files: signed, for people, and for programs. */
+/** Each message is exported three times: in the signed history, in the HTML file and in the JSON file. */
 const COPIES = 3;
-/** The caller reads the files after the action has ended. A room that has closed by then is still read, as it was. */
+/**
+ * A pool is kept open for this long, because the caller reads the exported files after the action has returned. A pool
+ * that has closed by then is still read, in its last state.
+ */
 const KEPT_OPEN_MS = 60_000;
 
 export async function exportPools(engine: FeatureContext): Promise<Export> {
@@ -59,7 +62,7 @@ async function exportPool(
     },
     { path: 'messages.json', content: () => textOf(jsonPieces(conversation, history.entries())) },
     ...files,
-    // The last file, so that an export that was interrupted is not taken for a complete one.
+    // The history is the last file, so that an interrupted export is not mistaken for a complete one.
     { path: 'history.rockpool', content: () => historyOf(engine, openPool, history) },
   ];
   return {
@@ -68,7 +71,7 @@ async function exportPool(
   };
 }
 
-/** Files of the same content are exported once. */
+/** Files with identical content are exported once. */
 function exportedFiles(engine: FeatureContext, openPool: OpenPool, entries: readonly FileEntry[]) {
   const files: ExportedFile[] = [];
   const paths = new Map<string, string>();
@@ -124,7 +127,7 @@ async function* historyOf(
     yield encodePart({ kind: 'links', chain: 'pool', ref: pool, links: chainEntries });
   }
   const records: WireRecord[] = [];
-  // Expired notes may still wait for their deletion.
+  // Relations of expired messages are filtered out, because they may not have been deleted yet.
   const part = async () =>
     encodePart({ kind: 'records', records: await logs.expired.withoutOrphans(records.splice(0)) });
   for await (const wire of history.wires()) {
@@ -140,7 +143,7 @@ function* pagesOf<T>(items: readonly T[]): Iterable<readonly T[]> {
   }
 }
 
-/** Makes names safe, and numbers those that some file systems would take for the same. */
+/** Returns a function that makes file names safe, and numbers the names that would collide on a case-insensitive file system. */
 function uniqueNames(): (name: string) => string {
   const next = new Map<string, number>();
   const taken = new Set<string>();

@@ -1,5 +1,6 @@
-// The file `history.rockpool` of an exported pool: its chains and records as they are stored, so that they can be verified
-// again. It consists of parts: the length in four bytes, then CBOR. The last part shows that the file is complete.
+// Encodes and decodes `history.rockpool`, which has an exported pool's chains and records as stored, so that they can
+// be verified again. The file is a sequence of parts, each a four-byte length followed by CBOR. The last part shows
+// that the file is complete.
 
 import {
   array,
@@ -18,7 +19,7 @@ import {
 } from '@rockpool/protocol';
 import type { ArchiveReader } from './api.ts';
 
-/** Links and records per part. */
+/** One part has at most this many chain entries or records. */
 export const PART_ITEMS_MAX = RECORDS_PER_FRAME_MAX;
 const PART_BYTES_MAX = 4 * 1024 * 1024;
 const LENGTH_BYTES = 4;
@@ -46,7 +47,7 @@ export function encodePart(part: HistoryPart): Bytes {
   return concatBytes(length, body);
 }
 
-/** The next part. Undefined if the file is damaged or ends too early. */
+/** Resolves to the next part, or to undefined if the file is damaged or ends too early. */
 export async function readPart(
   file: ArchiveReader,
 ): Promise<HistoryPart | { readonly kind: 'newer' } | undefined> {

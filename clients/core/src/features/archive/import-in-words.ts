@@ -1,7 +1,9 @@
+// Summarises the result of an import for the person.
+
 import { countInWords } from '../../base/text/words.ts';
 import type { ImportReport } from './api.ts';
 
-/** Says what an import has added, and what it refused and why. */
+/** Returns sentences that say what the import added, and what it refused and why. */
 export function importInWords(report: ImportReport): string {
   const { present, refusedMessages, refusedFiles, foreignPools, newerPools = 0 } = report;
   const damagedPools = report.damagedPools - newerPools;

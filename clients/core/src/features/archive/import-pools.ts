@@ -1,5 +1,5 @@
-// Imports what another device has exported. Its chains and records are verified like those from a node or another device,
-// and a file counts if its content is what somebody offered in the pool.
+// Imports what another device has exported. The export's chains and records are verified like those from a node or a
+// peer, and a file is accepted only if its content matches an offer in the pool.
 
 import {
   type AnyHeader,
@@ -22,7 +22,7 @@ import { usersOf } from './users-of.ts';
 const HISTORY = 'history.rockpool';
 type Counts = { -readonly [K in keyof ImportReport]: number };
 
-/** Resolves to undefined if there is no export. `onProgress` gets the number of bytes that have been read or skipped. */
+/** Resolves to undefined if `files` contains no export. `onProgress` gets the number of bytes that have been read or skipped. */
 export async function importPools(
   engine: FeatureContext,
   files: readonly ArchivedFile[],
@@ -65,7 +65,10 @@ async function readKnownPart(file: ArchiveReader, counts: Counts) {
   return undefined;
 }
 
-/** Resolves to the pool; undefined if it is none of this person's. */
+/**
+ * Resolves to the pool that the history belongs to, or to undefined if the history names no pool of which this person
+ * is a member.
+ */
 async function importHistory(
   engine: FeatureContext,
   history: ArchivedFile,
@@ -90,7 +93,7 @@ async function importHistory(
   }
 }
 
-/** False if the file is damaged. */
+/** Resolves to false if the history file is damaged. */
 async function importParts(
   engine: FeatureContext,
   openPool: OpenPool,
@@ -118,7 +121,10 @@ async function importParts(
   return part?.kind === 'end';
 }
 
-/** Names and retracted messages are records too, but a person does not count them. */
+/**
+ * Only text messages with a body are counted. Names and retracted messages are records too, but a person would not
+ * count them.
+ */
 function isText({ kind }: AnyHeader, { body }: WireRecord): boolean {
   return kind === 'text' && body !== undefined;
 }
@@ -130,12 +136,12 @@ function isStoredText({ logs }: OpenPool, wire: WireRecord): boolean {
   return (logs.log(logKeyOf(device, incarnation))?.length ?? 0) > seq;
 }
 
-/** The chains of an archive. `ask` answers requests for their links as a node would. */
+/** Keeps the chains of an export in memory. `ask` answers requests for their entries as a node would. */
 class ArchivedChainEntries {
   readonly #chainEntries = new Map<string, StoredChainEntry[]>();
   #bytes = 0;
 
-  /** False if there are too many. */
+  /** Returns false once the chain entries exceed IMPORTED_CHAIN_ENTRY_BYTES_MAX in total. */
   add([, id]: Ref, chainEntries: readonly StoredChainEntry[]): boolean {
     const stored = this.#chainEntries.get(toHex(id)) ?? [];
     this.#chainEntries.set(toHex(id), stored);
@@ -158,7 +164,10 @@ class ArchivedChainEntries {
   };
 }
 
-/** Reads the chains from the archive, because a server may have lost links, and sends new devices no chains of former members. */
+/**
+ * Reads the chains from the export, because a server may have lost chain entries, and does not send former members'
+ * chains to new devices.
+ */
 async function readChains(
   engine: FeatureContext,
   pool: Ref,
@@ -188,7 +197,7 @@ async function importContent(
   const reader = await archived.open();
   try {
     let isReadable = true;
-    // An import reads from start to end.
+    // The offset can be ignored, because `importFile` reads from start to end.
     const read: FileSource['read'] = async (_offset, length) => {
       const piece = await reader.read(length).catch(() => new Uint8Array(0));
       isReadable &&= piece.length === length;

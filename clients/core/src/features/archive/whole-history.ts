@@ -1,4 +1,4 @@
-// All records and entries of a pool in the order of time, read from the store page by page.
+// Reads all records and entries of a pool from the store, page by page and in time order.
 
 import { toHex, type WireRecord } from '@rockpool/protocol';
 import { countBefore } from '../../base/sorted-index.ts';
@@ -11,11 +11,11 @@ import { compareKeys, keyOf, type TimelineKey } from '../../records/timeline.ts'
 import type { Entry, PersonView } from '../../view/entries.ts';
 import { EXPORT_KEPT_BYTES_MAX } from './limits.ts';
 
-/** With up to this many logs, each is read in long pages. With more, the pages are short, to save memory. */
+/** If a pool has up to this many logs, they are read in long pages. With more logs, the pages are short, to save memory. */
 const FEW_LOGS = 100;
-/** Most replies quote one of this many messages before them. */
+/** This many recent messages are cached, because most replies quote one of them. */
 const RECENT_MESSAGES = 1_000;
-/** About what the objects of a record and its entry take beside their contents. */
+/** The objects of a record and its entry use about this much memory in addition to their contents. */
 const OBJECT_BYTES = 800;
 
 interface OpenLog {
@@ -24,15 +24,18 @@ interface OpenLog {
   readonly rest: AsyncIterator<StoredRecord>;
 }
 
-/** Covers the records that are stored when it is constructed, except those that are retracted later. */
+/** An instance covers the records that are stored when it is constructed, except those that are retracted later. */
 export class WholeHistory {
   readonly #logs: PoolLogs;
   readonly #entries: PoolEntries;
   readonly #lengths: ReadonlyMap<string, number>;
-  /** The entries that are always in memory. */
+  /** These timeline entries are always in memory, so they are not read from the store. */
   readonly #others;
   #hasRelations = false;
-  /** What the last `readEntries` has read. Each is handed out once, so that no later export gets what was deleted since. */
+  /**
+   * The field caches the result of the last `readEntries`. Each list is returned only once, so that no later export
+   * includes something that has since been deleted.
+   */
   #kept: { entries?: Entry[] | undefined; wires?: WireRecord[] | undefined } = {};
 
   constructor(logs: PoolLogs, entries: PoolEntries) {
@@ -42,13 +45,13 @@ export class WholeHistory {
     this.#others = entries.window.timeline.items().filter(({ entry }) => !isDroppable(entry));
   }
 
-  /** Includes former members. */
+  /** Returns everybody who has ever joined the pool, including former members. */
   everJoined(): readonly PersonView[] {
     const changes = this.#others.map(({ entry }) => entry);
     return changes.filter(({ deviceId }) => deviceId === '').map(({ author }) => author);
   }
 
-  /** About how many bytes the records have, judging by the newest of each log. */
+  /** Estimates the total size of the records from the newest records of each log. */
   async estimateBytes(): Promise<number> {
     let bytes = 0;
     for (const [key, length] of this.#lengths) {
@@ -64,9 +67,9 @@ export class WholeHistory {
     return Math.round(bytes);
   }
 
-  /** All records, oldest first. The records of one log stay in order, whatever times its author claims. */
+  /** Yields all records, oldest first. The records of one log stay in order, whatever times its author claims. */
   async *#records(): AsyncIterable<StoredRecord> {
-    /** The log with the oldest next record is last. */
+    /** The array is sorted so that the log with the oldest next record comes last. */
     const open: OpenLog[] = [];
     const advance = async (rest: OpenLog['rest']) => {
       const { done, value: record } = await rest.next();
@@ -89,19 +92,22 @@ export class WholeHistory {
     }
   }
 
-  /** Reads the entries from the store, and keeps them and their records for `entries` and `wires` if they are few enough. */
+  /**
+   * Reads the entries from the store. If the entries and their records fit into `keptBytesMax`, they are cached for
+   * `entries` and `wires`.
+   */
   async *readEntries(keptBytesMax = EXPORT_KEPT_BYTES_MAX): AsyncIterable<Entry> {
     this.#kept = {};
     let kept: { entries: Entry[]; wires: WireRecord[] } | undefined = { entries: [], wires: [] };
     let bytes = 0;
     const keep = (record: StoredRecord) => {
-      // A text is in the record and in its entry.
+      // The size counts twice, because a message's text is both in the record and in its entry.
       bytes += 2 * sizeOf(record) + OBJECT_BYTES;
       if (bytes > keptBytesMax) kept = undefined;
       kept?.wires.push(record.wire);
     };
     for await (const entry of this.#allEntries(keep)) {
-      // [CHAT-8] No pool shows the invites that travel through it.
+      // [CHAT-8] Invites that are only delivered through a pool are never shown in that pool.
       if (entry.kind === 'text' && (entry.isChatInvite || entry.addsTo)) continue;
       kept?.entries.push(entry);
       yield entry;
@@ -122,7 +128,7 @@ export class WholeHistory {
     else for await (const { wire } of this.#records()) yield wire;
   }
 
-  /** Showing the second logs adds the edits and reactions of all messages. They stay in memory. */
+  /** Loads the edits and reactions of all messages by reading every device's second log. These relations stay in memory. */
   async #readRelations(): Promise<void> {
     for (const [key, length] of this.#lengths) {
       for (let from = 0; this.#logs.isSecond(key) && from < length; from += RECORDS_PER_READ) {

@@ -1,4 +1,5 @@
-// A sealed copy of a pool on the servers, from which history and files come back after any time.
+// Declares the actions of the pool backup: an encrypted copy of a pool on the servers, from which history and files can
+// be restored after any length of time.
 
 import { failuresOf } from '../../base/result.ts';
 import { type Acted, forPrograms, inPool } from '../../engine/feature.ts';
@@ -28,9 +29,15 @@ export const backup = {
   name: 'backup',
   errors: ERRORS,
   actions: {
-    /** For owners, also in "My devices". On, it turns the mailbox on too. Off, the backup is erased after seven days. */
+    /**
+     * Lets an owner switch the backup on or off, also in the pool "My devices". Switching it on also switches on the
+     * mailbox. After it is switched off, the backup is erased in seven days.
+     */
     setBackup: forPrograms([flag], inPool<(poolId: Id, isOn: boolean) => Acted>()),
-    /** For owners. Brings back what was taken out of the backup in the last seven days, except messages that are deleted in the pool. */
+    /**
+     * Lets an owner restore what was removed from the backup in the last seven days, except messages that are deleted
+     * in the pool.
+     */
     repairBackup: forPrograms([], inPool<(poolId: Id) => Acted>()),
   },
 } as const;

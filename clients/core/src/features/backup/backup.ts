@@ -1,3 +1,6 @@
+// Connects the pool backup's actions to the engine, and switches the backup on in a pool that is made from a pool with
+// a backup.
+
 import { succeeded } from '../../base/result.ts';
 import type { DevicePluginOf } from '../../engine/feature.ts';
 import { namespacesOf } from '../../mailbox/pool-namespaces.ts';

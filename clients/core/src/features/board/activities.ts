@@ -1,4 +1,5 @@
-// [BOARD-5] Exchanges pointers and previews with the connected viewers of a board. Only the newest of each device counts.
+// [BOARD-5] Exchanges pointers and previews with the connected viewers of a board. Only each device's newest frame
+// counts.
 
 import { type Bytes, toHex } from '@rockpool/protocol';
 import { BOARD_DISTANCE_MAX, BOARD_PREVIEW_BYTES_MAX } from '@rockpool/protocol/limits';
@@ -8,7 +9,7 @@ import type { LivePeer, TopicDeps } from '../../pool/live/topic.ts';
 import type { BoardActivity, BoardViewer } from './api.ts';
 import { BOARD_FRAME_PAUSE_MS, BOARD_FRAMES_PER_MINUTE_MAX } from './limits.ts';
 
-/** If a connection has more bytes buffered, it gets the newest frame later, so that pointers do not delay records. */
+/** A connection with more than this many bytes buffered gets the newest frame later, so that pointers do not delay records. */
 const BUFFERED_BYTES_MAX = 2 * BOARD_PREVIEW_BYTES_MAX;
 
 export class Activities {
@@ -16,7 +17,7 @@ export class Activities {
   readonly #onChanged: () => void;
   readonly #limit: MinuteLimit;
   readonly #frames = new Map<string, BoardFrame>();
-  /** The viewers that lack the own frame. */
+  /** These viewers have not yet been sent this device's current frame. */
   readonly #due = new Set<string>();
   #viewers: ReadonlySet<string> = new Set();
   #own: BoardFrame = { type: 'show' };
@@ -28,7 +29,7 @@ export class Activities {
     this.#limit = new MinuteLimit(deps.clock, BOARD_FRAMES_PER_MINUTE_MAX);
   }
 
-  /** Sets the other devices that view the board. The list is empty while the board is not open here. */
+  /** Sets the other devices that view the board. The list is empty while the board is not open on this device. */
   setViewers(devices: readonly string[]): void {
     const before = this.#viewers;
     this.#viewers = new Set(devices);

@@ -1,4 +1,5 @@
-// The whiteboard as user interfaces see it. The engine stores its updates and passes them on, and never decodes them.
+// Declares the whiteboard for the user interfaces. The engine stores and forwards the board's updates, and never
+// decodes them.
 
 import { failuresOf } from '../../base/result.ts';
 import type { Acted } from '../../engine/feature.ts';
@@ -6,20 +7,23 @@ import { inPool } from '../../engine/feature.ts';
 import type { Id } from '../../view/entries.ts';
 
 export interface BoardUpdate {
-  /** The place of its record in the logs. */
+  /** The id is the position of the update's record in the logs. */
   readonly id: Id;
-  /** A safe integer that grows with the time of its record. Of two changes to one thing, the one with the greater order wins. */
+  /**
+   * The order is a safe integer that grows with the time of the update's record. Of two changes to the same object, the
+   * one with the greater order wins.
+   */
   readonly order: number;
   readonly update: Uint8Array;
-  /** This person has written it, on any device. */
+  /** The field is true if this person wrote the update, on any of their devices. */
   readonly isMine?: boolean;
 }
 
-/** What somebody does right now. It is never stored. */
+/** Describes what a viewer is doing at the moment. An activity is never stored. */
 export interface BoardActivity {
-  /** [x, y], each at most BOARD_DISTANCE_MAX from 0. */
+  /** The pointer is [x, y], with each coordinate at most BOARD_DISTANCE_MAX from 0. */
   readonly pointer?: readonly [number, number] | undefined;
-  /** A change that is not finished. Left out if it has over BOARD_PREVIEW_BYTES_MAX. */
+  /** The preview is an unfinished change. A preview larger than BOARD_PREVIEW_BYTES_MAX is not sent. */
   readonly preview?: Uint8Array | undefined;
 }
 
@@ -28,29 +32,36 @@ export interface BoardViewer extends BoardActivity {
   readonly userId: Id;
 }
 
-/** Why a board is closed: it must be read again, since some updates do not count any more; or the store failed. */
+/**
+ * Says why a board was closed. 'outdated': some updates are no longer valid, so the board must be read again. 'failed':
+ * the store failed.
+ */
 export type BoardEnd = 'outdated' | 'failed';
 
-/** If one of these rejects, the board is closed. */
+/** If one of these callbacks rejects, the board is closed. */
 export interface BoardEvents {
   /**
-   * Gets the stored updates, roughly the newest first, and new ones as they arrive. The next call waits for this one's result.
+   * Receives the stored updates, roughly newest first, and new updates as they arrive. Each call waits for the result
+   * of the previous call.
    */
   onUpdates(updates: readonly BoardUpdate[]): unknown;
-  /** Called after the stored updates were passed. `isCut`: the oldest were left out, because the board has no room for them. */
+  /**
+   * Called after the stored updates have been delivered. `isCut` is true if the oldest updates were omitted because the
+   * board is full.
+   */
   onRead(isCut: boolean): unknown;
-  /** The other devices that point or draw. Called when that changes, and every few seconds. */
+  /** Receives the other devices that are pointing or drawing. Called on every change, and every few seconds. */
   onViewers(viewers: readonly BoardViewer[]): unknown;
-  /** Nothing is called afterwards. */
+  /** No callback is called after `onClosed`. */
   onClosed(why: BoardEnd): unknown;
 }
 
 export interface OpenBoard {
-  /** Replaces what the others see of this device. Resolves to false once the board is closed. */
+  /** Replaces the pointer and preview that other viewers see for this device. Resolves to false once the board is closed. */
   show(activity: BoardActivity): Promise<boolean>;
   /**
-   * Deletes updates on every device and server, as far as this person has written them or is an owner. Open boards are not told,
-   * so a later update must hide what these show. Rejects if the store fails.
+   * Deletes updates on every device and server. An owner can delete any update, and other people only their own. Open
+   * boards are not told, so a later update must hide the deleted content. Rejects if the store fails.
    */
   retract(ids: readonly Id[]): Promise<void>;
   close(): Promise<void>;
@@ -58,7 +69,7 @@ export interface OpenBoard {
 
 declare module '../../view/pool.ts' {
   interface PoolView {
-    /** The people who have the whiteboard open on another device. Omitted if there are none. */
+    /** Lists the people who have the whiteboard open on another device. The field is omitted if there are none. */
     readonly boardUserIds?: readonly Id[];
   }
 }
@@ -86,9 +97,12 @@ export const board = {
   name: 'board',
   errors: ERRORS,
   actions: {
-    /** While it is open, the pool knows that this device views the board. */
+    /** Opens the board. Until the board is closed, the pool's members can see that this device is viewing it. */
     openBoard: inPool<(poolId: Id, events: BoardEvents) => Acted<OpenBoard>>(),
-    /** Stores each update, of at most BOARD_UPDATE_BYTES_MAX, as a record. Open boards get them like those of others. */
+    /**
+     * Stores each update, of at most BOARD_UPDATE_BYTES_MAX, as a record. Open boards receive these updates just like
+     * those of other devices.
+     */
     changeBoard: inPool<(poolId: Id, updates: readonly Uint8Array[]) => Acted>(),
   },
 } as const;

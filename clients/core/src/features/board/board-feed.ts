@@ -1,21 +1,21 @@
-// Passes the updates of a board to one user interface: each once, and no more than a board has room for.
+// Delivers a board's updates to one user interface, without duplicates and only up to the board's size limits.
 
 import type { BoardEnd, BoardEvents, BoardUpdate } from './api.ts';
 import { BOARD_BYTES_MAX, BOARD_RECORDS_MAX } from './limits.ts';
 
 export interface BoardWatcher {
   onUpdate(update: BoardUpdate): void;
-  /** Updates that were passed on do not count any more, or some that were left out do. */
+  /** Called when delivered updates have become invalid, or omitted updates have become valid. */
   onOutdated(): void;
 }
 
-/** The updates that count on this device. */
+/** Provides the board updates that this device regards as valid. */
 export interface BoardSource {
   /** Reads the updates in pages, roughly the newest first. */
   read(): AsyncIterable<readonly BoardUpdate[]>;
   /** Tells the watcher of changes until the returned function is called. */
   watch(watcher: BoardWatcher): () => void;
-  /** Roles, rules or blocked people may have changed. */
+  /** Called when roles, rules or blocked people may have changed. */
   onMembersChanged(): void;
 }
 
@@ -39,7 +39,7 @@ export class BoardFeed {
       onUpdate: (update) => this.#add(update),
       onOutdated: () => this.close('outdated'),
     });
-    // The store logs its failure.
+    // The error is not logged here, because the store logs its own failures.
     this.#read(source).catch(() => this.close('failed'));
   }
 
@@ -47,7 +47,7 @@ export class BoardFeed {
     return this.#isClosed;
   }
 
-  /** Without `why`, the user interface is not told. */
+  /** Closes the feed. The user interface is told only if `why` is given. */
   close(why?: BoardEnd): void {
     if (this.#isClosed) return;
     this.#isClosed = true;

@@ -1,4 +1,4 @@
-// Finds the records of a pool's whiteboard, and decides which of them count. Does nothing while no board is open.
+// Finds the records of a pool's whiteboard, and decides which of them are valid. Does nothing while no board is open.
 
 import type { OpenPool } from '../../pool/open-pool.ts';
 import type { Rules } from '../../pool/rules/rules.ts';
@@ -16,13 +16,16 @@ type PoolForBoard = Pick<
   'logs' | 'rules' | 'ignored' | 'authors' | 'userId' | 'isOwner' | 'record' | 'retract'
 >;
 
-/** The latest time that `order` can hold as a safe integer, which is in the year 2109. */
+/** This is the latest time for which `order` is still a safe integer, and falls in the year 2109. */
 const ORDER_MS_MAX = 2 ** 42 - 2 ** 20;
 
 export class BoardRecords implements BoardSource {
   readonly #openPool: PoolForBoard;
   readonly #watchers = new Set<BoardWatcher>();
-  /** What the open boards were told depends on these: the rules, each author's standing, and the length of each log. */
+  /**
+   * The updates delivered to open boards depend on the next three fields: the rules, each author's standing, and the
+   * length of each log.
+   */
   #rules: Rules['current'] | undefined;
   readonly #standings = new Map<string, string>();
   readonly #lengths = new Map<string, number>();
@@ -41,7 +44,10 @@ export class BoardRecords implements BoardSource {
     return () => this.#watchers.delete(watcher);
   }
 
-  /** Reads backwards, always in the log whose last read record is the newest, so that stopping early leaves out the oldest. */
+  /**
+   * Reads the logs backwards, always continuing with the log whose last read record is the newest, so that stopping
+   * early omits the oldest updates.
+   */
   async *read(): AsyncIterable<readonly BoardUpdate[]> {
     const { reader } = this.#openPool.logs;
     const byLog = Map.groupBy(await reader.positionsOf('board'), ([logKey]) => logKey);
@@ -55,7 +61,7 @@ export class BoardRecords implements BoardSource {
     }
   }
 
-  /** Reads a record of any kind. */
+  /** Accepts a record of any kind, and ignores all but valid board updates. */
   add(record: StoredRecord): void {
     const update = this.#watchers.size > 0 ? this.#updateOf(record) : undefined;
     if (update !== undefined) for (const watcher of this.#watchers) watcher.onUpdate(update);
@@ -63,7 +69,8 @@ export class BoardRecords implements BoardSource {
 
   remove(record: StoredRecord): void {
     if (record.header.kind !== 'board' || record.wire.body === undefined) return;
-    // Otherwise each stroke of the eraser would make all viewers read the board again.
+    // A retraction does not outdate the board, or else each stroke of the eraser would make all viewers read the board
+    // again.
     if (!this.#openPool.logs.isRetracted(record)) this.#outdate();
   }
 
@@ -79,7 +86,7 @@ export class BoardRecords implements BoardSource {
       await Promise.all(ids.slice(at, at + RECORDS_PER_READ).map(retract));
   }
 
-  /** The records of a log from seq `length` on do not count any more. */
+  /** Called when the records of a log from sequence number `length` onwards have become invalid. */
   cut(logKey: string, length: number): void {
     if (length < (this.#lengths.get(logKey) ?? 0)) this.#outdate();
   }
@@ -120,7 +127,8 @@ export class BoardRecords implements BoardSource {
 /** [BOARD-3] */
 function orderOf(record: StoredRecord): number {
   const { header, arrivedMs } = record;
-  // Records from a clock that is far ahead may all have arrived in one millisecond.
+  // The sequence number breaks ties, because records from a device whose clock is far ahead are ordered by arrival, and
+  // may all have arrived in one millisecond.
   const counter = arrivedMs === undefined ? header.counter : header.seq;
   const ms = Math.min(Math.floor(shownTime(record).ms), ORDER_MS_MAX);
   return ms * 2048 + (counter % 2 ** 16) * 16 + ((header.device[0] ?? 0) % 16);

@@ -1,4 +1,5 @@
-// The whiteboard of one pool: who views it, where it is open on this device, and what this device adds to it.
+// Manages the whiteboard of one pool: its viewers, the boards open on this device, and the updates that this device
+// adds.
 
 import { type Bytes, encodeCbor, toHex } from '@rockpool/protocol';
 import { BOARD_UPDATE_BYTES_MAX } from '@rockpool/protocol/limits';
@@ -41,7 +42,7 @@ export function start(): DevicePluginOf<typeof board> {
 }
 
 class Board implements Topic {
-  /** The people who view it on other devices. The same array until they change. */
+  /** These people are viewing the board on other devices. The array keeps its identity until its content changes. */
   userIds: readonly string[] = [];
   readonly #deps: TopicDeps;
   readonly #source: BoardRecords;
@@ -72,7 +73,7 @@ class Board implements Topic {
         if (!feed.isClosed) this.#activities.show(activity);
         return !feed.isClosed;
       },
-      // The places that a closed board has named may hold other records by now.
+      // A closed board retracts nothing, because its ids are log positions that may have other records by now.
       retract: (ids) => this.#source.retract(feed.isClosed ? [] : ids),
       close: async () => feed.close(),
     });
@@ -160,7 +161,8 @@ class Board implements Topic {
 }
 
 /**
- * [BOARD-4] The nearest devices on both sides in the ring of sorted ids. So if one device wants another, the reverse holds too.
+ * [BOARD-4] Returns the nearest devices on both sides in the circle of sorted ids. The choice is symmetric: if one
+ * device wants to connect to another, the reverse is also true.
  */
 export function neighboursOf(self: string, sorted: readonly string[]): readonly string[] {
   const ring = [...sorted.filter((it) => it > self), ...sorted.filter((it) => it < self)];

@@ -1,18 +1,21 @@
-// The limits and times of whiteboards. Those of frames and records are in protocol/src/limits.ts.
+// The limits and timings of whiteboards. The limits of frames and records are in protocol/src/limits.ts.
 
-/** A board is read until it has this many bytes of updates. Older ones are left out. */
+/** A board is read, newest first, until it has this many bytes of updates. Older updates are omitted. */
 export const BOARD_BYTES_MAX = 32 * 1024 * 1024;
-/** Likewise for the number of records. */
+/** A board is read, newest first, until it has this many records. Older records are omitted. */
 export const BOARD_RECORDS_MAX = 100_000;
-/** The most that one device may add in a day. It is half of what others keep of an author, so that messages have room. */
+/**
+ * One device may add at most this much to a board in a day. This is half of what peers keep from one author, so that
+ * space remains for messages.
+ */
 export const BOARD_BYTES_PER_DAY_MAX = 8 * 1024 * 1024;
-/** Tabs and programs that have one board open on one device. A further one closes the oldest. */
+/** At most this many tabs and programs can have the same board open on one device. Opening another closes the oldest. */
 export const OPEN_BOARDS_MAX = 32;
-/** A viewer connects to this many others, half before and half after it in the order of their ids. */
+/** A viewer connects to this many other viewers, half before and half after it in the order of device ids. */
 export const BOARD_NEIGHBOURS_MAX = 8;
-/** Changes of a pointer within this time are sent together. */
+/** Pointer movements within this time are combined into one frame. */
 export const BOARD_FRAME_PAUSE_MS = 40;
-/** Frames of one device that count in a minute. */
+/** At most this many frames a minute are accepted from one device. */
 export const BOARD_FRAMES_PER_MINUTE_MAX = 2_000;
-/** An open board is called this often, to learn whether its tab still exists. */
+/** An open board's `onViewers` is called this often, to detect whether the board's tab still exists. */
 export const BOARD_CHECK_MS = 5_000;

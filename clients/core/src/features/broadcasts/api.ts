@@ -1,4 +1,4 @@
-// Broadcasts as user interfaces and programs see them. The engine passes encoded chunks on, and never decodes them.
+// Declares broadcasts for user interfaces and programs. The engine forwards encoded chunks, and never decodes them.
 
 import type { ActionResult } from '../../base/result.ts';
 import { failuresOf } from '../../base/result.ts';
@@ -6,18 +6,18 @@ import type { Acted } from '../../engine/feature.ts';
 import { inPool } from '../../engine/feature.ts';
 import type { Id } from '../../view/entries.ts';
 
-/** A chunk of sound or video, as WebCodecs encodes it. */
+/** Describes a chunk of sound or video, as WebCodecs encodes it. */
 export interface MediaChunk {
   readonly track: 'audio' | 'video';
-  /** Decoding can begin here. Only read for video, which should have a key frame every two seconds. */
+  /** Decoding can begin at a key chunk. The flag is read only for video, which should have a key frame every two seconds. */
   readonly isKey: boolean;
-  /** A whole number from 0 on. Both tracks count from the same moment. */
+  /** The timestamp is a non-negative integer. Both tracks count from the same moment. */
   readonly timestampUs: number;
-  /** At most BROADCAST_CHUNK_BYTES_MAX. */
+  /** The data has at most BROADCAST_CHUNK_BYTES_MAX bytes. */
   readonly data: Uint8Array;
 }
 
-/** What a decoder needs to know. At least one track is there. `codec` is a codec string of WebCodecs. */
+/** Describes the tracks for a decoder. At least one track is present, and `codec` is a WebCodecs codec string. */
 export interface BroadcastTracks {
   readonly audio?: {
     readonly codec: string;
@@ -33,82 +33,88 @@ export interface BroadcastTracks {
   };
 }
 
-/** Whose devices may pass a broadcast on. With `nobody`, at most three devices can listen. */
+/** Says whose devices may relay a broadcast. With `nobody`, at most three devices can listen. */
 export type BroadcastRelays = 'members' | 'owners' | 'nobody';
 
 export interface BroadcastView extends BroadcastTracks {
   readonly id: Id;
-  /** May be empty. */
+  /** The title may be empty. */
   readonly title: string;
   readonly userId: Id;
   readonly deviceId: Id;
-  /** This device is the source. */
+  /** The field is true if this device is the broadcast's source. */
   readonly isHere: boolean;
   readonly relays: BroadcastRelays;
-  /** The source says that it records. It sends the recording as a file. */
+  /** The source says that it is recording the broadcast. It sends the recording as a file. */
   readonly isRecorded: boolean;
-  /** Listeners should keep some seconds in their buffer. Omitted if false. */
+  /** Listeners of a film should buffer a few seconds. The field is omitted if false. */
   readonly isFilm?: boolean;
-  /** The source decides who may listen. */
+  /** In a closed broadcast, the source decides who may listen. */
   readonly isClosed: boolean;
-  /** The number of listening devices, as the listeners report it. */
+  /** Counts the listening devices, based on the listeners' own reports. */
   readonly listeners: number;
 }
 
 export interface SourceStatus {
   readonly isEnded: boolean;
   readonly listeners: number;
-  /** The listeners whose sound has had gaps in the last seconds. */
+  /** Counts the listeners whose sound has had gaps in the last few seconds. */
   readonly withGaps?: number;
-  /** The listeners that have shown only some of the pictures. */
+  /** Counts the listeners that have shown only some of the pictures. */
   readonly withFewerPictures?: number;
-  /** The devices to which this one sends: at most three. */
+  /** Counts the devices to which the source sends directly, which are at most three. */
   readonly copies: number;
-  /** None of the devices to which the source sends keeps up. The source should lower its bit rate. */
+  /** If true, none of the devices to which the source sends keeps up, so the source should lower its bit rate. */
   readonly isCongested: boolean;
 }
 
 export interface BroadcastOptions extends BroadcastTracks {
   readonly title?: string;
-  /** `members` by default. */
+  /** The default is `members`. */
   readonly relays?: BroadcastRelays;
   readonly isRecorded?: boolean;
-  /** A steady picture and sound matter more than a short delay, so listeners keep a longer buffer. */
+  /** For a film, steady picture and sound matter more than a short delay, so listeners keep a longer buffer. */
   readonly isFilm?: boolean;
-  /** Asked for each device that wants to listen. Without it, all members may. */
+  /** Decides whether a device may listen. If this function is omitted, all members may listen. */
   admit?(who: { readonly userId: Id; readonly deviceId: Id }): boolean | Promise<boolean>;
-  /** Called every second, and at the end. If it rejects, the broadcast ends. */
+  /** Called every second, and at the end. If the callback rejects, the broadcast ends. */
   onStatus?(status: SourceStatus): unknown;
 }
 
 export interface Broadcast {
   readonly id: Id;
-  /** Chunks must come in the order of decoding, at the pace at which they are played. */
+  /** Chunks must be pushed in decoding order, at the pace of playback. */
   push(chunks: readonly MediaChunk[]): Promise<ActionResult>;
   end(): Promise<void>;
 }
 
 export interface ListenerStatus {
   /**
-   * `seeking`: nothing arrives, and this device looks for one that sends. `refused` and `ended` are final.
-   * `asking`: the source has not yet said whether this device may listen.
+   * `asking`: the source has not yet said whether this device may listen. `seeking`: no packets arrive, and this device
+   * is searching for a sender. `refused` and `ended` are final.
    */
   readonly state: 'asking' | 'seeking' | 'playing' | 'refused' | 'ended';
-  /** An estimate of the time from the source's engine to this one. */
+  /** Estimates the delay from the source's engine to this device's engine. */
   readonly delayMs: number;
-  /** The share of the packets of the last seconds that were lost. */
+  /** This share of the packets was lost in the last few seconds. */
   readonly lossPercent: number;
-  /** The share of the pictures that were left out in that time, because the way is too slow for them. */
+  /** This share of the pictures was skipped in the last few seconds, because the path is too slow for them. */
   readonly thinnedPercent?: number;
-  /** The sum of the round trips on the way. A packet that the network loses is late by a few of them. */
+  /**
+   * This is the sum of the round-trip times of all hops from the source. A packet that the network loses arrives a few
+   * round trips late.
+   */
   readonly roundTripMs?: number;
-  /** The number of connections from the source to this device. */
+  /** Counts the connections between the source and this device. */
   readonly hops: number;
-  /** The devices to which this one passes the broadcast on. */
+  /** Counts the devices to which this device relays the broadcast. */
   readonly copies: number;
 }
 
-/** How much of each track a listener has really played in the last seconds. Where it does not say, what has arrived counts. */
+/**
+ * Reports how much of each track a listener has actually played in the last few seconds. For an omitted field, the
+ * share that arrived is used.
+ */
 export interface Played {
   readonly soundPercent?: number;
   readonly picturePercent?: number;
@@ -116,11 +122,11 @@ export interface Played {
 
 export interface ListeningSession {
   stop(): void;
-  /** The source learns how many of its listeners play too little. */
+  /** Reports playback, so that the source learns how many of its listeners play too little of the broadcast. */
   report?(played: Played): void;
 }
 
-/** If one of these rejects, listening ends. */
+/** If one of these callbacks rejects, listening ends. */
 export interface ListenerEvents {
   /**
    * Video begins with a key frame, also after a loss. The first chunks may be some seconds old, because a listener starts at
@@ -133,7 +139,7 @@ export interface ListenerEvents {
 
 declare module '../../view/pool.ts' {
   interface PoolView {
-    /** The broadcasts that run now. Omitted if there are none. */
+    /** Lists the running broadcasts. The field is omitted if there are none. */
     readonly broadcasts?: readonly BroadcastView[];
   }
 }
@@ -170,7 +176,7 @@ export const broadcasts = {
   name: 'broadcasts',
   errors: ERRORS,
   actions: {
-    /** A device has one broadcast in a pool at a time. */
+    /** A device can run only one broadcast in a pool at a time. */
     startBroadcast: inPool<(poolId: Id, options: BroadcastOptions) => Acted<Broadcast>>(),
     /** Listens to a broadcast. If this device already listens to it, the earlier listener is stopped. */
     listen:

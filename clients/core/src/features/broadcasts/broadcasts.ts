@@ -1,4 +1,5 @@
-// The broadcasts of one pool: those that are announced, the one of this device, and those to which it listens.
+// Manages the broadcasts of one pool: those that are announced, this device's own, and those to which this device
+// listens.
 
 import { type Bytes, concatBytes, encodeCbor, fromHex, toHex } from '@rockpool/protocol';
 import {
@@ -39,9 +40,9 @@ export function start(): DevicePluginOf<typeof broadcasts> {
 
 export class Broadcasts implements Topic {
   readonly #deps: TopicDeps;
-  /** By the device that is the source. */
+  /** The map's keys are the ids of the source devices. */
   #announced = new Map<string, AnnouncedBroadcast>();
-  /** By the id of the broadcast, in hex. */
+  /** The map's keys are broadcast ids in hex. */
   readonly #listeners = new Map<string, Listener>();
   #source: BroadcastSource | undefined;
   #view: readonly BroadcastView[] = [];
@@ -172,16 +173,19 @@ export class Broadcasts implements Topic {
   }
 }
 
-/** The id of a broadcast begins with that of its source, so that nobody else can announce it. */
+/** A broadcast's id begins with a prefix of its source's device id, so that no other device can announce the broadcast. */
 const prefixOf = (device: string) => device.slice(0, 16);
 
-/** The codec strings of https://www.w3.org/TR/webcodecs-codec-registry/. No browser would play another one. */
+/**
+ * These patterns match the codec strings of https://www.w3.org/TR/webcodecs-codec-registry/. No browser would play any
+ * other codec.
+ */
 const CODECS = {
   audio: /^(flac|mp3|opus|vorbis|ulaw|alaw|pcm-\w+|mp4a(\.\w+)+)$/,
   video: /^(vp8|(av01|avc1|avc3|hev1|hvc1|vp09)(\.\w+)+)$/,
 };
 
-/** Undefined if listeners would refuse it, or could not play it. */
+/** Returns undefined if listeners would refuse the announcement, or could not play the broadcast. */
 function announcementOf(options: BroadcastOptions, id: Bytes): AnnouncedBroadcast | undefined {
   const { title = '', relays = 'members', audio, video } = options;
   const flags = { recorded: options.isRecorded ? 1 : 0, closed: options.admit ? 1 : 0 };

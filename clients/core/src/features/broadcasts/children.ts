@@ -1,4 +1,5 @@
-// [CAST-3] The devices to which this one sends a broadcast, as its source or as a listener.
+// [CAST-3] Manages this device's children in a broadcast's tree: the devices to which it sends, as the source or as a
+// listener.
 
 import { type Bytes, fromHex } from '@rockpool/protocol';
 import { BROADCAST_PLACES_MAX } from '@rockpool/protocol/limits';
@@ -31,16 +32,16 @@ export type Frame<T extends BroadcastFrame['type']> = Extract<BroadcastFrame, { 
 export interface ChildrenDeps extends TopicDeps {
   readonly id: Bytes;
   readonly broadcast: Pick<AnnouncedBroadcast, 'audio' | 'film'>;
-  /** How many children this device may have, if its uplink carries them. */
+  /** Returns how many children this device may have, provided that its uplink is fast enough. */
   capacity(): number;
-  /** The way from the source to this device. */
+  /** Describes the path from the source to this device. */
   way(): { readonly depth: number; readonly delay: number; readonly loss: number };
-  /** Whether a device may pass the broadcast on. */
+  /** Returns whether the device may relay the broadcast. */
   mayRelay(device: string): boolean;
   onSent(bytes: number): void;
 }
 
-/** Numbers of listening devices. */
+/** Each field counts listening devices. */
 export interface Audience {
   readonly listeners: number;
   readonly withGaps: number;
@@ -74,7 +75,10 @@ export class Children {
     return Math.min(this.#deps.capacity(), this.uplink.copies(this.#deps.clock.nowMs()));
   }
 
-  /** The listeners below this device. Each number leaves room for this device itself. */
+  /**
+   * Counts the listeners below this device in the tree. Each count stays below LISTENERS_MAX, so that this device can
+   * add itself.
+   */
   audience(): Audience {
     const children = [...this.#children.values()];
     const count = (key: keyof Audience) =>
@@ -89,7 +93,7 @@ export class Children {
     };
   }
 
-  /** The best places for a new listener, at this device or below it. */
+  /** Returns the best places for a new listener, at this device or below it in the tree. */
   places(): readonly Place[] {
     const children = [...this.#children.values()];
     const { depth } = this.#deps.way();
@@ -98,7 +102,8 @@ export class Children {
       this.#placeFor(1).place
     ];
     const own: Place[] = self === undefined || rank === undefined ? [] : [[self, rank]];
-    // Takes places from the children in turn, so that a child that lies cannot displace the places of the others.
+    // Places are picked from the children round-robin, so that a lying child cannot displace the other children's
+    // places.
     const below = children.flatMap(({ places }) => places.map((place, turn) => ({ place, turn })));
     below.sort((a, b) => a.turn - b.turn || a.place[1] - b.place[1]);
     const places = [...own, ...below.map(({ place }) => place)].slice(0, BROADCAST_PLACES_MAX);
@@ -118,7 +123,7 @@ export class Children {
     this.#send(peer, { type: 'offer', id, place, depth, slots: this.slots, seq, time, loss });
   }
 
-  /** The caller has checked the ticket. */
+  /** The caller must already have checked the joining device's ticket. */
   onJoin(peer: LivePeer, join: Frame<'join'>): void {
     const { id, clock } = this.#deps;
     if (this.#children.has(peer)) return;
@@ -165,12 +170,13 @@ export class Children {
     }
   }
 
-  /** To be called several times a second. */
+  /** Call this method several times a second. */
   check(): void {
     const nowMs = this.#deps.clock.nowMs();
     const all = [...this.#children.values()];
     const heard = all.filter((child) => this.#silentMs(child) < CHILD_GONE_MS);
-    // A child that is sent away needs another parent. If there is none, sound for all is better than pictures for some.
+    // A dismissed child needs another parent. If no child can become that parent, sound for all children is better than
+    // pictures for some.
     const mayShed =
       this.#deps.broadcast.audio === undefined ||
       heard.some(({ slots }) => slots > 0) ||
@@ -199,8 +205,8 @@ export class Children {
   }
 
   /**
-   * A child that forwards nothing gives its place to a device that forwards. Otherwise three such children would fill the tree.
-   * So does one on a weak path, whose own children get as few pictures as it does.
+   * A child that relays nothing gives up its place to a device that relays, or else three such children would fill the
+   * tree. So does a child on a weak path, because its own children would get as few pictures as it does.
    */
   #placeFor(slots: number): { place: Frame<'offer'>['place']; replaced?: Child } {
     if (this.slots === 0 || this.#deps.way().depth >= BROADCAST_DEPTH_MAX) return NO_PLACE;

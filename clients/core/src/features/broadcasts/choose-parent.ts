@@ -1,30 +1,30 @@
-// [CAST-2] Decides which offer a listener takes. No device below the listener is ahead of it or nearer to the source, so each
-// reason to move also keeps the tree free of loops.
+// [CAST-2] Decides which parent's offer a listener accepts. No descendant of the listener is ahead of it or nearer to
+// the source, so each reason to move also keeps the tree free of loops.
 
 import type { Frame } from './children.ts';
 import { BEHIND_MS, LOSS_PERCENT_MAX, THINNED_PERCENT_MAX } from './limits.ts';
 
 export interface ParentOffer extends Omit<Frame<'offer'>, 'type' | 'id'> {
   readonly roundTripMs: number;
-  /** The connection leads through a member or a TURN server, whose bandwidth it uses too. */
+  /** A relayed connection runs through a member or a TURN server, and so uses that relay's bandwidth too. */
   readonly isRelayed: boolean;
-  /** The promises that the device has broken lately. */
+  /** The penalty reflects how many promises the offering device has recently broken. */
   readonly penalty: number;
 }
 
-/** The listener's newest packet, its depth in the tree, and its loss. */
+/** Describes the listener's own state: its newest packet, its depth in the tree, and its loss. */
 export interface Standing extends Pick<ParentOffer, 'seq' | 'time' | 'depth' | 'loss'> {
-  /** It has no parent, or none that sends. */
+  /** The listener has no parent, or its parent has stopped sending. */
   readonly isCutOff: boolean;
-  /** The percentage of pictures that it misses, as far as another parent might mend that. */
+  /** This is the percentage of pictures that the listener misses, as far as another parent might fix that. */
   readonly thinned: number;
-  /** Its own path may be the reason for that. */
+  /** The listener's own network path may be the reason why it misses pictures. */
   readonly isWeak: boolean;
 }
 
 export type Reason = 'cutOff' | 'behind' | 'loss' | 'thinned' | 'nearer';
 
-/** Costs are in milliseconds of round trip. */
+/** The costs below are expressed in milliseconds of round-trip time. */
 const HOP_COST = 100;
 const SLOT_GAIN = 30;
 const RELAYED_COST = 300;
@@ -37,7 +37,7 @@ export function chooseParent<T extends ParentOffer>(
   offers: readonly T[],
 ): { readonly offer: T; readonly reason: Reason } | undefined {
   const newestTime = Math.max(...offers.map(({ time }) => time));
-  // An offer can claim any time, so the cost of being behind is limited to that of a strike.
+  // An offer can claim any time, so being behind always costs less than one strike.
   const costOf = (offer: ParentOffer) =>
     cost(offer) + Math.min(newestTime - offer.time, STRIKE_COST - 1);
   for (const offer of offers.toSorted((a, b) => costOf(a) - costOf(b))) {
@@ -48,8 +48,8 @@ export function chooseParent<T extends ParentOffer>(
 }
 
 /**
- * Whether the old parent is spared a strike: the listener only moves nearer, or a weak path explains the trouble, or the
- * parent's own offer shows it.
+ * Returns whether the old parent is spared a strike: the listener only moves nearer to the source, a weak path explains
+ * the problem, or the parent's own offer (`said`) admits the same loss or lag.
  */
 export function isExcused(reason: Reason, own: Standing, said: ParentOffer | undefined): boolean {
   if (reason === 'nearer' || reason === 'thinned') return true;
@@ -62,7 +62,7 @@ function reasonToTake(own: Standing, offer: ParentOffer): Reason | undefined {
   if (own.isCutOff) return offer.seq > own.seq ? 'cutOff' : undefined;
   if (offer.penalty > 0 || own.time - offer.time > BEHIND_MS / 2) return undefined;
   const hasMore = own.thinned > THINNED_PERCENT_MAX && offer.loss < own.thinned / 2;
-  // A listener behind a weak device may take that device's place, which moves weak ones to the ends of the tree.
+  // A listener below a weak device may replace that device, which moves weak devices to the leaves of the tree.
   const mayTake = offer.place === 'free' || !own.isWeak;
   if (hasMore && mayTake && offer.depth <= own.depth) return 'thinned';
   if (offer.place !== 'free') return undefined;

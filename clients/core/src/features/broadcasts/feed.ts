@@ -1,4 +1,4 @@
-// Chooses which packets a child gets, and when. Sound goes first; pictures get what is left of the path.
+// Chooses which packets a child gets, and when. Sound goes first, and pictures use the remaining bandwidth.
 
 import type { InFlight } from './in-flight.ts';
 import { CACHE_BYTES_MAX, CACHE_PACKETS_MAX, CHILD_LAG_MS, LAGGING_KEPT_MS } from './limits.ts';
@@ -37,7 +37,7 @@ export class Feed {
     if (isFull) this.#skippedMs = nowMs;
   }
 
-  /** The packet to send now, if any. The caller notes it as in flight before it asks again. */
+  /** Returns the packet to send now, if any. The caller must record the packet as in flight before calling again. */
   next(nowMs: number): SignedPacket | undefined {
     if (this.#sounds.length > 0) return this.#sounds.shift();
     this.#skipToKey(nowMs);
@@ -45,19 +45,19 @@ export class Feed {
     return isDue ? this.#pictures.shift()?.packet : undefined;
   }
 
-  /** Gives up the packets that still wait. */
+  /** Removes and returns the packets that are still waiting. */
   rest(): readonly SignedPacket[] {
     return this.#pictures.splice(0).map(({ packet }) => packet);
   }
 
-  /** The child's path does not carry the whole broadcast. */
+  /** Returns whether the child's path is too slow for the whole broadcast. */
   isLagging(nowMs: number): boolean {
     return this.#isOverdue(nowMs) || Math.abs(nowMs - this.#skippedMs) < LAGGING_KEPT_MS;
   }
 
   /**
-   * Pictures are left out only for a newer key frame, and a key frame that has begun is finished. So the picture goes on
-   * however slow the path is, and however rare key frames are.
+   * Pictures are skipped only in favour of a newer key frame, and a key frame that has begun is sent completely. So the
+   * video keeps moving however slow the path is and however rare key frames are.
    */
   #skipToKey(nowMs: number): void {
     if (!this.#isOverdue(nowMs) || this.#pictures[0]?.packet.isRestOfKey) return;

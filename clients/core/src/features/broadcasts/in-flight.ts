@@ -1,9 +1,10 @@
-// [CAST-10] The packets that a child has been sent and has not acknowledged. All channels of a connection share one queue
-// and one congestion window, and nothing can be taken back from there. So a parent hands over only what will soon be gone.
+// [CAST-10] Tracks the packets that a child has been sent but has not acknowledged. All channels of a connection share
+// one send queue and one congestion window, and queued data cannot be recalled. So a parent queues only what can be
+// sent soon.
 
 import { CACHE_PACKETS_MAX, CONNECTION_QUEUE_MS, ROUND_TRIP_KEPT_MS } from './limits.ts';
 
-/** Lets a picture start beside sound whose acknowledgement is not due yet. */
+/** This allowance lets a picture start while sound is in flight whose acknowledgement is not due yet. */
 const SPARE_BYTES = 4 * 1024;
 
 interface Timed {
@@ -12,9 +13,9 @@ interface Timed {
 }
 
 export class InFlight {
-  /** In the order of sending, which is that of arrival. */
+  /** The packets are in sending order, which is also their order of arrival. */
   readonly #sent: (Timed & { readonly seq: number })[] = [];
-  /** The acknowledgements of the last round trip and CONNECTION_QUEUE_MS. */
+  /** The list has the acknowledgements received within the last round trip plus CONNECTION_QUEUE_MS. */
   #acked: Timed[] = [];
   #bytes = 0;
   #shortest = { roundTripMs: 0, ms: Number.NEGATIVE_INFINITY };
@@ -23,19 +24,20 @@ export class InFlight {
     return this.#sent.length > 2 * CACHE_PACKETS_MAX;
   }
 
-  /** The age of the oldest packet. */
+  /** Returns the age of the oldest unacknowledged packet. */
   lagMs(nowMs: number): number {
     return nowMs - (this.#sent[0]?.ms ?? nowMs);
   }
 
-  /** The part of that age which the length of the path does not explain. */
+  /** Returns how much of `lagMs` is due to queueing rather than to the path's round trip. */
   queuedMs(nowMs: number): number {
     return this.lagMs(nowMs) - this.#shortest.roundTripMs;
   }
 
   /**
-   * Whether less is on its way than the child has lately received in a round trip and CONNECTION_QUEUE_MS. On a path with room
-   * to spare that amount grows with each round trip, and on a full one it keeps the queue at CONNECTION_QUEUE_MS.
+   * Returns whether fewer bytes are in flight than the child received in the last round trip plus CONNECTION_QUEUE_MS.
+   * On a path with spare capacity this window grows with each round trip, and on a saturated path it keeps the queueing
+   * delay at CONNECTION_QUEUE_MS.
    */
   hasSpace(nowMs: number): boolean {
     this.#forgetOld(nowMs);
@@ -47,7 +49,7 @@ export class InFlight {
     this.#bytes += bytes;
   }
 
-  /** Returns the bytes that have arrived with this packet and before it. */
+  /** Returns the number of bytes newly acknowledged: those of packet `seq` and of all packets sent before it. */
   onAcked(seq: number, nowMs: number): number {
     const arrived = this.#sent.splice(0, this.#sent.findIndex((it) => it.seq === seq) + 1);
     const last = arrived.at(-1);

@@ -1,4 +1,4 @@
-// This device as a listener of one broadcast: checks the packets of its parent, plays them, and passes them on.
+// Lets this device listen to one broadcast: verifies the packets from its parent, plays them, and relays them.
 
 import { type Bytes, fromHex } from '@rockpool/protocol';
 import { BROADCAST_COPIES_MAX } from '@rockpool/protocol/limits';
@@ -29,14 +29,14 @@ import { mayRelay } from './relay-rule.ts';
 
 export interface ListenerDeps extends TopicDeps {
   readonly source: string;
-  /** Undefined once the source has ceased to announce it. */
+  /** Returns the broadcast's announcement, or undefined once the source has stopped announcing the broadcast. */
   current(): AnnouncedBroadcast | undefined;
   onEnded(): void;
 }
 
-/** A phone has less battery and, often, less uplink. */
+/** A phone relays to fewer children, because it has less battery and often a slower uplink. */
 const PHONE_COPIES_MAX = 1;
-/** A shorter silence is not shown, because most repairs need less. */
+/** A shorter silence is not shown to the person, because most interruptions are repaired within this time. */
 const SHOWN_SILENCE_MS = 1_500;
 
 export class Listener {
@@ -50,7 +50,7 @@ export class Listener {
   };
   readonly #children: Children;
   readonly #parent: Parent;
-  /** Devices whose tickets are being checked. */
+  /** The tickets of these peers are being verified. */
   readonly #joining = new Set<LivePeer>();
   #ticket: Bytes | undefined;
   #played: Played = {};
@@ -214,12 +214,12 @@ export class Listener {
       reception.wayMs = Math.round(Math.min(frame.delay, 60_000) + (peer.roundTripMs ?? 0) / 2);
       reception.parentLossPercent = frame.loss ?? 0;
     }
-    // [CAST-10] The parent holds further pictures back until it hears of this one.
+    // [CAST-10] A picture packet is acknowledged at once, because the parent delays further pictures until then.
     if (packet.lane === 'picture')
       this.#deps.send(peer, { type: 'got', id, seq: packet.seq } satisfies BroadcastFrame);
     if (!isNew) return;
     this.#children.forward(packet);
-    // The timer does this too, but browsers slow down the timers of hidden pages, and not their data channels.
+    // The timer also makes these two calls, but browsers throttle a hidden page's timers and not its data channels.
     this.#ack();
     this.#tell();
     const chunks = this.#joiners[packet.lane].add(packet.index, read.value.pieces);

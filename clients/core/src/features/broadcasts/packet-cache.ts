@@ -1,10 +1,10 @@
-// [CAST-5] The newest packets of a broadcast, with which a new child begins.
+// [CAST-5] Caches the newest packets of a broadcast, which a new child receives first.
 
 import { CACHE_BYTES_MAX, CACHE_MS, CACHE_PACKETS_MAX } from './limits.ts';
 import type { SignedPacket } from './packets.ts';
 
 export class PacketCache {
-  /** In the order of their seqs, which may have gaps. */
+  /** The packets are sorted by sequence number, and the numbers may have gaps. */
   readonly #packets: SignedPacket[] = [];
   #bytes = 0;
   #keySeq = 0;
@@ -27,7 +27,10 @@ export class PacketCache {
     }
   }
 
-  /** What a child lacks in each lane, with pictures from a key frame on. A new listener gets no old sound, which it would not play. */
+  /**
+   * Returns the packets that a child lacks in each lane, with pictures starting at a key frame unless they continue
+   * without a gap. A new listener gets no old sound, which it would not play.
+   */
   after(seq: number, picture: number): readonly SignedPacket[] {
     const since = (this.newest?.time ?? 0) - CACHE_MS;
     const sounds = this.#packets.filter(

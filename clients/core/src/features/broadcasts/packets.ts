@@ -1,4 +1,4 @@
-// Cuts chunks into the pieces of packets, and joins them again.
+// Splits media chunks into the pieces that packets carry, and reassembles them.
 
 import { type Bytes, concatBytes } from '@rockpool/protocol';
 import { BROADCAST_CHUNK_BYTES_MAX, BROADCAST_PACKET_BYTES_MAX } from '@rockpool/protocol/limits';
@@ -16,16 +16,16 @@ const PARTS_MAX = BROADCAST_CHUNK_BYTES_MAX / BROADCAST_PACKET_BYTES_MAX + 1;
 
 export type Lane = 'sound' | 'picture';
 
-/** A packet as it is passed on, with what a parent needs to know for choosing among packets. */
+/** Describes a packet as it is relayed, with the fields that a parent needs to choose which packets to send. */
 export interface SignedPacket {
   readonly seq: number;
   readonly time: number;
   readonly lane: Lane;
-  /** Counts the packets of its lane from 1. */
+  /** The index numbers the packets of one lane, starting at 1. */
   readonly index: number;
-  /** A listener can begin here. */
+  /** A listener can start decoding at a key packet. */
   readonly isKey: boolean;
-  /** It goes on with a key frame that an earlier packet has begun. */
+  /** The packet continues a key frame that began in an earlier packet. */
   readonly isRestOfKey: boolean;
   readonly body: Bytes;
   readonly sig: Bytes;
@@ -46,9 +46,12 @@ export function signedPacket(
   };
 }
 
-/** The pieces for each packet. A key frame begins a packet, so that a parent can leave out everything before it. */
+/**
+ * Returns the pieces for each packet. A key frame starts a new packet, so that a parent can skip everything before the
+ * key frame.
+ */
 export function cutChunks(chunks: readonly MediaChunk[]): readonly (readonly Piece[])[] {
-  // A listener joins at most PARTS_MAX pieces, so a very large chunk needs large packets.
+  // A listener reassembles at most PARTS_MAX pieces, so a very large chunk needs large packets.
   const fitsSmall = ({ track, data }: MediaChunk) =>
     track === 'video' && data.length <= (PARTS_MAX - 1) * PICTURE_PACKET_BYTES;
   const bytesMax = chunks.every(fitsSmall) ? PICTURE_PACKET_BYTES : BROADCAST_PACKET_BYTES_MAX;
@@ -73,7 +76,10 @@ export function cutChunks(chunks: readonly MediaChunk[]): readonly (readonly Pie
   return packets;
 }
 
-/** [CAST-6] Takes the packets of one lane in order. After a gap it leaves out what cannot be decoded. */
+/**
+ * [CAST-6] Reassembles chunks from the packets of one lane, given in order. After a gap, chunks that cannot be decoded
+ * are dropped.
+ */
 export class ChunkJoiner {
   #nextIndex = 0;
   #needsKeyFrame = true;

@@ -1,5 +1,5 @@
-// Finds the device from which a listener gets a broadcast, and replaces it when it fails or a better one has a place. The former
-// parent sends until the first packet of the new one has arrived.
+// Finds a listener's parent, the device from which it gets a broadcast, and replaces the parent when it fails or a
+// better device has a place. The former parent keeps sending until the new parent's first packet arrives.
 
 import { type Bytes, toHex } from '@rockpool/protocol';
 import type { BroadcastFrame, Place } from '@rockpool/protocol/live';
@@ -32,7 +32,7 @@ interface Joining {
   readonly peer: LivePeer;
   readonly after: number;
   readonly sinceMs: number;
-  /** If the new parent delivers better, that counts against the former one. */
+  /** If true, the former parent gets a strike once the new parent delivers. */
   readonly blames: boolean;
 }
 
@@ -40,9 +40,9 @@ export class Parent {
   peer: LivePeer | undefined;
   readonly #deps: ParentDeps;
   readonly #standbys: Standbys;
-  /** The offers of the newest round. */
+  /** The map has the offers from the latest round of seeking. */
   readonly #offers = new Map<LivePeer, ParentOffer & { readonly peer: LivePeer }>();
-  /** Devices that have sent a packet which the source has not signed. */
+  /** These devices have sent a packet that the source did not sign. */
   readonly #forgers = new Set<string>();
   #joining: Joining | undefined;
   #soughtMs = Number.NEGATIVE_INFINITY;
@@ -71,7 +71,7 @@ export class Parent {
     return peer === this.peer || peer === this.#joining?.peer;
   }
 
-  /** To be called every CHECK_MS. */
+  /** Call this method every CHECK_MS. */
   check(): void {
     const nowMs = this.#deps.clock.nowMs();
     const joining = this.#joining;
@@ -105,7 +105,7 @@ export class Parent {
     this.#cancelChoice ??= this.#deps.clock.after(OFFER_WAIT_MS, () => this.#choose());
   }
 
-  /** A device for which `sends` is true has sent a packet of the source. */
+  /** Called when a peer for which `sends` is true has sent a packet with a valid signature. */
   onPacket(peer: LivePeer, seq: number): void {
     const [former, joining] = [this.peer, this.#joining];
     if (peer !== joining?.peer || seq <= joining.after) return;
@@ -123,14 +123,14 @@ export class Parent {
     this.#seek();
   }
 
-  /** The device has sent `leave`, or its connection is closed. */
+  /** Called when the peer has sent `leave`, or its connection has closed. */
   onLost(peer: LivePeer, instead?: Bytes): void {
     const wasSending = this.sends(peer);
     this.#forget(peer);
     if (!wasSending) return;
     if (instead !== undefined) this.#standbys.add(toHex(instead));
     if (!this.isCutOff) return;
-    // Another offer of the last round may still hold.
+    // Another offer from the last round may still be valid.
     this.#choose();
     if (this.#joining === undefined) this.#seek();
   }
@@ -144,7 +144,8 @@ export class Parent {
     this.#soughtMs = this.#deps.clock.nowMs();
     this.#soughtDepth = this.#deps.reception.depth;
     this.#isRoundOpen = true;
-    // Answers of distant devices arrive during the next round.
+    // A listener that is cut off keeps earlier offers, because the answers of distant devices arrive during the next
+    // round.
     if (!this.isCutOff) this.#offers.clear();
     else if (this.peer && this.#cutOffMs === this.#soughtMs) this.#offers.delete(this.peer);
     for (const peer of this.#deps.peers.values()) this.#ask(peer);
@@ -165,7 +166,7 @@ export class Parent {
     const isUseful = ({ peer, place, depth, seq }: ParentOffer & { peer: LivePeer }) =>
       place !== 'none' &&
       !children().includes(peer.device) &&
-      // A deeper device may be below this one, and fail with it.
+      // A deeper device may be a descendant of this device, and would then lose the broadcast together with it.
       (this.isCutOff ? seq > reception.seq : depth <= reception.depth);
     const useful = [...this.#offers.values()].filter(isUseful).map(({ peer }) => peer.device);
     this.#standbys.update(useful, places(), this.isCutOff);
@@ -178,12 +179,13 @@ export class Parent {
     this.#cancelChoice = undefined;
     if (this.#joining !== undefined) return;
     const { seq, time, depth, lossPercent: loss, isWeak } = reception;
-    // A weak path usually follows the listener to each parent, and a move doubles its load for a moment.
+    // A weak listener moves rarely, because its path is usually just as weak to any other parent, and a move briefly
+    // doubles the load on that path.
     const hasTried =
       isWeak && Math.abs(clock.nowMs() - this.#thinnedMoveMs) < THINNED_MOVE_PAUSE_MS;
     const thinned = hasTried ? 0 : reception.thinnedPercent;
     const own: Standing = { seq, time, depth, loss, thinned, isWeak, isCutOff: this.isCutOff };
-    // Offers that were made while this device stood elsewhere in the tree may be those of devices below it.
+    // If this device has moved deeper in the tree since it asked, the offers may come from its own descendants.
     if (!own.isCutOff && depth > this.#soughtDepth) return;
     const offers = [...this.#offers.values()].filter(
       ({ peer }) => peer !== this.peer && (own.isCutOff || !children().includes(peer.device)),

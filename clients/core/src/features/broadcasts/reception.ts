@@ -1,4 +1,4 @@
-// What a listener knows of the packets that it has received: the newest one, their loss and their delay.
+// Tracks what a listener has received: the newest packet, the loss and the delay.
 
 import { LOSS_WINDOW_MS, NO_PICTURE_MS, THINNED_PERCENT_MAX } from './limits.ts';
 import type { Lane, SignedPacket } from './packets.ts';
@@ -6,38 +6,40 @@ import type { Lane, SignedPacket } from './packets.ts';
 export class Reception {
   seq = 0;
   time = 0;
-  /** The index of the newest packet in each lane. */
+  /** Each value is the index of the newest packet in that lane. */
   readonly newest: Record<Lane, number> = { sound: 0, picture: 0 };
-  /** When the last packet arrived. */
   arrivedMs = Number.NEGATIVE_INFINITY;
-  /** The number of connections from the source to this device. */
+  /** The depth is the number of connections between the source and this device. */
   depth = 0;
-  /** Half the round trips of those connections. */
+  /** The one-way delay from the source is estimated as half the sum of the hops' round-trip times. */
   wayMs = 0;
-  /** What the parent says that it misses itself. */
+  /** The parent reports that it misses this share of the packets itself. */
   parentLossPercent = 0;
-  /** The difference between this device's clock and the newest packet's time. */
+  /** The lag is the difference between this device's clock and the newest packet's time. */
   #lagMs = 0;
-  /** The least such difference. Any more than this is time that a packet has waited. */
+  /** The smallest lag seen is the baseline. Any lag above it is time that a packet has spent in queues. */
   #leastLagMs = Number.POSITIVE_INFINITY;
-  /** Since when the numbers of sound packets show that the source has made pictures which have not come. */
+  /** Since this time, the sequence numbers of sound packets have shown that the source made pictures that have not arrived. */
   #owedMs: number | undefined;
-  /** The window before, and the current one. */
+  /** The first element counts the previous window, and the second counts the current window. */
   #counts = [newCount(), newCount()] as const;
   #windowMs = Number.NEGATIVE_INFINITY;
 
-  /** The packets that no honest parent would have left out, unless the path is too slow even for sound. */
+  /**
+   * Returns the share of missing packets that an honest parent would not have skipped, unless the path is too slow even
+   * for sound.
+   */
   get lossPercent(): number {
     return this.#percent('lost', 'received');
   }
 
-  /** The packets of pictures that were left out before a key frame, as on a weak path. */
+  /** Returns the share of picture packets that were skipped before a key frame, as happens on a weak path. */
   get thinnedPercent(): number {
     if (this.arrivedMs - (this.#owedMs ?? this.arrivedMs) > NO_PICTURE_MS) return 100;
     return this.#percent('skipped', 'pictures');
   }
 
-  /** The last step of the way carries too few of the pictures that the parent has. */
+  /** Returns whether the last hop delivers too few of the pictures that the parent has. */
   get isWeak(): boolean {
     return this.thinnedPercent - this.parentLossPercent > THINNED_PERCENT_MAX;
   }
@@ -46,7 +48,7 @@ export class Reception {
     return Math.round(this.wayMs + (this.seq === 0 ? 0 : this.#lagMs - this.#leastLagMs));
   }
 
-  /** False if the packet is not the newest of its lane. */
+  /** Returns false if the packet is not the newest of its lane. */
   add({ seq, time, lane, index, isKey }: SignedPacket, nowMs: number): boolean {
     const before = this.newest[lane];
     if (index <= before) return false;
@@ -67,7 +69,7 @@ export class Reception {
     return true;
   }
 
-  /** A new parent is not to blame for what was lost before. */
+  /** Resets the loss counts, so that a new parent is not blamed for earlier losses. */
   forgetLoss(): void {
     this.#counts = [newCount(), newCount()];
     this.#owedMs = undefined;

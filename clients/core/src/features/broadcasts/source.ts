@@ -1,4 +1,5 @@
-// This device as the source of a broadcast: signs its chunks in packets, announces it, and gives out tickets.
+// Makes this device the source of a broadcast: packs the chunks into signed packets, announces the broadcast, and
+// issues tickets.
 
 import { type Bytes, encodeCbor, toHex } from '@rockpool/protocol';
 import { BROADCAST_CHUNK_BYTES_MAX, BROADCAST_COPIES_MAX } from '@rockpool/protocol/limits';
@@ -29,7 +30,7 @@ import { cutChunks, signedPacket } from './packets.ts';
 import { mayRelay } from './relay-rule.ts';
 
 export interface SourceDeps extends TopicDeps {
-  /** `announced` has changed, or the broadcast has ended. */
+  /** Called when `announced` has changed, or the broadcast has ended. */
   onChanged(): void;
 }
 
@@ -45,10 +46,10 @@ export class BroadcastSource {
   readonly #deps: SourceDeps;
   readonly #options: Pick<BroadcastOptions, 'admit' | 'onStatus'>;
   readonly #children: Children;
-  /** By device. Only devices of members are connected, so the pool's size limits it. */
+  /** The map's keys are device ids. Only members' devices can connect, so the pool's size bounds the map. */
   readonly #tickets = new Map<string, Ticket>();
   #chunks: MediaChunk[] = [];
-  /** The packets that each lane has had. */
+  /** Counts the packets sent so far in each lane. */
   readonly #counts = { sound: 0, picture: 0 };
   #soundMs = Number.NEGATIVE_INFINITY;
   #sending: Promise<void> = Promise.resolve();
@@ -189,7 +190,10 @@ export class BroadcastSource {
     );
   }
 
-  /** [CAST-8] The listener asks until it gets an answer. */
+  /**
+   * [CAST-8] Answers a request for a ticket. A request that arrives while the source is still deciding can be ignored,
+   * because the listener asks until it gets an answer.
+   */
   async #answer(peer: LivePeer): Promise<void> {
     const { clock, send } = this.#deps;
     let ticket = this.#tickets.get(peer.device);

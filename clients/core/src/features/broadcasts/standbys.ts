@@ -1,17 +1,18 @@
-// In a large pool, a listener may have no neighbour that listens too. It then connects to devices that the source has named as
-// having a free place, and keeps a few such connections, so that replacing its parent need not wait for a new connection.
+// Keeps a few spare connections to possible parents, so that a listener can replace its parent without waiting for a
+// new connection. In a large pool no connected peer may be listening, so the candidates are devices that the source has
+// announced as having a free place.
 
 import { toHex } from '@rockpool/protocol';
 import type { Place } from '@rockpool/protocol/live';
 import type { TopicDeps } from '../../pool/live/topic.ts';
 import { SEEK_SLOW_MS, STANDBY_WAIT_MS, STANDBYS } from './limits.ts';
 
-/** While a listener is cut off, it tries so many at once. */
+/** A listener that is cut off tries at most this many devices at once. */
 const TRIED_MAX = 4;
 
 export class Standbys {
   readonly #deps: TopicDeps;
-  /** When each device was chosen, or has last offered a place. */
+  /** For each device, the map has the time at which the device was chosen or last offered a place. */
   readonly #chosen = new Map<string, number>();
   #addedMs = Number.NEGATIVE_INFINITY;
 
@@ -46,7 +47,7 @@ export class Standbys {
     const others = places
       .map(([device]) => toHex(device))
       .filter((device) => device !== self && !peers.has(device) && !this.#chosen.has(device));
-    // At random, so that listeners who come together do not all ask one device.
+    // The choice is random, so that listeners that start together do not all ask the same device.
     for (const byte of random.bytes(STANDBYS - (isCutOff ? 0 : useful.length))) {
       const [device] = others.splice(byte % others.length, 1);
       if (device === undefined) return;

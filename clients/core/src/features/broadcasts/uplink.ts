@@ -1,25 +1,25 @@
-// [CAST-7] Measures how many copies of a broadcast this device's uplink carries. One slow child may have a slow connection of its own,
-// so only a time in which all children lag says something about the uplink.
+// [CAST-7] Measures how many copies of a broadcast this device's uplink can carry. One slow child may just have a slow
+// connection of its own, so only periods in which all children lag are measured.
 
 import { UPLINK_KEPT_MS, UPLINK_WINDOW_MS } from './limits.ts';
 
-/** Leaves room for catching up. */
+/** Only this share of the measured uplink is used, so that children can catch up. */
 const USED_SHARE = 0.9;
 
 export class Uplink {
-  /** All children have lagged during the last window. */
+  /** The flag is true if all children lagged throughout the last window. */
   isCongested = false;
   #window: { startMs: number; streamBytes: number; ackedBytes: number } | undefined;
   #limit: { readonly copies: number; readonly measuredMs: number } | undefined;
 
-  /** Infinite while no limit is known. */
+  /** Returns how many copies the uplink can carry, or infinity while no limit is known. */
   copies(nowMs: number): number {
     const limit = this.#limit;
     const isKept = limit !== undefined && Math.abs(nowMs - limit.measuredMs) < UPLINK_KEPT_MS;
     return isKept ? limit.copies : Number.POSITIVE_INFINITY;
   }
 
-  /** The stream has grown by these bytes. */
+  /** Called with the size of each new packet of the broadcast. */
   onPacket(bytes: number): void {
     if (this.#window) this.#window.streamBytes += bytes;
   }
@@ -28,7 +28,7 @@ export class Uplink {
     if (this.#window) this.#window.ackedBytes += bytes;
   }
 
-  /** Without `mayShed` it sets no limit. */
+  /** If `mayShed` is false, congestion is detected but the number of children is not limited. */
   check(nowMs: number, children: number, isEachLagging: boolean, mayShed: boolean): void {
     const window = this.#window;
     if (children === 0 || !isEachLagging) {
@@ -39,7 +39,8 @@ export class Uplink {
       this.isCongested = window !== undefined;
       if (window === undefined || !mayShed || children < 2 || window.ackedBytes === 0) return;
       const copies = Math.floor((USED_SHARE * window.ackedBytes) / Math.max(1, window.streamBytes));
-      // Children that wait for a key frame leave the uplink idle for a while, so one child is always tried.
+      // The limit is never below one child, because children that wait for a key frame leave the uplink idle for a
+      // while, which lowers the measurement.
       this.#limit = { copies: Math.max(1, Math.min(copies, children - 1)), measuredMs: nowMs };
     }
   }

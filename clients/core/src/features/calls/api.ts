@@ -1,5 +1,5 @@
-// Calls as user interfaces see them. The engine knows who takes part and carries their signals. Sound and pictures take
-// connections that the user interface makes itself.
+// Declares calls for the user interfaces. The engine tracks the participants and carries their signals. Sound and video
+// use separate connections, which the user interface makes itself.
 
 import type { IcePaths } from '../../base/ports.ts';
 import { failuresOf } from '../../base/result.ts';
@@ -7,7 +7,7 @@ import type { Acted } from '../../engine/feature.ts';
 import { inPool } from '../../engine/feature.ts';
 import type { Id } from '../../view/entries.ts';
 
-/** What a device sends now. */
+/** Says which media a device is currently sending. */
 export interface CallMedia {
   readonly hasMicrophone: boolean;
   readonly hasCamera: boolean;
@@ -20,36 +20,43 @@ export interface Caller extends CallMedia {
 }
 
 export interface OtherCaller extends Caller {
-  /** The id of the connection with this device, as signals name it. It changes when a new one is needed. */
+  /** This id names the connection to the other caller in signals. The id changes when a new connection is needed. */
   readonly link: string;
-  /** This device makes the offers on that connection. The other one asks for them. */
+  /** If true, this device makes the offers on the connection, and the other caller requests them. */
   readonly isOffering: boolean;
   /**
-   * Nothing has come from its engine for some seconds, so the pool's `callers` lack it. Its sound and pictures take another
-   * connection, and may still arrive.
+   * The caller's engine has sent nothing for a few seconds, so the pool's `callers` omit the caller. The caller's sound
+   * and video use another connection, and may still arrive.
    */
   readonly isSilent: boolean;
 }
 
 export interface CallSignal {
   readonly kind: 'request' | 'offer' | 'answer' | 'candidate';
-  /** Grows with each offer. */
+  /** The round increases with each offer. */
   readonly round: number;
-  /** A session description, or a candidate of the first media section, with which all others are bundled. */
+  /** The text is a session description, or a candidate for the first media section, with which all other sections are bundled. */
   readonly text: string;
 }
 
-/** If one of these rejects, this device leaves. */
+/** If one of these callbacks rejects, this device leaves the call. */
 export interface CallEvents {
-  /** Called after each change, and every second. `full`: others have joined at the same moment, and there is no room. */
+  /**
+   * Called after each change, and every second. `end` is `full` if other devices joined at the same moment and filled
+   * the call.
+   */
   onState(state: {
     readonly others: readonly OtherCaller[];
-    /** How long ago the second device joined, by the servers' clock, so that all show one length. Omitted while this one is alone. */
+    /**
+     * The call has lasted this long since the second device joined. The servers' clock is used, so that all callers
+     * show the same duration. The field is omitted while this device is alone.
+     */
     readonly lastedMs?: number;
     readonly end?: 'left' | 'full';
     /**
-     * Why the engine has left by itself. `over`: the partner of a private chat has hung up, declined or not answered.
-     * `alone`: nobody else has been in the call for too long. `unconnected`: the call was answered, but no connection came about.
+     * Says why the engine left the call by itself. `over`: the partner of a private chat has hung up, declined or not
+     * answered. `alone`: this device has been alone in the call for too long. `unconnected`: the call was answered, but
+     * no connection was established.
      */
     readonly reason?: 'over' | 'alone' | 'unconnected';
   }): unknown;
@@ -60,15 +67,18 @@ export interface Call {
   setMedia(media: CallMedia): void;
   /** A signal is lost while the two devices are not connected. */
   signal(connectionId: string, signal: CallSignal): void;
-  /** Undefined while no connection is allowed. */
+  /** Resolves to undefined while no connection is allowed. */
   paths(): Promise<IcePaths | undefined>;
-  /** `isAway`: the person has not hung up, as when their page is reloaded, so the partner of a private chat waits for them. */
+  /**
+   * Pass `isAway` if the person has not hung up, as when their page reloads. The partner of a private chat then waits
+   * for them.
+   */
   leave(options?: { readonly isAway?: boolean }): void;
 }
 
 declare module '../../view/pool.ts' {
   interface PoolView {
-    /** The devices in the pool's call, in the order in which they came. Omitted if there are none. */
+    /** Lists the devices in the pool's call, in the order in which they joined. The field is omitted if there are none. */
     readonly callers?: readonly Caller[];
   }
 }
@@ -92,7 +102,10 @@ export const calls = {
   name: 'calls',
   errors: ERRORS,
   actions: {
-    /** A pool has one call, which begins when the first device joins. If this device is in the call already, it leaves first. */
+    /**
+     * A pool has one call, which begins when the first device joins. If this device is already in the call, it leaves
+     * and joins again.
+     */
     joinCall: inPool<(poolId: Id, media: CallMedia, events: CallEvents) => Acted<Call>>(),
   },
 } as const;

@@ -1,4 +1,4 @@
-// The call of one pool: who is in it, and the signals between this device and the others.
+// Manages the call of one pool: its participants, and the signals between this device and the other callers.
 
 import { type Bytes, encodeCbor, equalBytes, toHex, utf8 } from '@rockpool/protocol';
 import { CALL_DEVICES_MAX, SIGNAL_BODY_BYTES_MAX } from '@rockpool/protocol/limits';
@@ -42,10 +42,10 @@ interface Own {
   readonly events: CallEvents;
   cancelState?: () => void;
   cancelBeat?: () => void;
-  /** Set while this device is alone in the call. */
+  /** The timer that this function cancels runs only while this device is alone in the call. */
   cancelAlone?: (() => void) | undefined;
   hasMet?: boolean;
-  /** The call was answered before the two devices were connected. */
+  /** The flag is true if the call was answered before the two devices were connected. */
   wasAnswered?: boolean;
 }
 
@@ -71,10 +71,10 @@ export function start({ paths }: FeatureContext): DevicePluginOf<typeof calls> {
 class PoolCall implements Topic {
   readonly #deps: CallDeps;
   readonly #limit: MinuteLimit;
-  /** By device: the session that it last reported as left. */
+  /** For each device, the map has the call session that the device last said it had left. */
   readonly #left = new Map<string, Bytes>();
   readonly #silences: Silences;
-  /** The other devices: first the partners, then in the order in which they came, and last the silent ones. */
+  /** The other callers are sorted: current partners first, then the rest in order of joining, and silent devices last. */
   #others: readonly (readonly [device: string, AnnouncedCaller])[] = [];
   #own: Own | undefined;
   #view: readonly Caller[] = [];
@@ -117,13 +117,16 @@ class PoolCall implements Topic {
     this.#silences.stop();
   }
 
-  /** [CALL-5] The other person has hung up or declined. They may still be in the call with another device. */
+  /**
+   * [CALL-5] Called when the other person has hung up or declined. This device stays if that person is still in the
+   * call with another device.
+   */
   onPartnerEnded(): void {
     if (this.#own !== undefined && this.#deps.isChat() && this.#company().length === 0)
       this.#leave(this.#own, { end: 'left', reason: 'over' }, true);
   }
 
-  /** [RING-6] A late answer gets the whole time to connect. */
+  /** [RING-6] Restarts the timeout, so that a call that is answered late still gets the full time to connect. */
   onAwaiting(): void {
     const own = this.#own;
     if (own === undefined || own.wasAnswered) return;
@@ -145,7 +148,7 @@ class PoolCall implements Topic {
     this.#update();
   }
 
-  /** [CALL-2] The control channel has proven which device sends. */
+  /** [CALL-2] The sender can be trusted to be `peer.device`, because the control channel has authenticated it. */
   onFrame(peer: LivePeer, body: Bytes): void {
     const read = readCallFrame(body);
     if (!read.ok || !this.#limit.allows(peer.device)) return;
@@ -187,7 +190,7 @@ class PoolCall implements Topic {
     return this.#own === undefined ? [] : this.#others.slice(0, CALL_DEVICES_MAX - 1);
   }
 
-  /** The partners for whom the call goes on. A silent one counts, because their sound may still arrive. */
+  /** Returns the partners that keep the call going. A silent partner counts, because its sound may still arrive. */
   #company(): readonly (readonly [device: string, AnnouncedCaller])[] {
     const { isChat, self } = this.#deps;
     const isOwn = (device: string) => this.#userOf(device) === this.#userOf(self);
@@ -262,7 +265,8 @@ class PoolCall implements Topic {
       this.#silences.has(device) ? 2 : Number(!partners.has(device));
     this.#others = all.filter(([device]) => device !== self).sort(([a], [b]) => rank(a) - rank(b));
     const present = all.filter(([device]) => !this.#silences.has(device));
-    // Blocked people in a call are shown, so that nobody is heard by them unknowingly. A call of only blocked people is hidden.
+    // Blocked people in a call are shown, so that nobody talks without knowing that they are listening. A call with
+    // only blocked people is hidden.
     const shown = present.every(([device]) => isBlocked(device)) ? [] : present;
     const view = shown.slice(0, CALL_DEVICES_MAX).map((it) => this.#callerOf(...it));
     if (JSON.stringify(view) !== JSON.stringify(this.#view)) {
@@ -284,7 +288,8 @@ class PoolCall implements Topic {
     const { clock, self, random, hidesAddress } = this.#deps;
     own.cancelState?.();
     own.cancelState = clock.after(CALL_STATE_MS, () => this.#tell(own));
-    // A new session replaces the connections, which were made for the other setting.
+    // When the setting for hiding the address changes, a new session replaces the connections that were made under the
+    // old setting.
     if (own.hidesAddress !== hidesAddress()) {
       own.hidesAddress = hidesAddress();
       this.#announce(own, { session: random.bytes(16) });

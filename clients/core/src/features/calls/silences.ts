@@ -1,5 +1,6 @@
-// [CALL-4] Finds the callers whose beat has stopped, as when a tab is killed or a network is cut. A shorter life of their
-// announcements would not do: with its end, devices close a connection over which people may still be talking.
+// [CALL-4] Detects callers whose heartbeat has stopped, as when a tab is killed or a network fails. Shorter-lived
+// announcements would not work: when an announcement expires, devices close a connection over which people may still be
+// talking.
 
 import { equalBytes } from '@rockpool/protocol';
 import type { AnnouncedCaller } from '@rockpool/protocol/live';
@@ -26,7 +27,7 @@ export class Silences {
     return this.#heard.get(device)?.isSilent === true;
   }
 
-  /** Takes what all other callers announce now. */
+  /** Updates the timers from the current announcements of all other callers. */
   follow(announced: readonly (readonly [device: string, AnnouncedCaller])[]): void {
     const now = new Map(announced);
     for (const [device, { caller, cancel }] of this.#heard) {

@@ -1,4 +1,4 @@
-// [CHAT-13] [CHAT-16] Brings people into a pool whom an owner knows from another pool or a chat.
+// [CHAT-13] [CHAT-16] Lets an owner add people to a pool who are known from another pool or a private chat.
 
 import { equalBytes, findMember } from '@rockpool/protocol';
 import { INVITE_USES_MAX } from '@rockpool/protocol/limits';
@@ -31,7 +31,7 @@ export async function addMember(
   });
 }
 
-/** [CHAT-16] One link serves many, so that the chain grows by one link and all find the same welcome. */
+/** [CHAT-16] Many people share one invite link, so that the chain grows by only one entry and they all find the same welcome. */
 export function askToJoin(
   engine: FeatureContext,
   list: ChatList,
@@ -79,7 +79,10 @@ export async function acceptRequest(
   return (await followInvite(engine, request)) ?? failed('REQUEST_ENDED');
 }
 
-/** Whether this person's join has used the invite. Anybody can whisper those words about a pool that they are in already. */
+/**
+ * Returns whether this person joined the pool with this invite. The whisper alone proves nothing, because anybody can
+ * send its text about a pool that the person is already in.
+ */
 export function hasAdded(
   engine: FeatureContext,
   { kind, isRequest, whisper, link }: Invite,

@@ -1,4 +1,5 @@
-// Private chats: pools of two people, shown by the other one's name. docs/internals/protocol/chats.md has the rules.
+// Declares private chats: pools of two people, each of whom sees the chat under the other person's name.
+// docs/internals/protocol/chats.md has the rules.
 
 import { failuresOf } from '../../base/result.ts';
 import type { Acted } from '../../engine/feature.ts';
@@ -9,52 +10,67 @@ import type { Id, PersonView } from '../../view/entries.ts';
 export interface ChatView {
   readonly partner: PersonView;
   /**
-   * - `starting`: nothing of the partner has come through this pool yet.
-   * - `open`: both take part in this pool.
-   * - `ended`: the partner is not in it, and there is no shared pool through which they could be invited.
+   * - `starting`: no record of the partner has arrived in this pool yet.
+   * - `open`: both people take part in this pool.
+   * - `ended`: the partner is not in this pool, and no shared pool exists through which they could be invited.
    */
   readonly state: 'starting' | 'open' | 'ended';
-  /** The other pools of the same two people. They are not listed, and this chat shows their messages. */
+  /** Lists the other pools of the same two people. Those pools are hidden, and this chat shows their messages. */
   readonly replaces: readonly Id[];
-  /** The partner has written first, and that has not arrived. */
+  /** The partner wrote the first message, which has not arrived yet. */
   readonly awaitsFirst?: true;
-  /** It is starting, and the partner has a device that does not join by itself. So a call cannot ring yet. */
+  /** The chat is starting, and the partner has a device that does not join automatically, so a call cannot ring yet. */
   readonly needsAccepting?: true;
 }
 
-/** A chat that a member has started and that this person has not joined. */
+/** Describes a chat that another member has started and that this person has not joined. */
 export interface ChatRequest {
   readonly invite: Message;
-  /** The pool of the chat, which its notifications name. */
+  /** The chat's notifications refer to this pool id. */
   readonly poolId?: Id;
-  /** What has come as whispers, because one of the two has a device that joins no chat by itself. Oldest first. */
+  /**
+   * These messages arrived as whispers, because one of the two people has a device that joins no chat automatically.
+   * The oldest comes first.
+   */
   readonly messages: readonly Message[];
 }
 
 declare module '../../view/pool.ts' {
   interface PoolView {
-    /** The pool is a private chat. Its name, colour and picture are those of the partner, who is in `members` while it starts. */
+    /**
+     * The field is set if the pool is a private chat. The pool's name, colour and picture are then the partner's, who
+     * is listed in `members` even while the chat is starting.
+     */
     readonly chat?: ChatView;
-    /** The pool was this person's private chat until a release up to 0.3.0 let this third person in. */
+    /** The pool was this person's private chat until a release up to 0.3.0 admitted the third person given here. */
     readonly wasChatUntil?: PersonView;
-    /** Who has added this person to the pool without a link. */
+    /** This member added the person to the pool without an invite link. */
     readonly addedBy?: PersonView;
-    /** When they did so. The person's devices join later, if all were off. */
+    /** The person was added at this time. Their devices join later if they were all offline. */
     readonly addedMs?: number;
-    /** Their `messages` are among this pool's `entries` and `unread`, so that they can be read before the chat is accepted. */
+    /**
+     * The requests' `messages` are included in this pool's `entries` and `unread`, so that they can be read before the
+     * chat is accepted.
+     */
     readonly chatRequests?: readonly ChatRequest[];
-    /** The whispers here that ask this person into a new pool, while they can be accepted. */
+    /** Lists the whispers in this pool that ask the person to join a new pool and can still be accepted. */
     readonly poolRequests?: readonly Message[];
   }
 }
 
 declare module '../../view/entries.ts' {
   interface Aggregations {
-    /** The whisper invites its recipient to a private chat. `startChat` with its author accepts. */
+    /** The whisper invites its recipient to a private chat. Calling `startChat` with the whisper's author accepts the invite. */
     readonly isChatInvite?: true;
-    /** The whisper adds its recipient to this pool, or with `isRequest` asks them. `name` is empty if the pool has none. */
+    /**
+     * The whisper adds its recipient to the given pool or, if `isRequest` is set, asks them to join. `name` is empty if
+     * the pool has no name.
+     */
     readonly addsTo?: { readonly poolId: Id; readonly name: string; readonly isRequest?: true };
-    /** The whisper is shown in a private chat, where it need not be told from other messages. It still takes no notes. */
+    /**
+     * The whisper is shown in a private chat, where it need not look different from other messages. It still accepts no
+     * relations.
+     */
     readonly isInChat?: true;
   }
 }
@@ -87,8 +103,8 @@ export const chats = {
   errors: ERRORS,
   actions: {
     /**
-     * Resolves with the private chat with a member of this pool. If there is none, it accepts their invite, or makes a new chat.
-     * The member learns of a new chat with its first message.
+     * Resolves to the private chat with a member of this pool. If no chat exists, the action accepts the member's
+     * invite or creates a chat. The member learns of a new chat with its first message.
      */
     startChat: inPool<(poolId: Id, userId: Id) => Acted<{ readonly poolId: Id }>>({
       remote: 'idempotent',
@@ -96,14 +112,17 @@ export const chats = {
       order: 'queued',
     }),
     /**
-     * For owners. Invites somebody from another pool or a chat, whose device then joins by itself. It also succeeds if they
-     * have blocked this person, and then nothing happens.
+     * Lets an owner invite somebody from another pool or a chat, whose device then joins automatically. If the invitee
+     * has blocked the owner, the action succeeds but has no effect.
      */
     addMember: inPool<(poolId: Id, userId: Id) => Acted>({
       isNotForOwnPool: true,
       order: 'queued',
     }),
-    /** For owners. Asks people of the pool `formerId` to join this one. `unreached`: those to whom this person can write nowhere. */
+    /**
+     * Lets an owner ask people from the pool `formerId` to join this pool. `unreached` lists the people to whom the
+     * owner cannot write in any pool.
+     */
     askToJoin: inPool<
       (
         poolId: Id,
@@ -111,7 +130,7 @@ export const chats = {
         userIds: readonly Id[],
       ) => Acted<{ readonly unreached: readonly Id[] }>
     >({ isNotForOwnPool: true, order: 'queued' }),
-    /** Joins the pool into which a whisper of this pool asks the person. */
+    /** Accepts a request that was whispered in this pool, and joins the pool that the request names. */
     acceptPoolRequest: inPool<(poolId: Id, entryId: Id) => Acted<{ readonly poolId: Id }>>({
       isNotForOwnPool: true,
       isLocal: true,

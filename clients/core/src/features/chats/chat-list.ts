@@ -1,4 +1,4 @@
-// The private chats of this device, put together from its pools.
+// Derives this device's private chats from its pools.
 
 import { toHex } from '@rockpool/protocol';
 import type { FeatureContext } from '../../engine/context.ts';
@@ -16,24 +16,24 @@ import { PoolChats } from './pool-chats.ts';
 export interface Chat<Pool = ChatPool> {
   readonly partner: Id;
   readonly state: ChatView['state'];
-  /** The pool that is listed, and to which messages are written. */
+  /** The main pool is shown in the list of pools, and new messages are written to it. */
   readonly main: Pool;
-  /** Further pools of the same two people, including those that this person has left. */
+  /** These are further pools of the same two people, including pools that this person has left. */
   readonly others: readonly Pool[];
   readonly threads: readonly Thread[];
-  /** Those of both people, oldest first. */
+  /** Lists the invites from both people, oldest first. */
   readonly invites: readonly Invite[];
-  /** The shared pool in which whispers reach the partner. */
+  /** Whispers reach the partner in this shared pool. */
   readonly through: Pool | undefined;
 }
 
-/** A chat whose pools are all open. */
+/** All pools of an `OpenChat` are open rather than asleep. */
 export type OpenChat = Chat<PoolChats>;
 
 export class ChatList {
   readonly #engine: Pick<FeatureContext, 'pools' | 'sleep' | 'chains'>;
   readonly #plugins = new WeakMap<ListedPool, ChatPool | undefined>();
-  /** By partner: the pool in which the person has last chosen them. */
+  /** For each partner, the map has the pool from which the person last started the chat. */
   readonly chosenIn = new Map<Id, Id>();
 
   constructor(engine: Pick<FeatureContext, 'pools' | 'sleep' | 'chains'>) {
@@ -59,7 +59,7 @@ export class ChatList {
     return [...this.#engine.pools.values()].flatMap((pool) => this.#plugins.get(pool) ?? []);
   }
 
-  /** The threads of all pools: also of those that the person has left, and those for which there is no chat yet. */
+  /** Returns the threads of all pools, including pools that the person has left and threads that have no chat yet. */
   threads(): readonly Thread[] {
     const all = this.#all();
     const partners = new Set(all.flatMap((it) => (it.openPool.isMember && it.partner) || []));
@@ -68,7 +68,7 @@ export class ChatList {
     );
   }
 
-  /** The invites from and to this person in all pools, oldest first. */
+  /** Returns the invites from and to this person in all pools, oldest first. */
   invites(): readonly Invite[] {
     return this.#all()
       .flatMap(({ openPool, whispers }) =>
@@ -77,13 +77,16 @@ export class ChatList {
       .sort((a, b) => a.whisper.timeMs - b.whisper.timeMs);
   }
 
-  /** Whether the invite is for this person, who has not been in its pool since. */
+  /** Returns whether the invite is addressed to this person, and they have not been a member of its pool since it was sent. */
   isUnanswered({ whisper, poolId }: Invite): boolean {
     const isMember = this.#engine.pools.get(poolId)?.isMember;
     return !whisper.mine && !isMember && whisper.timeMs > (this.pool(poolId)?.leftMs ?? 0);
   }
 
-  /** A page may end between making the pool of a chat and naming the partner. Nobody needs that pool. */
+  /**
+   * Returns true for a chat's pool that has no partner, which nobody needs. Such a pool remains if the page closes
+   * between creating the pool and naming the partner.
+   */
   isUnfinished({ id, members, entries }: PoolView): boolean {
     const pool = members.length === 1 ? this.pool(id) : undefined;
     if (pool === undefined || pool.partner !== undefined || entries.some(isTextOrFile))
@@ -91,7 +94,7 @@ export class ChatList {
     return chatIn(this.#engine.chains.pool(pool.openPool.ref)?.entries ?? [])?.people.length === 1;
   }
 
-  /** A pool is known as a chat only once it has opened, so this opens those that may be one with this person. */
+  /** Opens the pools that may be a chat with `userId`, because a pool is recognised as a chat only once it has been opened. */
   async openPossibleChats(userId: Id): Promise<void> {
     const { pools, chains, sleep } = this.#engine;
     const possible = [...pools.values()].filter(({ ref, summary }) => {
@@ -101,13 +104,13 @@ export class ChatList {
     await Promise.all(possible.map(({ id }) => sleep.wake(id)));
   }
 
-  /** The pool or chat in which a whisper reaches this person best. */
+  /** Returns the pool or chat in which a whisper best reaches `userId`. */
   reaching(userId: Id, among = this.#all()): ChatPool | undefined {
     const pools = among.filter((it) => it.reaches(userId));
     return pools.find(({ openPool }) => openPool.view().mailbox?.isOn) ?? pools[0];
   }
 
-  /** A block holds in all pools. */
+  /** Any pool can answer, because blocking a person applies to all pools. */
   isBlocked(userId: Id): boolean {
     const [any] = this.#engine.pools.values();
     return any?.values.ignored().get(userId) === 'blocked';
@@ -137,7 +140,7 @@ export class ChatList {
     return this.chats().find((it) => it.partner === partner);
   }
 
-  /** The chat to which this pool belongs. It is quick for other pools. */
+  /** Returns the chat to which the pool belongs. The call is cheap for a pool that is no chat. */
   of(poolId: Id): Chat | undefined {
     const partner = this.pool(poolId)?.partner;
     return partner === undefined ? undefined : this.with(partner);
@@ -148,7 +151,7 @@ export class ChatList {
     const chat = this.with(partner);
     if (chat === undefined) return undefined;
     const ids = poolsOf(chat).map(({ openPool }) => openPool.id);
-    // The chat may have got another pool while these were opening.
+    // The chat may have gained another pool while its known pools were opening.
     return this.#engine.sleep.whileOpen(ids, () =>
       isOpen(chat) ? work(chat) : this.whileOpen(partner, work),
     );
@@ -163,7 +166,10 @@ function isOpen(chat: Chat): chat is OpenChat {
   return poolsOf(chat).every((it) => it instanceof PoolChats);
 }
 
-/** [CHAT-12] Sorts pools that both people are in first, and then by id, so that their devices choose the same one. */
+/**
+ * [CHAT-12] Sorts the pools that both people are in first, and then by id, so that both people's devices choose the
+ * same main pool.
+ */
 function byRank(a: ChatPool, b: ChatPool): number {
   const rank = (it: ChatPool) => (!it.openPool.isMember ? 2 : it.hasPartner ? 0 : 1);
   return rank(a) - rank(b) || (a.openPool.id < b.openPool.id ? -1 : 1);

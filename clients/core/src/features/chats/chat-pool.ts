@@ -1,4 +1,4 @@
-// What the list of chats needs to know of a pool, whether it is open or asleep.
+// Defines what the list of chats needs to know about a pool, whether the pool is open or asleep.
 
 import type { ListedPool } from '../../pool/open-pool.ts';
 import type { Message } from '../../pool/relations/aggregate-entry.ts';
@@ -7,25 +7,31 @@ import type { Id, PersonView } from '../../view/entries.ts';
 import type { Copy } from './by-whisper/copies.ts';
 
 export interface ChatMemo {
-  /** Undefined unless the pool is a private chat. */
+  /** The partner is undefined unless the pool is a private chat. */
   readonly partner: Id | undefined;
-  /** The partner, as this pool knows them. */
+  /** Describes the partner as this pool knows them. */
   readonly person: PersonView | undefined;
-  /** Whether the partner has ever joined, even if they have left since. */
+  /** The flag is true if the partner has ever joined, even if they have left since. */
   readonly wasJoined: boolean;
-  /** A record of the partner has come through this pool. */
+  /** The flag is true once a record of the partner has arrived in this pool. */
   readonly isOpen: boolean;
   readonly hasOpenInvite: boolean;
-  /** This device has made the chat. */
+  /** The flag is true if this device created the chat. */
   readonly isMadeHere: boolean;
-  /** This person has another name here than their usual one. */
+  /** The flag is true if this person uses a name other than their usual one in this pool. */
   readonly hasAlias: boolean;
-  /** When this person's membership ended or, while they are a member, the partner's. 0 if it never did. */
+  /**
+   * This is the time at which this person's membership ended or, while they are a member, the partner's. It is 0 if
+   * that membership never ended.
+   */
   readonly leftMs: number;
-  /** The newest message that this person has written here while the partner was no member, unless they have joined since. */
+  /**
+   * Describes the newest message that this person wrote here while the partner was not a member. The field is undefined
+   * if the partner has joined since.
+   */
   readonly waiting: { readonly timeMs: number; readonly isFromHere: boolean } | undefined;
   readonly copies: readonly Copy[];
-  /** The invites, and the whispers that may belong to a chat. */
+  /** Lists the invites, and the whispers that may belong to a chat. */
   readonly whispers: readonly Message[];
 }
 
@@ -39,9 +45,9 @@ export interface ChatPool extends ChatMemo {
   readonly openPool: ListedPool;
   readonly hasPartner: boolean;
   has(userId: Id): boolean;
-  /** Whether this person may whisper to that one here. */
+  /** Returns whether this person may whisper to `userId` in this pool. */
   reaches(userId: Id): boolean;
-  /** A deleted entry does not say so itself. */
+  /** Returns whether a deleted entry was a whisper, which the entry itself no longer shows. */
   wasWhisper(entryId: Id): boolean;
 }
 

@@ -1,3 +1,5 @@
+// Connects private chats to the engine, and redirects the actions in a chat to the pool that should handle them.
+
 import { logOf } from '../../base/log.ts';
 import { succeeded } from '../../base/result.ts';
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
@@ -28,7 +30,7 @@ import {
 import type { PoolChats } from './pool-chats.ts';
 import { ShownChats } from './shown-chats.ts';
 
-/** The actions that send a message. Their second argument is a `SendOptions`. */
+/** These actions send a message. Their second argument is a `SendOptions`. */
 const SENDING = new Set(['sendText', 'offerFile']);
 
 interface Context {
@@ -98,7 +100,8 @@ function poolPlugin(
   return {
     aggregator: plugin.aggregator,
     summary: (view) => plugin.summary(view),
-    // An open chat shows all entries of a pool that it has replaced, and its row counts the unread ones.
+    // A replaced pool stays open while it is needed: the open chat shows all of its entries, and the chat's row in the
+    // list counts its unread entries.
     hasWork: () => {
       const chat = openPool.isMember ? list.of(openPool.id) : undefined;
       return (
@@ -118,7 +121,7 @@ function poolPlugin(
       askToJoin: (formerId, userIds) => askToJoin(engine, list, openPool, { formerId, userIds }),
       acceptPoolRequest: (entryId) => acceptRequest(engine, list, openPool, entryId),
     },
-    // A worker that sends in the background must stay until the invite is written too.
+    // A worker that sends in the background must keep running until the invite has been written too.
     hasUnsent: () => {
       const chat = plugin.waiting?.isFromHere ? list.of(openPool.id) : undefined;
       const isRecent = engine.session.nowMs() < (plugin.waiting?.timeMs ?? 0) + DAY_MS;
@@ -134,7 +137,8 @@ function poolPlugin(
       const log = logOf(engine.platform, 'chats');
       if (shared) log.spawn(takeOverMailbox(plugin, shared), 'A chat has got no mailbox yet.');
     },
-    // A pool that has given way has no messages, and its id must go on leading to the chat.
+    // An unused pool that the chat has replaced is not erased after leaving: it has no messages, and its id must still
+    // lead to the chat.
     outlastsLeaving: () =>
       !plugin.wasJoined && !plugin.waiting && !!list.of(openPool.id)?.others.includes(plugin),
     whispersInUse: () => list.chats().flatMap((chat) => uncopiedIn(engine, chat, openPool.id)),
@@ -169,7 +173,7 @@ async function startChat(
     : failed('POOL_OWNERS_WRITE');
 }
 
-/** The other pools that store messages of the chat, each with the ids of those messages. */
+/** Returns the other pools that store messages of the chat, each with the ids of those messages. */
 function foreignEntriesOf({ threads, others }: Chat) {
   const whispered = threads.map((it) => [it.poolId, it.messages] as const);
   const replaced = others.map(({ openPool }) => [openPool.id, openPool.view().entries] as const);
@@ -178,7 +182,7 @@ function foreignEntriesOf({ threads, others }: Chat) {
   );
 }
 
-/** The pool that stores this entry of the chat, unless that is the chat's own. */
+/** Returns the pool that stores this entry of the chat, or undefined if that is the chat's main pool. */
 function sourceOf(chat: Chat, entryId: unknown): Id | undefined {
   return foreignEntriesOf(chat).find(([, ids]) => ids.includes(entryId as Id))?.[0];
 }
@@ -204,7 +208,7 @@ function redirect(context: Context, call: ActionCall): Acted<ActionCall> | undef
   return isSimple ? Promise.resolve(inMain) : whileOpen((it) => send(engine, it, call));
 }
 
-/** [CHAT-8] Prepares a message while the chat is not open, or one that answers a message in another pool. */
+/** [CHAT-8] Prepares a message that is sent before the chat is open, or that replies to a message in another pool. */
 async function send(engine: FeatureContext, chat: OpenChat, call: ActionCall): Acted<ActionCall> {
   const { main, through, partner: userId } = chat;
   const { openPool } = main;
@@ -223,6 +227,6 @@ async function send(engine: FeatureContext, chat: OpenChat, call: ActionCall): A
     });
     if (!invited.ok) logOf(platform, 'chats').warn('An invite is sent later.', invited.error.code);
   }
-  // A record can only answer one in its own pool. Otherwise the message goes without its quote.
+  // A record can reply only to a record in the same pool, so any other reply is sent without its quote.
   return to(openPool.id, replyTo === undefined || sourceOf(chat, replyTo) ? {} : { replyTo });
 }

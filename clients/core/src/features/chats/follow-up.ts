@@ -1,4 +1,5 @@
-// Finishes chats in the background: follows invites, makes up for those that are missing, and keeps a chat's several pools as one.
+// Completes chats in the background: accepts invites, sends missing invites, and keeps the several pools of one chat
+// consistent.
 
 import { PERSONAL_INVITE_LIFE_MAX_MS } from '@rockpool/protocol/limits';
 import { logOf } from '../../base/log.ts';
@@ -31,7 +32,7 @@ import {
 } from './membership.ts';
 import { SeveralPools } from './several-pools.ts';
 
-/** Wakes the pool only if one of the entries is unread there. */
+/** Marks the entries as read. A sleeping pool is woken only if one of the entries is unread there. */
 export function markRead(engine: FeatureContext, poolId: Id, entryIds: readonly Id[]): void {
   const { openPools, pools, sleep, platform } = engine;
   openPools.get(poolId)?.unread.markShown(entryIds);
@@ -47,7 +48,7 @@ export class FollowUp {
   readonly #joiner: Joiner;
   readonly #several: SeveralPools;
   readonly #check: Soon;
-  /** The pools and people for which nothing is tried for a while. */
+  /** Nothing is tried for the pools and people in this set until their pause ends. */
   readonly #paused = new Set<Id>();
 
   constructor(engine: FeatureContext, scope: Scope, list: ChatList, queue: SerialQueue) {
@@ -65,7 +66,7 @@ export class FollowUp {
     );
   }
 
-  /** To be called with the chats and all invites whenever they may have changed. */
+  /** Call this method whenever the chats or the invites may have changed. */
   onChanged(chats: readonly Chat[], invites: readonly Invite[]): void {
     const replaced = chats.flatMap(({ main, others }) => (main.openPool.summary ? [] : others));
     for (const { openPool } of replaced)
@@ -80,13 +81,16 @@ export class FollowUp {
     if (mayHaveWork) this.#check.request();
   }
 
-  /** [CHAT-13] Whether the person must see the link to a pool, because this device does not follow it. */
+  /**
+   * [CHAT-13] Returns whether an invite to a pool must be shown to the person, because this device will not accept it
+   * automatically.
+   */
   isLeftToPerson(invite: Invite): boolean {
     if (invite.kind !== 'pool' || this.#list.isBlocked(invite.other)) return false;
     return this.#list.isUnanswered(invite) && !this.#joiner.isDue(invite);
   }
 
-  /** The unread entries that are no news: invites, and the copies of whispers that the person has read. */
+  /** Returns the unread entries that tell the person nothing new: invites, and copies of whispers that the person has read. */
   #noUpdates(chats: readonly Chat[], invites: readonly Invite[]) {
     const isNew = (poolId: Id, id: Id) =>
       isUnread(this.#engine.pools.get(poolId)?.view() ?? {}, id);
@@ -151,8 +155,9 @@ export class FollowUp {
     if (!chat.through || this.#paused.has(openPool.id) || this.#list.isBlocked(chat.partner))
       return false;
     if (!pool.hasOpenInvite) return true;
-    // The whisper was not written, or has expired with its pool. Another device may just not have it yet, so at first
-    // only the message's own device makes up for it. That one may be lost, or have other keys after a new sign-in.
+    // The invite's whisper was never written, or has expired in its pool. Another device may just not have received the
+    // whisper yet, so at first only the device that wrote the message sends a new one. Later any device may, because
+    // the first device may be lost or have new keys after a sign-in.
     const isInCharge = waiting.isFromHere || nowMs > waiting.timeMs + CHAT_INVITE_WAIT_MS;
     const partner = chat.through.openPool.view().members.find((it) => it.userId === chat.partner);
     return isInCharge && !!partner?.devices.length && !isInvited(this.#engine, chat, pool);
@@ -167,7 +172,8 @@ export class FollowUp {
       engine.chains.refreshPool(openPool.ref),
       shared.allEntries(),
     ]);
-    // The partner may have joined while this device was away, and the shared pool may not have been read yet.
+    // The need for an invite is checked again, because the partner may have joined while this device was offline, and
+    // the shared pool may not have been read before.
     const [now, pool] = [this.#list.with(chat.partner), this.#list.pool(poolId)];
     const isDue = now && pool && !isInvited(engine, now, pool);
     if (read !== 'ok' || openPool.head[0] !== seq || !isDue) return succeeded();

@@ -1,4 +1,4 @@
-// The whispers that invite one person to a chat or a pool.
+// Encodes and recognises the whispers that invite one person to a chat or a pool.
 
 import { decodeInviteLink, type InviteLink, toHex } from '@rockpool/protocol';
 import { INVITE_LIFE_DEFAULT_MS, PERSONAL_INVITE_LIFE_MAX_MS } from '@rockpool/protocol/limits';
@@ -15,7 +15,7 @@ const WORDS = {
   pool: 'I have added you to a pool: ',
   /** [CHAT-16] */
   request: 'I have started a new pool with the same people, which you can join for a year: ',
-  /** Releases up to 0.5.0 wrote this request, whose invite lasted a week. */
+  /** Releases up to 0.5.0 wrote requests with this text, and their invites lasted a week. */
   weekRequest: 'I have started a new pool with the same people: ',
 } as const;
 
@@ -23,14 +23,14 @@ export type InviteKind = Exclude<keyof typeof WORDS, 'request' | 'weekRequest'>;
 
 export interface Invite {
   readonly kind: InviteKind;
-  /** It invites to a pool, and only the person may follow it. */
+  /** A request is an invite to a pool that the person must accept themselves, so no device accepts it automatically. */
   readonly isRequest: boolean;
   readonly whisper: Message;
   readonly link: InviteLink;
-  /** The pool to which it invites, and the one that stores it. */
+  /** `poolId` is the pool that the invite is for, and `sharedId` is the pool that stores the whisper. */
   readonly poolId: Id;
   readonly sharedId: Id;
-  /** Its recipient, or its author if it is for this person. */
+  /** The other person is the invite's recipient, or its author if the invite is addressed to this person. */
   readonly other: Id;
 }
 
@@ -43,7 +43,7 @@ export function isFresh({ whisper }: Invite, nowMs: number): boolean {
   return nowMs < whisper.timeMs + (isShort ? INVITE_LIFE_DEFAULT_MS : PERSONAL_INVITE_LIFE_MAX_MS);
 }
 
-/** Each view asks for all invites, so each is decoded once. */
+/** Decoded invites are cached, because every new view asks for all invites. */
 const decoded = new WeakMap<Message, Invite | undefined>();
 
 export function inviteIn(sharedId: Id, whisper: Message): Invite | undefined {

@@ -1,4 +1,4 @@
-// [CHAT-9] [CHAT-13] Which invites this device follows without asking its person.
+// [CHAT-9] [CHAT-13] Decides which invites this device accepts without asking the person.
 
 import { USER_POOLS_MAX } from '@rockpool/protocol/limits';
 import { type ActionResult, succeeded } from '../../base/result.ts';
@@ -13,7 +13,7 @@ import { followInvite } from './membership.ts';
 export class Joiner {
   readonly #engine: FeatureContext;
   readonly #list: ChatList;
-  /** The ids of the whispers whose invites this device has used, or that the servers have refused for good. */
+  /** The set has the ids of the whispers whose invites this device has used, or the servers have refused for good. */
   readonly #tried = new Set<Id>();
 
   constructor(engine: FeatureContext, list: ChatList) {
@@ -39,7 +39,8 @@ export class Joiner {
       return 1 + chat.others.filter(({ openPool }) => openPool.isMember).length < CHAT_POOLS_MAX;
     if (this.#engine.platform.joinsOnRequest) return false;
     const shared = this.#list.pool(sharedId);
-    // A join would tell the usual name to somebody who may know only the other one.
+    // With an alias in the shared pool, joining would reveal the person's usual name to somebody who may know only the
+    // alias.
     if (!shared?.openPool.isMember || !shared.has(other) || shared.hasAlias) return false;
     const { firstSync, restore } = this.#engine.view().me ?? {};
     const mayLackBlocks =

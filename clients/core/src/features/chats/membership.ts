@@ -1,4 +1,4 @@
-// Brings two people into one chat: makes its pool, invites the partner, or joins theirs.
+// Brings two people into one chat: creates the chat's pool, invites the partner, or joins the partner's pool.
 
 import {
   type Bytes,
@@ -31,9 +31,9 @@ import { PARTNER_KEY, type PoolChats } from './pool-chats.ts';
 
 type Started = Acted<{ readonly poolId: Id }>;
 
-/** Makes a chat with a member of `shared`, whose mailbox switch it takes over. */
+/** Creates a chat with a member of `shared`. The chat inherits that pool's mailbox setting. */
 export async function createChat(engine: FeatureContext, shared: OpenPool, partner: Id): Started {
-  // This name shows if a third person joins.
+  // The pool's name is shown only if a third person joins.
   const name = [shared.userId, partner].map((id) => shared.people.person(id).name).join(' & ');
   const salt = chatSalt(engine.platform.random.bytes(SALT_RANDOM_BYTES));
   const made = await createPool(engine, nameFailure(name, POOL_NAME_BYTES_MAX) ? '' : name, salt);
@@ -45,26 +45,30 @@ export async function createChat(engine: FeatureContext, shared: OpenPool, partn
   return made;
 }
 
-/** The person keeps the name that they have in the shared pool, or have chosen in a pool that gives way. */
+/** Copies the person's alias to the chat from the shared pool, or from a pool that the chat replaces. */
 export async function takeOverAlias(from: OpenPool, chat: OpenPool): Promise<void> {
   const name = from.people.aliases.of(from.userId);
   if (name !== undefined && name !== chat.people.aliases.of(chat.userId))
     await chat.writeSecond('alias', { v: 1, name });
 }
 
-/** [CHAT-10] The shared pool may have got its mailbox after the chat was made. */
+/**
+ * [CHAT-10] Copies the mailbox setting to the chat, because the shared pool's mailbox may have been switched on after
+ * the chat was created.
+ */
 export async function takeOverMailbox(chat: PoolChats, shared: PoolView): Promise<void> {
   const { plugins, deps } = chat.openPool;
   if (chat.hasChosenMailbox || !shared.mailbox?.isOn || !deps.session.online) return;
-  // The box knows whether the partner has turned it off.
+  // The chat's mailbox namespace is read first, because it shows whether the partner has switched the mailbox off.
   await readNamespaces(chat.openPool);
   if (chat.hasChosenMailbox || !deps.session.online) return;
-  // A backup would also take what the two have written while there was none.
+  // The backup setting is not copied, because a backup would also include what the two people wrote while there was
+  // none.
   const { backup: _backup, ...rest } = shared;
   for (const plugin of plugins.values()) await plugin.onMadeFrom?.(rest);
 }
 
-/** Whispers a new invite to `room`, and resolves with the id of that whisper. */
+/** Whispers a new invite to `openPool` in the pool `shared`, and resolves to the whisper's id. */
 export async function whisperInvite(
   engine: FeatureContext,
   kind: InviteKind,
@@ -81,7 +85,7 @@ export async function whisperInvite(
   return write.value({ text: inviteText(kind, kind === 'pool' ? namedLink : link) });
 }
 
-/** [CHAT-8] Whether the partner has been sent an invite to this pool of the chat that still works. */
+/** [CHAT-8] Returns whether the partner has been sent a still valid invite to this pool of the chat. */
 export function isInvited(engine: FeatureContext, { invites }: Chat, pool: ChatPool): boolean {
   return invites.some((it) => {
     const isOwn = it.kind === 'chat' && it.whisper.mine && it.poolId === pool.openPool.id;
@@ -95,7 +99,7 @@ function entryOf(chains: FeatureContext['chains'], { link }: Invite) {
   return state?.invites.find(({ key }) => equalBytes(key, link.pub));
 }
 
-/** [CHAT-9] [CHAT-13] Joins the pool of an invite. Resolves to undefined if that cannot be used. */
+/** [CHAT-9] [CHAT-13] Joins the pool of an invite. Resolves to undefined if the invite cannot be used. */
 export async function followInvite(
   engine: FeatureContext,
   { kind, isRequest, link, poolId, sharedId, whisper }: Invite,
@@ -105,7 +109,7 @@ export async function followInvite(
   if (preview === 'offline' || (!preview.ok && !preview.code.startsWith('CHAIN_')))
     return failedBy(preview);
   if (!preview.ok) return undefined;
-  // Anybody can whisper these words with an invite to any pool.
+  // The pool must match the kind of invite, because anybody can whisper an invite's text with a link to any pool.
   const chat = chatIn(preview.value.links);
   const two = [whisper.author.userId, whisper.whisperTo?.userId];
   const isOfTwo = !chat?.opened && chat?.people.every((id) => two.includes(id));
@@ -124,7 +128,10 @@ export async function followInvite(
   });
 }
 
-/** Whether this user has made the invite, for one person unless it is a request. Whoever merely has a pool's link must not put others into it. */
+/**
+ * Returns whether `userId` created the invite, and for a single use unless it is a request. Somebody who merely has a
+ * pool's invite link must not be able to add others to the pool.
+ */
 function isOwnInvite(
   pool: { links: readonly StoredChainEntry[]; invite: Bytes },
   userId: Id,
@@ -142,7 +149,10 @@ function isOwnInvite(
   });
 }
 
-/** [CHAT-14] The id of this person's invite, if it is open and its recipient has had an ending since the whisper. */
+/**
+ * [CHAT-14] Returns the id of an invite sent by this person if the invite is still open and its recipient's chain has
+ * had a revocation since the whisper.
+ */
 export function exposedId(
   { chains, pools, session }: FeatureContext,
   invite: Invite,
@@ -172,7 +182,10 @@ export function exposedId(
   return hasEnded ? view.invites.find(({ id }) => id === toHex(made.hash))?.id : undefined;
 }
 
-/** [CHAT-14] The new invite comes first, because only the open one tells the next start that work is left. */
+/**
+ * [CHAT-14] The new invite is sent before the old one is withdrawn, because only the old, open invite tells the next
+ * start that work remains.
+ */
 export function replaceInvite(
   engine: FeatureContext,
   invite: Invite,
@@ -192,7 +205,10 @@ export function replaceInvite(
   });
 }
 
-/** [CHAT-12] The pools that a chat has replaced and that hold nothing. Another device may just lack their messages. */
+/**
+ * [CHAT-12] Returns the empty pools that a chat has replaced. Only pools created on this device count, because another
+ * device may just lack their messages.
+ */
 export function unusedOf<Pool extends ChatPool>({ main, others, invites }: Chat<Pool>) {
   const isWritten = ({ openPool }: ChatPool) =>
     openPool.view().entries.some(isTextOrFile) ||
@@ -203,7 +219,7 @@ export function unusedOf<Pool extends ChatPool>({ main, others, invites }: Chat<
   );
 }
 
-/** Each pool counts towards the person's limit. */
+/** Leaves the chat's unused pools, because each pool counts towards the person's pool limit. */
 export async function leaveUnused(engine: FeatureContext, chat: OpenChat): Promise<ActionResult> {
   for (const { openPool } of unusedOf(chat)) {
     const { window } = await openPool.allEntries();
@@ -215,7 +231,7 @@ export async function leaveUnused(engine: FeatureContext, chat: OpenChat): Promi
   return succeeded();
 }
 
-/** [CHAT-12] The next pool would otherwise take the place of the one that the person leaves. */
+/** [CHAT-12] Leaves the chat's other pools too, or else one of them would replace the main pool that the person is leaving. */
 export async function leaveOthers(engine: FeatureContext, chat: OpenChat): Promise<ActionResult> {
   for (const { openPool } of chat.others.filter((it) => it.openPool.isMember)) {
     const left = await endMembership(engine, openPool, openPool.userId);

@@ -1,4 +1,5 @@
-// What one open pool knows of private chats: whether it is one, and the whispers in it that belong to one.
+// Tracks what one open pool knows about private chats: whether the pool is a chat, and which of its whispers belong to
+// a chat.
 
 import { toHex } from '@rockpool/protocol';
 import type { OpenPool } from '../../pool/open-pool.ts';
@@ -21,7 +22,7 @@ import type { ChatMemo, ChatPool } from './chat-pool.ts';
 import { inviteIn } from './invites.ts';
 import { settingIn } from './setting-in.ts';
 
-/** The key of the setting by which the founder names the partner, who is not in the chain until they join. */
+/** The founder names the partner in a setting with this key, because the partner is not in the chain until they join. */
 export const PARTNER_KEY = 'chatWith';
 
 export class PoolChats implements ChatPool {
@@ -43,9 +44,9 @@ export class PoolChats implements ChatPool {
   readonly #mailbox: NewestRecords<string>;
   readonly #keptDays: NewestRecords<string>;
   readonly #copies: NewestRecords<Copy>;
-  /** Only pools with an invite or with a whispered answer are searched for threads. */
+  /** Only pools with an invite or a whispered reply are searched for threads. */
   #mayHaveThreads = false;
-  /** Chats show these until the room has read its whispers again. */
+  /** Chats show these whispers from the pool's summary until the pool has read its whispers again. */
   #remembered: readonly Message[] | undefined;
 
   constructor(openPool: OpenPool, memo: ChatMemo | undefined) {
@@ -69,7 +70,10 @@ export class PoolChats implements ChatPool {
     this.#copies = readCopies(openPool);
   }
 
-  /** Undefined unless the pool is a private chat. It is none if somebody other than the named partner has used the invite. */
+  /**
+   * Returns undefined unless the pool is a private chat. A pool is no chat if somebody other than the named partner has
+   * used the invite.
+   */
   get partner(): Id | undefined {
     const { openPool } = this;
     const people = openPool.authors.chatPeople;
@@ -79,7 +83,7 @@ export class PoolChats implements ChatPool {
     );
   }
 
-  /** [CHAT-10] To be called when the partner may have changed. */
+  /** [CHAT-10] Call this method when the partner may have changed. */
   nameInvitee(): void {
     this.openPool.members.setInvitee(this.partner);
   }

@@ -1,8 +1,10 @@
+// Reads one setting from a pool's records.
+
 import type { OpenPool } from '../../pool/open-pool.ts';
 import type { StoredRecord } from '../../records/logs/device-log.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 
-/** The author and the value of a record, if it is a setting with this key. */
+/** Returns the record's author and value if the record is a setting with this key. */
 export function settingIn({ authors }: OpenPool, record: StoredRecord, key: string) {
   const body = record.header.kind === 'setting' ? secondBodyOf(record) : undefined;
   if (body?.kind !== 'setting' || body.key !== key) return undefined;

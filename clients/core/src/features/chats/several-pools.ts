@@ -1,4 +1,5 @@
-// [CHAT-12] What a person has chosen for a pool that gives way also holds for the chat, and the chat's time limits for that pool.
+// [CHAT-12] Keeps the several pools of one chat consistent. The person's settings for a replaced pool carry over to the
+// chat, and the chat's time limits apply to the replaced pool.
 
 import type { FeatureContext } from '../../engine/context.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
@@ -8,12 +9,12 @@ import type { Chat } from './chat-list.ts';
 import { takeOverAlias } from './membership.ts';
 import { PoolChats } from './pool-chats.ts';
 
-/** The sections of shared values that are settings, and whose keys begin with a pool's id. */
+/** These sections of the shared values are settings whose keys begin with a pool's id. */
 const SECTIONS = ['list', 'notify', 'keep', 'ignored'];
 
 export class SeveralPools {
   readonly #engine: FeatureContext;
-  /** By the id of a pool that has given way: the pool that has got its settings since the start. */
+  /** Maps the id of a replaced pool to the pool that has received its settings in this run. */
   readonly #takenOverBy = new Map<Id, Id>();
 
   constructor(engine: FeatureContext) {
@@ -39,7 +40,10 @@ export class SeveralPools {
   }
 }
 
-/** Only if nobody has chosen one for the chat, and nothing there is old enough to be erased by it. */
+/**
+ * Copies the replaced pool's time limit to the chat, but only if nobody has chosen a limit for the chat and nothing in
+ * the chat is old enough to be erased.
+ */
 async function takeOverTimeLimit(
   from: OpenPool,
   { openPool, isOpen, hasChosenTimeLimit }: PoolChats,
@@ -51,20 +55,20 @@ async function takeOverTimeLimit(
     await shortenTo(openPool, keptDays);
 }
 
-/** It never lengthens, so two devices that know different limits do not keep correcting each other. */
+/** The time limit is only ever shortened, so that two devices that know different limits do not keep correcting each other. */
 async function shortenTo(openPool: OpenPool, days: number): Promise<void> {
   if (days > 0 && days < (openPool.rules.current.keptDays || Infinity) && !openPool.isSendingPaused)
     await openPool.writeSecond('setting', { v: 1, key: 'keptDays', value: `${days}` });
 }
 
-/** A second call changes nothing, so it does not undo what the person has chosen since. */
+/** A second call changes nothing, so it does not undo what the person has chosen since the first call. */
 async function takeOverSettings({ swarm }: FeatureContext, from: OpenPool, to: OpenPool) {
   const { shared } = from.values;
   for (const section of SECTIONS) {
     for (const key of shared.keys(section).filter((it) => it.startsWith(from.id)))
       await shared.copy(section, key, key.replace(from.id, to.id));
   }
-  // The settings of this device have no versions, so they are moved.
+  // Settings local to this device have no versions, so they are moved rather than copied.
   const { [from.id]: limit, ...limits } = swarm.settings.current.askAboveBytesByPool;
   if (limit !== undefined)
     await swarm.settings.change({ askAboveBytesByPool: { [to.id]: limit, ...limits } });

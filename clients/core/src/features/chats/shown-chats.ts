@@ -1,5 +1,5 @@
-// Turns the views of pools into what a person sees. A chat has its partner's name and all messages between the two, wherever they
-// are stored. The pools through which some of them have travelled do not show them.
+// Turns the views of pools into what a person sees. A private chat gets its partner's name and all messages between the
+// two people, wherever they are stored. The shared pools that carried some of those messages hide them.
 
 import { reuseIfEqual, reuseIfSameFields } from '../../base/reuse-if-equal.ts';
 import { deliveryStatus } from '../../pool/delivery/delivery-status.ts';
@@ -17,7 +17,7 @@ import type { Invite } from './invites.ts';
 
 export interface ChatFacts extends Pick<ChatView, 'state' | 'replaces'> {
   readonly poolId: Id;
-  /** The partner, as the chat's own pool knows them. */
+  /** Describes the partner as the chat's own pool knows them. */
   readonly partner: ChatView['partner'];
   readonly hasPartner: boolean;
   readonly invites: readonly Invite[];
@@ -28,28 +28,31 @@ export interface ChatFacts extends Pick<ChatView, 'state' | 'replaces'> {
 export interface Facts {
   readonly chats: readonly ChatFacts[];
   readonly threads: readonly Thread[];
-  /** Those that are not shown as ordinary whispers. */
+  /** These invites are not shown as ordinary whispers. */
   readonly invites: readonly Invite[];
-  /** Those by which this person has come into a pool. */
+  /** These invites have added this person to a pool. */
   readonly additions: readonly Invite[];
-  /** [CHAT-16] Those that this person can accept. */
+  /** [CHAT-16] This person can still accept these requests to join a pool. */
   readonly poolRequests: readonly Invite[];
   isRequest(invite: Invite): boolean;
-  /** Whether the entry was a whisper, which a deleted one does not say itself. */
+  /** Returns whether the entry was a whisper, which a deleted entry no longer shows. */
   wasWhisper(poolId: Id, entryId: Id): boolean;
 }
 
 type Source = Pick<PoolView, 'unreadRuns' | 'mailbox' | 'unpushed'>;
-/** Messages that a chat shows, with the pool that stores them. */
+/** Pairs each other pool with the messages that it stores and that a chat shows. */
 type ForeignEntries = readonly (readonly [source: Source, entries: readonly Entry[]])[];
 
 export class ShownChats {
-  /** The last views by pool id, so that unchanged parts keep their identity. */
+  /** The previous views are kept by pool id, so that unchanged parts keep their identity. */
   #last = new Map<Id, PoolView>();
-  /** By the view of a chat's pool: all else from which the chat was built. A person may have hundreds, and few change. */
+  /**
+   * Caches each built chat with its other inputs, keyed by the view of the chat's pool. A person may have hundreds of
+   * chats, of which few change at a time.
+   */
   readonly #built = new WeakMap<PoolView, { from: readonly unknown[]; view: PoolView }>();
   readonly #whispers = new ShownWhispers();
-  /** Chats stand side by side in the list, so a partner's name must differ from those in all pools. */
+  /** Chats appear side by side in the list, so a partner's name must be distinguishable from the names in all pools. */
   #sharesName = sharesNameWith([]);
   #memberLists: readonly PoolView['members'][] = [];
 
@@ -83,7 +86,10 @@ export class ShownChats {
     this.#sharesName = sharesNameWith(lists.flat().filter((it) => !it.isMe && !it.isNameUnknown));
   }
 
-  /** Hides invites, and the whispers that a chat shows. A request that comes with whispers stays beside them. */
+  /**
+   * Hides a pool's invites, and the whispers that a chat shows. A chat request that comes with whispers stays visible
+   * beside them.
+   */
   #sharedPool(pool: PoolView, facts: Facts): PoolView {
     const { chats, threads, isRequest, wasWhisper } = facts;
     const own = threads.filter(({ poolId }) => poolId === pool.id);
@@ -136,7 +142,7 @@ export class ShownChats {
         ...replaces.map((id) => pools.get(id) ?? id),
       ],
       ...threads.flatMap(({ invites, messages }) => [...invites, ...messages]),
-      // A chat whose whispers are all read needs nothing of their pool for its line in the list.
+      // If all of a chat's whispers are read, the chat's row in the list does not depend on the pool that stores them.
       ...used.filter(
         (it) =>
           !pool.isAsleep ||
@@ -158,7 +164,7 @@ export class ShownChats {
       .filter(({ messages }) => messages.length > 0)
       .map(({ poolId, messages }): ForeignEntries[number] => {
         const source = pools.get(poolId);
-        // In an open chat the partner is a member, so its own `ignored` hides them.
+        // In an open chat the partner is a member, so the chat's own `ignored` already hides a blocked partner.
         const isBlocked = state !== 'open' && source?.ignored[userId]?.how === 'blocked';
         const wanted = messages.filter((it) => (it.mine || !isBlocked) && !copyOf(copies, it));
         return [source ?? {}, wanted.map((it) => this.#whispers.shown(it, threads, 'chat'))];
@@ -186,7 +192,7 @@ export class ShownChats {
     const isShared = !isNameUnknown && this.#sharesName({ userId, name });
     const distinct = isShared && { distinctName: withFingerprint({ userId, name }) };
     const partner = { userId, name, hue, ...distinct, ...unsure };
-    // A push may bring a message before the partner's name has come through this pool.
+    // A push may deliver a message before the partner's name has arrived in this pool.
     const lacksName = facts.partner.isNameUnknown && !isNameUnknown;
     const entries = lacksName
       ? merged.entries.map((it) => (it.author.userId === userId ? { ...it, author: partner } : it))
@@ -215,7 +221,10 @@ function withRequests(pool: PoolView, all: readonly Invite[]): PoolView {
   return newest.size > 0 ? { ...pool, poolRequests: [...newest.values()] } : pool;
 }
 
-/** [CHAT-8] What is in the mailbox is of no use to the partner while its invite is only here. */
+/**
+ * [CHAT-8] Messages are not shown as uploaded while the invite has not left this device, because the partner cannot
+ * download them without the invite.
+ */
 function withSureStatuses(pool: PoolView, facts: ChatFacts, pools: ReadonlyMap<Id, PoolView>) {
   if (facts.hasPartner || pool.mailbox === undefined) return pool;
   const invite = facts.invites.findLast(({ poolId }) => poolId === pool.id);
@@ -224,7 +233,10 @@ function withSureStatuses(pool: PoolView, facts: ChatFacts, pools: ReadonlyMap<I
   return isSent ? pool : { ...pool, mailbox: { ...pool.mailbox, uploaded: {} } };
 }
 
-/** The partner's name and picture come through the chat's pool only after both have used it. Until then, other pools have them. */
+/**
+ * Finds a member in any of these pools, preferring a pool that knows the name. The partner's name and picture arrive in
+ * the chat's own pool only after both people have used it.
+ */
 function memberIn(pools: readonly PoolView[], userId: Id): MemberView | undefined {
   let first: MemberView | undefined;
   for (const { members } of pools) {
@@ -239,7 +251,10 @@ function withPartner(members: readonly MemberView[], partner: MemberView): reado
   return [...members.filter(({ isMe }) => isMe), { ...partner, role: 'owner', isRemovable: false }];
 }
 
-/** Entries that are older than the loaded part of a long history would stand before a gap. */
+/**
+ * Returns the time at which the loaded part of a long history begins. Older entries from other pools are omitted,
+ * because a gap would follow them.
+ */
 function loadedFromMs({ hasOlder, entries }: PoolView): number {
   return hasOlder ? (entries[0]?.timeMs ?? 0) : 0;
 }

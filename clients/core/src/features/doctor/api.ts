@@ -1,4 +1,4 @@
-// Finding out why something does not work.
+// Declares the actions that diagnose why something does not work.
 
 import type { Acted } from '../../engine/feature.ts';
 import { onDevice } from '../../engine/feature.ts';
@@ -9,7 +9,7 @@ export const doctor = {
   actions: {
     /** Measures this device's network and connections, which takes some seconds. */
     checkConnection: onDevice<() => Acted<ConnectionReport>>(),
-    /** The last errors and warnings of the engine, each in one line, the newest last. They have no content and no keys. */
+    /** Returns the engine's latest errors and warnings, one line each, newest last. The lines contain no content and no keys. */
     recentFailures: onDevice<() => Acted<readonly string[]>>(),
   },
 } as const;

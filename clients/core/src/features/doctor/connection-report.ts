@@ -1,4 +1,4 @@
-// The result of a connection check: a summary and the findings behind it.
+// Builds the result of a connection check: a summary and the findings behind it.
 
 import type { NetworkMeasurement, ServerMeasurement } from '../../base/network/measurement.ts';
 import { type ActionError, failed, failureText } from '../../base/result.ts';
@@ -21,33 +21,33 @@ export interface ConnectionReport extends Worded<'summary'> {
   readonly router: RouterKind;
   readonly findings: readonly Finding[];
   readonly servers: readonly ServerMeasurement[];
-  /** Devices that are online. */
+  /** Has one finding for each device that is online. */
   readonly peers: readonly PeerFinding[];
 }
 
 export interface ConnectionMeasurements extends Worded<'copyWarning'> {
   readonly network: NetworkMeasurement;
   readonly peers: readonly MeasuredPeer[];
-  /** Whether this device is connected to a node. */
+  /** The field is true if this device is connected to a node. */
   readonly serverOnline: boolean;
-  /** Another cluster answers at this address, which does not know this device. */
+  /** The field is true if a different cluster, which does not know this device, answers at this address. */
   readonly isOtherCluster?: boolean | undefined;
   readonly versionError?: ActionError | undefined;
   readonly isSuspended?: boolean | undefined;
   readonly isDeleted?: boolean | undefined;
   readonly isBehind?: boolean | undefined;
   readonly copyWarning?: string | undefined;
-  /** Set if this device's clock is wrong. */
+  /** The field is set only if this device's clock is wrong. */
   readonly clockAheadMs?: number | undefined;
-  /** Omitted if this platform cannot test a relay. */
+  /** The field is omitted if this platform cannot test a relay. */
   readonly relay?: RelayFacts | undefined;
 }
 
 export function connectionReport(measured: ConnectionMeasurements): ConnectionReport {
   const { network, peers, serverOnline, relay } = measured;
   const relayFindings = relay === undefined ? [] : [relayFinding(relay)];
-  // The address servers usually run on the nodes. If the nodes are out of reach, missing replies say nothing
-  // about the network.
+  // The STUN servers usually run on the nodes. If the nodes are unreachable, missing replies say nothing about the
+  // network.
   const isSilent = network.servers.every(({ answered }) => !answered);
   const consideredNetwork = isSilent && !serverOnline ? { ...network, servers: [] } : network;
   const findings = [
@@ -64,7 +64,7 @@ export function connectionReport(measured: ConnectionMeasurements): ConnectionRe
   return { tone, ...worded({ summary }), ...rest };
 }
 
-/** What keeps this device from connecting on any network. */
+/** Returns the error, if any, that would keep this device from connecting on any network. */
 function errorBeforeAll(measured: ConnectionMeasurements): Text | undefined {
   // Devices whose clocks differ refuse each other.
   if (measured.clockAheadMs !== undefined) return clockText(measured.clockAheadMs);

@@ -71,7 +71,7 @@ function optional<Name extends string, Value>(name: Name, measured: Value | unde
 
 type OnlinePeer = Omit<MeasuredPeer, 'elapsedMs' | 'before' | 'after' | 'lost'>;
 
-/** A device has a path in each pool. The one that tells most about the connection is shown. */
+/** A peer has a path in each shared pool. The path with the lowest rank is shown, because it says most about the connection. */
 const PATH_RANKS: Readonly<Record<OnlinePeer['path'], number>> = {
   direct: 0,
   relayed: 1,
@@ -80,7 +80,7 @@ const PATH_RANKS: Readonly<Record<OnlinePeer['path'], number>> = {
   indirect: 4,
 };
 
-/** Online devices, each once, even if it shares several pools with this one. */
+/** Returns each online device once, even if it shares several pools with this device. */
 function onlinePeers(engine: FeatureContext): readonly OnlinePeer[] {
   const peers = new Map<Id, OnlinePeer>();
   for (const openPool of engine.openPools.values()) {

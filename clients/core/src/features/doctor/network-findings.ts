@@ -5,7 +5,10 @@ import { type Text, type Worded, worded } from '../../base/text/wording.ts';
 import { say as sayOfNet } from '../../net/texts.ts';
 import { say } from './texts.ts';
 
-/** 'fair': works with most networks. 'unknown': could not be tested, which is no fault. */
+/**
+ * 'fair' means that connections work with most networks. 'unknown' means that the test was not possible, which is not a
+ * fault.
+ */
 export type Tone = 'good' | 'fair' | 'bad' | 'unknown';
 
 export interface Finding extends Worded<'title' | 'words' | 'help'> {
@@ -13,17 +16,17 @@ export interface Finding extends Worded<'title' | 'words' | 'help'> {
   readonly tone: Tone;
   readonly title: string;
   readonly words: string;
-  /** What to do about it. */
+  /** The help says what the person can do about the finding. */
   readonly help?: string;
 }
 
-/** How the router treats connections from outside. */
+/** Classifies how the router treats connections from outside. */
 export type RouterKind =
   | 'none'
   | 'letsAnyone'
   | 'letsKnownAddresses'
   | 'letsKnownPorts'
-  /** Keeps one public port; its filtering is unknown. */
+  /** The router keeps one public port, but its filtering is unknown. */
   | 'steady'
   | 'changing'
   | 'blocked'
@@ -42,7 +45,7 @@ export function routerKind(measured: NetworkMeasurement): RouterKind {
   return filtering === 'samePort' ? 'letsKnownPorts' : 'steady';
 }
 
-/** What a finding says, before its texts become fields. */
+/** A verdict has the content of a finding before `worded` turns its texts into fields. */
 export interface Verdict {
   readonly tone: Tone;
   readonly title: Text;
@@ -98,7 +101,7 @@ const ROUTERS: Readonly<Record<RouterKind, Verdict>> = {
   },
 };
 
-/** `serverOnline`: whether a node is connected, and so has named its address servers. */
+/** `serverOnline` says whether this device is connected to a node, and so has learned the node's STUN servers. */
 export function networkFindings(
   measured: NetworkMeasurement,
   serverOnline = false,

@@ -8,7 +8,7 @@ import type { PathError } from '../../view/pool.ts';
 import type { Tone } from './network-findings.ts';
 import { say } from './texts.ts';
 
-/** An online device, with two measurements of its path if it is connected. */
+/** Describes an online device, with two measurements of its path if the device is connected. */
 export interface MeasuredPeer {
   readonly deviceId: string;
   readonly kind: 'browser' | 'desktop' | 'phone' | 'anchor';
@@ -16,14 +16,14 @@ export interface MeasuredPeer {
   readonly pools: readonly string[];
   readonly path: 'direct' | 'relayed' | 'indirect' | 'connecting' | 'unreachable';
   readonly error?: PathError;
-  /** The member's device that relays. Such a path has no measurements but `roundTripMs`. */
+  /** This member's device relays the connection. Such a path has no measurements except `roundTripMs`. */
   readonly through?: MemberDevice;
   readonly roundTripMs?: number;
   readonly before?: PathMeasurement;
   readonly after?: PathMeasurement;
-  /** Share of small messages that did not come back, from 0 to 1. */
+  /** This share of small probe messages, from 0 to 1, got no reply. */
   readonly lost?: number;
-  /** Time between `before` and `after`. */
+  /** This much time passed between the measurements `before` and `after`. */
   readonly elapsedMs: number;
 }
 
@@ -33,21 +33,21 @@ export interface PeerFinding extends Worded<'words' | 'help'> {
   readonly person: MeasuredPeer['person'];
   readonly pools: readonly string[];
   readonly tone: Tone;
-  /** How the device is reached, or why it is not. */
+  /** The text says how the device is reached, or why it cannot be reached. */
   readonly words: string;
   readonly help?: string;
-  /** By a TURN server, or by the member's device `through`. */
+  /** The field is true if a TURN server or the member's device `through` relays the connection. */
   readonly relayed: boolean;
   readonly through?: MemberDevice;
   readonly roundTripMs?: number;
-  /** Share of probes without a reply, from 0 to 1. */
+  /** This share of the probes, from 0 to 1, got no reply. */
   readonly lost?: number;
   readonly bytesPerSecond?: number;
-  /** The ICE candidate types of both ends, for experts and programs. */
+  /** Names the ICE candidate types of both ends, for experts and programs. */
   readonly pair?: string;
 }
 
-/** Loss that people notice. */
+/** People notice packet loss above this share. */
 const LOSS_NOTICEABLE = 0.05;
 
 export function peerFinding(peer: MeasuredPeer): PeerFinding {
@@ -125,7 +125,7 @@ function totalBytes({ bytesSent, bytesReceived }: PathMeasurement): number {
   return (bytesSent ?? Number.NaN) + (bytesReceived ?? Number.NaN);
 }
 
-/** `12 ms, 0 % lost, 1.2 MB/s now`; unknown figures are omitted. */
+/** Returns a text such as `12 ms, 0 % lost, 1.2 MB/s now`. Unknown figures are omitted. */
 export function figuresInWords({ roundTripMs, lost, bytesPerSecond }: PeerFinding): string {
   return [
     roundTripMs === undefined ? [] : [`${Math.round(roundTripMs)} ms`],

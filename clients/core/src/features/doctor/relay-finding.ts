@@ -5,8 +5,8 @@ import { type Finding, finding, type Verdict } from './network-findings.ts';
 import { say } from './texts.ts';
 
 /**
- * 'none': the servers have no relay. 'membersOnly': this device is no member, so the relay could not be
- * requested.
+ * 'none' means that the servers have no relay. 'membersOnly' means that this device is not a member, so it could not
+ * request the relay.
  */
 export type RelayFacts = RelayMeasurement | 'none' | 'membersOnly';
 

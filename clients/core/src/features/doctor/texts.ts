@@ -1,4 +1,4 @@
-// The texts of the connection check.
+// The user-facing texts of the connection check.
 
 import { textsOf } from '../../base/text/wording.ts';
 

@@ -1,4 +1,5 @@
-// Events and series, to whose dates the members answer yes, maybe or no. Everybody sees the answers.
+// Declares calendar events and series, whose dates the members answer with yes, maybe or no. Everybody sees the
+// answers.
 
 import { map, oneOf, type Schema, uint } from '@rockpool/protocol';
 import { failuresOf } from '../../base/result.ts';
@@ -8,71 +9,74 @@ import { anyText, flag } from '../../engine/input.ts';
 import type { Id, PersonView, TextEntry } from '../../view/entries.ts';
 import type { PollOptions } from '../polls/api.ts';
 
-/** In the order of the poll's options. */
+/** The answers are in the order of the poll's options. */
 export const ANSWERS = ['yes', 'maybe', 'no'] as const;
 export type EventAnswer = (typeof ANSWERS)[number];
 
 export interface Times {
-  /** What the clocks of the event's zone show, as `2027-03-27T19:00`. A day alone means all day. */
+  /** The start is a local time in the event's zone, such as `2027-03-27T19:00`. A day without a time means an all-day event. */
   readonly start: string;
-  /** In the form of `start`. For whole days, it is the last of them. */
+  /** The end has the same format as `start`. For an all-day event, it is the last day, inclusive. */
   readonly end?: string;
 }
 
 export interface EventPlan extends Times {
   readonly title: string;
-  /** An IANA name, or an offset such as `+03:00`. */
+  /** The zone is an IANA name, or an offset such as `+03:00`. */
   readonly zone: string;
-  /** It may be a link. */
+  /** The place may be a URL. */
   readonly place?: string;
   readonly notes?: string;
   readonly repeat?: 'weekly' | 'monthly';
-  /** The last day on which a date of the series may start. A series needs it. */
+  /** No date of the series starts after this day. The field is required for a series. */
   readonly until?: string;
 }
 
-/** Without any field, the date is as the plan has it. */
+/** A change without any field resets the date to the plan. */
 export interface DateChange extends Partial<Times> {
   readonly isCancelled?: boolean;
 }
 
 export interface Schedule {
   readonly plan: EventPlan;
-  /** The day in the poll's question, which no edit changes. */
+  /** This is the day in the poll's question, which no edit changes. */
   readonly firstDay: string;
-  /** The `date` of the plan's start in an edited series. Without it, that is the one in the same week or month. */
+  /**
+   * In an edited series, this is the `date` of the occurrence at which the plan starts. If it is omitted, the
+   * occurrence in the same week or month is used.
+   */
   readonly startDate?: string;
-  /** By `date`. */
+  /** The keys are the `date` fields of the changed dates. */
   readonly changes: Readonly<Record<string, DateChange>>;
 }
 
 export interface EventDate extends Times {
-  /** The day for which it was first planned. It names the date, also after a move. */
+  /** This is the day for which the date was first planned. It identifies the date even after a move. */
   readonly date: string;
   readonly startMs: number;
-  /** This date or the whole event is cancelled. */
+  /** The field is true if this date or the whole event is cancelled. */
   readonly isCancelled: boolean;
-  /** This person's answer. */
+  /** The field has this person's own answer. */
   readonly answer?: EventAnswer;
 }
 
 export interface PlannedEvent extends Schedule {
-  /** The next date that takes place, or else the last one. */
+  /** Describes the next date that takes place, or the last date if none remains. */
   readonly next: EventDate & {
     readonly people: Readonly<Record<EventAnswer, readonly PersonView[]>>;
-    /** The members who can see the event, and have not answered. */
+    /** These members can see the event and have not answered. */
     readonly unanswered: readonly Id[];
   };
-  /** When the last date is over. */
+  /** The event's last date is over at this time. */
   readonly overMs: number;
   readonly isCancelled: boolean;
-  /** The number of members who joined later, and from whom it is hidden. */
+  /** Counts the members from whom the event is hidden because they joined later. */
   readonly hiddenFrom: number;
-  /** It is not cancelled, and this person has planned it or is an owner. */
+  /** The field is true if the event is not cancelled and this person planned it or is an owner. */
   readonly mayChange: boolean;
-  /** Seconds from the planning to the last change. */
+  /** The sequence is the number of seconds from the event's creation to its last change. */
   readonly sequence: number;
-  /** It changes with every answer to a date that was listed, so that a list knows when to ask again. */
+  /** The revision changes with every answer to a listed date, so that a list knows when to reload. */
   readonly revision: string;
 }
 
@@ -87,9 +91,9 @@ export interface DateList {
 }
 
 export interface Attendance {
-  /** The past dates that were not cancelled, and the next one. */
+  /** Lists the past dates that were not cancelled, and the next date. */
   readonly dates: readonly EventDate[];
-  /** The members, and former ones who have answered. `answers` has an item for each date. */
+  /** Lists the members, and former members who have answered. `answers` has one item for each date. */
   readonly people: readonly {
     readonly person: PersonView;
     readonly answers: readonly (EventAnswer | null)[];
@@ -98,14 +102,14 @@ export interface Attendance {
 
 declare module '../../view/entries.ts' {
   interface Aggregations {
-    /** Only a poll has one. */
+    /** Only a poll can carry an event. */
     readonly event?: PlannedEvent;
   }
 }
 
 declare module '../../view/pool.ts' {
   interface PoolView {
-    /** The messages with an event that is not over, however old. Omitted if there are none. */
+    /** Lists the messages, however old, whose event is not over. The field is omitted if there are none. */
     readonly events?: readonly TextEntry[];
   }
 }
@@ -162,7 +166,7 @@ const plan = map(
 );
 
 export interface EventOptions extends PollOptions {
-  /** The event whose moved and cancelled dates the new one takes over. It is cancelled unless it is over. */
+  /** The new event inherits the moved and cancelled dates of this event, which is cancelled unless it is already over. */
   readonly copyOf?: Id;
 }
 
@@ -174,9 +178,12 @@ export const events = {
   actions: {
     /** Resolves with the id of the new entry. */
     planEvent: forPrograms([plan], inPool<(poolId: Id, plan: EventPlan) => Planned>()),
-    /** Like `planEvent`, for a client that repeats what it may not have sent. */
+    /** Works like `planEvent`, for a client that repeats a call whose event may not have been sent. */
     sendEvent: inPool<(poolId: Id, plan: EventPlan, options?: EventOptions) => Planned>(),
-    /** Replaces all fields, of which `repeat` must stay the same. This and the next two reply to the event, and mention those who have answered. */
+    /**
+     * Replaces all fields of the plan, but `repeat` must stay the same. This action, `changeEventDate` and
+     * `cancelEvent` each send a reply to the event that mentions the people who have answered.
+     */
     editEvent: forPrograms(
       ['entry', plan],
       inPool<(poolId: Id, entryId: Id, plan: EventPlan) => Acted>(),
@@ -188,14 +195,14 @@ export const events = {
     ),
     /** Cancels all dates for good. */
     cancelEvent: forPrograms(['entry'], inPool<(poolId: Id, entryId: Id) => Acted>()),
-    /** `none` takes the answer back. Without `date`, it is for the next one. */
+    /** `none` withdraws the answer. Without `date`, the answer is for the next date. */
     answerEvent: forPrograms(
       ['entry', oneOf(...ANSWERS, 'none'), text],
       inPool<(poolId: Id, entryId: Id, answer: EventAnswer | 'none', date?: string) => Acted>(),
     ),
     /** Notifies the members who have not answered for the next date. */
     remindOfEvent: forPrograms(['entry'], inPool<(poolId: Id, entryId: Id) => Acted>()),
-    /** The coming dates of all events, the next one first. By default there are at most 100. */
+    /** Lists the upcoming dates of all events, soonest first. The default limit is 100. */
     listEvents: forPrograms(
       [optional(uint())],
       inPool<(poolId: Id, limit?: number) => Acted<DateList>>(),

@@ -1,4 +1,4 @@
-// An event as an iCalendar file (RFC 5545). Pure.
+// Formats an event as an iCalendar file (RFC 5545). The functions are pure.
 
 import { utf8 } from '@rockpool/protocol';
 import type { PlannedEvent, Schedule, Times } from './api.ts';
@@ -11,7 +11,7 @@ const HALF_YEAR_MS = 182 * DAY_MS;
 
 type Event = Schedule & Pick<PlannedEvent, 'isCancelled' | 'sequence'>;
 
-/** A calendar that has the `uid` replaces its event by one with a higher `sequence`. */
+/** A calendar that already has an event with this `uid` replaces it if the new `sequence` is higher. */
 export function calendarFile(event: Event, uid: string, nowMs: number): string {
   const { plan, changes } = event;
   const slots = plannedSlots(event);
@@ -23,12 +23,12 @@ export function calendarFile(event: Event, uid: string, nowMs: number): string {
   const time = (name: string, clock: string) => timeLine(name, clock, event);
   const component = (times: Times, more: readonly string[]) => {
     const end = endOf(times);
-    // A start in the hour that the clocks skip can lie after the end.
+    // A start within the hour that the clocks skip for summer time can fall after the end.
     const hasEnd = end && timeMsOf(end, plan.zone) > timeMsOf(times.start, plan.zone);
     return [
       ...['BEGIN:VEVENT', `UID:${uid}`, `DTSTAMP:${utc(nowMs)}`, `SEQUENCE:${event.sequence}`],
       time('DTSTART', times.start),
-      // Calendars draw an event without an end as a line.
+      // An event without an end gets one hour, because calendars would draw it as a thin line.
       hasEnd ? time('DTEND', end) : 'DURATION:PT1H',
       ...more,
       ...textLines({ SUMMARY: plan.title, LOCATION: plan.place, DESCRIPTION: plan.notes }),
@@ -52,17 +52,17 @@ export function calendarFile(event: Event, uid: string, nowMs: number): string {
 
 const digits = (clock: string) => clock.replace(/[-:]/g, '');
 const utc = (timeMs: number) => `${digits(new Date(timeMs).toISOString().slice(0, 19))}Z`;
-/** A colon would end the parameter. */
+/** The colon of an offset is removed, because it would end the TZID parameter. */
 const zoneId = (zone: string) => zone.replace(':', '');
 
-/** Only a series needs its zone, to keep its hour when the clocks change. */
+/** Only a series is written with its zone, so that it keeps its local hour when the clocks change. */
 function timeLine(name: string, clock: string, { plan: { zone, repeat } }: Event): string {
   if (isDay(clock)) return `${name};VALUE=DATE:${digits(clock)}`;
   if (repeat === undefined) return `${name}:${utc(timeMsOf(clock, zone))}`;
   return `${name};TZID=${zoneId(zone)}:${digits(clock)}00`;
 }
 
-/** A monthly rule skips the months that lack its day, so their dates are added singly. */
+/** A monthly RRULE skips the months that lack its day, so the dates in those months are added one by one. */
 function ruleLines(event: Event, slots: readonly Slot[]): string[] {
   const { repeat, start, zone } = event.plan;
   if (repeat === undefined) return [];
@@ -76,14 +76,14 @@ function ruleLines(event: Event, slots: readonly Slot[]): string[] {
   return [rule, ...early.map((it) => timeLine('RDATE', it.start, event))];
 }
 
-/** The alarm rings an hour before, or at six in the evening before a whole day. */
+/** The alarm rings an hour before the start, or at 18:00 on the day before an all-day event. */
 function alarm(title: string, { start }: Times): string[] {
   const trigger = `TRIGGER:-PT${isDay(start) ? 6 : 1}H`;
   const text = textLines({ DESCRIPTION: title });
   return ['BEGIN:VALARM', 'ACTION:DISPLAY', trigger, ...text, 'END:VALARM'];
 }
 
-/** Lists each change of the zone's offset around the ordered `starts`, because `Intl` does not tell the rules. */
+/** Lists each change of the zone's offset around the sorted `starts`, because `Intl` does not expose the zone's rules. */
 function zoneLines(zone: string, starts: readonly string[]): string[] {
   const offset = (ms: number) =>
     (ms < 0 ? '-' : '+') + digits(clockAt(Math.abs(ms)).slice(-'00:00'.length));

@@ -1,8 +1,9 @@
-// [CON-17] An event as one line of text: the question of its poll, a forwarded copy, or a reply that tells of it. Pure.
+// [CON-17] Formats and parses an event as one line of text, which serves as the question of its poll, as a forwarded
+// copy, or as a reply about the event. The functions are pure.
 
 import { isClock, isDay, isZone, timeMsOf } from './zones.ts';
 
-/** Commands print these words. The page translates them. */
+/** The command line prints these prefixes as they are, whereas the web page translates them. */
 const OPENINGS = {
   planned: '📅 ',
   reminder: '⏰ Reminder: ',
@@ -20,7 +21,7 @@ export interface EventLine {
   readonly kind: LineKind;
   readonly title: string;
   readonly start: string;
-  /** The start that a moved date had. */
+  /** A moved date had this start before the move. */
   readonly before?: string;
   readonly zone: string;
   readonly place?: string | undefined;
@@ -28,14 +29,14 @@ export interface EventLine {
 
 export function textOfLine({ kind, title, start, before, zone, place }: EventLine): string {
   const time = (before ? `${before} → ${start}` : start).replaceAll('T', ' ');
-  // With the separator in it, a title could pass for the time.
+  // The separator is replaced in the title, or else part of a title could be parsed as the time.
   const parts = [title.replaceAll('·', '-'), `${time} (${zone})`, place];
   return OPENINGS[kind] + parts.filter(Boolean).join(' · ');
 }
 
 export const isReminderText = (text: string) => text.startsWith(OPENINGS.reminder);
 
-/** Undefined for any other text. */
+/** Parses an event's line, and returns undefined for any other text. */
 export function lineInText(text: string): EventLine | undefined {
   const kinds = Object.keys(OPENINGS) as LineKind[];
   const kind = kinds.find((it) => text.startsWith(OPENINGS[it]));
@@ -56,7 +57,7 @@ export function lineInText(text: string): EventLine | undefined {
   };
 }
 
-/** In the reader's zone, except that a whole day is the same day everywhere. */
+/** Formats the start in the reader's zone, except that an all-day event has the same day everywhere. */
 export function startInWords(
   { start, zone }: Pick<EventLine, 'start' | 'zone'>,
   locale: string | undefined,
@@ -77,7 +78,7 @@ export interface LineWords {
   readonly templates: Readonly<Record<LineKind, string>>;
 }
 
-/** Undefined unless the text is the line of an event. */
+/** Returns the line in the reader's language, or undefined if the text is not an event's line. */
 export function lineInWords(text: string, { locale, templates }: LineWords): string | undefined {
   const line = lineInText(text);
   if (line === undefined) return undefined;

@@ -1,3 +1,5 @@
+// Implements the actions that plan, change, cancel and answer calendar events.
+
 import { toHex } from '@rockpool/protocol';
 import { type ActionResult, succeeded } from '../../base/result.ts';
 import type { Acted, DevicePluginOf } from '../../engine/feature.ts';
@@ -34,7 +36,7 @@ interface Pool {
 
 interface Found extends Pool {
   readonly entry: EventEntry;
-  /** The id of its record. */
+  /** `of` is the id of the event's record. */
   readonly of: Uint8Array;
 }
 
@@ -42,7 +44,7 @@ export function start(): DevicePluginOf<typeof events> {
   return {
     pool(openPool) {
       const pool = { openPool, events: new PoolEvents(openPool) };
-      // The second of two taps must see what the first has written.
+      // The actions are queued, because the second of two quick taps must see what the first has written.
       const queue = openPool.scope.queue();
       const at = <T>(entryId: Id, run: (found: Found) => Acted<T>) => withEvent(pool, entryId, run);
       const organize = (entryId: Id, run: (found: Found) => Acted) =>
@@ -112,7 +114,8 @@ async function planEvent(pool: Pool, typed: EventPlan, { copyOf, ...options }: E
       question: textOfLine({ ...plan.value, place, kind: 'planned' }),
       options: OPTIONS,
     });
-  // A place that does not fit into the question is only in the note, because a part of a link is worse than none.
+  // A place that does not fit into the question is stored only in the `event` relation, because a truncated URL is
+  // worse than none.
   const text = textWith(plan.value.place) ?? textWith(undefined);
   if (text === undefined) return failed('EVENT_INVALID');
   const first = copyOf === undefined ? undefined : await find(pool, copyOf);
@@ -152,7 +155,10 @@ async function whoAnswered({ events, entry, of }: Found, slots: readonly Slot[])
   return slots.flatMap(({ date }) => [...(byDate.get(date)?.keys() ?? [])]);
 }
 
-/** Stores a change in one batch with the reply that tells of it, so that a page that stops cannot leave one without the other. */
+/**
+ * Stores a change in the same batch as the reply that announces it, so that a page that stops cannot store one without
+ * the other.
+ */
 async function announce(
   found: Found,
   line: EventLine,
@@ -182,7 +188,7 @@ async function edit(found: Found, typed: EventPlan): Acted {
   const result = checked(events, typed, entry.timeMs);
   if (!result.ok) return result;
   const plan = result.value;
-  // Answers are kept by week or month, so another rule would put them on other dates.
+  // Answers are stored by week or month, so a different `repeat` would move them to other dates.
   if (plan.repeat !== entry.event.plan.repeat) return failed('EVENT_REPEAT_FIXED');
   if (JSON.stringify(plan) === JSON.stringify(cleanPlan(entry.event.plan))) return succeeded();
   const schedule = replanned(entry.event, plan);
@@ -204,7 +210,7 @@ async function changeDate(found: Found, date: string, given: DateChange): Acted 
   const { start, end } = given;
   const typed = start === undefined ? undefined : { start, ...(end && { end }) };
   if (typed ? !areTimes(typed) : end) return failed('EVENT_INVALID');
-  // A date without times of its own follows later edits of the series.
+  // Times that equal the plan's are not stored, so that the date follows later edits of the series.
   const times = start === planned.start && typed?.end === planned.end ? undefined : typed;
   const lastDay = events.lastDayOf(plan.zone, entry.timeMs);
   if (start && lastDay && dayOf(start) > lastDay) return failed('EVENT_TOO_LATE');
@@ -232,7 +238,7 @@ async function cancel(found: Found): Acted {
   const line = { ...plan, start: next.start, kind } as const;
   const said = await announce(found, line, comingSlots(found), relation('pollEnd', { v: 1, of }));
   if (!said.ok && said.error.code === 'POOL_SILENCED') return said;
-  // Where only owners write, an author can still call off their event.
+  // In a pool where only owners may write, an author can still cancel their event, without the reply.
   if (!said.ok) await openPool.writeSecond('pollEnd', { v: 1, of });
   return succeeded();
 }
@@ -240,14 +246,14 @@ async function cancel(found: Found): Acted {
 async function remind({ openPool, events, entry, of }: Found): Acted {
   const { plan, next } = entry.event;
   if (next.isCancelled) return failed('EVENT_CANCELLED');
-  // The answers in the entry may not have been read yet.
+  // The answers are read explicitly, because the entry may not include them yet.
   const answers = (await events.answers(entry, of, [next])).get(next.date);
   const mentions = next.unanswered.filter(
     (user) => user !== openPool.userId && !answers?.has(user),
   );
   const period = Math.floor(events.nowMs / REMINDER_PAUSE_MS);
   const idIn = (number: number) => `remind-${toHex(of)}-${next.date}-${number}`;
-  // Two taps may fall on both sides of a period's end.
+  // The previous period is checked too, because two taps may fall on either side of a period's end.
   const wasSent = (await openPool.deps.sent.find(idIn(period - 1))) !== undefined;
   if (mentions.length === 0 || wasSent) return succeeded();
   const options = { replyTo: entry.id, mentions, sendId: idIn(period), whisperTo: undefined };

@@ -1,4 +1,4 @@
-// What a client needs to show and edit events, without the engine.
+// Exports what a client needs to show and edit events without loading the engine.
 
 export { type LineWords, lineInText, lineInWords, startInWords } from './event-line.ts';
 export { DATES_LISTED, NOTES_BYTES_MAX, PLACE_BYTES_MAX, TITLE_BYTES_MAX } from './limits.ts';

@@ -1,4 +1,4 @@
-// The lists that follow from events and their answers: the coming dates, and who has answered what.
+// Builds the lists that are derived from events and their answers: the upcoming dates, and who has answered what.
 
 import type { OpenPool } from '../../pool/open-pool.ts';
 import type { Attendance, DateList, EventAnswer, ListedDate } from './api.ts';
@@ -24,7 +24,7 @@ export async function listDates(
     const { plan, isCancelled } = entry.event;
     if (isCancelled && isPostedAgain(entry)) return [];
     const slots = events.slots(entry.id, entry.event);
-    // A cancelled series keeps one line, so that nobody wonders where it is.
+    // A cancelled series keeps one row in the list, so that people see what has become of it.
     return slots
       .filter((slot) => isComing(slot, plan.zone, events.nowMs))
       .slice(0, isCancelled ? 1 : limit + 1)
@@ -62,7 +62,7 @@ export async function attendanceOf(
 ): Promise<Attendance> {
   const { event, poll } = entry;
   const { zone } = event.plan;
-  // Nothing changes an event after it is cancelled, so `sequence` tells when that was.
+  // Nothing changes an event after it is cancelled, so `sequence` gives the time of the cancellation.
   const endMs = entry.timeMs + event.sequence * 1_000;
   const earlier = earlierSlots(event).filter((it) => !isComing(it, zone, events.nowMs));
   const held = [...earlier, ...events.slots(entry.id, event)].filter(
@@ -72,7 +72,7 @@ export async function attendanceOf(
       (!event.isCancelled || timeMsOf(start, zone) < endMs),
   );
   const byDate = await events.answers(entry, of, held);
-  // An earlier day without answers may never have been a date.
+  // Days before the series' present start are listed only if they have answers, because they may never have been dates.
   const slots = held.filter((it) => !earlier.includes(it) || byDate.get(it.date)?.size);
   const columns = slots.map(({ date }) => byDate.get(date));
   const users = new Set([

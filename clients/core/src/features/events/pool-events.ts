@@ -1,4 +1,5 @@
-// Reads the events of one pool from their notes. A series gathers answers for years, so those are read by the month, on demand.
+// Builds the calendar events of one pool from their relations. A series collects answers for years, so answers are read
+// on demand, a month at a time.
 
 import { fromHex, toHex } from '@rockpool/protocol';
 import { logOf } from '../../base/log.ts';
@@ -29,11 +30,11 @@ import {
 } from './schedule.ts';
 import { clockMs, DAY_MS, dayOf, isClock, timeMsOf } from './zones.ts';
 
-/** The words after these marks may be in any language. */
+/** Only the emoji identify the options, so the words after them may be in any language. */
 export const OPTIONS = ['✅ Yes', '❔ Maybe', '❌ No'] as const;
 
 export type EventEntry = TextEntry & { readonly event: PlannedEvent; readonly poll: Poll };
-/** By user (hex). */
+/** The map's keys are user ids in hex. */
 export type Answers = ReadonlyMap<Id, EventAnswer>;
 
 const monthOf = (date: string) => date.slice(0, '2027-03'.length);
@@ -44,9 +45,9 @@ export class PoolEvents {
     () => this.nowMs,
     (id, date) => this.#months.has(`${id}/${monthOf(date)}`),
   );
-  /** The months whose answers are in memory or being read, by the id (hex) of their event and the month. */
+  /** The map has the months whose answers are in memory or being read. Each key is the event's id in hex and the month. */
   readonly #months = new Map<string, Promise<void>>();
-  /** Each answer marks its event again, and the dates of a long series take a millisecond. */
+  /** The dates are cached, because each answer aggregates its event again, and computing a long series takes a millisecond. */
   readonly #slots = new Map<Id, { readonly basis: string; readonly slots: readonly Slot[] }>();
   #storedPolls: Promise<void> | undefined;
   #cancelCheck: (() => void) | undefined;
@@ -73,7 +74,7 @@ export class PoolEvents {
     };
   }
 
-  /** The events that are not over. Returns the same array until they change. */
+  /** Returns the events that are not over. The array keeps its identity until the events change. */
   coming(): readonly EventEntry[] {
     this.#openPool.entries.aggregations.refresh();
     const coming = this.#openPool.entries.aggregations.kept(this.#isKept) as readonly EventEntry[];
@@ -81,7 +82,7 @@ export class PoolEvents {
     return coming;
   }
 
-  /** No record says that a date is over, so a timer makes the following one the next. */
+  /** No record says that a date is over, so a timer advances each event to its next date. */
   #awaitEnd(coming: readonly EventEntry[]): void {
     const { scope, entries, changed } = this.#openPool;
     this.#checked = coming;
@@ -167,7 +168,7 @@ export class PoolEvents {
     };
   }
 
-  /** The members from whom a message is not hidden. */
+  /** Returns the members who can see a message. */
   readers(written: Origin['written'] | undefined): readonly Id[] {
     const { members, authors, keeping } = this.#openPool;
     return [...members.all().keys()].filter(
@@ -175,7 +176,7 @@ export class PoolEvents {
     );
   }
 
-  /** Somebody who has left is not coming. */
+  /** Drops the answers of former members, because somebody who has left the pool will not attend. */
   ofMembers(answers: Answers | undefined): Answers {
     const members = this.#openPool.members.all();
     return new Map([...(answers ?? [])].filter(([user]) => members.has(user)));
@@ -189,7 +190,7 @@ export class PoolEvents {
     return { yes: who('yes'), maybe: who('maybe'), no: who('no') };
   }
 
-  /** [CON-19] By `date`. The votes in the poll are the answers for the first one. */
+  /** [CON-19] Returns the answers keyed by `date`. The poll's votes are the answers for the first date. */
   #answersIn(relations: readonly Relation[], poll: Poll, { firstDay }: Schedule) {
     const byDate = new Map<string, Map<Id, EventAnswer>>();
     for (const { user, value } of relations.filter(this.#kinds.answer.has)) {
@@ -203,7 +204,7 @@ export class PoolEvents {
     return byDate.set(firstDay, new Map(votes));
   }
 
-  /** Reads the answers for these dates of the event with the record id `of`. The result has them by `date`. */
+  /** Reads the answers for these dates of the event whose record id is `of`. The result is keyed by `date`. */
   async answers(
     { event, poll }: EventEntry,
     of: Uint8Array,
@@ -224,7 +225,8 @@ export class PoolEvents {
   #read(id: string, date: string): Promise<void> {
     const key = `${id}/${monthOf(date)}`;
     const read = async () => {
-      // The month must count as wanted before the store is asked, or an answer that arrives in between would be lost.
+      // This pause lets the month be added to `#months` before the store is read, or else an answer that arrives in
+      // between would be lost.
       await Promise.resolve();
       const { logs, entries, scope, changed } = this.#openPool;
       if (scope.isClosed) return;
@@ -242,7 +244,7 @@ export class PoolEvents {
     return reading;
   }
 
-  /** Adds the older events that are only polls. They have no note that is read at each start. */
+  /** Loads older events that consist only of a poll, because they have no relation that is read at each start. */
   readStoredPolls(): Promise<void> {
     const read = async () => {
       const { logs, entries } = this.#openPool;
@@ -265,7 +267,7 @@ export class PoolEvents {
 }
 
 function relationKinds(nowMs: () => number, isWanted: (id: string, date: string) => boolean) {
-  // Three days cover every zone, the hour of the last date and the length of a whole day.
+  // A margin of three days covers every time zone, the hour of the last date and the length of an all-day event.
   const isAhead = (shownMs: number) => shownMs + 3 * DAY_MS > nowMs();
   return {
     plan: relationKind('event', {
@@ -297,7 +299,7 @@ function relationKinds(nowMs: () => number, isWanted: (id: string, date: string)
   };
 }
 
-/** Undefined for any other poll. */
+/** Returns the plan in an event's poll, or undefined for any other poll. */
 function planInPoll({ question, options, isMultiple }: Poll): EventPlan | undefined {
   const hasAnswers = options.map(({ text }) => text[0]).join() === OPTIONS.map(([it]) => it).join();
   const line = hasAnswers && !isMultiple ? lineInText(question) : undefined;

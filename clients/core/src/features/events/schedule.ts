@@ -1,4 +1,5 @@
-// [CON-18] The dates of an event. They are reckoned on the clocks of its zone, so that a series keeps its hour all year. Pure.
+// [CON-18] Computes the dates of an event in the local time of its zone, so that a series keeps its hour all year. The
+// functions are pure.
 
 import { toCleanLine, utf8 } from '@rockpool/protocol';
 import { cleanLines } from '../../base/text/clean-text.ts';
@@ -25,7 +26,7 @@ import {
 
 const WEEK_MS = 7 * DAY_MS;
 
-/** One date, with the day under which its answers and changes are kept. */
+/** A slot is one occurrence of an event. Its answers and changes are stored under the day in `date`. */
 export interface Slot extends Times {
   readonly date: string;
   readonly isCancelled: boolean;
@@ -38,7 +39,7 @@ export function areTimes({ start, end }: Times): boolean {
   return isClock(start) && isClock(end) && isInOrder && lengthMs <= LENGTH_MAX_MS;
 }
 
-/** Undefined unless the plan is valid after cleaning. Empty fields are left out. */
+/** Returns the cleaned plan without empty fields, or undefined if the cleaned plan is invalid. */
 export function cleanPlan(typed: EventPlan): EventPlan | undefined {
   const { start, zone, end, repeat, until } = typed;
   const title = toCleanLine(typed.title);
@@ -67,7 +68,7 @@ function endsInTime(plan: EventPlan): boolean {
   return isDay(until) && isClock(until) && isBetween;
 }
 
-/** The last day on which a series may have a date, because its pool then deletes its message. */
+/** Returns the last day on which a series may have a date before the pool's time limit deletes the event's message. */
 export function lastDayOf(zone: string, writtenMs: number, keptDays: number): string | undefined {
   return keptDays > 0 ? dayOf(clockIn(writtenMs + (keptDays - 1) * DAY_MS, zone)) : undefined;
 }
@@ -77,7 +78,7 @@ export function withinTimeLimit(plan: EventPlan, writtenMs: number, keptDays: nu
   return until && plan.until && until < plan.until ? { ...plan, until } : plan;
 }
 
-/** True if a time limit would end the series, or delete the event's message, before one of its coming dates. */
+/** Returns whether a time limit would end the series, or delete the event's message, before one of its upcoming dates. */
 export function losesDates(schedule: Schedule, writtenMs: number, keptDays: number, nowMs: number) {
   const { zone } = schedule.plan;
   const plan = withinTimeLimit(schedule.plan, writtenMs, keptDays);
@@ -87,7 +88,7 @@ export function losesDates(schedule: Schedule, writtenMs: number, keptDays: numb
   return slotsOf(schedule).some((it) => !it.isCancelled && isComing(it, zone, nowMs) && isLost(it));
 }
 
-/** A month that lacks the day has the date on its last one. */
+/** If the target month lacks the day, the month's last day is used. */
 function monthsLater(clock: string, months: number): string {
   const from = new Date(clockMs(clock));
   const [year, month] = [from.getUTCFullYear(), from.getUTCMonth() + months];
@@ -101,7 +102,10 @@ function nthStart({ start, repeat }: EventPlan, n: number): string {
     : clockAt(clockMs(start) + n * WEEK_MS, start);
 }
 
-/** Counts weeks from Monday to Sunday, or months. The fraction tells the day in the week or month. */
+/**
+ * Returns the number of the week (Monday to Sunday) or month in which `clock` lies. The fraction gives the day within
+ * that period.
+ */
 function periodOf(clock: string, { repeat }: EventPlan): number {
   const [year = 0, month = 0, day = 1] = dayOf(clock).split('-').map(Number);
   return repeat === 'monthly'
@@ -109,20 +113,23 @@ function periodOf(clock: string, { repeat }: EventPlan): number {
     : (clockMs(dayOf(clock)) - clockMs('1970-01-05')) / WEEK_MS;
 }
 
-/** How many weeks or months the plan starts after the day that was first planned. */
+/** Returns how many weeks or months the plan starts after the day that was first planned. */
 function periodsAfter({ plan, firstDay, startDate = plan.start }: Omit<Schedule, 'changes'>) {
   if (plan.repeat === undefined) return 0;
   return Math.floor(periodOf(startDate, plan)) - Math.floor(periodOf(firstDay, plan));
 }
 
-/** How many dates a series skips if it starts at `start` instead. A move by less than a week or month skips none. */
+/** Returns how many dates a series skips if it starts at `start` instead. A move by less than a week or month skips none. */
 function datesSkipped(plan: EventPlan, start: string): number {
   const dayAt = (n: number) => dayOf(nthStart(plan, n));
   if (dayAt(-1) < dayOf(start) && dayOf(start) < dayAt(1)) return 0;
   return Math.round(periodOf(start, plan) - periodOf(plan.start, plan));
 }
 
-/** The schedule after an edit. The new start alone cannot tell which date it is, because that depends on the former start. */
+/**
+ * Returns the schedule after an edit. Which occurrence the new start stands for depends on the former start, so the
+ * result records it in `startDate`.
+ */
 export function replanned(schedule: Schedule, plan: EventPlan): Schedule {
   const { firstDay, changes } = schedule;
   const skipped = periodsAfter(schedule) + datesSkipped(schedule.plan, plan.start);
@@ -130,7 +137,7 @@ export function replanned(schedule: Schedule, plan: EventPlan): Schedule {
   return { plan, firstDay, changes, ...(startDate && { startDate }) };
 }
 
-/** The dates as the plan has them, without changes. After an edit, each keeps its `date`. */
+/** Returns the dates as planned, without moves or cancellations. Each occurrence keeps its `date` across edits. */
 export function plannedSlots(schedule: Omit<Schedule, 'changes'>): Slot[] {
   const { plan, firstDay } = schedule;
   const first = { ...plan, start: firstDay };
@@ -144,7 +151,7 @@ export function plannedSlots(schedule: Omit<Schedule, 'changes'>): Slot[] {
   return slots;
 }
 
-/** The days of a series that lie before its present start, because an edit has moved that. */
+/** Returns the days of a series that lie before its present start because an edit has moved the start. */
 export function earlierSlots(schedule: Schedule): Slot[] {
   const { plan, firstDay, changes } = schedule;
   const length = Math.min(periodsAfter(schedule), DATES_MAX);
@@ -154,13 +161,13 @@ export function earlierSlots(schedule: Schedule): Slot[] {
   });
 }
 
-/** The times with another start, and the same length on the clock. */
+/** Returns the times moved to `start`, with the same length in local time. */
 export function movedTo(start: string, from: Times): Times {
   if (from.end === undefined) return { start };
   return { start, end: clockAt(clockMs(start) + clockMs(from.end) - clockMs(from.start), start) };
 }
 
-/** All dates with their changes, in the order of time. There is at least one. */
+/** Returns all dates with their changes applied, in time order. There is always at least one date. */
 export function slotsOf(schedule: Schedule): readonly Slot[] {
   const changed = plannedSlots(schedule).map((slot) => {
     const change = schedule.plan.repeat && schedule.changes[slot.date];
@@ -174,24 +181,24 @@ export function withChange(slot: Slot, { start, end, isCancelled = false }: Date
   return { date: slot.date, start, ...(end && { end }), isCancelled };
 }
 
-/** The clock at which a date ends. A whole day ends at the midnight after it. */
+/** Returns the local time at which a date ends. An all-day date ends at the following midnight. */
 export function endOf({ start, end }: Times): string | undefined {
   return isDay(start) ? clockAt(clockMs(end ?? start) + DAY_MS, start) : end;
 }
 
-/** From this time on, a date is no longer among the coming ones. */
+/** Returns the time from which a date no longer counts as upcoming. */
 export function overMsOf(times: Times, zone: string): number {
   const end = endOf(times);
   return end ? timeMsOf(end, zone) : timeMsOf(times.start, zone) + LISTED_WITHOUT_END_MS;
 }
 
 export function isComing(times: Times, zone: string, nowMs: number): boolean {
-  // Asking for a zone's offset is slow, and matters only near the end.
+  // Looking up a zone's offset is slow, so it is done only within two days of the date's end.
   const leftMs = clockMs(times.end ?? times.start) - nowMs;
   return Math.abs(leftMs) > 2 * DAY_MS ? leftMs > 0 : overMsOf(times, zone) > nowMs;
 }
 
-/** The plan on the same weekday and hour, in the first later week in which that has not passed. */
+/** Returns the plan moved to the same weekday and hour in the first later week in which that time is still ahead. */
 export function nextWeek(plan: EventPlan, nowMs: number): EventPlan {
   const later = (weeks: number) => nthStart({ ...plan, repeat: 'weekly' }, weeks);
   let weeks = Math.max(1, Math.floor((nowMs - timeMsOf(plan.start, plan.zone)) / WEEK_MS));
@@ -199,21 +206,22 @@ export function nextWeek(plan: EventPlan, nowMs: number): EventPlan {
   return { ...plan, ...movedTo(later(weeks), plan) };
 }
 
-/** The plan from its first date that is still to come, as planned or as moved. */
+/** Returns the plan cut to start at its first upcoming date, taking moved dates into account. */
 export function restOf(schedule: Schedule, nowMs: number): EventPlan {
   const { plan, changes } = schedule;
   const slots = plannedSlots(schedule);
   const next = slots.findIndex((it) =>
     isComing(withChange(it, changes[it.date] ?? {}), plan.zone, nowMs),
   );
-  // A series on the 31st that started on the last day of a shorter month would repeat that day.
+  // A monthly series must restart on its own day of the month. A series on the 31st that restarted on the last day of a
+  // shorter month would repeat on that earlier day.
   const first = slots
     .slice(0, next + 1)
     .findLast(({ start }) => plan.repeat !== 'monthly' || start.slice(8) === plan.start.slice(8));
   return { ...plan, ...(first && movedTo(first.start, plan)) };
 }
 
-/** The moves and cancellations of a series, under the names that its dates have in a copy with `plan`. */
+/** Returns the moves and cancellations of a series, each with the `date` that its occurrence has in a copy made with `plan`. */
 export function changesInCopy(schedule: Schedule, plan: EventPlan, nowMs: number) {
   if (plan.repeat === undefined || plan.repeat !== schedule.plan.repeat) return [];
   const former = plannedSlots(replanned(replanned(schedule, restOf(schedule, nowMs)), plan));
@@ -223,7 +231,7 @@ export function changesInCopy(schedule: Schedule, plan: EventPlan, nowMs: number
   });
 }
 
-/** The last day that a series needs to keep its last date, if it starts at `start` instead. */
+/** Returns the `until` that a series needs in order to keep its last date if it starts at `start` instead. */
 export function untilAfterMove(plan: EventPlan, start: string): string {
   const { until = '' } = plan;
   const firstDay = dayOf(plan.start);

@@ -1,9 +1,10 @@
-// Converts between the clocks of a time zone and UTC. A clock is `2027-03-27T19:00`, or a day alone. Pure.
+// Converts between a time zone's local time and UTC. A `clock` is a local time such as `2027-03-27T19:00`, or a day
+// alone. The functions are pure.
 
 export const DAY_MS = 24 * 3600 * 1000;
 const DAY_LENGTH = '2027-03-27'.length;
 
-/** Making a formatter takes a hundred times as long as using it. */
+/** Formatters are cached, because creating one takes a hundred times as long as using it. */
 const formats = new Map<string, Intl.DateTimeFormat>();
 
 function formatOf(timeZone: string): Intl.DateTimeFormat {
@@ -26,12 +27,12 @@ export function isZone(zone: string): boolean {
 export const isDay = (clock: string) => clock.length === DAY_LENGTH;
 export const dayOf = (clock: string) => clock.slice(0, DAY_LENGTH);
 
-/** The clock read as UTC, where every day has 24 hours. */
+/** Parses a local time as if it were UTC, where every day has 24 hours. */
 export function clockMs(clock: string): number {
   return Date.parse(isDay(clock) ? clock : `${clock}Z`);
 }
 
-/** The reverse of `clockMs`, in the form of `like`. */
+/** Reverses `clockMs`, and returns the result in the same format as `like`. */
 export function clockAt(ms: number, like = '2027-03-27T19:00'): string {
   return new Date(ms).toISOString().slice(0, like.length);
 }
@@ -41,14 +42,17 @@ export function isClock(clock: string): boolean {
   return !Number.isNaN(ms) && clockAt(ms, clock) === clock;
 }
 
-/** How far the clocks of a zone are ahead of UTC. */
+/** Returns how far the zone's local time is ahead of UTC. */
 export function offsetMs(timeMs: number, zone: string): number {
   const [, sign, hours = 0, minutes = 0] =
     /GMT([+−-])(\d+):(\d+)/.exec(formatOf(zone).format(timeMs)) ?? [];
   return (sign === '+' ? 60_000 : -60_000) * (60 * Number(hours) + Number(minutes));
 }
 
-/** As in RFC 5545, 3.3.5: a time that occurs twice is the first, and one that is skipped has the offset from before. */
+/**
+ * Converts a local time to UTC as in RFC 5545, 3.3.5: a time that occurs twice means its first occurrence, and a
+ * skipped time uses the offset from before the change.
+ */
 export function timeMsOf(clock: string, zone: string): number {
   const shownMs = clockMs(clock);
   const before = shownMs - offsetMs(shownMs - DAY_MS, zone);

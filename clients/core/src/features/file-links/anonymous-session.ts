@@ -1,4 +1,5 @@
-// One connection of a visitor to the device of a link: through any node for the signals, then directly.
+// Connects a visitor to the device that serves a file link. The signals pass through any node, and the content then
+// flows directly.
 
 import { type Bytes, encodeCbor, equalBytes, type ServerFrame } from '@rockpool/protocol';
 import {
@@ -24,10 +25,10 @@ interface Read {
 }
 
 export class AnonymousSession {
-  /** Resolves once the device has named its file, or the visit has failed. */
+  /** Resolves once the device has described its file, or the session has failed. */
   readonly opened: Promise<ActionResult<AnonymousSessionHeader>>;
   isClosed = false;
-  /** When content arrived last. */
+  /** The last content arrived at this time. */
   lastDataMs = 0;
   readonly #platform: LinkPlatform;
   readonly #key: LinkKey;
@@ -36,7 +37,7 @@ export class AnonymousSession {
   readonly #reads: Read[] = [];
   #connection: SessionConnection | undefined;
   #settle: (result: ActionResult<AnonymousSessionHeader>) => void = () => {};
-  /** What the visitor is told if the visit ends before it is open. */
+  /** The visitor gets this error if the session ends before it is open. */
   #failure: Parameters<typeof failed>[0] = 'OFFLINE';
   #isOpen = false;
   #lastSignal: Promise<unknown> = Promise.resolve();
@@ -63,7 +64,7 @@ export class AnonymousSession {
     });
   }
 
-  /** Undefined if the connection ends first. */
+  /** Resolves to undefined if the connection ends before the data has arrived. */
   read(offset: number, length: number): Promise<Bytes | undefined> {
     if (this.isClosed) return Promise.resolve(undefined);
     return new Promise((resolve) => {

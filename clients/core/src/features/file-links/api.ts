@@ -1,4 +1,4 @@
-// Links with which people without an account get a file from this device.
+// Declares file links, with which people without an account download a file from this device.
 
 import { failuresOf } from '../../base/result.ts';
 import type { Acted } from '../../engine/feature.ts';
@@ -6,16 +6,16 @@ import { onDevice } from '../../engine/feature.ts';
 import type { Id } from '../../view/entries.ts';
 
 export interface FileLinkOptions {
-  /** At most FILE_LINK_LIFE_MAX_MS. */
+  /** The link's lifetime may be at most FILE_LINK_LIFE_MAX_MS. */
   readonly lifeMs: number;
-  /** The link ends after one download. */
+  /** If true, the link ends after one download. */
   readonly isOnce: boolean;
 }
 
-/** A link with which somebody without an account gets a file from this device, while it runs. */
+/** Describes a link with which somebody without an account can download a file while the serving device is running. */
 export interface FileLinkView {
   readonly id: Id;
-  /** A secret: whoever has it gets the file. */
+  /** The link is a secret, because whoever has it can download the file. */
   readonly link: string;
   readonly poolId: Id;
   readonly entryId: Id;
@@ -24,9 +24,9 @@ export interface FileLinkView {
   readonly expiresMs: number;
   readonly isOnce: boolean;
   readonly downloads: number;
-  /** The device that serves it, if that is another one of the person. */
+  /** The field is set if another of the person's devices serves the link. */
   readonly deviceId?: Id;
-  /** It was revoked, and works until that device has learnt of it. */
+  /** The link has been revoked, but works until the serving device learns of that. */
   readonly isRevoked?: true;
 }
 
@@ -77,12 +77,15 @@ export const fileLinks = {
   name: 'file-links',
   errors: ERRORS,
   actions: {
-    /** The file must be complete here. It is not deleted to make room while the link is valid. */
+    /** The file must be complete on this device. While the link is valid, the file is not deleted to free space. */
     createFileLink:
       onDevice<(poolId: Id, entryId: Id, options: FileLinkOptions) => Acted<FileLinkView>>(),
-    /** The links of all the person's devices that still work. */
+    /** Lists the working links of all the person's devices. */
     fileLinks: onDevice<() => Acted<readonly FileLinkView[]>>(),
-    /** Also ends the downloads that use the link. If another device serves it, it ends once that device is told. */
+    /**
+     * Revokes a link and ends the downloads that use it. If another device serves the link, the link ends once that
+     * device is told.
+     */
     revokeFileLink: onDevice<(id: Id) => Acted>(),
   },
 } as const;

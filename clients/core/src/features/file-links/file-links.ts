@@ -1,4 +1,4 @@
-// The links to files of all devices of a person: which of them still work, and how any device revokes one.
+// Tracks which file links of a person's devices still work, and lets any of those devices revoke a link.
 
 import { equalRefs, type Ref, toHex } from '@rockpool/protocol';
 import { ANONYMOUS_SESSION_POOL } from '@rockpool/protocol/file-link';
@@ -16,7 +16,7 @@ import { failed } from './api.ts';
 import { ServedLinks } from './served-links.ts';
 import { LINKS_SECTION, type SharedLink, SharedLinks } from './shared-links.ts';
 
-/** Waits this long after a deletion, so that one pass over the links covers all files that are deleted together. */
+/** Links are checked this long after a deletion, so that one pass covers all files that are deleted together. */
 const END_DELAY_MS = 500;
 
 export function start(
@@ -60,7 +60,7 @@ export function start(
 }
 
 class OwnLinks {
-  /** The links that this device serves. */
+  /** This device serves these links itself. */
   readonly here: ServedLinks;
   readonly #engine: FeatureContext;
   readonly #user: Id;
@@ -86,7 +86,7 @@ class OwnLinks {
     return [...this.here.list(), ...elsewhere];
   }
 
-  /** False if there is no such link. */
+  /** Resolves to false if there is no such link. */
   async revoke(id: Id): Promise<boolean> {
     if (await this.here.revoke(id)) return true;
     const link = this.#shared.get(id);
@@ -94,7 +94,7 @@ class OwnLinks {
     return link !== undefined;
   }
 
-  /** Ends the links that cannot work any more, so that no list and no store keeps the names of their files. */
+  /** Ends the links that can no longer work, so that no list and no store keeps the names of their files. */
   async endDead(): Promise<void> {
     const engine = this.#engine;
     await engine.replacing;
@@ -107,7 +107,10 @@ class OwnLinks {
     }
   }
 
-  /** A pool or an offer that this device lacks may be on its way, so only what it knows to be gone counts. */
+  /**
+   * Resolves to true only if the file is known to be gone, because a pool or an offer that this device lacks may still
+   * arrive.
+   */
   async #isFileGone({ poolId, entryId, offeredMs }: SharedLink, isHere: boolean): Promise<boolean> {
     const { openPools, swarm, session } = this.#engine;
     const openPool = openPools.get(poolId);
@@ -131,7 +134,7 @@ class OwnLinks {
     return account && toHex(account.device);
   }
 
-  /** Nodes pass no visitor to a device that was removed or has expired. */
+  /** Returns undefined for a device that was removed or has expired, because nodes forward no visitor to such a device. */
   #deviceInUse(device: Id): Id | undefined {
     const { openPools, session } = this.#engine;
     return openPools.get(this.#user)?.members.deviceInUse(device, session.nowMs());

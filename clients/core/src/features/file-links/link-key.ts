@@ -1,4 +1,5 @@
-// [LINK-1] Seals the signals of a visit with the key of its link: AES-256-GCM, with a random nonce before the ciphertext.
+// [LINK-1] Encrypts the signals of an anonymous session with the file link's key, using AES-256-GCM with a random nonce
+// before the ciphertext.
 
 import { type Bytes, concatBytes, encodeCbor, utf8 } from '@rockpool/protocol';
 import {
@@ -33,10 +34,10 @@ export class LinkKey {
     return concatBytes(nonce, await this.#run('encrypt', sender, nonce, encodeCbor(signal)));
   }
 
-  /** Undefined unless that side sealed a valid signal with this key. */
+  /** Decrypts a signal. Resolves to undefined unless `sender` encrypted a valid signal with this key. */
   async open(sender: SessionSide, body: Bytes): Promise<AnonymousSessionSignal | undefined> {
     const [nonce, encrypted] = [body.subarray(0, NONCE_BYTES), body.subarray(NONCE_BYTES)];
-    // A signal for another link does not open with this key.
+    // A failure is expected here, because a signal for another link does not decrypt with this key.
     const plain = await this.#run('decrypt', sender, nonce, encrypted).catch(() => undefined);
     const decoded = plain && decodeAnonymousSessionSignal(plain);
     return decoded?.ok ? decoded.value : undefined;

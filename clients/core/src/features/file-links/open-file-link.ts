@@ -1,4 +1,4 @@
-// Opens a link to a file, without an account and without a store. A broken connection is replaced, and the reads go on.
+// Opens a file link without an account and without a store. A broken connection is replaced, and the reads continue.
 
 import { type Bytes, concatBytes } from '@rockpool/protocol';
 import {
@@ -20,18 +20,21 @@ import {
 } from './limits.ts';
 import type { LinkPlatform } from './link-key.ts';
 
-/** A read rejects if the device cannot be reached any more. Reads that continue each other are fast. */
+/** A read rejects if the device can no longer be reached. Sequential reads are fast. */
 export interface LinkedFile extends FileSource, Pick<FileEntry, 'folder'> {
-  /** Tells the device that the file is saved, which ends a link for one download. */
+  /** Tells the device that the file has been saved, which ends a single-use link. */
   finish(): Promise<void>;
-  /** Whether a read waits, and the device has sent nothing for some seconds. It may come back, as after a reload. */
+  /**
+   * Returns whether a read is waiting and the device has sent nothing for a few seconds. The device may come back, as
+   * after a reload.
+   */
   isStalled(): boolean;
 }
 
-/** Pieces that are requested before they are read. */
+/** This many pieces are requested ahead of the reader. */
 const PIECES_AHEAD = ANONYMOUS_SESSION_READS_MAX / 2;
 
-/** `fragment` is without its `#`. */
+/** `fragment` is the URL's fragment without its `#`. */
 export async function openFileLink(
   platform: LinkPlatform,
   fragment: string,
@@ -74,7 +77,7 @@ function linkedFile(
 ): Omit<LinkedFile, 'isStalled'> {
   const { name, size, type: mediaType } = header;
   const folder = offeredFolder(name, mediaType);
-  /** By offset: the piece that was read last, and those after it. */
+  /** The map has the piece that was read last and the pieces after it, keyed by offset. */
   const pieces = new Map<number, Promise<Bytes | undefined>>();
 
   async function fetchPiece(offset: number): Promise<Bytes | undefined> {

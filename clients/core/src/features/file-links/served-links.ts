@@ -1,4 +1,4 @@
-// The links of this device to its files, and the visitors who use them.
+// Manages the file links that this device serves, and the visitors who use them.
 
 import {
   type Bytes,
@@ -27,7 +27,7 @@ import { ServedSession } from './served-session.ts';
 import { type FileLinkValue, linkSchema, type SharedLinks } from './shared-links.ts';
 
 const ROW_BYTES_MAX = 2048;
-/** Signals that wait to be opened. Anybody can send them. */
+/** Anybody can send signals, so the number that wait to be decrypted is limited. */
 const SIGNALS_WAITING_MAX = 64;
 type Offer = Extract<AnonymousSessionSignal, { type: 'offer' }>;
 
@@ -44,7 +44,7 @@ export class ServedLinks {
   readonly #log: Log;
   readonly #prefix: string;
   readonly #links = new Map<Id, FileLinkValue>();
-  /** By connection (hex). */
+  /** The map's keys are connection ids in hex. */
   readonly #anonymousSessions = new Map<string, AnonymousSession>();
   #lastSignal: Promise<unknown> = Promise.resolve();
   #waitingSignals = 0;
@@ -69,7 +69,7 @@ export class ServedLinks {
     this.#links.clear();
   }
 
-  /** The valid links, and the expired ones that a visitor still uses. */
+  /** Returns the valid links, and the expired links that a visitor is still using. */
   list(): readonly FileLinkView[] {
     return this.#inUse()
       .filter(hasFile)
@@ -80,7 +80,7 @@ export class ServedLinks {
     return this.#links.has(id);
   }
 
-  /** Ends the links that have expired or that another device has revoked, and shares the rest. */
+  /** Ends the links that have expired or that another device has revoked, and shares the others with the person's devices. */
   async update(): Promise<void> {
     const inUse = this.#inUse();
     const changes = [...this.#links.values()].map((link) => {
@@ -90,7 +90,10 @@ export class ServedLinks {
     await Promise.all(changes);
   }
 
-  /** Called when the file of a link is gone. Erases the file's name and size, but keeps the link's key to tell visitors so. */
+  /**
+   * Called when a link's file is gone. Erases the file's name and size, but keeps the link's key, so that visitors can
+   * be told that the file is gone.
+   */
   async giveUp(id: Id): Promise<void> {
     const link = this.#links.get(id);
     if (link !== undefined) await this.#save({ ...link, name: '', size: 0 });
@@ -111,7 +114,7 @@ export class ServedLinks {
     await this.update();
     const { size, mediaType } = file.value;
     const folder = offeredFolder(file.value.name, mediaType);
-    // The name of the file that the visitor gets. A folder arrives as a ZIP file.
+    // The visitor gets the file under this name. A folder arrives as a ZIP file.
     const name = folder === undefined ? file.value.name : `${folder.name}.zip`;
     const link: FileLinkValue = {
       ...{ v: 1, id: toHex(platform.random.bytes(4)), key: platform.random.bytes(32) },
@@ -122,7 +125,7 @@ export class ServedLinks {
     return succeeded(this.viewOf(link));
   }
 
-  /** Also ends the downloads that are running. False if there is no such link. */
+  /** Revokes a link and ends its running downloads. Resolves to false if there is no such link. */
   async revoke(id: Id): Promise<boolean> {
     const revoked = this.#links.get(id);
     if (revoked === undefined) return false;
@@ -133,7 +136,10 @@ export class ServedLinks {
     return true;
   }
 
-  /** A signal from the visitor with this address. All devices of the person get it, and only the one that made the link answers. */
+  /**
+   * Handles a signal from the visitor with the address `from`. All of the person's devices get the signal, but only the
+   * device that made the link answers.
+   */
   onSignal(from: Bytes, body: Bytes): void {
     if (this.#links.size === 0 || this.#waitingSignals >= SIGNALS_WAITING_MAX) return;
     this.#waitingSignals++;
@@ -167,7 +173,7 @@ export class ServedLinks {
   ) {
     const { platform } = this.#engine;
     const { connection, visitor } = offer;
-    // The visitor's former connection has broken, which this side may not know yet.
+    // A new offer means that the visitor's former connection has broken, which this side may not have noticed yet.
     for (const anonymousSession of [...this.#anonymousSessions.values()])
       if (equalBytes(anonymousSession.visitor, visitor)) anonymousSession.served.connection.close();
     const file = hasFile(link) ? await this.#open(link) : failed('FILE_LINK_GONE');
@@ -191,7 +197,7 @@ export class ServedLinks {
     served.connection.onSignal(offer);
   }
 
-  /** [LINK-3] A link for one download serves one visitor at a time. A download that has begun may outlast its link's time. */
+  /** [LINK-3] A single-use link serves one visitor at a time. A download that has begun may continue after its link expires. */
   #mayRead({ id, once }: FileLinkValue, visitor: Bytes): boolean {
     const isOther = (anonymousSession: AnonymousSession) =>
       anonymousSession.link === id &&
@@ -221,7 +227,10 @@ export class ServedLinks {
     return [...new Set([...this.#valid(), ...visited])];
   }
 
-  /** False once the entry is retracted, or the file deleted here. A read would download it again. */
+  /**
+   * Returns false once the entry is retracted or the file is deleted on this device, because a read would then download
+   * the file again.
+   */
   #isHere({ poolId, entryId }: FileLinkValue): boolean {
     const { openPools, swarm } = this.#engine;
     return swarm.file(openPools.get(poolId)?.files.ofEntry(entryId)?.id ?? '')?.complete === true;

@@ -1,4 +1,4 @@
-// Sends a file to one visitor: its name and size, and then the parts that the visitor asks for.
+// Sends a file to one visitor: first its name and size, and then the ranges that the visitor requests.
 
 import { type Bytes, encodeCbor } from '@rockpool/protocol';
 import { decodeAnonymousSessionRequest } from '@rockpool/protocol/file-link';
@@ -12,20 +12,20 @@ import { SessionConnection, type SessionConnectionDeps } from './session-connect
 export interface ServedSessionDeps extends Pick<SessionConnectionDeps, 'paths' | 'id' | 'send'> {
   readonly platform: Platform;
   readonly file: FileSource;
-  /** Asked before each read. False ends the visit. */
+  /** Called before each read. Returning false ends the session. */
   mayRead(): boolean;
-  /** `isComplete`: the visitor has saved the file, or was sent as many bytes as it has. */
+  /** `isComplete` is true if the visitor has saved the file, or was sent as many bytes as the file has. */
   onEnd(isComplete: boolean): void;
 }
 
 export class ServedSession {
   readonly connection: SessionConnection;
-  /** The visitor has asked for content. */
+  /** The flag is true once the visitor has requested content. */
   hasBegun = false;
   readonly #deps: ServedSessionDeps;
   readonly #reads: { readonly offset: number; readonly length: number }[] = [];
   #sentBytes = 0;
-  /** The part of `#sentBytes` that may not have left this device yet. */
+  /** This much of `#sentBytes` may still be in the channel's buffer. */
   #bufferedBytes = 0;
   #isDone = false;
   #isSending = false;
@@ -101,7 +101,7 @@ export class ServedSession {
       );
   }
 
-  /** Closes an idle visit, so that a page that downloads nothing frees its place. The page reconnects when it needs to. */
+  /** An idle session is closed, so that a page that downloads nothing frees its place. The page reconnects when it needs to. */
   #restartIdleTimer(): void {
     this.#cancelIdle();
     if (this.connection.isClosed) return;

@@ -1,5 +1,6 @@
-// The WebRTC connection of one visit, on either side. The visitor offers, and it is never negotiated again. The platform checks
-// the certificates against the descriptions, which only holders of the link can have sealed.
+// Manages the WebRTC connection of one anonymous session, on either side. The visitor makes the offer, and the
+// connection is never renegotiated. The platform checks the certificates against the session descriptions, which only
+// somebody with the file link can have encrypted.
 
 import { type Bytes, utf8 } from '@rockpool/protocol';
 import type { AnonymousSessionSignal } from '@rockpool/protocol/file-link';
@@ -14,7 +15,7 @@ export interface SessionConnectionDeps extends Omit<ChannelEvents, 'onClose'> {
   readonly platform: LinkPlatform;
   readonly paths: IcePaths;
   readonly id: Bytes;
-  /** Resolves when the next signal may follow. */
+  /** Resolves when the next signal may be sent. */
   send(signal: AnonymousSessionSignal): Promise<unknown>;
   /** Called once, whatever ended the connection. */
   onClose(): void;
@@ -29,7 +30,7 @@ export class SessionConnection {
   #last: Promise<unknown> = Promise.resolve();
   #isClosed = false;
 
-  /** With `visitor`, this side is the visitor. */
+  /** `visitor` is given only on the visitor's side, which makes the offer. */
   constructor(deps: SessionConnectionDeps, visitor?: Bytes) {
     const { platform, paths, id: connection } = deps;
     this.#deps = deps;
@@ -64,7 +65,7 @@ export class SessionConnection {
     const { id: connection, send } = this.#deps;
     this.#inOrder(async () => {
       if (signal.type === 'candidate') {
-        // A candidate that the platform refuses does not affect the connection.
+        // The error is ignored, because a candidate that the platform refuses does not affect the connection.
         await this.#connection.addCandidate(signal.candidate, signal.mid).catch(() => {});
       } else if (signal.type !== 'refusal') {
         const sdp = new TextDecoder().decode(signal.sdp);

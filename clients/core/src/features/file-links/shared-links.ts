@@ -1,5 +1,5 @@
-// The links to files as all devices of a person know them (LINK-4). A link's version only grows with its state, so neither a
-// later download nor a restored backup brings back one that was revoked.
+// Shares the file links among all of a person's devices (LINK-4). A link's version only grows as its state advances, so
+// neither a later download nor a restored backup brings back a revoked link.
 
 import {
   bytes,
@@ -14,7 +14,7 @@ import type { SharedValues } from '../../identity/values/shared-values.ts';
 import type { Id } from '../../view/entries.ts';
 
 export const LINKS_SECTION = 'link';
-/** Added to the version of a link when it is revoked. It is more than any link has downloads. */
+/** This number is added to a link's version when the link is revoked. It exceeds any link's number of downloads. */
 const REVOKED = 1_000_000_000;
 const ENDED = REVOKED + 1;
 
@@ -24,7 +24,10 @@ const FIELDS = {
   key: bytes(32),
   poolId: text(64),
   entryId: text(200),
-  /** Empty once the file is gone. The key stays until the link expires, to tell visitors so. */
+  /**
+   * The name is empty once the file is gone. The key stays until the link expires, so that visitors can be told that
+   * the file is gone.
+   */
   name: text(FILE_NAME_BYTES_MAX + '.zip'.length),
   size: uint(),
   expiresMs: uint(),
@@ -35,7 +38,10 @@ export const linkSchema = map(FIELDS);
 const sharedSchema = map({ ...FIELDS, device: text(64) }, { offeredMs: uint() });
 
 export type FileLinkValue = SchemaType<typeof linkSchema>;
-/** A link together with the id (hex) of the device that made it. Only that device serves its file. `offeredMs` is for devices that lack the offer. */
+/**
+ * A shared link also has the id (in hex) of the device that made it, which alone serves the file. `offeredMs` gives the
+ * offer's time to devices that lack the offer.
+ */
 export type SharedLink = SchemaType<typeof sharedSchema>;
 
 export class SharedLinks {
@@ -45,7 +51,7 @@ export class SharedLinks {
     this.#values = values;
   }
 
-  /** The links that their device has not ended. */
+  /** Returns the links that their serving device has not ended. */
   all(): readonly SharedLink[] {
     return this.#values.keys(LINKS_SECTION).flatMap((id) => this.get(id) ?? []);
   }
@@ -54,7 +60,7 @@ export class SharedLinks {
     return this.#values.get(LINKS_SECTION, id, sharedSchema);
   }
 
-  /** Also true of a link that has ended. */
+  /** A link that has ended also counts as revoked. */
   isRevoked({ id, expiresMs }: FileLinkValue): boolean {
     return this.#values.version(LINKS_SECTION, id) >= expiresMs + REVOKED;
   }
@@ -63,7 +69,7 @@ export class SharedLinks {
     return this.#raise(link, link.downloads, link);
   }
 
-  /** Asks the device of the link to end it. */
+  /** Asks the device that serves the link to end it. */
   revoke(link: SharedLink): Promise<void> {
     return this.#raise(link, REVOKED, link);
   }

@@ -1,4 +1,4 @@
-// Offering, fetching and keeping files. docs/using/files.md says how people see it.
+// Declares the actions for offering, fetching and keeping files. docs/using/files.md describes the feature for users.
 
 import { failuresOf } from '../../base/result.ts';
 import type { FileSettings } from '../../blocks/files/file-settings.ts';
@@ -11,89 +11,98 @@ import type { Id } from '../../view/entries.ts';
 const IDEMPOTENT = { remote: 'idempotent' } as const;
 
 export interface StorageUse {
-  /** Of all files here, without originals that are read in place. */
+  /** This is the size of all files on this device, excluding originals that are read in place. */
   readonly bytes: number;
-  /** The part of `bytes` that may be deleted to make room: what is not kept, pinned, unsent, on its way or a last copy. */
+  /**
+   * This much of `bytes` may be deleted to free space: the files that are not kept, pinned, unsent, being transferred
+   * or a last copy.
+   */
   readonly freeableBytes: number;
   readonly files: number;
-  /** The files of which no other device is known to have a copy. */
+  /** Counts the files of which no other device is known to have a copy. */
   readonly onlyHereFiles?: number;
   readonly onlyHereBytes?: number;
-  /** The files of which no other person is known to have a copy. Leaving erases those on all of this person's devices. */
+  /**
+   * Counts the files of which no other person is known to have a copy. Leaving the pool erases these files on all of
+   * this person's devices.
+   */
   readonly onlyMineFiles?: number;
   readonly onlyMineBytes?: number;
-  /** What could be freed too, if it were not for the last copies. */
+  /** This much more space could be freed if last copies were deleted too. */
   readonly lastCopyBytes?: number;
 }
 
-/** A file that could be gone for everybody if this device deleted it. */
+/** Describes a file that could be lost for everybody if this device deleted it. */
 export interface LastCopy {
   readonly poolId: Id;
   readonly entryId: Id;
   readonly size: number;
-  /** No other copy is known. Otherwise there are some, but their devices rely on this one. */
+  /** The field is set if no other copy is known. Otherwise copies exist, but their devices rely on this device's copy. */
   readonly isOnlyHere?: true;
-  /** It is not deleted to make room, because it is kept, pinned, unsent, linked or in "My devices". */
+  /** The file is not deleted to free space, because it is kept, pinned, unsent, served by a file link or in "My devices". */
   readonly isNeeded?: true;
 }
 
 declare module '../../view/account.ts' {
   interface Me {
-    /** By how much the files that this device keeps for its pools exceed `cacheBytes`. The person must make room. */
+    /** The files that this device keeps for its pools exceed `cacheBytes` by this much, so the person must free some space. */
     readonly storageExcessBytes?: number;
-    /** The excess is so large that files come only on request. */
+    /** The storage excess is so large that files are downloaded only on request. */
     readonly isStorageFull?: true;
   }
 }
 
 export interface StorageView extends StorageUse {
   readonly settings: FileSettings;
-  /** What the disk or the browser still allows; omitted if that is unknown. */
+  /** The disk or the browser allows this much more. The field is omitted if the amount is unknown. */
   readonly freeBytes?: number;
-  /** The largest first. A file of several pools counts in each. */
+  /** The largest pool comes first. A file that is in several pools counts in each of them. */
   readonly pools: readonly (StorageUse & { readonly poolId: Id })[];
 }
 
-/** What travels with the offer of a photo, video or recording. Its sender states it, so it may not match the file. */
+/**
+ * A preview is sent with the offer of a photo, video or recording. The sender supplies the preview, so it may not match
+ * the file.
+ */
 export interface FilePreview {
-  /** In pixels. */
+  /** The width and height are in pixels. */
   readonly width?: number;
   readonly height?: number;
   readonly durationMs?: number;
-  /** The loudness of a voice message in equal parts of its duration, from 0 to 255. */
+  /** Each value, from 0 to 255, is the loudness of an equally long section of a voice message. */
   readonly waveform?: readonly number[];
-  /** WebP or JPEG. */
+  /** The image is in WebP or JPEG format. */
   readonly image?: Uint8Array;
 }
 
-/** Photos and videos that were sent together. Each is an entry of its own. */
+/** Gives a file's place in an album, a group of photos and videos that were sent together. Each file is an entry of its own. */
 export interface AlbumPlace {
-  /** 16 random hex digits. Only files of one device and for the same readers form an album. */
+  /** The id is 16 random hex digits. Only files from the same device and for the same readers form an album. */
   readonly id: string;
-  /** From 0. */
+  /** The index starts at 0. */
   readonly index: number;
-  /** How many files its sender has chosen. Some may never come. */
+  /** The sender chose this many files, some of which may never arrive. */
   readonly count: number;
-  /** The text that the same device has sent before them. */
+  /** The caption is a text message that the same device sent before the album's files. */
   readonly captionId?: Id;
 }
 
 declare module '../../view/entries.ts' {
   interface Aggregations {
-    /** Only of a file. `readPreview` has the image. */
+    /** Only a file has a preview. `readPreview` returns the preview's image. */
     readonly preview?: Omit<FilePreview, 'image'>;
-    /** Only of a file. */
+    /** Only a file can be in an album. */
     readonly album?: AlbumPlace;
   }
 }
 
 export interface FileOffer {
   readonly entryId: Id;
-  /** The offer existed already. */
+  /** The field is true if the offer already existed. */
   readonly isEarlier?: boolean;
 }
 
-/** A file that a device of the person has offered, or received completely. */
+/** Describes a file that one of the person's devices has offered, or received completely. */
 export interface Transfer {
   readonly direction: 'sent' | 'received';
   readonly name: string;
@@ -102,11 +111,14 @@ export interface Transfer {
   readonly deviceId: Id;
   readonly timeMs: number;
   readonly entryId?: Id;
-  /** Names of some who sent it or received it. Omitted, like the speed, until the transfer has ended. */
+  /**
+   * Names some of the people who sent or received the file. Like the speed, the field is omitted until the transfer has
+   * ended.
+   */
   readonly people?: readonly string[];
-  /** The average; 0 if nothing had to be transferred. */
+  /** The speed is an average, and is 0 if nothing had to be transferred. */
   readonly bytesPerSecond?: number;
-  /** Where it was last saved on that device. */
+  /** Says where the file was last saved on the device `deviceId`. */
   readonly savedAs?: string;
 }
 
@@ -152,70 +164,75 @@ export const files = {
              * new one.
              */
             readonly once?: boolean;
-            /** No push is sent for it. */
+            /** If true, no push is sent for the offer. */
             readonly isUnpushed?: boolean;
             readonly preview?: FilePreview;
             readonly album?: AlbumPlace;
           },
         ) => Acted<FileOffer>
       >(),
-    /** Stores a client's note about a file that it has yet to offer. The key has no slash. */
+    /** Stores a client's own data (`note`) about a file that the client has yet to offer. The key must not contain a slash. */
     keepOutgoing: onDevice<(poolId: Id, key: string, note: Uint8Array) => Acted>(IDEMPOTENT),
-    /** Stores the content of that file, or removes it. */
+    /** Stores the content of an outgoing file, or removes it if `content` is omitted. */
     keepOutgoingContent:
       onDevice<(poolId: Id, key: string, content?: Uint8Array) => Acted>(IDEMPOTENT),
-    /** Stores the content of a recording instead, while it grows. */
+    /** Stores an outgoing recording slice by slice while it grows, instead of `keepOutgoingContent`. */
     keepOutgoingSlice:
       onDevice<(poolId: Id, key: string, index: number, slice: Uint8Array) => Acted>(IDEMPOTENT),
-    /** The notes of all pools, in the order of their keys. */
+    /** Lists the `note` of each outgoing file in all pools, in key order. */
     listOutgoing:
       onDevice<() => Acted<readonly { poolId: Id; key: string; note: Uint8Array }[]>>(IDEMPOTENT),
     readOutgoingContent:
       onDevice<(poolId: Id, key: string) => Acted<{ content?: Uint8Array }>>(IDEMPOTENT),
-    /** Erases note and content. */
+    /** Erases an outgoing file's `note` and content. */
     forgetOutgoing: onDevice<(poolId: Id, key: string) => Acted>(IDEMPOTENT),
     /**
-     * Opens a complete file for reading in slices, for previews and for saving. With `isEarly` it need not be complete: a read
-     * then downloads the blocks that it needs, and no others, and rejects if no device sends them.
+     * Opens a complete file for reading in slices, for previews and for saving. With `isEarly` the file need not be
+     * complete: a read then downloads only the blocks that it needs, and rejects if no device sends them.
      */
     openFile: inPool<
       (poolId: Id, entryId: Id, options?: { readonly isEarly?: boolean }) => Acted<FileSource>
     >({ isLocal: true }),
-    /** Adds to the pool's `files` those that `hasOlderFiles` stands for. They stay until the pool sleeps. */
+    /** Adds the older files that `hasOlderFiles` indicates to the pool's `files`. They stay listed until the pool sleeps. */
     readOlderFiles: inPool<(poolId: Id) => Acted>({ isLocal: true }),
-    /** Reads the preview of a file, also of one that is too old to be in the view. Without a preview, the result is `{}`. */
+    /** Reads a file's preview, even if the file is too old to be in the view. Without a preview, the result is `{}`. */
     readPreview: inPool<(poolId: Id, entryId: Id) => Acted<FilePreview>>({ isLocal: true }),
     /** Starts, continues or retries the download of a file. */
     fetchFile: inPool<(poolId: Id, entryId: Id) => Acted>({ isLocal: true }),
-    /** Stops a download until `fetchFile` is called. What has arrived stays. */
+    /** Stops a download until `fetchFile` is called. The blocks that have arrived are kept. */
     pauseFile: inPool<(poolId: Id, entryId: Id) => Acted>({ isLocal: true }),
     /**
-     * Cancels a download, or deletes this device's copy; never an original. The file comes again with `fetchFile` or a new offer. Refused
-     * while no recipient has a file that this device offers and, with `keepsLastCopy`, if it is a last copy.
+     * Cancels a download or deletes this device's copy, but never an original. `fetchFile` or a new offer downloads the
+     * file again. The action is refused while no recipient has a file that this device offers and, with
+     * `keepsLastCopy`, if the file is a last copy.
      */
     deleteFileHere: inPool<
       (poolId: Id, entryId: Id, options?: { readonly keepsLastCopy?: boolean }) => Acted
     >({ isLocal: true }),
-    /** A kept file is fetched, and never deleted to make room. */
+    /** A kept file is fetched, and is never deleted to free space. */
     keepFile: inPool<(poolId: Id, entryId: Id, isKept: boolean) => Acted>({ isLocal: true }),
-    /** Adds to the history of transfers where the file was saved: a path, or the name that a browser gave it. */
+    /** Records in the history of transfers where the file was saved: a path, or the name that a browser gave the file. */
     trackSaved: inPool<(poolId: Id, entryId: Id, savedAs: string) => Acted>({ isLocal: true }),
     storage: onDevice<() => Acted<StorageView>>(),
-    /** The oldest last copies that take space here, of one pool or of all. `deleteFileHere` deletes one. */
+    /**
+     * Lists the oldest last copies that use space on this device, for one pool or for all. `deleteFileHere` deletes
+     * such a copy.
+     */
     lastCopies: onDevice<(poolId?: Id) => Acted<readonly LastCopy[]>>(),
-    /** The `settings` of `storage`, without the work of counting. */
+    /** Returns the same `settings` as `storage`, without the work of counting the files. */
     fileSettings: onDevice<() => Acted<StorageView['settings']>>(),
     /** Changes the given settings. `askAboveBytesByPool` is replaced as a whole. */
     setFileSettings: onDevice<(settings: Partial<FileSettings>) => Acted>(),
     /**
-     * Deletes the oldest freeable files, of one pool or of all, until this much is freed or none is left. `withSent` goes on with
-     * the person's own files that another device has confirmed, although that one may count on this copy.
+     * Deletes the oldest freeable files, of one pool or of all, until `bytes` are freed or no such file remains. With
+     * `withSent`, the action continues with the person's own files that another device has confirmed, although that
+     * device may rely on this copy.
      */
     freeUp:
       onDevice<
         (bytes: number, poolId?: Id, withSent?: boolean) => Acted<{ readonly freedBytes: number }>
       >(),
-    /** The newest files that the person's devices have sent and received, the newest first. */
+    /** Returns the latest files that the person's devices have sent and received, newest first. */
     transfers: atOnce<() => readonly Transfer[]>({ remote: 'own', otherwise: () => [] }),
   },
 } as const;

@@ -1,4 +1,5 @@
-// [FILE-21] The received files that a device may leave to the backups of its pools, as they are listed at one moment.
+// [FILE-21] Decides which received files a device may delete because the backups of its pools have them. An instance is
+// a snapshot of the backups' listings.
 
 import { catchUp, namespacesOf } from '../../mailbox/pool-namespaces.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
@@ -15,7 +16,10 @@ export class BackedUpFiles {
     this.#spare = new Map(joined.map((openPool) => [openPool, spareIn(openPool)]));
   }
 
-  /** Lets the pools that offer these files list their backups. A pool that was opened only to count its files has not. */
+  /**
+   * Makes the pools that offer these files list their backups, which a pool that was opened only to count its files has
+   * not done yet.
+   */
   async list(fileIds: readonly string[]): Promise<void> {
     const due = [...this.#spare.keys()].filter(
       (openPool) =>
@@ -26,7 +30,7 @@ export class BackedUpFiles {
     await Promise.all(due.map(catchUp));
   }
 
-  /** Each pool in which the file is offered must have it, because each has other members. */
+  /** The backup of every pool in which the file is offered must have the file, because each pool has different members. */
   has(fileId: string): boolean {
     const offers = this.#offersOf(fileId);
     return (
@@ -34,7 +38,10 @@ export class BackedUpFiles {
     );
   }
 
-  /** [BKP-18] A backup ends with the last member of its pool. */
+  /**
+   * [BKP-18] Returns whether the backups would keep the file if this person left, because a backup ends when its pool's
+   * last member leaves.
+   */
   outlastsLeaving(fileId: string): boolean {
     return (
       this.has(fileId) &&
@@ -42,13 +49,13 @@ export class BackedUpFiles {
     );
   }
 
-  /** Downloads the file once more, and resolves with whether it may be deleted here. */
+  /** Downloads the file once more from each backup, and resolves to whether the file may be deleted on this device. */
   async confirm(fileId: string): Promise<boolean> {
     if (!this.has(fileId)) return false;
     const offers = this.#offersOf(fileId);
     for (const { openPool, id } of offers)
       if (!(await namespacesOf(openPool).backup.readBack(id))) return false;
-    // It may have been forwarded meanwhile.
+    // The offers are checked again, because the file may have been forwarded during the download.
     return this.#offersOf(fileId).length === offers.length && this.has(fileId);
   }
 

@@ -1,4 +1,5 @@
-// Keeps files within the size that the person set, as far as other devices or backups keep them, and reports what takes up the space.
+// Keeps the stored files within the cache size that the person set, deleting only files that other devices or backups
+// keep, and reports what uses the space.
 
 import { logOf } from '../../base/log.ts';
 import type { Scope } from '../../base/scope.ts';
@@ -24,18 +25,18 @@ import {
 
 interface StoredFile {
   readonly file: SharedFile;
-  /** In hex. */
+  /** The set has pool ids in hex. */
   readonly pools: Set<string>;
-  /** The time of its newest offer or use. */
+  /** This is the time at which the file was last offered or used. */
   timeMs: number;
-  /** It stays whoever else has it. */
+  /** A needed file is never deleted, even if other devices have it. */
   isNeeded: boolean;
-  /** Among the devices. */
+  /** The standing says what role this device's copy has among the copies on all devices. */
   readonly standing: Standing;
-  /** It is received, and listed in the backup, so nobody is asked about it. */
+  /** The file was received and is listed in the backup, so nobody is asked before it is deleted. */
   readonly isBackedUp: boolean;
   readonly isOnlyMine: boolean;
-  /** This person has offered it. */
+  /** The flag is true if this person has offered the file. */
   isSent?: boolean;
   offer?: Pick<LastCopy, 'poolId' | 'entryId'>;
 }
@@ -51,7 +52,7 @@ export class FileCache {
   readonly #engine: FeatureContext;
   readonly #scope: Scope;
   readonly #checking: Soon;
-  /** A check takes long if it reads files back. */
+  /** Checks are queued, because a check that reads files back from a backup can take a long time. */
   readonly #checks = new SerialQueue();
   #haveDevicesChanged = true;
   #lastTrim: { readonly ms: number; readonly overBytes: number };
@@ -59,7 +60,7 @@ export class FileCache {
   constructor(engine: FeatureContext, scope: Scope) {
     this.#engine = engine;
     this.#scope = scope;
-    // What fails is tried again after the next download.
+    // A check that fails is repeated after the next download.
     this.#checking = new Soon(scope, CACHE_CHECK_MS, () =>
       logOf(engine.platform, 'files').spawn(
         this.#checks.run(() => this.#check()),
@@ -69,7 +70,7 @@ export class FileCache {
     this.#lastTrim = { ms: engine.platform.clock.nowMs(), overBytes: 0 };
   }
 
-  /** To be called when the cache may have grown. A device with a disk limit uses features/always-on/disk-limit.ts instead. */
+  /** Call this method when the cache may have grown. A device with a disk limit uses features/always-on/disk-limit.ts instead. */
   checkSoon(): void {
     if (!this.#engine.platform.fetchesOnRequest) this.#checking.request();
   }
@@ -79,7 +80,10 @@ export class FileCache {
     this.checkSoon();
   }
 
-  /** A keeper may be gone. That must not wait, because a phone's page seldom runs for long. */
+  /**
+   * A chain change may have removed a device that kept files. The next trim must then not be deferred, because a
+   * phone's page seldom runs for long.
+   */
   onChainsChanged(): void {
     this.#lastTrim = { ...this.#lastTrim, ms: 0 };
   }
@@ -124,7 +128,10 @@ export class FileCache {
     });
   }
 
-  /** A file without an offer in any open room would count as spare. */
+  /**
+   * Runs `work` while all pools with file offers are open, because a file without an offer in any open pool would count
+   * as spare.
+   */
   withAllOffers<T>(work: () => Promise<T>): Promise<T> {
     const { pools, sleep } = this.#engine;
     const offering = [...pools.values()].filter((it) => it.summary?.memos.files?.hasOffers ?? true);
@@ -134,7 +141,10 @@ export class FileCache {
     );
   }
 
-  /** Spare copies go before those of a keeper, and those before the ones that must be read back. Returns the bytes that were freed. */
+  /**
+   * Deletes spare copies first, then the copies that this device has as a keeper, and then those that must be read back
+   * from a backup. Resolves to the number of bytes freed.
+   */
   async freeUp(bytes: number, pool?: string, withSent = false): Promise<number> {
     const stored = await this.#withBackups(pool);
     const only = (wanted: Standing) => stored.filter(({ standing }) => standing === wanted);
@@ -181,7 +191,8 @@ export class FileCache {
     if (bytesOf(swarm.files()) <= cacheBytes) return this.#setExcess(0);
     const cached = (await this.#withBackups()).filter(countsForCache);
     const excess = sizeOf(cached) - cacheBytes;
-    // This device is no keeper of a file that is larger than its cache. But that must stay until the person has saved it.
+    // This device is not a keeper of a file that is larger than its cache, but such a file must stay until the person
+    // has had time to save it.
     const beforeMs = platform.clock.nowMs() - CACHE_GRACE_MS;
     const isOnDevices = ({ file, standing }: StoredFile) =>
       file.size > cacheBytes ? !isLastCopy(standing) : standing === 'spare';
@@ -190,7 +201,8 @@ export class FileCache {
     const onDevices = unused.filter(isOnDevices);
     const backedUp = unused.filter((it) => !isOnDevices(it));
     const lasting = Math.max(0, excess - sizeOf(spare));
-    // Reading back may take longer than a phone's page runs, and new files must not wait for that.
+    // The excess is updated first, because reading files back may take longer than a phone's page runs, and new files
+    // must not wait for that.
     if (backedUp.length > 0) await this.#setExcess(lasting);
     const freed = await this.#deleteOldest({ onDevices, backedUp }, excess, { wasSpare: true });
     if (freed < Math.min(excess, sizeOf(spare))) this.checkSoon();
@@ -217,7 +229,7 @@ export class FileCache {
     });
   }
 
-  /** [FILE-22] Takes the place of a keeper that is gone, as far as that fits. */
+  /** [FILE-22] Downloads deleted files again if this device must replace a keeper that is gone, as far as the files fit. */
   async #fetchAsKeeper(): Promise<void> {
     const { swarm, openPools, platform } = this.#engine;
     this.#haveDevicesChanged = false;
@@ -244,7 +256,10 @@ export class FileCache {
     }
   }
 
-  /** Only the files that are left to other devices get the marks. The others would come back to be deleted again. */
+  /**
+   * `marks` is applied only to files that other devices keep. A file that only a backup keeps would otherwise be
+   * downloaded again just to be deleted again.
+   */
   async #deleteOldest(
     {
       onDevices = [],
@@ -269,7 +284,7 @@ export class FileCache {
         if (!(await backups.confirm(file.id)) || mustStay(file) || file.use.usedMs !== usedMs)
           continue;
       } else if (file.complete && ![standing, 'spare'].includes(keepers.standing(file.id))) {
-        // Another device has deleted its copy while earlier files were deleted here.
+        // The file stays, because another device deleted its copy while this device was deleting earlier files.
         continue;
       }
       freed += file.bytesStored;
@@ -278,18 +293,19 @@ export class FileCache {
     return freed;
   }
 
-  /** Whether this device has offered the file in a pool of the person, and no recipient has had it yet. */
+  /** Returns whether this device has offered the file in one of the person's pools, and no recipient has received it yet. */
   isUnsent({ id, use, wanted }: SharedFile): boolean {
     const { pools, swarm } = this.#engine;
-    // An earlier version did not store who has a file.
+    // Older versions did not store who has a file, so for their files the current transfer decides.
     if (use.isOlderThanCache && !wanted) return swarm.transferFacts(id)?.completeDevices.size === 0;
     const isOpen = (offer: string) => pools.get(poolOfOffer(offer))?.isMember;
     return [...use.offers].some(([offer, state]) => state === 'unsent' && isOpen(offer));
   }
 
   /**
-   * Whether the file must not be deleted. A partial file that nobody asked for and that does not grow is not needed, because it
-   * may never become complete. A partial file that the person has paused stays, because its download will go on.
+   * Returns whether the file must not be deleted. A partial file that nobody requested and that is not growing is not
+   * needed, because it may never become complete. A partial file that the person has paused stays, because its download
+   * will continue.
    */
   #isNeeded(file: SharedFile): boolean {
     const { swarm, isStarting } = this.#engine;
@@ -301,7 +317,7 @@ export class FileCache {
     return wanted && (use.usedMs > 0 || state === 'receiving' || queued === true);
   }
 
-  /** Any pool may have pinned a file, or rely on it. */
+  /** Waits until all open pools have read their files, because any pool may have pinned a file or rely on it. */
   async #allRead(): Promise<void> {
     const { openPools, replacing, swarm } = this.#engine;
     await replacing;
@@ -309,7 +325,7 @@ export class FileCache {
     await Promise.all([...openPools.values()].map((openPool) => openPool.allFiles()));
   }
 
-  /** Like `#stored`, but it first lists the backups that could make a difference. */
+  /** Works like `#stored`, but first lists the backups that could affect the result. */
   async #withBackups(pool?: string): Promise<readonly StoredFile[]> {
     const { swarm, openPools } = this.#engine;
     await this.#allRead();
@@ -318,7 +334,7 @@ export class FileCache {
     return this.#stored(pool);
   }
 
-  /** The files of one pool, or of all. */
+  /** Resolves to the stored files of `pool`, or of all pools if `pool` is omitted. */
   async #stored(pool?: string): Promise<readonly StoredFile[]> {
     const { swarm, openPools } = this.#engine;
     await this.#allRead();

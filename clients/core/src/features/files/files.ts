@@ -1,3 +1,5 @@
+// Connects the actions for files, the file cache and the history of transfers to the engine.
+
 import { succeeded } from '../../base/result.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
 import type { Acted, DevicePluginOf, PoolPluginOf } from '../../engine/feature.ts';

@@ -1,4 +1,4 @@
-// Offers a file in a pool, and opens one that was offered. If a file changes while it is read, nothing is offered.
+// Offers a file in a pool, and opens offered files for reading. If a file changes while it is read, nothing is offered.
 
 import {
   BLOCK_BYTES,
@@ -81,16 +81,16 @@ export async function offerFile(
 interface ReadyOffer {
   readonly name: string;
   readonly type: string;
-  /** The recipient of a whisper. */
+  /** If the offer is a whisper, `to` is its recipient. */
   readonly to?: Id | undefined;
   readonly preview: Preview | undefined;
   readonly once: boolean;
-  /** Begins to serve the file. Resolves with true if that must be undone in case no entry is written. */
+  /** Begins to serve the file. Resolves to true if the file must be withdrawn again should no entry be written. */
   share(): Promise<boolean>;
   readonly write: WriteMessage;
 }
 
-/** Serves a file that is complete here, and writes its entry. */
+/** Serves a file that is complete on this device, and writes its entry. */
 export function writeOffer(
   { swarm, platform }: Pick<FeatureContext, 'swarm' | 'platform'>,
   openPool: OpenPool,
@@ -122,7 +122,7 @@ export function writeOffer(
   });
 }
 
-/** The entry with which this device already offers the file to everybody under this name. */
+/** Resolves to the entry, if any, with which this device already offers the file to everybody under this name. */
 async function ownOffer(
   openPool: OpenPool,
   file: Pick<SharedFile, 'id' | 'root'>,
@@ -136,7 +136,7 @@ async function ownOffer(
   });
 }
 
-/** Returns a function that undoes it. */
+/** Marks the offer as unsent, and returns a function that restores the earlier state. */
 function markUnsent(file: SharedFile | undefined, offer: string): () => void {
   const offers = file?.use.offers;
   const before = offers?.get(offer);
@@ -144,7 +144,7 @@ function markUnsent(file: SharedFile | undefined, offer: string): () => void {
   return () => void (before === undefined ? offers?.delete(offer) : offers?.set(offer, before));
 }
 
-/** Wraps `source.read`: throws SourceChanged if a read fails, or if the file has changed after the last one. */
+/** Wraps `source.read` to throw SourceChanged if a read fails, or if the file turns out to have changed after the last read. */
 function readUnchanged(source: FileSource): FileSource['read'] {
   return async (offset, length) => {
     try {

@@ -1,5 +1,5 @@
-// Keeps files between a person's Send and their offer, for a client that may stop at any moment. They are rows of the pool, so
-// they are locked and erased with it.
+// Stores outgoing files from the moment that the person sends them until they are offered, because a client may stop at
+// any time. The files are rows of their pool, so they are locked and erased with the pool.
 
 import type { Bytes } from '@rockpool/protocol';
 import { concatBytes, toHex } from '@rockpool/protocol';
@@ -15,7 +15,7 @@ export function outgoingFiles(engine: FeatureContext) {
     writer,
     pools,
   } = engine;
-  /** By user, because another person may sign in after a sign-in has expired. */
+  /** The row's key includes the user, because another person may sign in after a sign-in has expired. */
   const rowOf = (prefix: string, poolId: Id, key: string) => {
     const user = pools.has(poolId) ? engine.account()?.user : undefined;
     return user && `${prefix}${poolId}/${toHex(user[1])}/${key}`;
@@ -34,7 +34,8 @@ export function outgoingFiles(engine: FeatureContext) {
     async keepOutgoingContent(poolId: Id, key: string, content?: Bytes) {
       const row = rowOf(rowKeys.outgoingContent, poolId, key);
       if (row === undefined) return failed('CHAIN_UNKNOWN');
-      // In a batch of its own, so that no message fails because this does not fit.
+      // The content is written in a batch of its own, so that no message is lost if the content does not fit into the
+      // store.
       await store.write([[row, content]]);
       return succeeded();
     },

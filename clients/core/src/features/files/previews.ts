@@ -1,5 +1,5 @@
-// [CON-10] The previews and albums of files. Entries have all of a preview but its image, which is read from the store when
-// somebody looks at it. So the memory does not grow with the number of photos.
+// [CON-10] Handles the previews and albums of files. An entry has everything of a preview except its image, which is
+// read from the store when it is shown, so that memory use does not grow with the number of photos.
 
 import { fromHex, toHex } from '@rockpool/protocol';
 import type { Preview } from '@rockpool/protocol/conversation';
@@ -17,7 +17,7 @@ const DAY_MS = 24 * 3600 * 1000;
 
 type PlainPreview = ReturnType<typeof plain>;
 
-/** The result has no bytes of the record, because they would keep all of it in memory. */
+/** The result references no bytes of the record, because such a reference would keep the whole record in memory. */
 function plain({ size, ms, wave, album, caption }: Preview) {
   const [width = 0, height = 0] = size ?? [];
   const facts = {
@@ -36,7 +36,8 @@ export const previewAggregator: Aggregator = {
   fields: ['preview', 'album'],
   aggregate(message) {
     const { facts, place, caption } = previewIn(message) ?? {};
-    // In a log that was written again, the seq would name another message.
+    // A record that was moved to a rewritten log gets no caption, because the caption's sequence number would name
+    // another message there.
     const hasCaption = caption !== undefined && message.origin.formerId === undefined;
     const captionId = hasCaption && entryId(recordPlace(message.entry.id)[0], caption);
     return {
@@ -52,7 +53,7 @@ function previewIn({ entry, origin, relations }: MessageWithRelations): PlainPre
   return relations.filter(PREVIEW.has).findLast(({ user }) => user === entry.author.userId)?.value;
 }
 
-/** Undefined if there is nothing to say. The caller checks the result against the protocol's shape. */
+/** Returns undefined if there is neither a preview nor an album. The caller checks the result against the protocol's schema. */
 export function previewToSend(
   openPool: OpenPool,
   preview: FilePreview | undefined,
@@ -73,14 +74,17 @@ export function previewToSend(
   };
 }
 
-/** [REC-9] Images must leave room for the person's texts in what other devices take from one author in a day. */
+/**
+ * [REC-9] Other devices accept only so much from one author in a day, so images are limited to keep space for the
+ * person's texts.
+ */
 function mayAddImage({ entries, deps }: OpenPool): boolean {
   const sinceMs = deps.session.nowMs() - DAY_MS;
   const recent = entries.fileEntries().filter(({ mine, timeMs }) => mine && timeMs > sinceMs);
   return recent.length < PREVIEW_IMAGES_PER_DAY_MAX;
 }
 
-/** Undefined if the entry is no file, or has no preview. */
+/** Resolves to undefined if the entry is not a file or has no preview. */
 export async function readPreview(openPool: OpenPool, id: Id): Promise<FilePreview | undefined> {
   const preview = await storedPreview(openPool, id);
   return (

@@ -1,4 +1,4 @@
-// Which files the person's devices have sent and received. The newest ones are kept.
+// Keeps a history of the newest files that the person's devices have sent and received.
 
 import {
   array,
@@ -26,7 +26,7 @@ import { recordPlace } from '../../records/logs/entry-id.ts';
 import type { FileEntry, Id } from '../../view/entries.ts';
 import type { Transfer } from './api.ts';
 
-/** Waits this long after a deletion, so that one pass over the history covers all files that are deleted together. */
+/** The history is checked this long after a deletion, so that one pass covers all files that are deleted together. */
 const FORGET_DELAY_MS = 500;
 const KEY_DIGITS = 16;
 const id = text(128);
@@ -49,9 +49,9 @@ const transferSchema = map(
   },
 );
 
-/** The history of transfers. Adds this device's transfers to it, and removes those of deleted files. */
+/** Adds this device's transfers to the history, and removes the transfers of deleted files. */
 export class OwnTransfers {
-  /** The history has its own copy of each name, which must not outlast a file that was deleted for everybody or has expired. */
+  /** The history has its own copy of each file name, which must be removed when the file expires or is deleted for everybody. */
   readonly forgetting: Soon;
   readonly #engine: FeatureContext;
   readonly #scope: Scope;
@@ -70,15 +70,18 @@ export class OwnTransfers {
     });
   }
 
-  /** The newest first. */
+  /** Returns the transfers, newest first. */
   list(): readonly Transfer[] {
-    // A file may have been deleted before this start.
+    // The first call checks for deleted files, because a file may have been deleted before this start.
     if (!this.#wasRead) this.forgetting.request();
     this.#wasRead = true;
     return transfersOf(this.#values);
   }
 
-  /** Another device has added transfers, whose files may be deleted already. Only their rooms can tell. */
+  /**
+   * Called when another device has added transfers. Their pools are woken, because only an open pool can tell whether a
+   * file is already deleted.
+   */
   onReceived(keys: readonly string[]): void {
     for (const key of keys)
       this.#engine.sleep.outdate(this.#values.get('transfer', key, transferSchema)?.poolId ?? '');
@@ -97,14 +100,15 @@ export class OwnTransfers {
     if (mayBeSettled && (await openPool.logs.reader.isSettled(recordPlace(entryId)))) return false;
     const record = await openPool.record(entryId);
     if (this.#scope.isClosed) return false;
-    // [REC-11] This device had the offer in that place, so it was moved. A deletion of its copy would not be noticed.
+    // [REC-11] This device once had the offer at that log position, so the offer must have been moved. The transfer is
+    // removed, because a deletion of the moved offer would go unnoticed.
     const isOffer = entry === undefined && ['file', 'whisper'].includes(record?.header.kind ?? '');
     if (!isOffer && openPool.members.newestId(deviceId) === openPool.deviceId) return true;
     // This device may never get the offer's record. Without the record, the time of the offer decides.
     return record ? openPool.logs.isDeleted(record) : offeredMs < openPool.keeping.deletedBeforeMs;
   }
 
-  /** What an always-on device fetches by itself is no part of the person's history. */
+  /** Downloads of an always-on device are not recorded, because its automatic fetches are not part of the person's history. */
   onDownloaded(fileId: string): void {
     if (this.#engine.platform.deviceKind === 'anchor') return;
     for (const openPool of this.#engine.openPools.values()) {
@@ -134,7 +138,7 @@ export class OwnTransfers {
     void this.track(openPool, entryId, { direction, people, bytesPerSecond });
   }
 
-  /** If the store is full, only this note is lost. */
+  /** If the store is full, only this entry of the history is lost. */
   async track(openPool: OpenPool, entryId: Id, facts: Partial<Transfer>): Promise<void> {
     const account = this.#engine.account();
     const entry = openPool.entry(entryId);
@@ -148,8 +152,8 @@ export class OwnTransfers {
 }
 
 /**
- * Adds a transfer, or further facts to it. The version begins at the time of the offer, so that a new device that fetches old
- * files replaces no newer transfers.
+ * Adds a transfer to the history, or adds facts to an existing transfer. The version starts at the offer's time, so
+ * that a new device that fetches old files displaces no newer transfers.
  */
 export function trackTransfer(
   values: SharedValues,
@@ -172,8 +176,8 @@ export function trackTransfer(
 }
 
 /**
- * Removes these transfers on all devices. A removal gets the next version: with the current time as its version, it would
- * push real transfers out of the history.
+ * Removes the transfers of deleted files on all devices. A removal only increments the version, because with the
+ * current time as its version it would push real transfers out of the history.
  */
 async function forgetTransfers(
   values: SharedValues,
@@ -190,7 +194,7 @@ async function forgetTransfers(
   );
 }
 
-/** The newest first. */
+/** Returns the transfers, newest first. */
 function transfersOf(values: SharedValues): readonly Transfer[] {
   return values
     .keys('transfer')

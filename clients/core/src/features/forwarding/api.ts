@@ -1,4 +1,5 @@
-// Forwarding messages to another pool, which may be "My devices". docs/using/conversation.md says how people see it.
+// Declares the actions that forward messages to another pool, which may be "My devices". docs/using/conversation.md
+// describes the feature for users.
 
 import { failuresOf } from '../../base/result.ts';
 import type { Acted } from '../../engine/feature.ts';
@@ -8,7 +9,7 @@ import type { Id } from '../../view/entries.ts';
 
 declare module '../../view/entries.ts' {
   interface Aggregations {
-    /** Its author passes on what somebody else has sent. It does not say who that was, or where. */
+    /** The message's author forwarded what somebody else had sent. The message does not reveal who that was, or in which pool. */
     readonly isForwarded?: true;
   }
 }
@@ -37,8 +38,9 @@ export const forwarding = {
   errors: ERRORS,
   actions: {
     /**
-     * Sends copies of texts and files to the pool `toPoolId`, in the given order, and resolves with their ids. If one of them
-     * cannot be forwarded, none is. Files must be complete here, and those of an album form a new one. Whispers go to the person's own pool only.
+     * Sends copies of texts and files to the pool `toPoolId` in the given order, and resolves to the copies' ids. If
+     * one message cannot be forwarded, none is. Files must be complete on this device, and the files of an album form a
+     * new album. Whispers can go only to the person's own pool.
      */
     forward: inPool<
       (

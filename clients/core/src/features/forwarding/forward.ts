@@ -1,5 +1,5 @@
-// [CON-12] A forwarded message is a new one, so it stays when the original is deleted or expires. A file is not read or stored
-// again: the same content is offered in a further pool.
+// [CON-12] Forwards messages as new messages, which stay when the original is deleted or expires. A file is not read or
+// stored again: its content is simply offered in another pool.
 
 import { toHex } from '@rockpool/protocol';
 import { succeeded } from '../../base/result.ts';
@@ -23,11 +23,11 @@ const ALBUM_ID_BYTES = 8;
 
 interface Original<Kind extends Message = Message> {
   readonly entry: Kind;
-  /** The pool that stores it. For a private chat, that may be another one than the one that shows it. */
+  /** This pool stores the message. For a private chat, it may differ from the pool that shows the message. */
   readonly openPool: OpenPool;
 }
 
-/** Where and how one copy is written. */
+/** Says where and how one copy is written. */
 interface Target {
   readonly openPool: OpenPool;
   readonly whisperTo: Id | undefined;
@@ -53,7 +53,7 @@ export async function forward(
     originals.push(found.value);
   }
   const albums = newAlbums(engine, originals);
-  /** The ids of the copies, by those of their originals. */
+  /** Maps the id of each original to the id of its copy. */
   const copies = new Map<Id, Id>();
   for (const [index, { entry, openPool }] of originals.entries()) {
     const options = { ...audience, ...(sendId && { sendId: `${sendId}.${index}` }) };
@@ -84,7 +84,7 @@ export async function saveEntry(
   return result.ok ? succeeded({ entryId: result.value.entryIds[0] ?? '' }) : result;
 }
 
-/** Fails unless the entry may be forwarded. Anything may go to the person's own pool. */
+/** Fails unless the entry may be forwarded. Any entry may go to the person's own pool. */
 async function findOriginal(
   engine: FeatureContext,
   poolId: Id,
@@ -96,22 +96,24 @@ async function findOriginal(
   const openPool = await engine.sleep.use(call.value.poolId);
   const entry = (await openPool?.message(entryId))?.entry;
   if (openPool === undefined || !isTextOrFile(entry)) return failed('MESSAGE_UNKNOWN');
-  // The whispers with which a private chat begins are its ordinary messages.
+  // Whispers that a private chat shows from another pool may be forwarded, because they are the chat's ordinary
+  // messages.
   if (entry.whisperTo && openPool.id === poolId && !isToOwn) return failed('FORWARD_WHISPER');
   if (entry.kind === 'text') return succeeded({ entry, openPool });
   await openPool.allEntries();
   const opened = await openFile(engine, openPool, entryId);
   if (!opened.ok && opened.error.code !== 'FILE_BLOCK') return opened;
-  // [FILE-5] The content must have come through this pool. Otherwise a member could offer just the hash of a file from
-  // another pool, and get its content by asking this person to forward the offer.
+  // [FILE-5] The content must have arrived through this pool. Otherwise a member could offer just the hash of a file
+  // from another pool, and get its content by asking this person to forward the offer.
   if (opened.ok && (isToOwn || openPool.files.hasCome(entryId)))
     return succeeded({ entry, openPool });
-  // A file from another pool looks complete, so the person cannot ask for it themselves.
+  // The download is started here, because a file that came through another pool looks complete, so the person cannot
+  // request it.
   if (opened.ok) await openPool.files.fetch(entryId);
   return failed('FORWARD_FILE_MISSING');
 }
 
-/** A copy takes the way of a text that the person sends now. */
+/** Routes a copy exactly like a text that the person sends now. */
 async function findTarget(
   engine: FeatureContext,
   poolId: Id,
@@ -119,7 +121,7 @@ async function findTarget(
   given: SendOptions,
   isQuiet: boolean,
 ): Acted<Target> {
-  // Names in the text were meant for another pool, so it tags nobody.
+  // The copy mentions nobody, because the names in its text were meant for another pool.
   const call = await engine.redirect({
     action: 'sendText',
     poolId,
@@ -149,7 +151,10 @@ function sourceOf(engine: FeatureContext, poolId: Id, { author }: Message): stri
   return pool === undefined || pool.chat ? author.name : `${author.name} in ${pool.name}`;
 }
 
-/** The places of the copies in new albums, by the ids of their originals. A single file of an album gets none. */
+/**
+ * Returns each copy's place in a new album, keyed by the id of its original. A lone file from an album gets no place
+ * unless its caption is forwarded too.
+ */
 function newAlbums({ platform }: FeatureContext, originals: readonly Original[]) {
   const places = new Map<Id, AlbumPlace>();
   const files = originals.flatMap(({ entry }) => (entry.album ? [entry] : []));
@@ -171,7 +176,7 @@ async function offerAgain(
   captionId: Id | undefined,
 ): Acted<{ readonly entryId: Id }> {
   const { swarm } = engine;
-  // A caption must be in the log of its files. It is not if a private chat has opened in between.
+  // A caption must be in the same log as its files, which is not the case if a private chat has opened between the two.
   const isWhispered = (id: Id) => openPool.logs.isSecond(recordPlace(id)[0]);
   const hasCaption = captionId !== undefined && isWhispered(captionId) === (to !== undefined);
   const album = place && { ...place, ...(hasCaption && { captionId }) };
@@ -186,7 +191,8 @@ async function offerAgain(
     once: openPool.isOwn && album === undefined,
     share: async () => {
       const isNew = !audiences.some((audience) => file.servedPools.has(audience));
-      // What a person keeps for themselves must outlast an original that is read in place.
+      // The file is copied into the store, because what a person saves for themselves must outlast an original that is
+      // read in place.
       if (openPool.isOwn && file.use.isInPlace)
         await swarm.shareFile(audiences, await swarm.importFile(opened.value));
       else for (const audience of audiences) swarm.serve(file.id, audience);

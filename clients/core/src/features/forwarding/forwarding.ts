@@ -1,3 +1,5 @@
+// Connects the forwarding actions to the engine, and flags the messages that their author has forwarded.
+
 import type { FeatureContext } from '../../engine/context.ts';
 import type { DevicePluginOf } from '../../engine/feature.ts';
 import { relationKind } from '../../pool/relations/relations.ts';

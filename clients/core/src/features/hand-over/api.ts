@@ -1,11 +1,11 @@
-// Handing a text or a file to a page without an account, by a code of six digits.
+// Declares the action that hands a text or a file to a page without an account, using a six-digit code.
 
 import type { ActionResult } from '../../base/result.ts';
 import { failuresOf } from '../../base/result.ts';
 import type { Acted } from '../../engine/feature.ts';
 import { onDevice } from '../../engine/feature.ts';
 
-/** A `link` is the fragment of a link to a file, without its `#`. */
+/** For the kind `link`, the value is the fragment of a file link, without its `#`. */
 export interface Handed {
   readonly kind: 'text' | 'link';
   readonly value: string;
@@ -18,7 +18,7 @@ export interface HandOverEvents {
 
 export interface HandOver {
   readonly code: string;
-  /** Resolves when the other page has it, or with the reason why not. */
+  /** Resolves when the other page has received the content, or with the reason why it has not. */
   done(): Promise<ActionResult>;
   cancel(): void;
 }
@@ -63,7 +63,7 @@ export const handOver = {
   name: 'hand-over',
   errors: ERRORS,
   actions: {
-    /** The other page calls `takeOver` with the code, within two minutes. */
+    /** Starts a hand-over. The other page must call `takeOver` with the code within two minutes. */
     handOver: onDevice<(handed: Handed, events: HandOverEvents) => Acted<HandOver>>(),
   },
 } as const;

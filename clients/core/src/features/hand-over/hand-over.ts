@@ -1,4 +1,4 @@
-// [NEAR-6] Both sides of handing a text or a link to a page without an account.
+// [NEAR-6] Implements both sides of handing a text or a file link to a page without an account.
 
 import { encodeCbor, equalBytes, type ServerFrame, utf8 } from '@rockpool/protocol';
 import { HANDED_TEXT_BYTES_MAX } from '@rockpool/protocol/limits';
@@ -63,7 +63,7 @@ async function give(
   return succeeded({ code: opened.value.code, done: () => done, cancel });
 }
 
-/** The receiving side, on a page without an account. `keys` should not store its keys permanently. */
+/** Runs the receiving side, on a page without an account. `keys` should not store its keys permanently. */
 export async function takeOver(
   { clock, sockets, keys }: Pick<Platform, 'clock' | 'sockets' | 'keys'>,
   code: string,
@@ -89,7 +89,8 @@ export async function takeOver(
     const plain = await keys.open(KEYS, (await meeting.receive('sealed')).sealed, INFO);
     const content = plain && decodeHandedContent(plain);
     if (content?.ok === false && content.isNewer) throw new MeetingEnded('UPDATE_NEEDED');
-    // Anybody can seal something to the key, but the check number covers only the sender's content.
+    // The hash is compared because anybody can encrypt to the key, whereas the check number covers only the sender's
+    // content.
     if (!content?.ok || !equalBytes(handedHash(content.value), contentHash))
       throw new MeetingEnded('NEARBY_LEFT');
     await meeting.send({ step: 'done' });
@@ -101,7 +102,8 @@ async function outcomeOf<T>(meeting: Meeting, run: () => Promise<T>): Promise<Ac
   try {
     return succeeded(await run());
   } catch (error) {
-    // Sealing to a key that is no point of the curve throws too.
+    // Errors other than MeetingEnded are possible, because encrypting to a key that is not a point on the curve throws
+    // too.
     return failed(error instanceof MeetingEnded ? error.code : 'NEARBY_LEFT');
   } finally {
     await meeting.leave();

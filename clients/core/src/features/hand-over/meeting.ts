@@ -1,4 +1,5 @@
-// One side of two sockets that nodes have connected by a code. Each wait ends when the meeting does.
+// Manages one end of a rendezvous, in which the nodes connect two sockets by a code. Every wait is aborted when the
+// meeting ends.
 
 import { encodeCbor, PAIRING_LIFE_MS, type ServerFrame } from '@rockpool/protocol';
 import { decodeHandOverStep, type HandOverStep } from '@rockpool/protocol/live';
@@ -46,18 +47,18 @@ export class Meeting {
     this.#wake();
   }
 
-  /** The first reason is kept. */
+  /** If the meeting has already ended, the first reason is kept. */
   end(code: Parameters<typeof failed>[0]): void {
     this.#end ??= code;
     this.#wake();
   }
 
-  /** If it does not arrive, the next wait ends the meeting. */
+  /** Delivery is not checked: if the step is lost, the next wait ends the meeting. */
   async send(step: HandOverStep): Promise<void> {
     await this.#connection?.request({ type: 'pass', body: encodeCbor(step) });
   }
 
-  /** Rejects with MeetingEnded, also for any other step. */
+  /** Rejects with MeetingEnded if the meeting ends or a different step arrives. */
   async receive<S extends Arrival['step']>(step: S): Promise<Extract<Arrival, { step: S }>> {
     const arrival = await this.#until(() => this.#arrivals.shift());
     if (arrival.step !== step) throw new MeetingEnded('NEARBY_LEFT');
@@ -84,7 +85,8 @@ export class Meeting {
   }
 
   /**
-   * Waits until `find` returns a value. Steps that have arrived still count after the other side has left, but not after a no.
+   * Waits until `find` returns a value. Steps that have arrived still count after the other side has left, but not
+   * after it has said no.
    */
   async #until<T>(find: () => T | undefined): Promise<T> {
     const cancel = this.#clock.after(PAIRING_LIFE_MS, () => this.end('NEARBY_TIME_OVER'));

@@ -1,19 +1,19 @@
-// Edits of texts that are older than the view, and reactions to them.
+// Declares how a pool's view reports edits of, and reactions to, texts that are older than the view.
 
 import type { Id } from '../../view/entries.ts';
 
-/** An edit of a text, or a reaction to it. A search for its time finds the text as it is now. */
+/** Describes an edit of a text, or a reaction to a text. A search for `timeMs` finds the text in its current state. */
 export interface LateChange {
   readonly entryId: Id;
-  /** When the text was written. */
+  /** This is the time of the original text, not of the change. */
   readonly timeMs: number;
-  /** Omitted for an edit. */
+  /** The field is omitted for an edit. */
   readonly reaction?: { readonly userId: Id; readonly emoji: string; readonly isOn: boolean };
 }
 
 declare module '../../view/pool.ts' {
   interface PoolView {
-    /** What has happened to texts older than `entries` since the view before. */
+    /** Lists the changes, since the previous view, to texts that are older than `entries`. */
     readonly lateChanges?: readonly LateChange[];
   }
 }

@@ -1,4 +1,4 @@
-// Comparing two views does not show what happens to older texts, so programs that follow a pool get it here.
+// Reports changes to older texts for programs that follow a pool, because comparing two views would not reveal them.
 
 import { toHex } from '@rockpool/protocol';
 import { logOf } from '../../base/log.ts';
@@ -17,7 +17,8 @@ type PoolForChanges = Pick<OpenPool, 'changed' | 'entries' | 'authors'>;
 export function start({ platform, session }: FeatureContext): DevicePluginOf<typeof lateChanges> {
   return {
     pool: (openPool) => {
-      // Earlier notes are skipped. Otherwise a device that fetches a long history would look up the message of each one.
+      // Relations from before the pool opened are skipped, or else a device that fetches a long history would look up
+      // the message of every relation.
       const sinceMs = session.nowMs();
       let unpublished: readonly LateChange[] = [];
       const report = async (record: StoredRecord) => {

@@ -1,4 +1,5 @@
-// Delivery between devices that are never online together, through a server that keeps only ciphertext.
+// Declares the mailbox, which delivers messages between devices that are never online together, through a server that
+// stores only ciphertext.
 
 import type { Acted } from '../../engine/feature.ts';
 import { forPrograms, inPool } from '../../engine/feature.ts';
@@ -8,7 +9,7 @@ import type { MailboxOffer } from '../../view/mailbox.ts';
 
 declare module '../../view/account.ts' {
   interface Me {
-    /** Omitted if these servers have no mailbox, as far as is known, and on a borrowed computer. */
+    /** The field is omitted if these servers are not known to have a mailbox, and on a borrowed computer. */
     readonly mailbox?: MailboxOffer;
   }
 }
@@ -16,7 +17,10 @@ declare module '../../view/account.ts' {
 export const mailbox = {
   name: 'mailbox',
   actions: {
-    /** For owners, also in "My devices". Turning it off deletes what waits there. */
+    /**
+     * Lets an owner switch the mailbox on or off, also in the pool "My devices". Switching it off deletes what is
+     * waiting there.
+     */
     setMailbox: forPrograms([flag], inPool<(poolId: Id, isOn: boolean) => Acted>()),
   },
 } as const;

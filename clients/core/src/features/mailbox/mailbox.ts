@@ -1,3 +1,5 @@
+// Connects the mailbox's switch to the engine, and shows whether the servers offer a mailbox.
+
 import { failed, succeeded } from '../../base/result.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
 import type { Acted, DevicePluginOf } from '../../engine/feature.ts';

@@ -1,4 +1,5 @@
-// Writing, editing, deleting and reading texts. docs/using/conversation.md says how people see it.
+// Declares the actions for writing, editing, deleting and reading texts. docs/using/conversation.md describes them for
+// users.
 
 import { failuresOf } from '../../base/result.ts';
 import type { Acted } from '../../engine/feature.ts';
@@ -28,18 +29,21 @@ declare module '../../base/errors.ts' {
   }
 }
 
-/** The newest of some deletions that were made on this device. No device of another member is known to have it. */
+/**
+ * Describes the newest deletion that this device has written to one of its logs, while no other member's device is
+ * known to have the deletion.
+ */
 export interface UnsentDeletion {
-  /** The place of its record, in the form of an entry's id. */
+  /** The id is the log position of the deletion's record, in the format of an entry id. */
   readonly id: Id;
   readonly timeMs: number;
-  /** The number of the person's other devices that have it. */
+  /** This many of the person's other devices have the deletion. */
   readonly copies: number;
 }
 
 declare module '../../view/pool.ts' {
   interface PoolView {
-    /** Omitted if there are none. They may wait in the mailbox. */
+    /** The listed deletions may already be waiting in the mailbox. The field is omitted if there are none. */
     readonly unsentDeletions?: readonly UnsentDeletion[];
   }
 }
@@ -48,14 +52,14 @@ type UnreadRuns = NonNullable<PoolView['unreadRuns']>;
 
 export const failed = failuresOf(ERRORS);
 
-/** How long `keepAwake` lasts. Browsers may run the timers of a hidden page only once a minute. */
+/** `keepAwake` lasts this long, because browsers may run a hidden page's timers only once a minute. */
 export const KEPT_AWAKE_MS = 90_000;
 
 export const messages = {
   name: 'messages',
   errors: ERRORS,
   actions: {
-    /** Resolves with the id of the new entry; none if the text is blank. */
+    /** Resolves to the id of the new entry, which is omitted if the text is blank. */
     sendText:
       inPool<
         (poolId: Id, text: string, options?: SendOptions) => Acted<{ readonly entryId?: Id }>
@@ -65,22 +69,28 @@ export const messages = {
       inPool<
         (poolId: Id, entryId: Id, text: string, options?: Pick<SendOptions, 'sendId'>) => Acted
       >(),
-    /** Deletes a text or file on every device that is reached. For its author, and for owners unless it is a whisper. */
+    /**
+     * Deletes a text or file on every device that can be reached. The author may delete it, and so may an owner unless
+     * it is a whisper.
+     */
     retract: inPool<(poolId: Id, entryId: Id) => Acted>(),
     /**
-     * Whether the mailbox or a node has yet to take something that the person has sent on this device. Undefined until that is
-     * known, and in a tab that does not run the engine.
+     * Returns whether the mailbox or a node has yet to accept something that the person sent on this device. Returns
+     * undefined until that is known, and in a tab that does not run the engine.
      */
     hasUnsent: atOnce<() => boolean | undefined>(),
-    /** Has the whole view of a pool for KEPT_AWAKE_MS, for a screen that needs its entries while another pool is the active one. */
+    /**
+     * Keeps a pool's full view available for KEPT_AWAKE_MS, for a screen that needs the pool's entries while another
+     * pool is active.
+     */
     keepAwake: atOnce<(poolId: Id) => void>(),
-    /** Adds older entries to the view of a pool, if it has some. */
+    /** Adds older entries to a pool's view, if there are any. */
     showOlder: atOnce<(poolId: Id) => void>(),
-    /** The person has these entries on the screen, or wants all to count as read. */
+    /** Marks the entries that the person has on the screen as read. 'all' marks every entry. */
     markShown: atOnce<(poolId: Id, entryIds: readonly Id[] | 'all') => void>(),
     /**
-     * The person has reached the end of a conversation, or written in it. Marks as read what was unread in the view that they had,
-     * except important messages, whose authors may be told who has seen them.
+     * Called when the person has reached the end of a conversation or written in it. Marks as read what was unread in
+     * their view, except important messages, whose authors may be told who has seen them.
      */
     skipUnread: atOnce<(poolId: Id, unreadRuns: UnreadRuns) => void>(),
   },

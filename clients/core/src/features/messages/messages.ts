@@ -1,4 +1,4 @@
-// Each action refuses what the other devices would ignore.
+// Implements the actions for messages. Each action refuses to write anything that the other devices would ignore.
 
 import { MESSAGE_TEXT_BYTES_MAX, utf8 } from '@rockpool/protocol';
 import { logOf } from '../../base/log.ts';
@@ -58,7 +58,7 @@ export function start(engine: FeatureContext): DevicePluginOf<typeof messages> {
       return {
         readers: [deletions],
         view: () => deletions.view(),
-        // A client tells by the person's last text whether a draft was sent.
+        // The summary keeps the person's last text, from which a client can tell whether a draft was sent.
         summary: (view) => ({
           entries: [
             ...unsentMessages(view, 'person'),
@@ -88,7 +88,7 @@ function skipUnread(
 ): void {
   if (openPool === undefined) return;
   const { pools, ownPool } = engine.view();
-  // A whisper may belong to a private chat, so only the view tells in which conversation it is.
+  // A whisper may belong to a private chat, so only the view tells in which conversation the whisper is shown.
   const { entries = [], earlier } = [ownPool, ...pools].find((it) => it?.id === openPool.id) ?? {};
   const listed = [...(earlier?.entries ?? []), ...entries].map(({ id }) => id);
   const important = openPool.entries.aggregations
@@ -108,7 +108,7 @@ function hasUnsent(openPool: OpenPool): boolean | undefined {
   );
   if (answers.includes(true)) return true;
   if (!answers.includes(undefined)) return false;
-  // Until a server answers, only the marks tell of what an earlier run has left.
+  // Until a server answers, only the delivery statuses show what an earlier run did not send.
   const { texts, files, hasDeletions } = unsentIn([openPool.view()]);
   return (
     (openPool.members.all().size > 1 && (texts + files.length > 0 || hasDeletions)) || undefined
@@ -152,7 +152,7 @@ async function retract(openPool: OpenPool, entryId: Id): Acted {
   if (!entry.mine && !openPool.isOwner) return failed('MESSAGE_NOT_OWN');
   if (entry.kind === 'file' && isImported(entry)) {
     await openPool.history.read;
-    // The history goes last, so that a deletion that is cut off can be repeated.
+    // An imported chat's folders are deleted before its history file, so that an interrupted deletion can be repeated.
     for (const folder of foldersDeletedWith(entry, (await openPool.allEntries()).fileEntries()))
       await revising(openPool, folder, openPool.retract(folder.id));
   }

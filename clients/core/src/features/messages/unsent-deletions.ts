@@ -1,4 +1,4 @@
-// The deletions that were made on this device, and that nobody else is known to have.
+// Tracks the deletions that were made on this device and that no other member is known to have.
 
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
@@ -11,7 +11,7 @@ import type { UnsentDeletion } from './api.ts';
 
 export class UnsentDeletions implements RecordReader {
   readonly #openPool: OpenPool;
-  /** By log, the newest deletion. Whoever has it has the earlier ones too. */
+  /** For each log, the map has the newest deletion. A device that has the newest deletion also has the earlier ones. */
   readonly #newest = new Map<string, { readonly id: Id; readonly timeMs: number }>();
   #last: readonly UnsentDeletion[] | undefined;
 

@@ -1,4 +1,4 @@
-// What a client warns of before the person closes it, signs out or leaves a pool.
+// Finds the unsent content that a client warns about before the person closes the client, signs out or leaves a pool.
 
 import { statusIfHere } from '../../pool/delivery/delivery-status.ts';
 import type { Message } from '../../pool/relations/aggregate-entry.ts';
@@ -10,13 +10,13 @@ import type { UnsentDeletion } from './api.ts';
 
 interface Unsent {
   readonly texts: number;
-  /** Others may have a file's card, but none of them has its content. */
+  /** Other members may have these files' offers, but none of them has the content. */
   readonly files: readonly FileEntry[];
-  /** Others would keep something that this person has deleted. */
+  /** If true, other members would keep something that this person has deleted. */
   readonly hasDeletions: boolean;
 }
 
-/** The deletions that nobody would get without this device, or without all of the person's devices. */
+/** Returns the deletions that nobody would receive without this device, or without all of the person's devices. */
 export function unsentDeletionsIn(
   { id, members, mailbox, unsentDeletions = [] }: PoolView,
   without: 'device' | 'person' = 'device',
@@ -30,7 +30,7 @@ export function unsentDeletionsIn(
   });
 }
 
-/** What this person has sent, and would be lost without this device, or without all of their devices. */
+/** Returns what this person has sent that would be lost without this device, or without all of their devices. */
 export function unsentIn(
   pools: readonly PoolView[],
   without: 'device' | 'person' = 'device',
@@ -52,7 +52,10 @@ export function unsentMessages(pool: PoolView, without: 'device' | 'person'): re
   });
 }
 
-/** Leaving ends a person's logs where this device has them, so what it lacks counts only after an owner's ruling. */
+/**
+ * Leaving ends the person's logs at the lengths that this device has, so any messages that it lacks would count only
+ * after an owner's ruling.
+ */
 export function mayLackOwnMessages(pool: PoolView): boolean {
   const { members, files, mailbox, missing, unheard = [] } = pool;
   if (members.every(({ isMe }) => isMe)) return false;
@@ -60,6 +63,7 @@ export function mayLackOwnMessages(pool: PoolView): boolean {
   if (files.some(({ mine, transfer }) => mine && transfer.state === 'waiting')) return true;
   if (mailbox?.isOn && mailbox.error === undefined && !mailbox.mayLackOwn) return false;
   const others = members.flatMap(({ devices }) => devices).filter(({ isThis }) => !isThis);
-  // Even a person's only device cannot tell by itself, because it may have been restored from a backup.
+  // Even a person's only device cannot be sure that it has all their messages, because it may have been restored from a
+  // backup.
   return others.every(({ deviceId }) => unheard.includes(deviceId));
 }

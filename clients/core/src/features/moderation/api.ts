@@ -1,4 +1,4 @@
-// What a person does about other members: ignoring them, and judging what their devices have done.
+// Declares the actions with which a person ignores other members and judges what their devices have done.
 
 import type { Acted } from '../../engine/feature.ts';
 import { inPool } from '../../engine/feature.ts';
@@ -6,9 +6,9 @@ import type { Id, PersonView } from '../../view/entries.ts';
 import type { Ignored } from '../../view/pool.ts';
 
 /**
- * A device has provably broken the rules; this device has checked the proof. `twoRecords`: it has signed two records for one
- * place of its log, so that members may see different messages. `forged`: it has signed a record in the name of another
- * device, which all devices refuse.
+ * Reports that a device has broken the rules, with a proof that this device has checked. `twoRecords`: the device
+ * signed two records for one position in its log, so members may see different messages. `forged`: the device signed a
+ * record in another device's name, which all devices refuse.
  */
 export interface Report {
   readonly id: string;
@@ -20,7 +20,10 @@ export interface Report {
 
 declare module '../../view/pool.ts' {
   interface PoolView {
-    /** For owners, until the device or its person is removed, or the report is dismissed. Omitted if there are none. */
+    /**
+     * Owners see a report until the device or its person is removed, or the report is dismissed. The field is omitted
+     * if there are none.
+     */
     readonly reports?: readonly Report[];
   }
 }
@@ -28,14 +31,20 @@ declare module '../../view/pool.ts' {
 export const moderation = {
   name: 'moderation',
   actions: {
-    /** Mutes somebody in this pool, or blocks them in all, on all devices of this person; nobody else learns it. Without `how`, the person is ignored no more. */
+    /**
+     * Mutes a member in this pool, or blocks them in all pools. The setting applies on all of this person's devices,
+     * and nobody else learns of it. Without `how`, the member is no longer ignored.
+     */
     ignore: inPool<(poolId: Id, userId: Id, how?: Ignored) => Acted>({
       isNotForOwnPool: true,
       isLocal: true,
     }),
     /** Hides one of the pool's `reports`, on all devices of this person. */
     dismissReport: inPool<(poolId: Id, reportId: string) => Acted>({ isLocal: true }),
-    /** Answers one of the pool's `unconfirmed`, for everybody: the messages stay, or are hidden as a thief's. */
+    /**
+     * Decides one of the pool's `unconfirmed` questions for everybody: the messages either stay, or are hidden as
+     * written by a thief.
+     */
     decideUnconfirmed: inPool<(poolId: Id, questionId: string, keeps: boolean) => Acted>({
       isNotForOwnPool: true,
     }),

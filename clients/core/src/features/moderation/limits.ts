@@ -1,6 +1,6 @@
-// The limits of this feature. Each name ends with its unit.
+// The limits of moderation. Each name ends with its unit.
 
-/** A device that has found a proof against another waits between this and twice this time before it reports it. */
+/** A device that has found a proof against another device waits between once and twice this time before reporting it. */
 export const REPORT_DELAY_MS = 20_000;
-/** Reports of one device about another that are read in a pool. */
+/** In each pool, at most this many reports from one device about another device are read. */
 export const REPORTS_PER_DEVICE_MAX = 32;

@@ -1,3 +1,5 @@
+// Connects the moderation actions to the engine, and shows a pool's open reports to its owners.
+
 import { oneOf } from '@rockpool/protocol';
 import { failed, succeeded } from '../../base/result.ts';
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';

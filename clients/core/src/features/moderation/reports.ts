@@ -1,4 +1,5 @@
-// [REC-14] Passes proofs against a device on to the pool's owners, as `report` records, and checks those of others.
+// [REC-14] Sends proofs against a device to the pool's owners as `report` records, and verifies the reports of other
+// devices.
 
 import { fromHex, toHex } from '@rockpool/protocol';
 import type { Log } from '../../base/log.ts';
@@ -19,11 +20,11 @@ export class Reports {
   readonly #openPool: PoolForReports;
   readonly #log: Log;
   readonly #proven: Claim[] = [];
-  /** Claims about devices whose chains are not read yet. */
+  /** These claims are about devices whose chains have not been read yet. */
   #unchecked: readonly Claim[] = [];
-  /** The places of the reports that were read, by reporter and signer. */
+  /** The map has the log positions of the reports that were read, keyed by reporter and signer. */
   readonly #read = new Map<string, Set<string>>();
-  /** What this device has found and not yet reported, by the claim's id. */
+  /** The map has the claims that this device has found but not yet reported, keyed by claim id. */
   readonly #found = new Map<string, Claim>();
 
   constructor(openPool: PoolForReports) {
@@ -35,13 +36,13 @@ export class Reports {
     return this.#found.size > 0;
   }
 
-  /** One proven claim for each fault of a device that may still write. */
+  /** Returns one proven claim for each fault of a device that may still write. */
   current(): readonly Claim[] {
     const counting = this.#proven.filter((claim) => this.#counts(claim));
     return [...new Map(counting.map((claim) => [claim.id, claim])).values()];
   }
 
-  /** Reads a record of any kind. */
+  /** Accepts a record of any kind, and ignores all but reports. */
   add(record: StoredRecord): void {
     const body = record.header.kind === 'report' ? secondBodyOf(record) : undefined;
     if (body?.kind !== 'report') return;
@@ -61,7 +62,7 @@ export class Reports {
     for (const claim of claims) this.#check(claim);
   }
 
-  /** Looks for proofs among the records that a device (hex) has sent and that were refused. */
+  /** Searches for proofs among the refused records from `sender`, a device id in hex. */
   onRefused(sender: string, { conflicts, missigned }: RecordsResult): void {
     const signer = fromHex(sender) ?? new Uint8Array(0);
     const proofs = [
@@ -79,8 +80,8 @@ export class Reports {
     if (claim === undefined || claim.signer === device || this.#found.has(claim.id)) return;
     if (!(await this.#isSigned(claim)) || this.#found.has(claim.id)) return;
     if (this.#isReported(claim) || this.#written(claim.signer) >= REPORTS_PER_DEVICE_MAX) return;
-    // The delay gives a device that was restored from a backup time to repair its log. Its random part lets one of the devices
-    // that found the fault report first.
+    // The delay gives a device that was restored from a backup time to repair its log. The delay's random part lets one
+    // of the devices that found the fault report first.
     const [spread = 0] = platform.random.bytes(1);
     const delayMs = Math.round(REPORT_DELAY_MS * (1 + spread / 256));
     openPool.scope.after(delayMs, () => {
@@ -94,13 +95,13 @@ export class Reports {
     this.#found.set(claim.id, claim);
   }
 
-  /** The reports about a device (hex) that this one has written or is about to write. */
+  /** Counts the reports about `signer` (a device id in hex) that this device has written or is about to write. */
   #written(signer: string): number {
     const written = this.#read.get(`${this.#openPool.deviceId}/${signer}`)?.size ?? 0;
     return written + [...this.#found.values()].filter((it) => it.signer === signer).length;
   }
 
-  /** A fault that was repaired must not hide a later one in the same log. */
+  /** A report of a repaired fault does not count, because it must not hide a later fault in the same log. */
   #isReported({ id }: Claim): boolean {
     return this.#proven.some((claim) => claim.id === id && this.#counts(claim));
   }
@@ -122,7 +123,7 @@ export class Reports {
     return point !== undefined && claim.isSignedBy(this.#openPool.scope.platform.crypto, point);
   }
 
-  /** Two records for one place do no harm once their device has moved one of them (REC-11). */
+  /** Two records for one log position do no harm once their device has moved one of them (REC-11). */
   #counts({ kind, signer, logKey, recordIds }: Claim): boolean {
     const { members, logs } = this.#openPool;
     const isRepaired = kind === 'twoRecords' && recordIds.some((id) => logs.isMoved(logKey, id));

@@ -1,4 +1,5 @@
-// Reads the text of a WhatsApp export, line by line. A line that begins no message belongs to the one before, so none is lost.
+// Parses the text of a WhatsApp export, line by line. A line that starts no message is appended to the previous
+// message, so no line is lost.
 
 import type { ImportedMessage } from './history-file.ts';
 import { IMPORTED_MESSAGES_MAX, IMPORTED_NAME_CHARACTERS_MAX } from './limits.ts';
@@ -8,32 +9,35 @@ import { type DateOrder, dayOf, readStamp, type Stamp } from './stamp.ts';
 
 const BRACKETS = /^[\u200e\u200f\ufeff]*\[([^\]]{8,70})\] ?/;
 const DASH = /^(.{8,70}?)\s[-–]\s/;
-/** iOS wrote this until 2017. */
+/** WhatsApp for iOS wrote this header format until 2017. */
 const COLON = /^[\u200e\u200f\ufeff]*([\d./-]{6,10},? \d\d?[:.]\d\d[:.]\d\d(?:\s[AP]M)?): /;
 
-/** WhatsApp Web writes this form in every language, after some lines without a date. */
+/** WhatsApp Web writes this header format in every language, after a few lines without a date. */
 const WEB_START = /^\[\d\d?\/\d\d?\/\d\d, [\d:]{7,8} [AP]M\] /;
 const UNDATED_LINES_MAX = 2;
 
-/** A notice with a colon, such as "Ada added you to a group in the community: Harbour", begins like a long name. */
+/**
+ * A notice with a colon, such as "Ada added you to a group in the community: Harbour", looks like a message from an
+ * author with a long name. Only a "name" of at least this many words can be such a notice.
+ */
 const SENTENCE_WORDS_MIN = 8;
 const COMMUNITY = /comm?uni|communaut|topluluk|сообществ/i;
 
 interface Block {
-  /** The blocks of one day share it, so that it is stored and converted once. */
+  /** The blocks of one day share the same date object, so that each date is stored and converted once. */
   readonly date: Stamp['date'];
   readonly clock: string;
-  /** All its lines, with the header. */
+  /** The text has all lines of the block, including the header. */
   text: string;
   readonly bodyAt: number;
 }
 
 export interface ReadChat {
-  /** The orders in which the dates can be read, the likeliest first. */
+  /** The dates can be read in these orders, of which the likeliest comes first. */
   readonly orders: readonly [DateOrder, ...DateOrder[]];
-  /** The dates fit several orders. */
+  /** The person must be asked, because the dates fit several orders. */
   readonly mustAsk: boolean;
-  /** In the order of the file. */
+  /** Returns the messages in the order of the file. */
   messages(order: DateOrder): ImportedMessage[];
 }
 
@@ -53,7 +57,7 @@ export class ChatReader {
     this.#hasFile = hasFile;
   }
 
-  /** Takes the next line without its LF, and says if the file must be refused. */
+  /** Adds the next line, given without its LF. Returns a reason if the file must be refused. */
   add(written: string): 'foreign' | 'tooLarge' | undefined {
     const endsWithCr = written.endsWith('\r');
     const line = endsWithCr ? written.slice(0, -1) : written;
@@ -76,14 +80,16 @@ export class ChatReader {
     this.#header = [BRACKETS, COLON].find((it) => it.test(line)) ?? DASH;
     if (this.#undated.length > 0 && WEB_START.test(line)) this.#app = 'web';
     else this.#app = this.#header === DASH ? 'android' : 'ios';
-    // A chat begins with a notice, unless it was cut. Then only a header in Arabic tells the direction.
+    // A chat begins with a notice, whose mark shows the writing direction. If the export was truncated, only a header
+    // in Arabic shows the direction.
     const isRtl = /^[^\]]*،|^[^\]]*\] ?(?:[^:]*: )?\u200f/.test(line);
     this.#mark = isRtl ? RTL_MARK : MARK;
   }
 
   #blockFrom(line: string): Block | undefined {
     const isIos = this.#app === 'ios';
-    // iOS ends a message with CRLF and a line in it with LF, so a header that somebody has pasted can be told.
+    // iOS ends a message with CRLF but a line within a message with LF, so a header that somebody has pasted can be
+    // recognised.
     if (
       isIos &&
       this.#hasSeenCrLf &&
@@ -97,7 +103,8 @@ export class ChatReader {
     if (stamp === undefined) return undefined;
     this.#first ??= stamp;
     const first = this.#first;
-    // Android marks no end of a message, so there only the form tells a header from a date that somebody has typed.
+    // Android does not mark the end of a message, so only the format distinguishes a header from a date that somebody
+    // has typed.
     const isAlike = stamp.form === first.form && (first.hasWords || !stamp.hasWords);
     const isSameKind = typeof stamp.date[1] === typeof first.date[1];
     if (!isAlike && !(isIos && isSameKind)) return undefined;
@@ -106,7 +113,7 @@ export class ChatReader {
     return { date, clock: stamp.clock, text: line, bodyAt: header.length };
   }
 
-  /** Undefined if the file begins with no message. */
+  /** Finishes parsing. Returns undefined if the file does not begin with a message. */
   end(): ReadChat | undefined {
     const names = this.#blocks.flatMap(({ date: [, month] }) =>
       typeof month === 'string' ? month : [],
@@ -146,7 +153,8 @@ export class ChatReader {
     for (const { text, bodyAt } of dated) {
       const found = withAuthor(text.slice(bodyAt));
       if (found && !found.isInQuotes) uses.set(found.author, (uses.get(found.author) ?? 0) + 1);
-      // People's own texts may begin with the other mark, but not with this one.
+      // A body that starts with MARK proves that the export uses MARK, because people's own texts may start with
+      // RTL_MARK but not with MARK.
       if (found?.body.startsWith(MARK)) mark = MARK;
     }
     const isPerson = (name: string) => (uses.get(name) ?? 0) > (isSentence(name, uses) ? 1 : 0);
@@ -165,7 +173,10 @@ export class ChatReader {
   }
 }
 
-/** A notice begins with whoever has acted, and goes on in words that are not all capitalised like a name. */
+/**
+ * Returns whether a supposed author's name is really the start of a notice. A notice begins with the person who acted,
+ * and continues in words that are not all capitalised like a name.
+ */
 function isSentence(start: string, authors: ReadonlyMap<string, number>): boolean {
   const words = start.split(' ');
   if (words.length < SENTENCE_WORDS_MIN) return false;
@@ -189,7 +200,7 @@ function daysOf(
 function readingOf(blocks: readonly Block[], order: DateOrder, months: Months) {
   const days = daysOf(blocks, order, months);
   const valid = days.filter((day) => day !== undefined);
-  // In a wrong order, the dates jump by months or years.
+  // Read in a wrong order, the dates jump by months or years, so the sum of the jumps ranks the orders.
   let movedMs = 0;
   for (const [at, day] of valid.entries()) {
     const before = valid[at - 1] ?? day;
@@ -203,11 +214,11 @@ function withAuthor(line: string) {
   const author = plain(written).replace(/^~\s/, '').replace(/\s+/g, ' ');
   if (author === '' || author.length > IMPORTED_NAME_CHARACTERS_MAX) return undefined;
   const body = line.slice(start.length);
-  // A notice may quote a name that has a colon. The quotation then ends behind that colon.
+  // A notice may quote a name that contains a colon, in which case the quotation ends after that colon.
   return { author, body, isInQuotes: hasOpenQuote(author) && hasOpenQuote(body) };
 }
 
-/** Hebrew has a quotation mark inside abbreviations, such as that of "doctor". */
+/** Quotation marks between Hebrew letters are ignored, because Hebrew uses them inside abbreviations such as that of "doctor". */
 function hasOpenQuote(text: string): boolean {
   const quotes = text.replace(/[א-ת]"[א-ת]/g, '').match(/["“”„«»「」]/g);
   return (quotes?.length ?? 0) % 2 === 1;

@@ -1,4 +1,5 @@
-// The file in which a pool keeps an imported chat (docs/internals/protocol/files.md, "Imported chats").
+// Writes and reads the file in which a pool keeps an imported chat (docs/internals/protocol/files.md, "Imported
+// chats").
 
 import { concatBytes, utf8 } from '@rockpool/protocol';
 import type { FileSource } from '../../blocks/files/file-source.ts';
@@ -7,22 +8,22 @@ import { IMPORTED_FILES_MAX, IMPORTED_HISTORY_BYTES_MAX, IMPORTED_MESSAGES_MAX }
 import { linesOf } from './lines.ts';
 
 export interface ImportedMessage {
-  /** `YYYY-MM-DDTHH:MM:SS` on the exporter's clock, whose zone an export does not name. */
+  /** The time is `YYYY-MM-DDTHH:MM:SS` on the exporting phone's clock. An export does not name its time zone. */
   readonly time: string;
-  /** A name, never an account. A notice, such as that somebody has joined, has none. */
+  /** The author is a name, never an account. A notice, such as that somebody has joined, has no author. */
   readonly author?: string;
   readonly text: string;
-  /** The path of its attachment in a folder of the import. */
+  /** This is the path of the message's attachment within one of the import's folders. */
   readonly file?: string;
-  /** The index of that folder in `folders`. */
+  /** This index into `folders` selects the folder that has the attachment. */
   readonly folder?: number;
-  /** What the export has in place of an attachment that it lacks. */
+  /** The export has this placeholder instead of a missing attachment. */
   readonly lacksFile?: string;
   readonly isEdited?: true;
 }
 
 export interface ImportedHistory {
-  /** The entries that have the attachments. */
+  /** These are the ids of the folder entries that contain the attachments. */
   readonly folders: readonly Id[];
   readonly messages: readonly ImportedMessage[];
 }
@@ -34,7 +35,7 @@ function lines(values: readonly object[]): Uint8Array {
   return utf8(values.map((value) => `${JSON.stringify(value)}\n`).join(''));
 }
 
-/** The lines of the messages, in pieces. They take a fraction of the messages' memory. */
+/** Encodes the messages as JSON lines, in pieces, which use a fraction of the messages' memory. */
 export function messageLines(messages: readonly ImportedMessage[]): readonly Uint8Array[] {
   const pieces: Uint8Array[] = [];
   for (let at = 0; at < messages.length; at += LINES_PER_PIECE)
@@ -42,7 +43,7 @@ export function messageLines(messages: readonly ImportedMessage[]): readonly Uin
   return pieces;
 }
 
-/** `pieces` are from `messageLines`. */
+/** `pieces` must come from `messageLines`. */
 export function historyFile(
   title: string,
   folders: readonly Id[],
@@ -57,7 +58,7 @@ export function historyFile(
   };
 }
 
-/** [FILE-24] Undefined if the file breaks the format. Rejects if `file` does. */
+/** [FILE-24] Resolves to undefined if the file violates the format. Rejects if reading `file` rejects. */
 export async function readHistory(
   file: Pick<FileSource, 'size' | 'read'>,
 ): Promise<ImportedHistory | undefined> {
@@ -80,7 +81,7 @@ function parsed(line: string): object {
   try {
     return Object(JSON.parse(line));
   } catch {
-    // It then fits neither shape, and the file is refused.
+    // An empty object is neither a head nor a message, so the file is refused.
     return {};
   }
 }

@@ -1,4 +1,5 @@
-// Offers an export in a pool as ordinary files: folders with the attachments, and last the history, which names them.
+// Offers an export in a pool as ordinary files: first the folders with the attachments, and then the history file,
+// which refers to those folders.
 
 import { utf8 } from '@rockpool/protocol';
 import { decodeText } from '@rockpool/protocol/decode-text';
@@ -23,7 +24,10 @@ import { renamer } from './renaming.ts';
 
 const TITLE_BYTES_MAX = 200;
 
-/** Throws `ImportRefused`. A time limit would count from the day of the import, and so keep what it should delete. */
+/**
+ * Throws `ImportRefused` unless the person owns the pool and the pool has no time limit. A time limit would count from
+ * the day of the import, and so keep messages that it should delete.
+ */
 export function checkPool(pool: Pick<PoolView, 'role'> & { readonly keptDays: number }): void {
   if (pool.role !== 'owner') throw new ImportRefused('notOwner');
   if (pool.keptDays > 0) throw new ImportRefused('timeLimit');
@@ -31,31 +35,37 @@ export function checkPool(pool: Pick<PoolView, 'role'> & { readonly keptDays: nu
 
 interface ImportChoices {
   readonly messages: readonly ImportedMessage[];
-  /** New names by those of the export. */
+  /** Maps the names in the export to their replacements. */
   readonly names: ReadonlyMap<string, string>;
-  /** It takes the place of the export's title, unless it is blank. */
+  /** This title replaces the export's title, unless it is blank. */
   readonly title?: string | undefined;
   readonly folderBytesMax?: number;
 }
 
 interface ImportTask {
-  /** Must offer with `isUnpushed`, and with `once`, so that an import that was cut off goes on with the folders that it has. */
+  /**
+   * The function must offer with `isUnpushed`, and with `once` so that an interrupted import reuses the folders that it
+   * has already offered.
+   */
   offer(file: FileSource): Promise<FileOffer>;
   retract(entryId: Id): Promise<void>;
-  /** May throw, which cancels the import. */
+  /** The callback may throw, which cancels the import. */
   onProgress(bytes: number, size: number): void;
 }
 
 type Folder = (readonly [name: string, file: ArchivedFile])[];
 
-/** It has no part of the chat's text or messages, so that their memory can be freed before the files are read. */
+/**
+ * A prepared import references nothing of the chat's text or messages, so that their memory can be freed before the
+ * files are read.
+ */
 export interface PreparedImport {
   readonly title: string;
   readonly folders: readonly Folder[];
   readonly lines: readonly Uint8Array[];
 }
 
-/** Gives everything its new name, and changes nothing in the pool. */
+/** Applies the new names to the title, the messages and the files. Changes nothing in the pool. */
 export async function prepareImport(
   whole: ChatExport,
   choices: ImportChoices,
@@ -74,19 +84,20 @@ export async function prepareImport(
   };
 }
 
-/** Resolves with the offer of the history. Before it rejects, it deletes the folders that it has offered. */
+/** Resolves to the offer of the history file. On failure, first deletes the folders that this call has offered. */
 export async function importChat(
   { title, folders, lines }: PreparedImport,
   task: ImportTask,
 ): Promise<FileOffer> {
   const filesIn = (some: readonly Folder[]) => some.flat().map(([, file]) => file);
-  // The first folder is checked while it is offered. Damage in a later one must be found before that.
+  // The first folder is verified while it is offered. The later folders are verified beforehand, so that damage is
+  // found before anything is offered.
   const checked = filesIn(folders.slice(1));
   const size = sizeOf(checked) + sizeOf(filesIn(folders));
   const reader = new ExportReader();
   const offers: FileOffer[] = [];
   let bytes = 0;
-  /** An offer reports every failed read as a changed file. */
+  /** The real cause of a failed read is kept here, because an offer reports every failed read as a changed file. */
   let failure: unknown;
   const read = async (file: ArchivedFile, offset: number, length: number) => {
     try {
@@ -134,10 +145,14 @@ export async function importChat(
   }
 }
 
-/** In the order of the chat, so that neighbours share blocks. Files that no message names come last. */
+/**
+ * Packs the files in the order of the chat, so that neighbouring files share blocks. Files that no message refers to
+ * come last.
+ */
 function inFolders({ media }: ChatExport, choices: ImportChoices): readonly Folder[] {
   const { messages, folderBytesMax = IMPORTED_FOLDER_BYTES_MAX } = choices;
-  // A name from a message is a part of the chat's text, and would keep all of that in memory.
+  // The names from `media` are reused, because a name from a message is a substring of the chat's text and would keep
+  // the whole text in memory.
   const entries = new Map(Array.from(media, (entry) => [entry[0], entry]));
   const folders: Folder[] = [];
   let bytes = Number.POSITIVE_INFINITY;
@@ -157,7 +172,10 @@ function inFolders({ media }: ChatExport, choices: ImportChoices): readonly Fold
 
 type Rename = ReturnType<typeof renamer>;
 
-/** A contact card has a name in several spellings and encodings, and perhaps a photo, so renaming could not hide the person. */
+/**
+ * Drops the contact cards of renamed people. A card has the name in several spellings and encodings, and perhaps a
+ * photo, so renaming could not hide the person.
+ */
 async function withoutReplacedContacts(chat: ChatExport, rename: Rename): Promise<ChatExport> {
   const [media, reader] = [new Map(chat.media), new ExportReader()];
   try {
@@ -173,7 +191,7 @@ async function withoutReplacedContacts(chat: ChatExport, rename: Rename): Promis
   }
 }
 
-/** The new names of files such as "CV_Ada.pdf", by the old ones. */
+/** Maps each file name that contains a replaced name, such as "CV_Ada.pdf", to its new file name. */
 function renamedFiles(names: readonly string[], rename: Rename): ReadonlyMap<string, string> {
   const taken = new Set(names);
   const paths = new Map<string, string>();
@@ -201,7 +219,7 @@ function asStored(
     const isLeftOut = named !== undefined && !places.has(named);
     const [file, lacksFile] = isLeftOut ? [undefined, named] : [named, message.lacksFile];
     const [author, text] = [message.author && rename(message.author), rename(message.text)];
-    // Most messages stay as they are, and copies of all would take much memory.
+    // Unchanged messages are reused, because most messages do not change and copying all would use much memory.
     if (!file && !lacksFile && author === message.author && text === message.text) return message;
     const folder = file === undefined ? undefined : places.get(file);
     return {

@@ -1,5 +1,5 @@
-// Importing a WhatsApp chat. The engine knows nothing of it, because an import consists of ordinary files. The clients load this
-// on use. docs/using/moving-in.md says how people see it.
+// Exports what a client needs to import a WhatsApp chat; the clients load this module on demand. The engine is not
+// involved, because an import consists of ordinary files. docs/using/moving-in.md describes the feature for users.
 
 export { type ImportedHistory, type ImportedMessage, readHistory } from './history-file.ts';
 export { checkPool, importChat, type PreparedImport, prepareImport } from './import-chat.ts';

@@ -1,10 +1,12 @@
+// Reads a large file line by line, one slice at a time.
+
 import { concatBytes } from '@rockpool/protocol';
 
 export const SLICE_BYTES = 256 * 1024;
 const LF = 10;
 const UTF8 = new TextDecoder();
 
-/** The lines of a history, which is always UTF-8, without their LF, some at a time. */
+/** Yields the lines of a history file, which is always UTF-8, in batches and without their LF. */
 export async function* linesOf(
   size: number,
   read: (offset: number, length: number) => Promise<Uint8Array>,

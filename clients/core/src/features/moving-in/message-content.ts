@@ -1,22 +1,26 @@
-// Tells attachments, edits and notices from words, in what follows the author's name. Each app of WhatsApp marks them differently.
+// Recognises attachments, edits and notices in the text that follows the author's name. Each of WhatsApp's apps marks
+// them differently.
 
 import type { ImportedMessage } from './history-file.ts';
 import { DIRECTION_MARKS } from './stamp.ts';
 
-/** iOS puts this mark before whatever WhatsApp has written itself. */
+/** iOS puts this left-to-right mark before any text that WhatsApp has written itself. */
 export const MARK = '\u200e';
-/** It takes the place of `MARK` on a phone whose language is written from right to left. */
+/** This mark replaces `MARK` on a phone whose language is written from right to left. */
 export const RTL_MARK = '\u200f';
 
 export const plain = (text: string) => text.replace(DIRECTION_MARKS, '').trim();
 
-/** The chat and the ZIP file may write one name with different marks and accents. */
+/**
+ * Normalises a file name, because the chat and the ZIP file may write the same name with different direction marks and
+ * accents.
+ */
 export const fileName = (written: string) => plain(written).normalize();
 
 type Content = Omit<ImportedMessage, 'time' | 'author'>;
 type HasFile = (name: string) => boolean;
 
-/** Each gives undefined for a notice. `isFile` says that the mark stands before the header. */
+/** Each parser returns undefined for a notice. `isFile` is true if the direction mark precedes the message's header. */
 export const CONTENT_OF: Record<
   'android' | 'ios' | 'web',
   (body: string, hasFile: HasFile, isFile: boolean, mark: string) => Content | undefined
@@ -24,7 +28,7 @@ export const CONTENT_OF: Record<
   ios(body, hasFile, isFile, mark) {
     const at = body.search(mark === MARK ? /\u200e<[^<>:：\n]+>$/ : /\u200f<[^<>:：\n]+>$/);
     const head = body.slice(0, Math.max(at, 0));
-    // An attachment has one marker of its own, which in older exports looks like that of an edit.
+    // An attachment has one marker of its own, which in older exports looks like the marker of an edit.
     const isEdited = isFile ? head.includes(mark) : plain(head) !== '' && !hasFile(fileName(head));
     if (!isEdited) return iosMessage(body, hasFile, isFile, mark);
     const content = iosMessage(head.trimEnd(), hasFile, isFile, mark);
@@ -39,7 +43,8 @@ export const CONTENT_OF: Record<
   web: (body, hasFile) => (DELETED.test(body) ? undefined : webMessage(body, hasFile)),
 };
 
-// Only iOS marks these, so their words must be known. In other languages they stay text.
+// Only iOS marks deleted and edited messages, so for the other apps the wording must be known. In other languages the
+// wording stays ordinary text.
 const DELETED = new RegExp(
   `^(?:${[
     'This message was deleted|You deleted this message',
@@ -67,7 +72,7 @@ function iosMessage(
   isFile: boolean,
   mark: string,
 ): Content | undefined {
-  // A caption comes first, and may look like the marker.
+  // The attachment's marker need not be the first match, because the caption comes first and may look like a marker.
   const markers = [...body.matchAll(/<[^<>:：\n]{1,40}[:：] ?([^<>\n]{1,300})>/g)];
   const [marker = '', written = ''] =
     markers.find(([, name = '']) => hasFile(fileName(name))) ?? markers.at(-1) ?? [];
@@ -79,14 +84,14 @@ function iosMessage(
     const text = file.endsWith(`-${title}`) && !caption.includes('\n') ? '' : caption;
     return hasFile(file) ? { text, file } : { text, lacksFile: file };
   }
-  // Until 2017, the name stood before the marker.
+  // Until 2017, the file name came before the marker.
   const older = fileName(/^(.{1,300}) <[^<>\n]{1,40}>$/.exec(body)?.[1] ?? '');
   if (hasFile(older)) return { text: '', file: older };
   const markAt = body.lastIndexOf(mark);
   const last = markAt < 0 ? '' : body.slice(markAt + 1);
   if (isFile && last !== '') return { text: plain(body.slice(0, markAt)), lacksFile: last };
   if (!body.startsWith(mark)) return { text: body };
-  // Places have a link, and polls and events have several lines.
+  // A marked text is a notice unless it has a URL, as locations do, or several lines, as polls and events do.
   return /https:\/\/|\n/.test(body) ? { text: plain(body) } : undefined;
 }
 
@@ -96,12 +101,15 @@ function androidMessage(body: string, hasFile: HasFile): Content {
   const file = fileName(/^(.{1,300}?) ?[(（][^()（）]{1,40}[)）]$/.exec(line)?.[1] ?? '');
   if (hasFile(file)) return { text: fileName(rest) === file ? '' : rest, file };
   if (/^[A-Z]{3}-\d{8}-WA\d+/.test(file)) return { text: rest, lacksFile: file };
-  // These words differ by language. They are kept, because a person may have typed them.
+  // The placeholder for omitted media differs by language. Its words are kept, because a person may have typed them.
   if (body === 'null' || /^<[^<>]{3,60}>$/.test(line)) return { text: rest, lacksFile: line };
   return { text: body };
 }
 
-/** The marker stands between "[Forwarded]" and the caption. A photo has no name in it, so it cannot be linked. */
+/**
+ * The attachment's marker stands between "[Forwarded]" and the caption. A photo's marker has no file name, so the photo
+ * cannot be matched to its message.
+ */
 function webMessage(body: string, hasFile: HasFile): Content {
   const [label = ''] = /^\[[^\]\n]{1,40}\] /.exec(body) ?? [];
   const rest = body.slice(label.length);

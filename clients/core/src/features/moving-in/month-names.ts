@@ -1,4 +1,4 @@
-// Reads dates whose month is a word, in the languages of WhatsApp.
+// Parses dates whose month is a word, in the languages of WhatsApp.
 
 export const LANGUAGES =
   `en de es pt fr it nl ar zh zh-TW ja ko hi af sq am az bn bg ca hr cs da et fil fi el gu ha he hu id ga kn kk lo
@@ -6,7 +6,7 @@ export const LANGUAGES =
     /\s+/,
   );
 
-/** The numbers of the months, from 1, by their names in one language. */
+/** Maps the names of the months in one language to their numbers, starting at 1. */
 export type Months = ReadonlyMap<string, number>;
 
 const DAY = String.raw`(?<!\d)(?<day>\d\d?)(?:st|nd|rd|th|er)?`;
@@ -24,7 +24,7 @@ function monthsOfLanguages(): readonly Months[] {
   known ??= [...LANGUAGES, 'en-GB', 'de-AT'].map((language) => {
     const months = new Map<string, number>();
     for (const month of ['long', 'short'] as const) {
-      // Many languages decline the name of a month beside a day.
+      // Both forms are collected, because many languages inflect a month's name when it stands beside a day.
       for (const day of ['numeric', undefined] as const) {
         const options = { month, day, calendar: 'gregory', timeZone: 'UTC' };
         const format = new Intl.DateTimeFormat(language, options);
@@ -40,7 +40,7 @@ function monthsOfLanguages(): readonly Months[] {
   return known;
 }
 
-/** Writes the date in `text` as `YEAR-0-DAY`, without a weekday before it, and gives the name of its month. */
+/** Rewrites the date in `text` as `YEAR-0-DAY` without a preceding weekday, and returns the month's name separately. */
 export function withoutMonthName(text: string): { text: string; month: string } | undefined {
   for (const form of FORMS) {
     const found = form.exec(text);
@@ -53,7 +53,10 @@ export function withoutMonthName(text: string): { text: string; month: string } 
   return undefined;
 }
 
-/** The language that knows most of the names decides, because "listopada" is October in Croatian and November in Polish. */
+/**
+ * The language that knows most of the names takes precedence, because "listopada" is October in Croatian and November
+ * in Polish.
+ */
 export function monthsFor(names: ReadonlySet<string>): Months {
   if (names.size === 0) return new Map();
   const count = (months: Months) => [...names].filter((name) => months.has(name)).length;

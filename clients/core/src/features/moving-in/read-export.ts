@@ -1,4 +1,4 @@
-// Finds the chat among the files of a WhatsApp export, and reads it. Nothing is changed before `importChat`.
+// Finds the chat among the files of a WhatsApp export, and parses it. Nothing is changed before `importChat`.
 
 import { decodeText } from '@rockpool/protocol/decode-text';
 import { SerialQueue } from '../../base/serial-queue.ts';
@@ -10,7 +10,7 @@ import { SLICE_BYTES } from './lines.ts';
 import { fileName, plain } from './message-content.ts';
 import { renamer } from './renaming.ts';
 
-/** Each client has its own words for these. */
+/** The error has only a reason code, because each client has its own wording for the reasons. */
 export class ImportRefused extends Error {
   readonly reason: 'foreign' | 'encoding' | 'damaged' | 'tooLarge' | 'timeLimit' | 'notOwner';
 
@@ -22,20 +22,23 @@ export class ImportRefused extends Error {
 
 export interface ChatExport extends ReadChat {
   readonly title: string;
-  /** All other files, by their names. */
+  /** The map has all files of the export except the chat's text, keyed by name. */
   readonly media: ReadonlyMap<string, ArchivedFile>;
 }
 
-/** A group may have sent many text files, and a foreign ZIP file should be refused quickly. */
+/**
+ * At most this many text files are tried as the chat, because a group may have sent many, and an unrelated ZIP file
+ * should be refused quickly.
+ */
 const CANDIDATES_MAX = 200;
 const LINE_END = /\n|\r(?!\n)/g;
 
-/** Some programs of Windows pack a folder with backslashes. */
+/** Some Windows programs write backslashes in the paths of a ZIP file. */
 const nameOf = ({ path }: ArchivedFile) => fileName(path.split(/[/\\]/).at(-1) ?? '');
 
 /**
- * `chosen` is a ZIP file, which `unzip` lists, or the text alone. The readers from `unzip` must reject at the end of a
- * file whose checksum is wrong. Rejects with `ImportRefused`.
+ * `chosen` is either a ZIP file, which `unzip` lists, or just the chat's text file. The readers from `unzip` must
+ * reject at the end of a file whose checksum is wrong. Rejects with `ImportRefused`.
  */
 export async function readExport(
   chosen: ArchivedFile,
@@ -51,7 +54,8 @@ export async function readExport(
     if (files.length > IMPORTED_FILES_MAX || sizeOf(files) > IMPORTED_MEDIA_BYTES_MAX)
       throw new ImportRefused('tooLarge');
     for (const text of isZip ? candidatesAmong(files) : files) {
-      // WhatsApp Web adds the chat once more, where it would keep the names and numbers that the owner replaces.
+      // WhatsApp Web adds a second copy of the chat as chat.md. That copy is dropped, because it would keep the names
+      // and numbers that the owner replaces.
       const copy = nameOf(text) === 'chat.txt' && files.find((it) => nameOf(it) === 'chat.md');
       const media = byName(files.filter((it) => it !== text && it !== copy));
       const chat = await readChat(text, reader, media, onProgress);
@@ -64,7 +68,7 @@ export async function readExport(
   }
 }
 
-/** A file whose name is taken gets a number, so that it is imported too. */
+/** A file whose name is already in use gets a number, so that it is imported too. */
 function byName(files: readonly ArchivedFile[]): ReadonlyMap<string, ArchivedFile> {
   const named = new Map<string, ArchivedFile>();
   for (const file of files) {
@@ -75,7 +79,10 @@ function byName(files: readonly ArchivedFile[]): ReadonlyMap<string, ArchivedFil
   return named;
 }
 
-/** Android names the chat in the phone's language. A smaller export beside it is likely to be an attachment. */
+/**
+ * Returns the text files that may be the chat, likeliest first. Android names the chat in the phone's language, and a
+ * smaller export beside the chat is probably an attachment.
+ */
 function candidatesAmong(files: readonly ArchivedFile[]): readonly ArchivedFile[] {
   const own = files.some((it) => it.path === 'chat.md') ? 'chat.txt' : '_chat.txt';
   const rank = (file: ArchivedFile) =>
@@ -93,7 +100,8 @@ async function readChat(
   onProgress: (bytes: number, size: number) => void,
 ): Promise<ReadChat | undefined> {
   const head = await reader.read(text, 0, SLICE_BYTES);
-  // The beginning tells whether it is a chat at all. Its digits do so even if the encoding is unknown.
+  // The file's beginning shows whether it is a chat at all. The digits of the dates suffice, even if the encoding is
+  // unknown.
   const beginning =
     decodeText(head, { isCut: true }) ?? new TextDecoder().decode(head).replace(/[\0\ufffd]/g, '');
   if (chatIn(beginning, media) === undefined) return undefined;
@@ -112,7 +120,7 @@ async function readChat(
 function chatIn(text: string, media: ChatExport['media']): ReadChat | undefined {
   const chat = new ChatReader((name) => media.has(name));
   for (let at = 0; at < text.length; ) {
-    // A CR before LF stays in the line, because it tells where a message of iOS ends.
+    // A CR before LF stays in the line, because it shows where a message from iOS ends.
     LINE_END.lastIndex = at;
     const end = LINE_END.exec(text)?.index ?? text.length;
     const refusal = chat.add(text.slice(at, end));
@@ -131,12 +139,12 @@ export function sizeOf(files: Iterable<{ readonly size: number }>): number {
   return [...files].reduce((sum, { size }) => sum + size, 0);
 }
 
-/** Reads slices of packed files, which can only be unpacked from their beginning. One file is open at a time. */
+/** Reads slices of compressed files, which can only be unpacked from their beginning. One file is open at a time. */
 export class ExportReader {
   readonly #queue = new SerialQueue();
   #open: { readonly file: ArchivedFile; readonly reader: ArchiveReader; at: number } | undefined;
 
-  /** Rejects with `ImportRefused`. */
+  /** Rejects with `ImportRefused` if the file is damaged. */
   read(file: ArchivedFile, offset: number, length: number): Promise<Uint8Array> {
     const wanted = Math.min(length, file.size - offset);
     return this.#queue.run(() => this.#read(file, offset, wanted).catch(damaged));
@@ -156,7 +164,7 @@ export class ExportReader {
     };
     while (open.at < offset) await next(Math.min(SLICE_BYTES, offset - open.at));
     const slice = await next(length);
-    // Only a read beyond the end compares the checksum.
+    // One more byte is requested, because the checksum is verified only by a read beyond the end.
     if (open.at === file.size && (await open.reader.read(1)).length > 0)
       throw new Error('a file is longer than its stated size');
     return slice;
@@ -171,7 +179,10 @@ const TELEPHONE_NUMBER = /\+\d[\d ()\u2011-]{5,22}\d/g;
 const MENTIONED_NUMBER =
   /(?<![\p{L}\p{N}])@\u2068?(\+[^\u2069\n]{7,24}(?=\u2069)|\d{8,15}(?!\d))/gu;
 
-/** The numbers of members who never wrote are only in notices, mentions and the title, and the owner must be able to replace them. */
+/**
+ * Yields the telephone numbers in notices, mentions and the title. Members who never wrote appear only there, and the
+ * owner must be able to replace their numbers.
+ */
 function* numbersIn(title: string, messages: readonly ImportedMessage[]): Generator<string> {
   for (const { author, text } of [...messages, { author: undefined, text: title }])
     if (author === undefined) yield* text.replace(/\s/g, ' ').match(TELEPHONE_NUMBER) ?? [];
@@ -182,7 +193,7 @@ function* numbersIn(title: string, messages: readonly ImportedMessage[]): Genera
   }
 }
 
-/** The title with the new names in it. */
+/** Returns the export's title with the names replaced. */
 export function titleOf(
   { title }: ChatExport,
   people: readonly { readonly name: string }[],
@@ -194,7 +205,7 @@ export function titleOf(
   )(title);
 }
 
-/** What the person sees before the import. */
+/** Returns the summary that the person sees before the import. */
 export function previewOf({ media, title }: ChatExport, messages: readonly ImportedMessage[]) {
   const people = new Map<string, number>();
   for (const { author } of messages)
@@ -205,7 +216,7 @@ export function previewOf({ media, title }: ChatExport, messages: readonly Impor
     if (!listed.has(digits)) people.set(number, 0);
     listed.add(digits);
   }
-  // The notice about encryption, with which a chat begins, may have the date of the export.
+  // The times are sorted, because the encryption notice at the start of a chat may have the date of the export.
   const times = messages.map(({ time }) => time).sort();
   return {
     messages: messages.length,

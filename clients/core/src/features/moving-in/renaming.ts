@@ -1,18 +1,19 @@
-// Replaces the names and telephone numbers that the owner has changed, in whatever an import shows to the members.
+// Replaces the names and telephone numbers that the owner has changed, in everything that an import shows to the
+// members.
 
 import { DIRECTION_MARKS } from './stamp.ts';
 
-/** It stands for a name that the owner has emptied. */
+/** This placeholder replaces a name that the owner has cleared. */
 const NOBODY = '…';
 const NUMBER_DIGITS_MIN = 7;
 
 const MARKS = DIRECTION_MARKS.source.slice(1, -1);
-/** Names of files have `_` for a space. */
+/** File names have `_` in place of a space. */
 const SPACE = `[\\s_${MARKS}]+`;
 const GAP = `[\\p{Zs}\\p{Pd}_()./${MARKS}]{0,4}`;
 const DIGITS = new RegExp(`[+(]{0,2}\\d(?:${GAP}\\d){${NUMBER_DIGITS_MIN - 1},}`, 'gu');
 
-/** These scripts put no space beside a name. */
+/** These scripts put no spaces around a name. */
 const UNSPACED = ['Han', 'Hiragana', 'Katakana', 'Hangul', 'Thai', 'Lao', 'Khmer', 'Myanmar'];
 const LETTER = `(?:(?![${UNSPACED.map((it) => `\\p{sc=${it}}`).join('')}])[\\p{L}\\p{M}\\p{N}])`;
 const BORDER = `(?:(?<!${LETTER})|(?!${LETTER}))`;
@@ -23,7 +24,7 @@ const keyOf = (name: string) => name.replace(new RegExp(SPACE, 'g'), ' ').normal
 const digitsOf = (text: string) => text.replace(/\D/g, '');
 const longestFirst = (a: string, b: string) => b.length - a.length;
 
-/** `names` has the new names by the old ones. `people` keep theirs, even if a changed name is a part of it. */
+/** `names` maps old names to new ones. The names in `people` are kept, even if a changed name is part of them. */
 export function renamer(
   names: ReadonlyMap<string, string>,
   people: Iterable<string>,
@@ -44,7 +45,7 @@ export function renamer(
   const spellings = new Set(all.flatMap(([name]) => [name, name.normalize()]));
   const written = [...spellings].sort(longestFirst).map(namePattern).join('|');
   const inText = new RegExp(`(?:${BORDER}|${AFTER_PREFIX})(?:${written})${BORDER}`, 'gu');
-  // This is many times faster, and most texts have no name.
+  // This pattern serves as a pre-check, because it is many times faster than `inText` and most texts contain no name.
   const anywhere = new RegExp(written, 'u');
   const withNames = (text: string) =>
     anywhere.test(text) ? text.replace(inText, (name) => byKey.get(keyOf(name)) ?? name) : text;
@@ -58,7 +59,10 @@ export function renamer(
   return (text) => byKey.get(text) ?? withNames(text).replace(DIGITS, withNumbers);
 }
 
-/** A single word such as "Mark" is an ordinary one in these forms, but a full name is not. */
+/**
+ * Only full names are also replaced in lower case, in upper case and with a final s, because a single name such as
+ * "Mark" is an ordinary word in those forms.
+ */
 function otherForms([name, to]: readonly [string, string]): readonly (readonly [string, string])[] {
   if (!/\p{L}\s+\p{L}/u.test(name)) return [];
   return [
@@ -68,7 +72,7 @@ function otherForms([name, to]: readonly [string, string]): readonly (readonly [
   ];
 }
 
-/** A name such as "." or "A" is also a part of ordinary sentences, so only its mentions are replaced. */
+/** A one-character name such as "." or "A" also occurs in ordinary sentences, so it is replaced only in mentions. */
 function namePattern(name: string): string {
   const pattern = name.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&').replace(/[\s_]+/g, SPACE);
   return /^\p{ASCII}$/u.test(name) ? `(?<=@[~${MARKS}]*)${pattern}` : pattern;

@@ -1,17 +1,18 @@
-// The date and time before each message of an export. WhatsApp writes them in the form of the exporting phone's language.
+// Parses the date and time before each message of an export. WhatsApp writes them in the format of the exporting
+// phone's language.
 
 import { LANGUAGES, type Months, withoutMonthName } from './month-names.ts';
 
 export type DateOrder = 'DMY' | 'MDY' | 'YMD';
 
 export interface Stamp {
-  /** The numbers of the date, as they are written. With the name of a month, the year comes first. */
+  /** The date's numbers are in their written order. If the month is a name, the year comes first. */
   readonly date: readonly [number, number | string, number];
-  /** The date is like `21.06.25`, which languages with the year first do not write. */
+  /** The date looks like `21.06.25`, a format that languages with the year first do not use. */
   readonly suggestsDayFirst: boolean;
-  /** `HH:MM:SS` */
+  /** The time has the format `HH:MM:SS`. */
   readonly clock: string;
-  /** What all stamps of one export have in common. */
+  /** The form summarises the format, which all stamps of one export share. */
   readonly form: string;
   readonly hasWords: boolean;
 }
@@ -23,7 +24,7 @@ const CLOCK = String.raw`(?<h>\d{1,2})(?:[:.]| h )(?<m>\d\d)(?:(?:[:.]| min )(?<
 const DATE_FIRST = new RegExp(`^${DATE}(?<before>\\D{1,24})${CLOCK}(?<after>\\D{0,24})$`);
 const CLOCK_FIRST = new RegExp(`^(?<before>\\D{0,24})${CLOCK}(?<after>\\D{1,24})${DATE}\\.?$`);
 
-/** WhatsApp began in this year. */
+/** WhatsApp was launched in this year, so no export has an earlier date. */
 const FIRST_YEAR = 2009;
 const LAST_YEAR = 2051;
 const DAY_MS = 86_400_000;
@@ -54,14 +55,14 @@ export function readStamp(written: string): Stamp | undefined {
   };
 }
 
-/** Japan counts the years of an era: Reiwa since 2019, and Heisei before. */
+/** Converts a year of a Japanese era: Reiwa since 2019, and Heisei before. */
 function yearOfJapan(_written: string, era: string, year: string): string {
   return String(Number(year) + (era === 'R' || era === '令和' ? 2018 : 1988));
 }
 
 const twoDigits = (value: number) => String(value).padStart(2, '0');
 
-/** Unicode has the digits of each script in a run that begins with zero. */
+/** Converts a digit of any script to ASCII. Unicode has each script's digits in a consecutive run that begins with zero. */
 function plainDigit(digit: string): string {
   const code = digit.codePointAt(0) ?? 0;
   let zero = code;
@@ -69,7 +70,7 @@ function plainDigit(digit: string): string {
   return String((code - zero) % 10);
 }
 
-/** Words that name no time of day, such as the Finnish "klo", leave the hour as it is. */
+/** Converts the hour to the 24-hour clock. Words that name no time of day, such as the Finnish "klo", do not change the hour. */
 function hourOfDay(hour: number, places: readonly string[]): number {
   if (hour > 12) return hour;
   for (const place of places) {
@@ -79,7 +80,8 @@ function hourOfDay(hour: number, places: readonly string[]): number {
       if (name === 'am' || name === 'pm') return (hour % 12) + (name === 'pm' ? 12 : 0);
       const hours = timesOfDay().get(name);
       if (hours === undefined) continue;
-      // The phone's tables may draw the borders of a time of day a little differently.
+      // The nearer hour is chosen, because the phone's locale data may draw the borders of a time of day slightly
+      // differently.
       const distance = (to: number) =>
         Math.min(...hours.map((it) => Math.min(Math.abs(it - to), 24 - Math.abs(it - to))));
       return (hour % 12) + (distance((hour % 12) + 12) < distance(hour % 12) ? 12 : 0);
@@ -94,7 +96,7 @@ function wordsOf(text: string): readonly string[] {
 
 let knownTimesOfDay: Map<string, readonly number[]> | undefined;
 
-/** The hours for which each word, such as "abends" or "下午", stands. */
+/** Maps each word for a time of day, such as "abends" or "下午", to the hours that it covers. */
 function timesOfDay(): ReadonlyMap<string, readonly number[]> {
   if (knownTimesOfDay !== undefined) return knownTimesOfDay;
   knownTimesOfDay = new Map();
@@ -116,7 +118,7 @@ function timesOfDay(): ReadonlyMap<string, readonly number[]> {
   return knownTimesOfDay;
 }
 
-/** `YYYY-MM-DD` in the Gregorian calendar. Undefined if these numbers are no date in this order. */
+/** Returns `YYYY-MM-DD` in the Gregorian calendar, or undefined if the numbers are not a date in this order. */
 export function dayOf(
   [a, b, c]: Stamp['date'],
   order: DateOrder,
@@ -141,7 +143,10 @@ export function dayOf(
   return `${year}-${twoDigits(month)}-${twoDigits(day)}`;
 }
 
-/** Since WhatsApp exists, the years of Thailand and Taiwan have had numbers that no Gregorian year had. */
+/**
+ * Thai and Taiwanese years can be recognised by their number, because since WhatsApp's launch no Gregorian year has had
+ * such a number.
+ */
 function gregorianYear(year: number): number {
   if (year <= LAST_YEAR - 2000) return year + 2000;
   if (year < 98) return year + 2500 - 543;
@@ -151,7 +156,7 @@ function gregorianYear(year: number): number {
 
 const calendars = new Map<string, Map<string, string>>();
 
-/** `Intl` converts only into a calendar, so the way back needs a table. */
+/** `Intl` converts only from the Gregorian calendar to another, so the reverse needs a table. */
 function daysIn(calendar: string): ReadonlyMap<string, string> {
   const days = calendars.get(calendar) ?? new Map<string, string>();
   if (days.size > 0) return days;

@@ -1,4 +1,5 @@
-// [CHAT-11] The browsers of a chat's partner that have not said in the chat where they are woken. A shared pool knows it.
+// [CHAT-11] Finds push targets in a shared pool for those browsers of a chat's partner that have not yet written their
+// subscription to the chat.
 
 import { toHex } from '@rockpool/protocol';
 import type { FeatureContext } from '../../engine/context.ts';
@@ -11,11 +12,11 @@ export type Targets = ReadonlyMap<string, Target>;
 
 export interface Borrowed {
   readonly targets: Targets;
-  /** [PUSH-15] The shared pool's mailbox or backup may have newer subscriptions. */
+  /** [PUSH-15] If true, the shared pool's mailbox or backup may have newer subscriptions. */
   readonly isBehind: boolean;
 }
 
-/** The partner (hex), if the pool is a chat in which they, or one of their devices, have not been yet. */
+/** Returns the partner's id in hex if the pool is a chat in which the partner, or one of their devices, has not appeared yet. */
 export function unheardPartner({ authors, members, rules, programs, userId, deps }: OpenPool) {
   if (members.invitee !== undefined)
     return rules.current.history === 'all' ? toHex(members.invitee.entry.user[1]) : undefined;
@@ -54,7 +55,7 @@ export function borrowTargets(
       for (const [key, target] of records ? targetsIn(openPool, records) : []) {
         const { member, wishes, deviceId } = target;
         const hasTold = !chat.openPool.members.invitee && chat.records.of(deviceId);
-        // The newest wishes know the most blocks.
+        // The newest wishes are used, because they have the most complete list of blocked people.
         const isNewest = wishes.version > (targets.get(key)?.wishes.version ?? -1);
         if (member.userId === partner && !hasTold && isNewest)
           targets.set(key, { ...target, wishes: { ...wishes, level } });

@@ -1,4 +1,4 @@
-// [PUSH-10] Chooses the records that a push carries, so that its message can be read after the sender has gone.
+// [PUSH-10] Chooses the records that a push carries, so that its message can be read after the sender has gone offline.
 
 import type { Bytes } from '@rockpool/protocol';
 import {
@@ -27,13 +27,13 @@ type About = {
   subject: PushSubject | undefined;
 };
 
-/** Reads each record, and encodes each payload, once for all pushes of one round. */
+/** Reads each record and encodes each payload only once for all pushes of one round. */
 export class CarriedRecords {
   readonly #openPool: OpenPool;
-  /** Both are by entry id. */
+  /** The keys of `#read` and `#groups` are entry ids. */
   readonly #read = new Map<string, Promise<readonly StoredRecord[]>>();
   readonly #groups = new Map<string, Promise<readonly Group[]>>();
-  /** By all that they are made of. */
+  /** Each payload is keyed by all the inputs from which it was made. */
   readonly #payloads = new Map<string, Bytes | undefined>();
   #retractions: Promise<readonly StoredRecord[]> | undefined;
 
@@ -42,8 +42,9 @@ export class CarriedRecords {
   }
 
   /**
-   * The push for a device (hex): the message, then the retractions and the earlier messages that the device has not confirmed,
-   * as far as they fit. A push service keeps only the newest push of a pool, so earlier pushes may never arrive.
+   * Builds the push for `device` (an id in hex): the message, then as many of the retractions and earlier messages that
+   * the device has not confirmed as fit. A push service keeps only a pool's newest push, so earlier pushes may never
+   * arrive.
    */
   async payloadFor(device: string, entry: Message, about: About): Promise<Bytes | undefined> {
     const { entries, keeping } = this.#openPool;
@@ -51,22 +52,23 @@ export class CarriedRecords {
     const groups: Group[] = [];
     for (const all of await kept(this.#groups, entry.id, () => this.#groupsOf(entry))) {
       const sent = await keeping.sentTo(device, groups.length === 0 ? all : all.filter(isLacking));
-      // A message without its notes would mislead, so each group goes whole or not at all.
+      // A message without its relations would mislead, so each group is sent whole or not at all.
       groups.push(sent.some(({ wire }) => wire.body === undefined) ? [] : sent);
     }
     const content = JSON.stringify([entry.id, about, groups.map((it) => it.map(positionOf))]);
     return kept(this.#payloads, content, () => filled(entry, about, groups));
   }
 
-  /** The first is that of the message itself. */
+  /** The first group has the records of the message itself. */
   async #groupsOf(entry: Message): Promise<readonly Group[]> {
     const earlier = this.#ownMessages()
       .filter((it) => it.id !== entry.id && it.whisperTo === undefined)
-      // [OWN-14] A push service may keep a push for a day, and nothing deletes a copy there.
+      // [OWN-14] In the person's own pool, only messages that notify are included, because a push service may keep a
+      // push for a day and nothing can delete that copy.
       .filter((it) => !this.#openPool.isOwn || it.notifiesMe)
       .slice(-PUSH_EARLIER_MESSAGES_MAX)
       .reverse();
-    // A whisper is padded to more than a push holds.
+    // A whisper is never carried, because its padding makes it larger than a push.
     const isCarried = entry.whisperTo === undefined && isTextOrFile(this.#openPool.entry(entry.id));
     const own = isCarried ? await this.#withRelations(entry) : [];
     return [
@@ -84,7 +86,7 @@ export class CarriedRecords {
       .filter((entry) => entry.deviceId === deviceId);
   }
 
-  /** The record of a message, and this device's notes on it. The one with the present text comes first. */
+  /** Resolves to a message's record and this device's relations to it. The record with the current text comes first. */
   #withRelations({ id }: Message): Promise<readonly StoredRecord[]> {
     const { logs, deviceId } = this.#openPool;
     const isOwn = ({ logKey, wire }: StoredRecord) => wire.body && deviceOf(logKey) === deviceId;
@@ -99,7 +101,7 @@ export class CarriedRecords {
     return kept(this.#read, id, read);
   }
 
-  /** An earlier push may have carried a message that is retracted by now. */
+  /** Recent retractions are included, because an earlier push may have carried a message that has since been retracted. */
   #recentRetractions(): Promise<readonly StoredRecord[]> {
     const { logs } = this.#openPool;
     const [, key = ''] = logs.ownKeys;
@@ -115,7 +117,8 @@ export class CarriedRecords {
 
 function filled(entry: Message, about: About, groups: readonly Group[]): Bytes | undefined {
   const { text, ...withoutText } = about.message;
-  // The record of a folder has the name of its archive, and that of a photo no caption.
+  // The push's own text can be dropped only if the record has the same text. A folder's record has the name of its
+  // archive instead, and a photo's record has no caption.
   const hasText = entry.kind === 'text' || (entry.name === text && withoutText.kind === 'file');
   let push: PushWithRecords = { ...about, records: [] };
   for (const [at, group] of groups.entries()) {

@@ -1,4 +1,4 @@
-// [PUSH-4] The row that lets the next start find the messages whose pushes no node has taken.
+// [PUSH-4] Stores a row that lets the next start find the messages whose pushes no node has accepted.
 
 import { decodeCbor, encodeCbor, map, oneOf, uint } from '@rockpool/protocol';
 import { rowKeys } from '../../base/store/row-keys.ts';
@@ -21,7 +21,7 @@ export class DueRow {
     return this.#isStored;
   }
 
-  /** The time from which this device's messages may lack their pushes. Undefined if none does. */
+  /** Resolves to the time from which this device's messages may lack their pushes, or to undefined if no push is outstanding. */
   async load(): Promise<number | undefined> {
     const row = await this.#engine.platform.store.get(this.#key);
     const read = row && decodeCbor(row, schema, ROW_BYTES_MAX);
@@ -29,7 +29,7 @@ export class DueRow {
     return read?.ok ? read.value.sinceMs : undefined;
   }
 
-  /** Rows are written in order, so this one is stored no later than a message that is written after the call. */
+  /** Rows are written in order, so the due row is stored no later than any message that is written after this call. */
   store(): void {
     if (this.#isStored) return;
     this.#isStored = true;

@@ -1,8 +1,8 @@
-// Message encryption for Web Push (RFC 8291), in one record of aes128gcm (RFC 8188).
+// Encrypts a message for Web Push (RFC 8291), as a single record of aes128gcm (RFC 8188).
 
 import { type Bytes, concatBytes, utf8 } from '@rockpool/protocol';
 
-/** The part of SubtleCrypto that is needed here. */
+/** Declares the part of SubtleCrypto that this file uses. */
 interface Subtle {
   generateKey(algorithm: object, extractable: boolean, usages: string[]): Promise<CryptoKeyPair>;
   exportKey(format: 'raw', key: CryptoKey): Promise<ArrayBuffer>;
@@ -18,23 +18,23 @@ interface Subtle {
 }
 
 const ECDH = { name: 'ECDH', namedCurve: 'P-256' };
-/** A record size of 4096, and the length of the key that follows. */
+/** These bytes encode a record size of 4096, and the length of the key that follows. */
 const HEADER = Uint8Array.of(0, 0, 0x10, 0, 65);
 const LAST_RECORD = 2;
 
 interface PushEncryption {
-  /** The browser's public key and its secret of 16 bytes. */
+  /** `key` is the browser's public key, and `auth` is its 16-byte secret. */
   readonly key: Bytes;
   readonly auth: Bytes;
-  /** 16 random bytes. */
+  /** The salt is 16 random bytes. */
   readonly salt: Bytes;
-  /** Length after padding; more than that of the message. */
+  /** The plaintext is padded to this length, which must exceed the message's length. */
   readonly paddedBytes: number;
-  /** A fixed key, to test with the example of the RFC. Otherwise each message gets a new key. */
+  /** A fixed key pair is only for testing against the RFC's example. Otherwise each message gets a new key pair. */
   readonly sender?: CryptoKeyPair;
 }
 
-/** Rejects if `key` is no point of P-256. */
+/** Rejects if `key` is not a point on P-256. */
 export async function encryptPush(
   webCrypto: object,
   plain: Bytes,
@@ -43,10 +43,10 @@ export async function encryptPush(
   return (await preparePush(webCrypto, options))(plain);
 }
 
-/** Has one key and one nonce, so it rejects a second message. */
+/** The function has only one key and nonce, so it rejects a second message. */
 export type EncryptOnce = (plain: Bytes) => Promise<Bytes>;
 
-/** Derives the key, which is most of the work and needs no message. */
+/** Derives the key in advance, which is most of the work and does not depend on the message. */
 export async function preparePush(
   webCrypto: object,
   options: PushEncryption,

@@ -1,5 +1,6 @@
-// [PUSH-12] Leaves a push to this device with a node while its person has an open invite. A newcomer could send none, because
-// the records that say where members are woken come only from members.
+// [PUSH-12] Uploads a push for this device to a node while the person has an open invite, for the node to send when
+// somebody joins. The newcomer could not send that push, because only members supply the records with the members'
+// subscriptions.
 
 import { peekPoolStatement, toHex } from '@rockpool/protocol';
 import { JOIN_HOLD_MAX_MS } from '@rockpool/protocol/push';
@@ -12,7 +13,7 @@ import { type NotifiedPool, notifyLevelOf } from './push-records.ts';
 export class JoinPush {
   readonly #client: NotifyClient;
   readonly #pool: NotifiedPool;
-  /** All on which the last push depended. */
+  /** The array has all inputs of the last uploaded push. */
   #uploadedFor: readonly unknown[] = [];
   #hasInvite = false;
 
@@ -25,7 +26,10 @@ export class JoinPush {
     return this.#hasInvite && !isChat(this.#pool.openPool);
   }
 
-  /** A node forgets the push when it stops, so each new connection leaves it again, like each change of the invites or the level. */
+  /**
+   * A node forgets the push when it stops, so the push is uploaded again on each new connection, and whenever the
+   * invites or the notification level change.
+   */
   update(): void {
     const { openPool, records } = this.#pool;
     const { session, platform } = openPool.deps;
@@ -43,7 +47,7 @@ export class JoinPush {
     const hadInvite = this.#hasInvite;
     this.#hasInvite = lastsMs > 0;
     if (!(this.#hasInvite || hadInvite) || isChat(openPool)) return;
-    // A push that is held for no time ends the one before.
+    // A push with a `holdMs` of 0 cancels the previous push.
     const holdMs = notifyLevelOf(openPool) === 'none' ? 0 : lastsMs;
     const keys = await this.#client.serverKeys();
     if (keys !== undefined && keys.holder === undefined) return;
@@ -55,7 +59,7 @@ export class JoinPush {
   }
 }
 
-/** How long the open invites of this person last. */
+/** Returns the time until the last of this person's open invites expires. */
 function ownInvitesLastMs({ deps, ref, members, userId }: OpenPool): number {
   const nowMs = deps.session.nowMs();
   const open = new Map(members.openInvites(nowMs).map(({ id, expiryMs }) => [id, expiryMs]));

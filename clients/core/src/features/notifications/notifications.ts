@@ -1,3 +1,6 @@
+// Connects notifications to the engine: their settings, this browser's push subscription, and the pushes that each pool
+// sends.
+
 import { notifyLevelSchema, pushAddressSchema, quietHoursSchema } from '@rockpool/protocol/push';
 import { logOf } from '../../base/log.ts';
 import { failed, succeeded } from '../../base/result.ts';
@@ -18,7 +21,7 @@ import { prepareKeys } from './push-keys.ts';
 import { type NotifiedPool, notifyLevelOf, PushRecords, quietHoursOf } from './push-records.ts';
 import { PushSender } from './push-sender.ts';
 
-/** The sections of the shared values that a `push` record repeats. */
+/** A `push` record repeats these sections of the shared values. */
 const WISHES = ['notify', 'quiet', 'ignored'];
 
 const NOTIFY = relationKind('notify', { read: () => true, countsUnconfirmed: true });
@@ -49,7 +52,7 @@ export function start(
   };
   const client = new NotifyClient(engine);
   const own = new OwnPush(engine, scope, client, recordsOf);
-  /** By pool (hex), because pending pushes must survive when new keys replace the room. */
+  /** The senders are keyed by pool id (in hex), because pending pushes must survive when the pool is reopened with new keys. */
   const senders = new Map<string, PushSender>();
   const tellSenders = () => {
     for (const sender of senders.values()) sender.onPoolChanged();

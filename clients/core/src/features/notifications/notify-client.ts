@@ -1,4 +1,4 @@
-// This device's requests to /notify (docs/internals/protocol/push.md).
+// Makes this device's requests to /notify (docs/internals/protocol/push.md).
 
 import { type Bytes, decodeKnownFields, encodeCbor, type Ref } from '@rockpool/protocol';
 import {
@@ -11,24 +11,24 @@ import {
 import type { FeatureContext } from '../../engine/context.ts';
 import { NOTIFY_ANSWER_BYTES_MAX } from './limits.ts';
 
-/** Empty if these servers send no pushes. */
+/** All fields are omitted if these servers send no pushes. */
 export interface ServerKeys {
   readonly vapid?: Bytes;
   readonly seal?: Bytes;
-  /** The name of the node that holds this device's pushes. */
+  /** The holder is the name of the node that buffers this device's delayed pushes. */
   readonly holder?: string;
 }
 
 export class NotifyClient {
   readonly #engine: FeatureContext;
-  /** They are requested again on each new connection, and after a failure. */
+  /** The cached keys are requested again on each new connection, and after a failure. */
   #keys: { readonly hello: unknown; readonly keys: Promise<ServerKeys | undefined> } | undefined;
 
   constructor(engine: FeatureContext) {
     this.#engine = engine;
   }
 
-  /** Undefined if no node answers. */
+  /** Resolves to undefined if no node answers. */
   async serverKeys(): Promise<ServerKeys | undefined> {
     const { session, platform } = this.#engine;
     const { hello } = session;
@@ -46,7 +46,10 @@ export class NotifyClient {
     return undefined;
   }
 
-  /** Resolves with the places of the pushes whose address is gone; undefined if no node has taken the request. */
+  /**
+   * Resolves to the indexes of the pushes whose address no longer exists, or to undefined if no node has accepted the
+   * request.
+   */
   async post(
     pool: Ref,
     content: Pick<NotifyRequest, 'pushes' | 'cancels'>,
@@ -54,7 +57,8 @@ export class NotifyClient {
   ): Promise<readonly number[] | undefined> {
     const body = await this.#signed(pool, content);
     if (body === undefined) return undefined;
-    // Only the node that holds a push can replace it. But it may have stopped, or the proxy may not tell nodes apart.
+    // Only the node that buffers a push can replace it, so that node is tried first. Any node is tried next, because
+    // the holder may have stopped, or the reverse proxy may not route by node.
     for (const node of holder ? [holder, undefined] : [undefined]) {
       const answer = await this.#postTo(node, body);
       if (answer !== undefined) return answer.gone;
@@ -63,7 +67,7 @@ export class NotifyClient {
     return undefined;
   }
 
-  /** [PUSH-18] Asks every node, because each knows only the answers to the pushes that it has sent. */
+  /** [PUSH-18] Asks every node, because a node knows only the answers to the pushes that it has sent itself. */
   async hasEnded(endpoint: string): Promise<boolean> {
     const { pools, session } = this.#engine;
     const pool = [...pools.values()].find((it) => it.isMember);

@@ -1,4 +1,5 @@
-// Tells each pool where this device can be woken, and what its person wants to be told of (docs/internals/protocol/push.md).
+// Tells each pool where this device can be woken, and which notifications the person wants
+// (docs/internals/protocol/push.md).
 
 import {
   type Bytes,
@@ -34,11 +35,14 @@ export class OwnPush {
   readonly #scope: Scope;
   readonly #client: NotifyClient;
   readonly #recordsOf: (openPool: OpenPool) => PushRecords | undefined;
-  /** `unknown` until the platform has said whether it has a subscription. */
+  /** The subscription is `unknown` until the platform has said whether it has one. */
   #subscription: BrowserSubscription | undefined | 'unknown' = 'unknown';
   readonly #queue: SerialQueue;
   #timer: { readonly dueMs: number; cancel(): void } | undefined;
-  /** By room: the subscription and the servers' key for which its record was last checked. */
+  /**
+   * For each open pool, the map has a digest of the subscription and the servers' key against which the pool's `push`
+   * record was last checked.
+   */
   readonly #bases = new WeakMap<OpenPool, string | undefined>();
   #updates = 0;
 
@@ -72,16 +76,17 @@ export class OwnPush {
     return this.#updates > 0 || this.#timer !== undefined;
   }
 
-  /** To be called when the pools or the person's wishes have changed, and when a node is reached. */
+  /** Call this method when the pools or the person's notification settings have changed, and when a node is reached. */
   updateSoon(delayMs = PUSH_UPDATE_DELAY_MS): void {
     const dueMs = this.#scope.nowMs() + delayMs;
-    // A block wakes all pools, and none of them may put off its record.
+    // An earlier timer is kept, because blocking a person wakes all pools, and their calls must not keep postponing the
+    // records.
     if (this.#timer !== undefined && this.#timer.dueMs <= dueMs) return;
     this.#timer?.cancel();
     this.#timer = { dueMs, cancel: this.#scope.after(delayMs, () => this.hurry()) };
   }
 
-  /** Writes now what waits for its time. */
+  /** Runs the scheduled update at once. */
   hurry(): void {
     if (this.#timer === undefined) return;
     this.#timer.cancel();
@@ -105,7 +110,8 @@ export class OwnPush {
     const account = this.#engine.account();
     if (account === undefined || isTemporaryDevice(this.#engine)) return;
     const [open, own] = [[...this.#engine.openPools.values()], this.#subscription];
-    // The phone may be locked before all are written, so the pool in which the person has just chosen something comes first.
+    // The pool whose settings the person changed last comes first, because the phone may be locked before all records
+    // are written.
     const openPools = open
       .filter((openPool) => this.#hasToTell(openPool, account))
       .sort((a, b) => chosenVersionOf(b) - chosenVersionOf(a));
@@ -124,13 +130,17 @@ export class OwnPush {
       if (summary && summary.memos.notifications?.basis !== basis) this.#engine.sleep.outdate(id);
   }
 
-  /** Whether to write a `push` record. A device without a subscription writes one if another device of its person has one. */
+  /**
+   * Returns whether to write a `push` record. A device without a subscription writes the record if another of the
+   * person's devices has a subscription.
+   */
   #hasToTell(openPool: OpenPool, { user, device }: Account): boolean {
     if (!openPool.isMember || openPool.isSendingPaused) return false;
     const hasTarget = (id: string) => this.#recordsOf(openPool)?.of(id)?.target !== undefined;
     if (typeof this.#subscription === 'object') return true;
     const devices = [...(openPool.members.all().get(toHex(user[1]))?.devices.keys() ?? [])];
-    // [PUSH-13] A record of former keys still holds, and one without a target would end it.
+    // [PUSH-13] A record written with this device's former keys still applies, and a new record without a target would
+    // cancel it.
     const isOwn = (id: string) => openPool.members.newestId(id) === toHex(device);
     const newest = devices.findLast((id) => isOwn(id) && this.#recordsOf(openPool)?.of(id));
     if (newest !== undefined && hasTarget(newest)) return this.#subscription === undefined;
@@ -142,7 +152,8 @@ export class OwnPush {
     const pool = openPool.ref[1];
     const [level, version] = [notifyLevelOf(openPool), wishesVersionOf(openPool)];
     const quiet = quietHoursOf(openPool.values.shared);
-    // Somebody who is blocked may join while this device sleeps. But there is room for only so many, so members come first.
+    // Ignored non-members are listed too, because they may join while this device sleeps. The list's size is limited,
+    // so members come first.
     const rank = (id: string) => Number(!openPool.authors.isMember(id));
     const ignored = [...new Set([...openPool.values.ignored().keys(), ...silencedFor(openPool)])]
       .sort((a, b) => rank(a) - rank(b))
@@ -150,7 +161,7 @@ export class OwnPush {
       .slice(0, PUSH_IGNORED_MAX);
     const rules = { ignored, ...(quiet && { quiet }) };
     const own = typeof this.#subscription === 'object' ? this.#subscription : undefined;
-    // Sealing gives different bytes each time, so a digest of the inputs is compared instead of the record.
+    // Encryption gives different bytes each time, so a digest of the inputs is compared instead of the record.
     const digest = sha256Bytes(encodeCbor({ device, point, level, version, rules, own }));
     const row = encodeCbor({ v: 1, digest });
     const written = await platform.store.get(rowKeys.push(pool));
@@ -178,7 +189,10 @@ export class OwnPush {
   }
 }
 
-/** [CON-13] The members whose pushes this person does not want because they are silenced. They may still whisper to owners. */
+/**
+ * [CON-13] Returns the silenced members, whose pushes this person does not want. The list is empty for an owner,
+ * because silenced members may still whisper to owners.
+ */
 export function silencedFor({ rules, members, isOwner }: OpenPool): readonly string[] {
   const isMember = (id: string) => members.all().get(id)?.entry.role === 'member';
   return isOwner ? [] : (rules.current.silenced?.filter(isMember) ?? []);

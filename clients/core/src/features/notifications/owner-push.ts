@@ -1,4 +1,5 @@
-// [PUSH-17] Tells the browsers of a new owner. A change of the chain is no message, so nothing else would wake them.
+// [PUSH-17] Sends a push to the browsers of a new owner. A change of the chain is not a message, so nothing else would
+// wake those browsers.
 
 import { PUSHES_PER_REQUEST_MAX } from '@rockpool/protocol/push';
 import { catchUp, hasUnreadNamespace } from '../../mailbox/pool-namespaces.ts';

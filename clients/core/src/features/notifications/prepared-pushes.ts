@@ -1,5 +1,5 @@
-// [PER-14] Pushes that a device encrypts in advance for a later device of its person. That one may be unable to open anything,
-// and then knows nowhere to push.
+// [PER-14] Encrypts pushes in advance for a future device of the same person. That device may be unable to decrypt
+// anything, and would then know no subscription to push to.
 
 import { type Bytes, POOL_NAME_BYTES_MAX, toHex } from '@rockpool/protocol';
 import { encodePush, type Push } from '@rockpool/protocol/push';
@@ -20,18 +20,19 @@ const SAYINGS = {
 
 export type Saying = keyof typeof SAYINGS;
 
-/** The records of each open pool. */
+/** The map has the `push` records of each open pool. */
 export const pushRecordsOf = new WeakMap<OpenPool, PushRecords>();
 
-/** Whether the pool has other members, of whom this device has read nothing. */
+/** Returns whether the pool has other members but this device has read nothing from any of them. */
 export function hasHeardNobody(openPool: OpenPool): boolean {
   const others = openPool.isMember ? openPool.view().members.filter(({ isMe }) => !isMe) : [];
   return others.length > 0 && others.every(({ isNameUnknown }) => isNameUnknown);
 }
 
 /**
- * `basis` is all on which the pushes depend, so that they are made only when it has changed. Undefined while this device knows no
- * subscription in the pool, and so may know less than the device that has prepared the last ones.
+ * The result's `basis` has all inputs of the pushes, so that they are made again only after a change. Returns undefined
+ * while this device knows no subscription in the pool, because it may then know less than the device that prepared the
+ * last pushes.
  */
 export function planPushes(openPool: OpenPool, says: Saying, countMax: number) {
   const records = pushRecordsOf.get(openPool);
@@ -39,7 +40,7 @@ export function planPushes(openPool: OpenPool, says: Saying, countMax: number) {
   if (known.length === 0) return undefined;
   const isAsked = ({ isExpired, wishes: { level = 'all' } }: Target) =>
     !isExpired && (says === 'written' ? level === 'all' : level !== 'none');
-  // An owner is never a late member, and so can grant all keys.
+  // Owners come first, because an owner is never a late member and so can supply all wrapped keys.
   const rank = ({ member }: Target) => Number(member.role !== 'owner');
   const targets = known
     .filter(isAsked)
@@ -69,7 +70,7 @@ export function planPushes(openPool: OpenPool, says: Saying, countMax: number) {
   };
 }
 
-/** The browsers for which these pushes tell of a message. */
+/** Returns the browsers that these prepared pushes would notify of a message. */
 export function preparedTargets(openPool: OpenPool, pushes: readonly Push[]): Targets {
   const targets = new Map<string, Target>();
   for (const prepared of pushes) {

@@ -1,4 +1,4 @@
-// [PUSH-5] What a push says, encrypted for its browser.
+// [PUSH-5] Builds the content of a push, and encrypts it for the receiving browser.
 
 import { type Bytes, DISPLAY_NAME_BYTES_MAX, POOL_NAME_BYTES_MAX, utf8 } from '@rockpool/protocol';
 import {
@@ -22,19 +22,19 @@ import { sayingOf, summaryOf } from './updates.ts';
 
 /** Every service worker shows "New message" for a push that it cannot read. */
 const WITHOUT_CONTENT = utf8('{}');
-/** A worker shows the text if its stored state has no word for the subject. */
+/** A service worker shows `text` if its stored state has no translation for the subject. */
 const DELETED = { text: '…', subject: { is: 'deleted', count: 1 } } as const;
 export const NO_ENTRY = `${'0'.repeat(64)}-${'0'.repeat(32)}-0`;
-/** [PUSH-17] A worker shows these texts if its stored state has no translation. */
+/** [PUSH-17] A service worker shows these texts if its stored state has no translation. */
 const SAYINGS = {
   owner: 'I have made you an owner of this pool.',
   anew: 'I have started a new pool. Will you join?',
 } as const;
 
-/** The newest of `count` messages. */
+/** Describes what a push announces: `entry` is the newest of `count` messages. */
 export interface Told {
   readonly entry: Message;
-  /** Nothing of its content may be told. */
+  /** If true, the push must reveal nothing of the message's content. */
   readonly isDeleted: boolean;
   readonly count: number;
   readonly call: PushedCall | undefined;
@@ -52,7 +52,8 @@ export async function payloadFor(
     : summaryOf(entry, openPool.entries.newest());
   const author = authorOfPush(openPool, entry.author);
   const says = isDeleted ? undefined : sayingOf(entry);
-  // Under its author's name, a request would open the chat with them.
+  // A request to join a pool is not shown under its author's name, because the notification would then open the chat
+  // with the author.
   const isPrivate = (entry.whisperTo !== undefined && says !== 'anew') || isChat(openPool);
   const hasCaption = entryId !== entry.id;
   const message: PushPayload = {
@@ -86,8 +87,8 @@ export async function payloadFor(
 }
 
 /**
- * The author's name, with a fingerprint if another member has the same name. For a chat, the author's other pools decide, because
- * the recipient knows the author from one of them.
+ * Returns the author's name, with a fingerprint if another member has the same name. For a chat, the names in the
+ * author's other pools decide, because the recipient knows the author from one of those pools.
  */
 export function authorOfPush(
   openPool: OpenPool,
@@ -117,7 +118,7 @@ export function payloadForOwner(openPool: OpenPool, { isExpired }: Target): Byte
   return saying('owner', { ...place, count: 0, kind: 'text', poolName, author });
 }
 
-/** Undefined unless this device has told the pool of a subscription. */
+/** Resolves to undefined unless this device has written its subscription to the pool. */
 export async function pushToSelf(
   { openPool, records }: NotifiedPool,
   is: 'join' | 'test',
@@ -147,7 +148,7 @@ export function isChat({ deps, ref, isOwn }: OpenPool): boolean {
   return !isOwn && chat !== undefined && !chat.opened;
 }
 
-/** Undefined if the platform cannot encrypt it. Rejects if the member has published an invalid key. */
+/** Resolves to undefined if the platform cannot encrypt the push. Rejects if the member has published an invalid key. */
 export async function encryptedPush(
   openPool: OpenPool,
   { writer, record, wishes }: Pick<Target, 'writer' | 'record' | 'wishes'>,

@@ -1,5 +1,5 @@
-// [PUSH-5] Each push has a key of its own. Those for the next message are derived while the person writes it, because a page
-// may stop soon after Send.
+// [PUSH-5] Derives the keys for the next message's pushes while the person is typing, because a page may stop soon
+// after the message is sent. Each push has a key of its own.
 
 import type { Bytes } from '@rockpool/protocol';
 import { PUSH_PAYLOAD_BYTES } from '@rockpool/protocol/push';
@@ -12,7 +12,7 @@ import { targetsIn } from './push-targets.ts';
 type Browser = NonNullable<PushRecord['target']>;
 
 const unusedKeys = new WeakMap<Browser, EncryptOnce>();
-/** The rooms that have their keys or are deriving them. The next push ends that. */
+/** These pools have derived their push keys or are deriving them. The next push removes its pool from the set. */
 const prepared = new WeakSet<OpenPool>();
 
 /** Derives one key at a time, so that typing stays smooth. */
@@ -29,7 +29,7 @@ export async function prepareKeys(
     if (browser === undefined || wishes.level === 'none' || unusedKeys.has(browser)) continue;
     const encrypt = await openPool.deps.platform.crypto
       .withSubtle?.((it) => preparePush(it, optionsFor(openPool, browser)))
-      // An invalid key fails again when its push is made, and is logged then.
+      // The error is ignored here, because an invalid key fails again when its push is made, and is logged then.
       .catch(() => undefined);
     if (encrypt) unusedKeys.set(browser, encrypt);
   }

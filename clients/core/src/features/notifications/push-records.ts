@@ -1,5 +1,5 @@
-// What the person wants to be told of in one pool, and the newest `push` record of each device there: where it can be woken,
-// and what its person wants.
+// Reads the person's notification settings for one pool, and the newest `push` record of each device in that pool. A
+// `push` record says where the device can be woken, and which notifications its person wants.
 
 import type { SecondBodies } from '@rockpool/protocol';
 import { equalBytes, toHex } from '@rockpool/protocol';
@@ -25,7 +25,7 @@ export interface NotifiedPool {
 }
 
 export class PushRecords {
-  /** By device (hex). */
+  /** The keys are device ids in hex. */
   readonly #targets: NewestRecords<PushRecord>;
 
   constructor(openPool: OpenPool) {
@@ -47,7 +47,10 @@ export function pushRecordIn(record: StoredRecord): readonly [string, PushRecord
   return [toHex(record.header.device), { ...body, key: keyOf(record) }];
 }
 
-/** Among the records of one person's devices, the one with the newest wishes that the nodes of `record` can open. */
+/**
+ * Among the records of one person's devices, returns the record with the newest settings that the nodes of `record` can
+ * decrypt.
+ */
 export function newestWishes(record: PushRecord, all: readonly PushRecord[]): PushRecord {
   return all
     .filter(({ service }) => equalBytes(service, record.service))
@@ -58,12 +61,12 @@ export function quietHoursOf(values: SharedValues): QuietHours | undefined {
   return values.get('quiet', 'hours', quietHoursSchema);
 }
 
-/** Undefined unless the person has chosen one. */
+/** Returns undefined unless the person has chosen a level for this pool. */
 export function notifyLevelOf({ values, id }: OpenPool): NotifyLevel | undefined {
   return values.shared.get('notify', id, notifyLevelSchema);
 }
 
-/** The newest version among the wishes that the person has made in this very pool. */
+/** Returns the newest version among the notification settings that the person has made in this pool itself. */
 export function chosenVersionOf({ values: { shared }, id }: OpenPool): number {
   const ignored = shared.keys('ignored').filter((key) => key.startsWith(id));
   return Math.max(
@@ -72,7 +75,10 @@ export function chosenVersionOf({ values: { shared }, id }: OpenPool): number {
   );
 }
 
-/** The newest version among the level, the quiet hours and the ignored people, whom any pool may have blocked. */
+/**
+ * Returns the newest version among the pool's level, the quiet hours and the ignored people of all pools, because a
+ * block applies in every pool.
+ */
 export function wishesVersionOf({ values: { shared }, id }: OpenPool): number {
   return Math.max(
     shared.version('notify', id),

@@ -1,4 +1,5 @@
-// [PUSH-4] Hands the pushes for this device's messages to a node at once, and replaces or cancels them while it holds them.
+// [PUSH-4] Sends the pushes for this device's messages to a node at once, and replaces or cancels them while the node
+// still delays them.
 
 import { equalRefs, type Ref } from '@rockpool/protocol';
 import {
@@ -39,70 +40,79 @@ import { isToldApart, isWantedBy, summaryOf } from './updates.ts';
 interface Untold {
   readonly entryId: Id;
   readonly sinceMs: number;
-  /** What it adds to the number of unread messages. */
+  /** The message adds this much to the number of unread messages. */
   readonly count: 0 | 1;
-  /** The message as an earlier push has told of it, if it was edited or deleted since. */
+  /** If the message was edited or deleted after an earlier push, this field has the message as that push announced it. */
   readonly revises?: Message;
 }
 
-/** A push about these messages, which leaves the node at `atMs`. */
+/** A plan is a push about `messages` that the node sends at `atMs`. */
 interface Plan extends Told {
   readonly messages: readonly Untold[];
   readonly atMs: number;
-  /** Differs between any two plans that lead to different pushes. */
+  /** The fingerprint differs between any two plans that lead to different pushes. */
   readonly print: string;
 }
 
-/** What is due to one browser. */
+/** Tracks the pushes that are due to one browser. */
 interface Due {
-  /** Oldest first. They stay while a node holds their push. */
+  /** The messages are sorted oldest first, and stay listed while a node delays their push. */
   messages: readonly Untold[];
   held?: Plan | undefined;
-  /** The target for which the held push was made. Only a request for the same pool replaces or cancels it. */
+  /** The delayed push was made for this target. Only a request for the target's pool can replace or cancel that push. */
   heldFor?: Target;
-  /** A request without an answer may have reached the node, which then holds another push than `held`. */
+  /** A request that got no answer may still have reached the node, which would then have a different push than `held`. */
   isUnanswered?: boolean;
   pushedMs: number;
-  /** A message as it was before an edit or deletion, for which its push may be too far on its way. */
+  /** The field has a message as it was before an edit or deletion that may have come too late to replace the message's push. */
   revised?: Message | undefined;
-  /** The call for which a push has made it ring. */
+  /** A push has made the browser ring for the call with this entry id. */
   ringing?: Id | undefined;
 }
 
-/** Without a plan, the held push is cancelled. */
+/** A step without a plan cancels the delayed push. */
 interface Step {
   readonly target: Target;
   readonly due: Due;
   readonly plan: Plan | undefined;
 }
 
-/** Sends the pushes of one pool. It outlasts the room, which new keys replace. */
+/** Sends the pushes of one pool. The sender outlives the pool's instance, which is replaced when the device gets new keys. */
 export class PushSender {
-  /** Not the room's scope, which closes when new keys replace the room. */
+  /** The sender needs its own scope, because the open pool's scope closes when the device gets new keys. */
   readonly scope: OwnScope;
-  /** The messages for which a node may lack a push. */
+  /** A node may not yet have received the pushes for these messages. */
   unpushed: readonly Id[] = [];
   readonly #engine: FeatureContext;
   readonly #client: NotifyClient;
   readonly #row: DueRow;
   readonly #log: Log;
-  /** By the key of the target. */
+  /** The map's keys are the target keys from `targetsIn`. */
   readonly #due = new Map<string, Due>();
-  /** The messages that were written while the mailbox or the backup may have had newer subscriptions and levels, with the keys of their targets. */
+  /**
+   * These messages were written while the mailbox or the backup may have had newer subscriptions and levels. Each maps
+   * to the keys of the targets already handled.
+   */
   readonly #early = new Map<Id, Set<string>>();
   readonly #gone = new WeakSet<Target['record']>();
   readonly #borrow: (chat: NotifiedPool) => Promise<Borrowed>;
   #borrowed: Targets = new Map();
-  /** The messages that wait until a shared pool is open and read, with the keys of the targets for which they are due already. */
+  /**
+   * These messages wait until a shared pool has been opened and read. Each maps to the keys of the targets for which it
+   * is already due.
+   */
   readonly #unborrowed = new Map<Id, Set<string>>();
   #pool: NotifiedPool;
-  /** Messages that are being written, and the reading of the row. */
+  /** Counts the messages that are being written, plus one until the due row has been read. */
   #unfinished = 1;
   #hasOpened = false;
   readonly #rounds: SerialQueue;
-  /** Set while a round waits for its turn: the servers' keys, or undefined while this device is offline. */
+  /**
+   * The field is set while a round is queued. `keys` resolves to the servers' keys, and is undefined while this device
+   * is offline.
+   */
   #queued: { keys: Promise<ServerKeys | undefined> | undefined } | undefined;
-  /** Above 0 after a failure. */
+  /** The retry delay is above 0 only after a failure. */
   #retryMs = 0;
   #cancelRound: (() => void) | undefined;
 
@@ -160,7 +170,7 @@ export class PushSender {
     return openPool.isMember && parties > 1 && hasUnreadNamespace(openPool);
   }
 
-  /** Whether the addresses of some recipients must come from elsewhere than this pool's records. */
+  /** Returns whether some recipients' addresses must come from somewhere other than this pool's records. */
   get #borrows(): boolean {
     const { openPool } = this.#pool;
     return unheardPartner(openPool) !== undefined || (!this.#isBehind && hasHeardNobody(openPool));
@@ -185,14 +195,17 @@ export class PushSender {
     this.tryNow();
   }
 
-  /** [PUSH-16] Only another push can change what a closed browser shows, which is the pool's newest message. */
+  /**
+   * [PUSH-16] Sends a push for an edit or deletion of the pool's newest message, because a closed browser shows that
+   * message and only another push can change it.
+   */
   onRevising(entry: Message, written: Promise<unknown>): void {
     const { entries, deps } = this.#pool.openPool;
     const isNewest = entries.newest().findLast(isTextOrFile)?.id === entry.id;
     const isRecent = deps.session.nowMs() - entry.timeMs < PUSH_REVISED_AGE_MAX_MS;
     if (!entry.mine || entry.kind !== 'text' || entry.ring || !isNewest || !isRecent) return;
     if (this.#isSilent(entry)) return;
-    // A push that has not left yet is replaced or cancelled anyway.
+    // A push that the node has not sent yet needs no follow-up, because it is replaced or cancelled anyway.
     const unsent = new Set<string>();
     for (const [key, due] of this.#due) {
       if (due.held && due.held.atMs <= this.#nowMs()) onPushed(due, due.held);
@@ -206,16 +219,19 @@ export class PushSender {
       this.#listUnpushed();
       this.tryNow();
     };
-    // The person is told of a failure by their action.
+    // A failed write is ignored here, because the person's action reports it.
     written.then(push, () => {});
   }
 
-  /** A device may have confirmed a message or gone offline, and a message or call may have changed. */
+  /**
+   * Plans the pushes again, because a device may have confirmed a message or gone offline, and a message or call may
+   * have changed.
+   */
   onPublished(): void {
     if (this.#retryMs === 0) this.tryNow();
   }
 
-  /** Any pool may have read its mailbox or backup. */
+  /** Called when any pool changes, because a shared pool may have finished reading its mailbox or backup. */
   onPoolChanged(): void {
     if (this.#unborrowed.size > 0) this.onPublished();
   }
@@ -223,7 +239,8 @@ export class PushSender {
   tryNow(): void {
     const count = this.#due.size + this.#early.size + this.#unborrowed.size;
     if (this.scope.isClosed || (count === 0 && !this.#row.isStored)) return;
-    // Asked now, because an engine that is stopped right after a message has no connection any more.
+    // The keys are requested before the round starts, because an engine that is stopped right after a message would
+    // have no connection by then.
     const keys = this.#engine.session.online ? this.#client.serverKeys() : undefined;
     if (this.#queued === undefined) this.#enqueue(() => this.#round());
     this.#queued = { keys };
@@ -241,7 +258,7 @@ export class PushSender {
     return this.#pool.openPool.isOwn && !entry.notifiesMe;
   }
 
-  /** `known` has the keys of the targets for which the message was added before. */
+  /** `known` has the keys of the targets for which the message has already been added. */
   #add(entry: Message, known = new Set<string>()): void {
     if (this.#isSilent(entry)) return;
     const { openPool, records } = this.#pool;
@@ -289,7 +306,8 @@ export class PushSender {
         : entry.timeMs >= (openPool.keeping.hiddenBeforeMs(member.userId) ?? 0);
       const level = entry.addsTo ? 'all' : (wishes.level ?? defaultNotifyLevel());
       if (!mayRead || !isWantedBy(level, entry, member) || known.has(key)) continue;
-      // Its push has no content, and this device may be about to learn that the person has signed in again.
+      // An expired device is tracked separately, because its push has no content and this device may soon learn that
+      // the person has signed in again.
       if (isExpired && known.has(`${key}/expired`)) continue;
       known.add(isExpired ? `${key}/expired` : key);
       const due = this.#due.get(key) ?? { messages: [], pushedMs: 0 };
@@ -300,7 +318,10 @@ export class PushSender {
     }
   }
 
-  /** [PUSH-15] A browser shows its last push, so this also comes before a newer message or an edit is added. */
+  /**
+   * [PUSH-15] Adds the early messages for newly known targets. This also runs before a newer message or an edit is
+   * added, because a browser shows the last push that it gets.
+   */
   #addEarlyAgain(): void {
     for (const [entryId, known] of this.#early) {
       const entry = this.#pool.openPool.entry(entryId);
@@ -346,7 +367,7 @@ export class PushSender {
     this.#cancelRound = this.scope.after(delayMs, () => this.tryNow());
   }
 
-  /** Forgets what needs no push any more, and returns what a node must be told. */
+  /** Forgets the messages that no longer need a push, and returns the changes that a node must receive. */
   #steps(): Step[] {
     const targets = this.#pool.openPool.isMember ? this.#targets : undefined;
     const nowMs = this.#nowMs();
@@ -372,7 +393,8 @@ export class PushSender {
   #plan(target: Target, due: Due, nowMs: number): Plan | undefined {
     const { member, seemsOnline, isExpired } = target;
     const { openPool } = this.#pool;
-    // [RING-4] Only another push can change what a closed browser shows.
+    // [RING-4] A call that has stopped ringing needs another push, because nothing else changes what a closed browser
+    // shows.
     const state = due.ringing && callFor(openPool.entry(due.ringing), member.userId)?.state;
     if (due.ringing && state !== 'ringing') {
       const hasAnsweredThere = state === 'answered' && member.devices.length === 1;
@@ -392,7 +414,8 @@ export class PushSender {
     const isDeleted = !isTextOrFile(openPool.entry(entry.id));
     const call = callFor(entry, member.userId);
     const pauseMs = call ? CALL_PUSH_PAUSE_MS : PUSH_PAUSE_MS;
-    // A page that a phone has put to sleep seems online for a while, but confirms no message.
+    // A device that seems online still gets its push after a pause, because a page that a phone has suspended seems
+    // online for a while but confirms no message.
     const atMs = Math.max(first.sinceMs + (seemsOnline ? pauseMs : 0), due.pushedMs + pauseMs);
     const count = messages.reduce((sum, it) => sum + it.count, 0);
     const print = [
@@ -407,13 +430,16 @@ export class PushSender {
     return { entry, isDeleted, count, call, messages, atMs, print };
   }
 
-  /** A page that is away may be stopped between confirming a message and showing it. */
+  /**
+   * A confirmation from a page that is away does not count, because the page may be stopped between confirming a
+   * message and showing it.
+   */
   #isShown({ deviceId }: Target, { entryId }: Untold): boolean {
     const { away, entries } = this.#pool.openPool;
     return !away.has(deviceId) && entries.holders.has(deviceId, ...recordPlace(entryId));
   }
 
-  /** Whether a node has taken all of it. */
+  /** Resolves to whether a node has accepted all steps. */
   async #handOver(steps: readonly Step[], keys: ServerKeys): Promise<boolean> {
     const carried = new CarriedRecords(this.#pool.openPool);
     const requests: Promise<boolean>[] = [];
@@ -425,7 +451,8 @@ export class PushSender {
 
   async #request(pool: Ref, planned: readonly Step[], keys: ServerKeys, carried: CarriedRecords) {
     const made = await Promise.all(planned.map((step) => this.#pushFor(step, carried)));
-    // A busy device takes seconds to make a push, and its recipient may have confirmed the messages meanwhile.
+    // The plans are checked again, because a busy device takes seconds to encrypt a push, and the recipient may have
+    // confirmed the messages meanwhile.
     const steps = planned.map((step) =>
       step.plan?.messages.every((it) => this.#isShown(step.target, it))
         ? { ...step, plan: undefined }
@@ -486,7 +513,7 @@ function editOf(entry: Message): Id | undefined {
   return entry.kind === 'text' ? entry.editId : undefined;
 }
 
-/** Undefined unless the entry is a call. */
+/** Returns undefined unless the entry is a call. */
 function callFor(entry: Entry | undefined, user: Id): PushedCall | undefined {
   if (!isTextOrFile(entry) || entry.ring === undefined) return undefined;
   const { acceptedBy, declinedBy, untilMs: until = 0 } = entry.ring;

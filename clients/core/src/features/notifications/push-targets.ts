@@ -1,4 +1,5 @@
-// [PUSH-13] The browsers that can be woken: those of other members, and in "My devices" the person's other ones.
+// [PUSH-13] Lists the browsers that a push can wake: those of the other members and, in "My devices", the person's
+// other browsers.
 
 import { type Ref, toHex } from '@rockpool/protocol';
 import type { Push } from '@rockpool/protocol/push';
@@ -9,22 +10,22 @@ import type { PushRecord, PushRecords } from './push-records.ts';
 import { newestWishes } from './push-records.ts';
 
 export interface Target {
-  /** The pool that has `record`. The address opens only in a request for that pool. */
+  /** This pool has `record`. A node can decrypt the address only in a request for this pool. */
   readonly pool: Ref;
-  /** The device under the id with which it wrote `record`. The address opens only for that id. */
+  /** The writer is the device under the id with which it wrote `record`. A node can decrypt the address only for that id. */
   readonly writer: PoolDevice;
   readonly record: Pick<PushRecord, 'target'>;
   readonly wishes: Pick<PushRecord, 'version' | 'level' | 'rules'>;
-  /** [PER-14] The only push that this device has for it, because it knows no subscription. */
+  /** [PER-14] If this device knows no subscription of the target, this prepared push is the only push that it can send. */
   readonly prepared?: Push;
   readonly member: MemberView;
-  /** Its id (hex) after all renewals. */
+  /** This is the device's newest id (in hex), after all key renewals. */
   readonly deviceId: string;
   readonly isExpired: boolean;
   readonly seemsOnline: boolean;
 }
 
-/** By member and subscription, which stay the same when a browser gets new keys or signs in again. */
+/** The targets are keyed by member and subscription, which stay the same when a browser gets new keys or signs in again. */
 export function targetsIn(openPool: OpenPool, records: PushRecords): ReadonlyMap<string, Target> {
   const targets = new Map<string, Target>();
   for (const member of records.size > 0 ? openPool.view().members : []) {
@@ -43,7 +44,7 @@ export function targetsIn(openPool: OpenPool, records: PushRecords): ReadonlyMap
   return targets;
 }
 
-/** The newest record of each device that has not ended, in the order of the person's chain. */
+/** Returns the newest record of each of the user's devices that is not revoked, in the order of the user's chain. */
 function browsersOf({ members }: OpenPool, records: PushRecords, user: string) {
   const newest = new Map<string, { deviceId: string; writer: PoolDevice; record: PushRecord }>();
   for (const [id, writer] of members.all().get(user)?.devices ?? []) {

@@ -1,4 +1,5 @@
-// What a person is told of when the view changes. The page and the agent's tray follow these same rules.
+// Decides which notifications a person gets when the view changes. The web page and the agent's tray both follow these
+// rules.
 
 import {
   defaultNotifyLevel,
@@ -14,19 +15,22 @@ import { isMentioned } from '../../view/mentions.ts';
 import type { PoolView } from '../../view/pool.ts';
 import { isReminderText } from '../events/event-line.ts';
 
-/** The keys under which a page keeps its choices. The agent keeps them for its windows, and reads these for its tray. */
+/**
+ * A page stores its notification choices under these keys. The agent stores the choices for its windows, and reads them
+ * for its tray.
+ */
 export const NOTIFICATION_CHOICES = {
-  /** `on` or `off`; missing until the person has answered the offer. */
+  /** The value is `on` or `off`, and is missing until the person has answered the offer to be notified. */
   choice: 'rockpool.notifications',
-  /** `on` or `off`, for the time in which an agent has no window. */
+  /** The value is `on` or `off`, and applies while an agent has no window. */
   closed: 'rockpool.notifications.closed',
-  /** `hidden` or `shown`. */
+  /** The value is `hidden` or `shown`. */
   text: 'rockpool.notifications.text',
 } as const;
 
 /** Smaller files download so fast that they get no notification. */
 const TOLD_DOWNLOAD_BYTES_MIN = 5_000_000;
-/** A file that comes later than this after a part of an album is not taken for its next part. */
+/** A file that arrives more than this long after a part of an album is not assumed to be the album's next part. */
 const ALBUM_PAUSE_MAX_MS = 60_000;
 const DAY_MS = 24 * 3600 * 1000;
 
@@ -39,12 +43,12 @@ export function levelOf(pool: PoolView): NotifyLevel {
   return pool.notifyLevel ?? defaultNotifyLevel();
 }
 
-/** [PUSH-1] Whether a person who wants only mentions is told of a message. */
+/** [PUSH-1] Returns whether a person who wants only mentions is notified of a message. */
 function isMeantFor(entry: TextEntry | FileEntry, reader: PersonView): boolean {
   return isMentioned(entry, reader) || entry.replyTo?.author?.userId === reader.userId;
 }
 
-/** [PUSH-1] Whether a person is told of a message. The reminder of an event is only for those whom it mentions. */
+/** [PUSH-1] Returns whether a person is notified of a message. An event's reminder notifies only the people whom it mentions. */
 export function isWantedBy(
   level: NotifyLevel,
   entry: TextEntry | FileEntry,
@@ -55,7 +59,10 @@ export function isWantedBy(
   return isWanted(level, isMeantFor(entry, reader));
 }
 
-/** [PUSH-14] False for the further files of an album, and for the invite to a private chat, which its first message follows. */
+/**
+ * [PUSH-14] Returns whether the entry gets a notification of its own. An album's later files do not, and neither does
+ * the invite to a private chat, which the chat's first message follows.
+ */
 export function isToldApart(entry: TextEntry | FileEntry, entries: readonly Entry[]): boolean {
   if (entry.kind === 'text') return !entry.isChatInvite;
   const before = entries.slice(
@@ -69,20 +76,20 @@ export function isToldApart(entry: TextEntry | FileEntry, entries: readonly Entr
     .filter((it) => it.kind === 'file')
     .filter((it) => it.deviceId === entry.deviceId);
   if (entry.album) return !files.some(({ album }) => album?.id === entry.album?.id);
-  // A file may arrive a moment before the note that names its album.
+  // A file may arrive a moment before the relation that names its album.
   const { album, timeMs = 0 } = files.at(-1) ?? {};
   const isAwaited = album !== undefined && album.index + 1 < album.count;
   return entry.mine || !isAwaited || !!entry.preview || entry.timeMs - timeMs > ALBUM_PAUSE_MAX_MS;
 }
 
-/** [PUSH-17] The fixed sentence that a notification says in place of an invite. */
+/** [PUSH-17] Returns the key of the fixed sentence that a notification shows in place of an invite. */
 export function sayingOf(entry: TextEntry | FileEntry): 'anew' | undefined {
   return entry.addsTo?.isRequest ? 'anew' : undefined;
 }
 
 /**
- * [PUSH-14] What a notification says of a message. An album with a caption has the id and the text of that, so that it replaces the
- * caption's notification without a second sound.
+ * [PUSH-14] Returns what a notification says about a message. An album with a caption uses the caption's id and text,
+ * so that it replaces the caption's notification without a second sound.
  */
 export function summaryOf(
   entry: TextEntry | FileEntry,
@@ -104,12 +111,12 @@ export function summaryOf(
     : { ...plain, subject };
 }
 
-/** An agent needs no browser's permission, so it notifies unless the person has declined. */
+/** An agent needs no browser permission, so it notifies unless the person has declined. */
 export function notifiesWithoutWindow(closed?: string | null, choice?: string | null): boolean {
   return (closed ?? choice) !== 'off';
 }
 
-/** The number of unread messages for the page title, the app icon and the tray. */
+/** Returns the number of unread messages for the page title, the app icon and the tray. */
 export function unreadCount({ pools, ownPool }: ClientView, albumKey?: AlbumKey): number {
   const counted = [
     ...pools.filter((pool) => levelOf(pool) !== 'none'),
@@ -118,12 +125,15 @@ export function unreadCount({ pools, ownPool }: ClientView, albumKey?: AlbumKey)
   return counted.reduce((sum, pool) => sum + unreadWithAlbums(pool, albumKey), 0);
 }
 
-/** It is the same for all files of an album. The page also knows which files it cannot show as a part of one. */
+/**
+ * The function returns the same key for all files of an album. The web page passes its own function, because it knows
+ * which files it cannot show as part of an album.
+ */
 type AlbumKey = (file: FileEntry) => string | undefined;
 
 const statedAlbum: AlbumKey = ({ album, deviceId }) => album && `${deviceId}/${album.id}`;
 
-/** The number of unread messages, of which an album with its caption is one. */
+/** Returns the number of unread messages, counting an album and its caption as one. */
 export function unreadWithAlbums(pool: PoolView, albumKey = statedAlbum): number {
   if (pool.unreadRuns === undefined) return pool.unread;
   const files = pool.files.filter((file) => albumKey(file) && isUnread(pool, file.id));
@@ -132,7 +142,10 @@ export function unreadWithAlbums(pool: PoolView, albumKey = statedAlbum): number
   return pool.unread - parts + new Set(files.map(albumKey)).size;
 }
 
-/** A zone that `Intl` accepts. Where the system's has no name, `Intl` reports none or `Etc/Unknown`, and this is its offset. */
+/**
+ * Returns the system's time zone in a form that `Intl` accepts. If the zone has no name, `Intl` reports none or
+ * `Etc/Unknown`, and the zone's offset is returned instead.
+ */
 export function timeZone(): string {
   const format = new Intl.DateTimeFormat('en', { timeZoneName: 'longOffset' });
   const { timeZone: name } = format.resolvedOptions();
@@ -145,12 +158,15 @@ export function isQuietNow({ me }: ClientView, nowMs: number): boolean {
 }
 
 export class UpdateWatcher {
-  /** Each pool as it was last, and since when it is known here. What was written before that is history. */
+  /**
+   * For each pool, the map has its previous view and the time at which it was first seen. Messages from before that
+   * time cause no notification.
+   */
   #pools = new Map<Id, { readonly pool: PoolView; readonly sinceMs: number }>();
 
   #startMs: number | undefined;
 
-  /** What is new since the last call: the newest wanted message of each pool, and finished downloads. */
+  /** Returns what is new since the last call: the newest wanted message of each pool, and the finished downloads. */
   next(view: ClientView, nowMs: number) {
     const messages: Update<TextEntry | FileEntry>[] = [];
     const downloads: Update<FileEntry>[] = [];
@@ -158,7 +174,8 @@ export class UpdateWatcher {
     this.#pools = new Map();
     this.#startMs ??= nowMs;
     for (const pool of [...view.pools, ...(view.ownPool ? [view.ownPool] : [])]) {
-      // The first message of a chat is written before this person joins it.
+      // A new chat's messages count from the watcher's start, because the first message is written before this person
+      // joins the chat.
       const first = pool.chat && { pool: { ...pool, entries: [] }, sinceMs: this.#startMs };
       const { pool: before = pool, sinceMs = nowMs } = known.get(pool.id) ?? first ?? {};
       this.#pools.set(pool.id, { pool, sinceMs });
@@ -173,14 +190,17 @@ export class UpdateWatcher {
   }
 }
 
-/** The entries that were retracted or turned out to be unpermitted, so that no notification may show them. */
+/** Returns the ids of the entries that were retracted or turned out to be unpermitted, which no notification may keep showing. */
 export function withdrawnIds({ entries, late = [] }: PoolView): Id[] {
   return [...late, ...entries]
     .filter((entry) => entry.kind === 'retracted' || (isMessage(entry) && entry.isUnpermitted))
     .map(({ id }) => id);
 }
 
-/** Whether this device keeps no messages of that time. They leave no entry behind, so `withdrawnIds` cannot name them. */
+/**
+ * Returns whether messages from `timeMs` have expired on this device. Expired messages leave no entry behind, so
+ * `withdrawnIds` cannot list them.
+ */
 export function hasExpired(
   { rules, keptDaysHere }: PoolView,
   timeMs: number,
@@ -193,7 +213,7 @@ function isMessage(entry: Entry): entry is TextEntry | FileEntry {
   return entry.kind === 'text' || entry.kind === 'file';
 }
 
-/** A call is news when it begins to ring here, and again when it is missed. */
+/** A call causes a notification when it begins to ring on this device, and again when it is missed. */
 export function callUpdate({ incomingCall }: PoolView, entry: Entry | undefined) {
   if (entry?.kind !== 'text' || entry.ring === undefined) return undefined;
   if (entry.id === incomingCall?.entryId) return 'ringing';
@@ -217,7 +237,8 @@ function newestWanted(before: PoolView, pool: PoolView, fromMs: number, me: Pers
     const earlier = known.get(entry.id);
     const call = callUpdate(pool, entry);
     if (entry.ring) return call !== undefined && call !== callUpdate(before, earlier);
-    // A mention is a record of its own, and may arrive after its text. An edit is no news.
+    // A known text can become wanted later, because a mention is a record of its own and may arrive after the text. An
+    // edit causes no notification.
     const isEdited = entry.kind === 'text' && entry.versions !== undefined;
     const isNew = earlier === undefined || (!isEdited && isMessage(earlier) && !isTold(earlier));
     return isNew && isToldApart(entry, pool.entries);

@@ -1,56 +1,66 @@
-// This device among the others of its person. docs/using/own-devices.md says how people see it.
+// Declares what the devices of one person share with each other. docs/using/own-devices.md describes the feature for
+// users.
 
 import { failuresOf } from '../../base/result.ts';
 import type { Acted } from '../../engine/feature.ts';
 import { atOnce, inPool } from '../../engine/feature.ts';
 import type { Id } from '../../view/entries.ts';
 
-/** What a new device waits for. Both lists are empty while it asks the servers for the person's pools. */
+/** Says what a new device is still waiting for. Both lists are empty while the device asks the servers for the person's pools. */
 export interface FirstSync {
-  /** Any one of these devices of the person brings notes, read marks and settings. Empty once one has. */
+  /**
+   * Any one of these devices of the person can supply the person's notes, read markers and settings. The list is empty
+   * once one device has done so.
+   */
   readonly deviceIds: readonly Id[];
-  /** Pools whose messages are not all here. Any device in the pool can bring them. */
+  /** Some messages of these pools are still missing. Any device in the pool can supply them. */
   readonly poolIds: readonly Id[];
 }
 
 declare module '../../view/account.ts' {
   interface Me {
-    /** Set while this device is new in the account and lacks what the others have. */
+    /** The field is set while this device is new in the account and lacks what the other devices have. */
     readonly firstSync?: FirstSync;
-    /** This device is new in the account, and the servers have not named the person's pools yet. */
+    /** The field is true while this device is new in the account and the servers have not yet listed the person's pools. */
     readonly isReadingPools?: boolean;
-    /** A copy of this agent runs with the same keys. */
+    /** The warning is set while a copy of this agent runs with the same keys. */
     readonly copyWarning?: string;
   }
   interface OwnDeviceView {
-    /** When it was last online, if it is not now, and a device of the person has met it or has a message of it. */
+    /**
+     * The device was last online at this time. The field is set only for an offline device that one of the person's
+     * devices has met or has a message from.
+     */
     readonly lastSeenMs?: number;
   }
 }
 
 declare module '../../view/pool.ts' {
   interface PoolView {
-    /** The unsent text that a device of the person has shared last. */
+    /** The draft is the unsent text that one of the person's devices shared last. */
     readonly draft?: string;
-    /** The entry that `draft` answers. */
+    /** `draft` is a reply to this entry. */
     readonly draftReplyTo?: Id;
   }
 }
 
 declare module '../../view/entries.ts' {
   interface Aggregations {
-    /** [OWN-14] The text is a copy for the person's other devices. `crlf`: its lines ended in CR LF. */
+    /** [OWN-14] The text is a clipboard copy for the person's other devices. `crlf` means that its lines ended in CR LF. */
     readonly clipboard?: 'lf' | 'crlf';
   }
 }
 
-/** What this device knows of the clipboard that the person's devices share. */
+/** Describes what this device knows of the clipboard that the person's devices share. */
 export interface Clipboard {
-  /** Exactly what was copied last. Omitted if there is no copy, or it was deleted or has not arrived. */
+  /**
+   * The text is exactly what was copied last. The field is omitted if there is no copy, or the copy was deleted or has
+   * not arrived.
+   */
   readonly text?: string;
   /**
-   * Why there may be a newer copy. `behind`: this device has not read all that the servers and the devices that are online have.
-   * `unheard`: a device is offline, and no mailbox keeps what it has written.
+   * Says why there may be a newer copy. `behind`: this device has not read everything that the servers and the online
+   * devices have. `unheard`: a device is offline, and no mailbox keeps what it has written.
    */
   readonly doubt?: 'behind' | 'unheard';
 }
@@ -75,13 +85,13 @@ export const ownDevices = {
   name: 'own-devices',
   errors: ERRORS,
   actions: {
-    /** Puts a text into "My devices" as it is, and deletes the earlier copies. `poolId` must be that of "My devices". */
+    /** Writes a text unchanged to "My devices", and deletes the earlier copies. `poolId` must be the id of "My devices". */
     copyText: inPool<(poolId: Id, text: string) => Acted<{ readonly entryId: Id }>>(),
-    /** Asks the mailbox first, for a few seconds at most. */
+    /** Reads the shared clipboard, after checking the mailbox for a few seconds at most. */
     readClipboard: inPool<(poolId: Id) => Acted<Clipboard>>({ isLocal: true }),
-    /** Shows an unsent text on the person's other devices, as `draft`. A blank one removes it there. */
+    /** Shows an unsent text on the person's other devices, as `draft`. A blank text removes the draft there. */
     shareDraft: inPool<(poolId: Id, text: string, replyTo?: Id) => Acted>({ isLocal: true }),
-    /** Ends `me.firstSync`, for example because the other devices are lost. What they have still arrives. */
+    /** Ends `me.firstSync`, for example because the other devices are lost. Their data still arrives if they come online. */
     stopWaiting: atOnce<() => void>(),
   },
 } as const;

@@ -1,4 +1,5 @@
-// [OWN-14] The clipboard that a person's devices share: the newest text in "My devices" that has the note `clipboard`.
+// [OWN-14] Implements the clipboard that a person's devices share, which is the newest text in "My devices" with the
+// relation `clipboard`.
 
 import { MESSAGE_TEXT_BYTES_MAX, toCleanLines, toHex, utf8 } from '@rockpool/protocol';
 import { logOf } from '../../base/log.ts';
@@ -26,7 +27,10 @@ const CLIPBOARD = relationKind('clipboard', {
   countsUnconfirmed: true,
 });
 
-/** An edit would lose the white space around the text, and would stay a version of it. */
+/**
+ * A copied text cannot be edited, because an edit would lose the white space around the text, and the old text would
+ * remain as an earlier version.
+ */
 export const CLIPBOARD_MARKER: Aggregator = {
   relations: [CLIPBOARD],
   fields: ['clipboard', 'isFixed'],
@@ -54,7 +58,7 @@ function exactly(text: string, { crlf, bom }: Pick<Copy, 'crlf' | 'bom'>): strin
 export class SharedClipboard {
   readonly #engine: FeatureContext;
   readonly #openPool: OpenPool;
-  /** By device (hex). */
+  /** The keys are device ids in hex. */
   readonly #copies: NewestRecords<Copy>;
   readonly #queue: SerialQueue;
   readonly #outdated = new WeakSet<Copy>();
@@ -78,7 +82,8 @@ export class SharedClipboard {
     if (!write.ok) return write;
     return this.#queue.run(async () => {
       await this.#openPool.history.read;
-      // The deletion comes first, because only a device's newest copy is found again after a crash.
+      // Earlier copies are deleted before the new one is written, because only a device's newest copy is found again
+      // after a crash.
       for (const copy of this.#newestFirst()) await this.#delete(copy);
       return write.value({ text }, (of) => [relation('clipboard', { v: 1, of, ...form })]);
     });
@@ -95,7 +100,10 @@ export class SharedClipboard {
     return succeeded({ ...(text && { text }), ...(doubt && { doubt }) });
   }
 
-  /** A device that has copied without knowing this one's copy could not delete it. */
+  /**
+   * Deletes this device's outdated copy, which another device could not delete if it copied a text without knowing of
+   * that copy.
+   */
   deleteOutdated(): void {
     const { members, deviceId } = this.#openPool;
     for (const copy of this.#newestFirst().slice(1)) {
@@ -116,7 +124,7 @@ export class SharedClipboard {
       .sort((a, b) => compareKeys(b.key, a.key));
   }
 
-  /** Undefined if only its note has arrived. */
+  /** Resolves to undefined if only the copy's relation has arrived, and not its text. */
   async #entryOf({ of }: Copy) {
     const records = await this.#openPool.logs.findWithEdits(of);
     const text = records.find(({ header }) => header.kind === 'text');

@@ -1,6 +1,7 @@
-// [OWN-11] Notices that a copy of this device runs, with the same keys. Nodes give a device's signals to its newest socket
-// only, so an agent sends signals to itself: the older of two misses its own, and the newer gets those of the other.
-// Nothing depends on the path, the machine or the address, so a device that has only moved notices nothing.
+// [OWN-11] Detects that a copy of this device is running with the same keys. Nodes deliver a device's signals only to
+// its newest socket, so an agent signals itself: the older copy misses its own signal, and the newer copy gets the
+// other's. The check does not depend on the path, the machine or the address, so a device that has only moved raises no
+// warning.
 
 import { type Bytes, equalBytes } from '@rockpool/protocol';
 import type { Scope } from '../../base/scope.ts';
@@ -12,10 +13,13 @@ import { say } from './texts.ts';
 export const COPY_WARNING = say('copyRuns');
 
 const FIRST_ROUND_MS = 3_000;
-/** Nodes cut a dead socket within this time. Until then it may count as the newest, if the nodes' clocks differ. */
+/**
+ * Nodes close a dead socket within this time. Until then the dead socket may count as the newest, if the nodes' clocks
+ * differ.
+ */
 const ROUND_MS = 30_000;
 const MISSES_MIN = 2;
-/** The warning ends after so many rounds without a sign of the copy. */
+/** The warning ends after this many rounds without a sign of the copy. */
 const QUIET_ROUNDS = 3;
 const MARK_BYTES = 16;
 
@@ -23,7 +27,7 @@ export class CopyWatch {
   readonly #engine: FeatureContext;
   readonly #scope: Scope;
   readonly #account: Account;
-  /** The mark is not stored, so that each copy has its own. */
+  /** The random token is not stored, so that each copy of the device has its own. */
   readonly #mark: Bytes;
   #hasReturned = false;
   #misses = 0;
@@ -41,7 +45,10 @@ export class CopyWatch {
     return this.#warnedRounds > 0 ? COPY_WARNING : undefined;
   }
 
-  /** To be called when a node is reached. Browsers do not take part: they are many, and people rarely copy their profiles. */
+  /**
+   * Call this method when a node is reached. Browsers are not checked, because there are many of them and people rarely
+   * copy a browser profile.
+   */
   start(): void {
     const { deviceKind } = this.#engine.platform;
     const isAgent = deviceKind === 'desktop' || deviceKind === 'anchor';
@@ -63,7 +70,10 @@ export class CopyWatch {
     });
   }
 
-  /** Whether this device's signal to itself was lost: the node took it and answered a later request, but it has not returned. */
+  /**
+   * Resolves to whether this device's signal to itself was lost: the node accepted the signal and answered a later
+   * request, but the signal has not come back.
+   */
   async #goesElsewhere(): Promise<boolean> {
     const { user: pool, device: to } = this.#account;
     const connection = await this.#engine.session.connection('auth');

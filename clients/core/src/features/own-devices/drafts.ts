@@ -1,5 +1,6 @@
-// The unsent text of one pool, which the person's devices share. A draft travels only between those, and its message
-// through any member. So a device may have the message, and not yet know that the draft has ended.
+// Shares the unsent text of one pool among the person's devices. A draft travels only between those devices, whereas
+// the sent message travels through any member. So a device may have the message and not yet know that the draft has
+// ended.
 
 import type { SchemaType } from '@rockpool/protocol';
 import { lines, MESSAGE_TEXT_BYTES_MAX, map, text, uint, utf8 } from '@rockpool/protocol';
@@ -14,9 +15,9 @@ import type { PoolView } from '../../view/pool.ts';
 type PoolForDrafts = Pick<OpenPool, 'values' | 'id' | 'deviceId'>;
 
 const ENTRY_ID_BYTES_MAX = 200;
-/** `after`: the version of the newest draft of another device that `device` knew. */
+/** `after` is the version of the newest draft from another device that `device` knew. */
 const draftSchema = map({ text: lines(MESSAGE_TEXT_BYTES_MAX), device: text(64), after: uint() });
-/** `draft`: the version of the draft that answers the entry `to`. */
+/** `draft` is the version of the draft that replies to the entry `to`. */
 const replySchema = map({ to: text(ENTRY_ID_BYTES_MAX), draft: uint() });
 
 type Draft = SchemaType<typeof draftSchema> & { readonly version: number };
@@ -34,7 +35,7 @@ export class Drafts {
     this.#lastDraft = this.#read();
   }
 
-  /** `shown`: what the view has now. */
+  /** `shown` is the pool's current view. */
   async share(shown: PoolView, typed: string, replyTo?: Id): Acted {
     const text = cleanLines(typed);
     const isTooLong = utf8(replyTo ?? '').length > ENTRY_ID_BYTES_MAX;
@@ -46,19 +47,19 @@ export class Drafts {
     return succeeded();
   }
 
-  /** The draft, unless one of these entries shows that it was sent already. */
+  /** Returns the draft, unless one of these entries shows that it has already been sent. */
   view(entries: readonly Entry[]): Pick<PoolView, 'draft' | 'draftReplyTo'> {
     const draft = this.#read();
     if (!draft?.text || wasSent(draft.text, draft.version, entries)) return {};
     const reply = this.#values.get('draft', `${this.#pool}.reply`, replySchema);
-    // A stored reply may belong to an earlier text, because early releases stored a draft without one.
+    // A stored reply may belong to an earlier text, because early releases stored a draft without updating the reply.
     const isOfDraft = reply !== undefined && reply.draft === draft.version;
     return { draft: draft.text, ...(isOfDraft && { draftReplyTo: reply.to }) };
   }
 
   /**
-   * Empties the draft if one of these entries is the message that was sent from it. Otherwise the draft would come back when
-   * that message is edited or deleted. Its version grows by one only, which lets any newer draft win.
+   * Empties the draft if one of these entries is the message that was sent from it, or else the draft would come back
+   * when that message is edited or deleted. The version grows by only one, so that any newer draft wins.
    */
   async endSentDraft(entries: readonly Entry[]): Promise<void> {
     const draft = this.#read();
@@ -67,7 +68,7 @@ export class Drafts {
     await this.#values.raise('draft', this.#pool, version + 1, { ...value, text: '' });
   }
 
-  /** Removes the draft on all devices. Here too, any newer draft wins. */
+  /** Removes the draft on all devices. The version grows by only one, so that any newer draft wins. */
   erase(): Promise<unknown> {
     const values = this.#values;
     const keys = this.#read()?.text ? [this.#pool, `${this.#pool}.reply`] : [];
@@ -87,7 +88,10 @@ export class Drafts {
     await Promise.all(writes);
   }
 
-  /** Call it after each change. Returns this device's draft if another device has just replaced it without having seen it. */
+  /**
+   * Returns this device's draft if another device has just replaced it without having seen it. Call this method after
+   * each change.
+   */
   takeOverwrittenDraft(): string | undefined {
     const [before, now] = [this.#lastDraft, this.#read()];
     this.#lastDraft = now;
@@ -102,12 +106,12 @@ export class Drafts {
   }
 }
 
-/** Enough to tell one text from another. */
+/** This many words are enough to tell one text from another. */
 const COMPARED_WORDS_MAX = 50;
 
 /**
- * Whether a later message of the person has over half of the draft's words. The text may have been edited before it was sent.
- * `entries` are sorted, the newest last.
+ * Returns whether a later message of the person contains over half of the draft's words. An exact match is not
+ * required, because the text may have been edited before it was sent. `entries` must be sorted, newest last.
  */
 function wasSent(draft: string, sharedMs: number, entries: readonly Entry[]): boolean {
   const words = draft.toLowerCase().split(/\s+/, COMPARED_WORDS_MAX).filter(Boolean);

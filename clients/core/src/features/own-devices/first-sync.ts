@@ -1,4 +1,5 @@
-// What a device that is new in an account still waits for: another device of the person, and the messages of each pool.
+// Tracks what a device that is new in an account still waits for: another device of the person, and the messages of
+// each pool.
 
 import { array, decodeCbor, encodeCbor, map, oneOf, text, toHex } from '@rockpool/protocol';
 import { rowKeys } from '../../base/store/row-keys.ts';
@@ -10,9 +11,15 @@ import type { FirstSync } from './api.ts';
 
 const POOLS_DONE_MAX = 1024;
 const ROW_BYTES_MAX = 128 * 1024;
-/** The row exists while the first sync runs. `done`: the pools (hex) that have caught up, also the person's own. */
+/**
+ * The row exists while the first sync runs. `done` has the ids (in hex) of the pools that have caught up, including the
+ * person's own pool.
+ */
 const rowSchema = map({ v: oneOf(1), done: array(text(64), POOLS_DONE_MAX) });
-/** In `done`: the backup has opened. Only the run that opened it is told so. */
+/**
+ * This item in `done` records that the backup was decrypted. It must be stored, because only the run that decrypted the
+ * backup is told so.
+ */
 const RESTORED = 'restored';
 
 type Deps = Pick<
@@ -25,7 +32,7 @@ interface Restored {
   readonly isLocked?: true;
 }
 
-/** A member has come by, and has let this device open what the servers have of the pool. */
+/** Returns whether a member has come online and supplied the keys that decrypt what the servers have of the pool. */
 function wasGivenKeys(openPool: OpenPool): boolean {
   const { mailbox, backup, members } = openPool.view();
   const hasHeard = members.some(({ isMe, isNameUnknown }) => !isMe && !isNameUnknown);
@@ -40,7 +47,7 @@ export class FirstSyncState {
   #isRunning = false;
   #hasValues = false;
   #done = new Set<string>();
-  /** The node has named the person's pools, and they are open. */
+  /** The flag is true once the node has listed the person's pools and they are open. */
   #knowsPools = false;
   #hasBegun = false;
 
@@ -50,12 +57,12 @@ export class FirstSyncState {
     this.#key = rowKeys.firstSync(account.user[1]);
   }
 
-  /** Whether this device is new, and has not fetched the messages of a pool (hex) yet. */
+  /** Returns whether this device is new and has not yet fetched the messages of `pool` (an id in hex). */
   awaits(pool: string): boolean {
     return this.#isRunning && !this.#done.has(pool);
   }
 
-  /** Whether this device is new, and may lack pools of the person. */
+  /** Returns whether this device is new and may lack some of the person's pools. */
   get isReadingPools(): boolean {
     return (this.#hasBegun || this.#isRunning) && !this.#knowsPools;
   }
@@ -67,7 +74,7 @@ export class FirstSyncState {
     if (decoded?.ok) this.#done = new Set(decoded.value.done);
   }
 
-  /** This device has just come into the account. */
+  /** Called when this device has just been added to the account. */
   begin(): void {
     this.#hasBegun = true;
     this.#done.clear();
@@ -88,7 +95,7 @@ export class FirstSyncState {
     if (this.#isRunning) this.#setRunning(false);
   }
 
-  /** Ends the first sync once nothing is missing. */
+  /** Returns what is still missing, and ends the first sync once nothing is. */
   check(restore: Restored): FirstSync | undefined {
     const { openPools, pools, platform } = this.#deps;
     const own = openPools.get(toHex(this.#account.user[1]));
@@ -119,7 +126,8 @@ export class FirstSyncState {
     }
     if (isRestored) this.#done.add(RESTORED);
     for (const pool of this.#done.has(RESTORED) && !isLocked ? this.#deps.pools.values() : []) {
-      // What its mailbox lacks comes there with the next member, and the conversation says so.
+      // A pool with a mailbox counts as done, because the next member to come online uploads what the mailbox lacks,
+      // and the conversation says so.
       if (pool.isOwn || pool.view().mailbox?.isOn) this.#done.add(pool.id);
     }
     if (this.#done.size > before) this.#setRunning(true);

@@ -1,3 +1,6 @@
+// Connects what a person's own devices share to the engine: values, drafts, the clipboard, last-seen times and the
+// first sync.
+
 import type { ServerFrame } from '@rockpool/protocol';
 import { equalBytes, toHex, USER_POOLS_MAX, uint } from '@rockpool/protocol';
 import type { Log } from '../../base/log.ts';
@@ -39,7 +42,7 @@ class OwnDevices implements DevicePluginOf<typeof ownDevices> {
   readonly #firstSync: FirstSyncState;
   readonly #copies: CopyWatch;
   readonly #sync: ValueSync;
-  /** Listed pools (hex) that the nodes were asked for. */
+  /** The set has the ids (in hex) of the listed pools whose chains have been requested from the nodes. */
   readonly #asked = new Set<string>();
   #isListDue = false;
   #cancelSeen: (() => void) | undefined;
@@ -90,7 +93,10 @@ class OwnDevices implements DevicePluginOf<typeof ownDevices> {
   pool(openPool: OpenPool): PoolPluginOf<typeof ownDevices> {
     const drafts = new Drafts(openPool);
     const clipboard = openPool.isOwn ? new SharedClipboard(this.#engine, openPool) : undefined;
-    /** Each change of any pool publishes all pools, mostly with the same entries. */
+    /**
+     * The entries that were last scanned are remembered, because each change of any pool publishes all pools, mostly
+     * with the same entries.
+     */
     let marked: PoolView['entries'] | undefined;
     return {
       ...(clipboard && { aggregator: CLIPBOARD_MARKER }),
@@ -123,7 +129,7 @@ class OwnDevices implements DevicePluginOf<typeof ownDevices> {
     };
   }
 
-  /** Adds the exchange of values to a connection in the person's own pool. */
+  /** Adds the exchange of shared values to a connection in the person's own pool. */
   #addPeer(peer: Peer): PluginPeerHandlers {
     for (const { isOwn, isMember, name, values } of this.#engine.pools.values()) {
       if (!isOwn) this.#log.spawn(values.list(isMember, name), 'A pool was not listed.');
@@ -149,14 +155,17 @@ class OwnDevices implements DevicePluginOf<typeof ownDevices> {
     this.#openListedPoolsIfDue();
   }
 
-  /** A new device first takes the pools that its node names, because those open in turn. */
+  /**
+   * A new device waits for the pools that its node names before it opens the listed pools, because the former are
+   * queued and open gradually.
+   */
   #openListedPoolsIfDue(): void {
     if (!this.#isListDue || this.#firstSync.isReadingPools) return;
     this.#isListDue = false;
     this.#log.spawn(this.#openListedPools(), 'A listed pool was not opened.');
   }
 
-  /** From now on this device notes from time to time that it is online. */
+  /** Records that this device is online, and repeats that every LAST_SEEN_INTERVAL_MS. */
   onOnline(): void {
     const { session } = this.#engine;
     const account = this.#engine.account();
@@ -177,7 +186,7 @@ class OwnDevices implements DevicePluginOf<typeof ownDevices> {
     this.#sync.onChanged(section, keys, from);
   }
 
-  /** Without a node, the clock of this device may be wrong. */
+  /** Nothing is recorded while offline, because without a node this device's clock may be wrong. */
   #markSeen(device: string): void {
     const { session } = this.#engine;
     if (!session.online) return;
@@ -185,7 +194,10 @@ class OwnDevices implements DevicePluginOf<typeof ownDevices> {
     this.#log.spawn(marking, 'It was not noted that a device is online.');
   }
 
-  /** Devices that are never online together still hear of each other through their messages. False if one is dated in the future. */
+  /**
+   * Updates last-seen times from messages, so that devices that are never online together still hear of each other.
+   * Returns false if one of the person's messages is dated in the future.
+   */
   #markWriters(entries: PoolView['entries']): boolean {
     const nowMs = this.#engine.session.nowMs();
     for (const { kind, mine, deviceId, timeMs } of entries) {
@@ -197,7 +209,10 @@ class OwnDevices implements DevicePluginOf<typeof ownDevices> {
     return entries.every(({ mine, timeMs }) => !mine || timeMs <= nowMs);
   }
 
-  /** A node may lag, or leave a pool out of its list. The chain decides whether the person is a member. */
+  /**
+   * Opens the pools that the person's devices have listed, because a node may lag or omit a pool from its list. The
+   * chain decides whether the person is a member.
+   */
   async #openListedPools(): Promise<void> {
     const engine = this.#engine;
     for (const ref of listedPools(this.#values)) {

@@ -1,11 +1,11 @@
-// A draft that would be lost is kept in "My devices".
+// Saves a draft that would otherwise be lost to "My devices".
 
 import type { FeatureContext } from '../../engine/context.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import { withSource } from '../../pool/write-message.ts';
 import { say } from './texts.ts';
 
-/** Keeps a draft that another device has replaced without knowing it. */
+/** Saves a draft that another device has replaced without having seen it. */
 export async function saveDraft(
   engine: FeatureContext,
   openPool: OpenPool,

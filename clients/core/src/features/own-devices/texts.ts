@@ -1,4 +1,4 @@
-// The texts for people about the person’s own devices.
+// The user-facing texts about the person’s own devices.
 
 import { textsOf } from '../../base/text/wording.ts';
 

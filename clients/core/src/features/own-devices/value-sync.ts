@@ -1,5 +1,5 @@
-// Exchanges the shared values with the person's connected devices. Both sides compare whole sections first, so a device
-// that was away, or was set back to an old copy, needs no memory of what it has missed.
+// Exchanges the shared values with the person's connected devices. Both sides first compare the digests of whole
+// sections, so a device that was offline or was restored from an old copy need not remember what it has missed.
 
 import {
   type ChannelFrame,
@@ -13,20 +13,20 @@ import type { SharedValues } from '../../identity/values/shared-values.ts';
 import type { Peer } from '../../net/mesh/peer.ts';
 import { CONTROL_BUFFER_HIGH_BYTES } from '../../records/limits.ts';
 
-/** The bytes that a value needs beside its content: CBOR's lengths and the version. */
+/** CBOR's lengths and the version add this many bytes to a value's content. */
 const VALUE_OVERHEAD_BYTES = 16;
 
 export interface ValueSyncDeps {
   readonly values: SharedValues;
-  /** A device has sent all that this one lacked. */
+  /** Called when another device has sent all the values that this device lacked. */
   onReceivedAll(): void;
   onStoreFailed(): void;
 }
 
 interface Outbox {
-  /** Keys that are not sent yet, by section. */
+  /** For each section, the map has the keys that have not been sent yet. */
   readonly unsent: Map<string, Set<string>>;
-  /** The device waits for `valuesSent`. */
+  /** If true, the peer is waiting for `valuesSent`. */
   isAnswering: boolean;
 }
 
@@ -49,7 +49,7 @@ export class ValueSync {
     this.#peers.delete(peer);
   }
 
-  /** Sends changed values to all devices but the one (hex) that they came from. */
+  /** Sends changed values to all connected devices except `from`, the id (in hex) of the device that they came from. */
   onChanged(section: string, keys: readonly string[], from: string | undefined): void {
     for (const [peer, outbox] of this.#peers) {
       if (peer.device === from) continue;
@@ -76,7 +76,7 @@ export class ValueSync {
     } else if (frame.type === 'valuesSent') this.#deps.onReceivedAll();
   }
 
-  /** Sends as much as the channel has room for. */
+  /** Sends as many values as fit into the channel's buffer. */
   pump(peer: Peer): void {
     const outbox = this.#peers.get(peer);
     if (outbox === undefined) return;

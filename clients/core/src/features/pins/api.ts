@@ -1,14 +1,14 @@
-// Messages that owners have pinned, or marked as important.
+// Declares the action with which owners pin messages or mark them as important.
 
 import type { Acted } from '../../engine/feature.ts';
 import { inPool } from '../../engine/feature.ts';
 import type { FileEntry, Id, TextEntry } from '../../view/entries.ts';
 
-/** An owner has marked the message. It counts as important once enough owners support that. */
+/** Describes a message that an owner has marked as important. The message counts as important once enough owners confirm that. */
 export interface Importance {
-  /** The owners who marked or confirmed it. */
+  /** These owners have marked or confirmed the message. */
   readonly userIds: readonly Id[];
-  /** How many more must confirm it; 0 if it counts. */
+  /** This many more owners must confirm the message. At 0, the message counts as important. */
   readonly missing: number;
 }
 
@@ -21,7 +21,10 @@ declare module '../../view/entries.ts' {
 
 declare module '../../view/pool.ts' {
   interface PoolView {
-    /** The messages that are pinned or have `importance`, however old, oldest first. Omitted if there are none. */
+    /**
+     * Lists the messages that are pinned or have `importance`, however old, oldest first. The field is omitted if there
+     * are none.
+     */
     readonly marked?: readonly (TextEntry | FileEntry)[];
   }
 }
@@ -29,7 +32,10 @@ declare module '../../view/pool.ts' {
 export const pins = {
   name: 'pins',
   actions: {
-    /** For owners. `confirm` supports the `important` of another owner. Not for whispers. */
+    /**
+     * Lets an owner pin a message or mark it as important. `confirm` supports another owner's `important`. Whispers
+     * cannot be marked.
+     */
     markEntry:
       inPool<
         (poolId: Id, entryId: Id, mark: 'pin' | 'important' | 'confirm', isOn: boolean) => Acted

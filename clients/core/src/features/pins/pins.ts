@@ -1,3 +1,5 @@
+// Writes and aggregates the relations with which owners pin messages or mark them as important.
+
 import { failed, succeeded } from '../../base/result.ts';
 import type { DevicePluginOf } from '../../engine/feature.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
@@ -14,7 +16,7 @@ type PoolForPins = Pick<
   'entries' | 'isOwner' | 'message' | 'writeSecond' | 'rules' | 'authors'
 >;
 
-/** A message that an owner has marked is shown, however old it is. */
+/** A message that an owner has pinned or marked as important is shown, however old it is. */
 const fetchesMessage = ({ isByOwner, value }: Relation<boolean>) => isByOwner && value;
 const read = ({ on }: { readonly on: 0 | 1 }) => on === 1;
 const PIN = relationKind('pin', { read, fetchesMessage });

@@ -1,4 +1,4 @@
-// Questions with options, on which the members vote. Everybody sees who has chosen what.
+// Declares polls: questions with options, on which the members vote. Everybody sees who has chosen what.
 
 import { array, map, uint } from '@rockpool/protocol';
 import { failuresOf } from '../../base/result.ts';
@@ -9,40 +9,46 @@ import type { SendOptions } from '../../pool/write-message.ts';
 import type { Id, PersonView } from '../../view/entries.ts';
 
 export interface NewPoll {
-  /** One line of at most 300 characters. */
+  /** The question is one line of at most 300 characters. */
   readonly question: string;
-  /** 2 to 12 different ones, each of at most 100 characters. Blank ones are left out. */
+  /** A poll needs 2 to 12 different options, each of at most 100 characters. Blank options are dropped. */
   readonly options: readonly string[];
-  /** A person may choose several options. */
+  /** If true, a person may choose several options. */
   readonly isMultiple?: boolean;
 }
 
-/** A poll is always for everybody. */
+/** A poll is always for all members, so it cannot be whispered. */
 export type PollOptions = Pick<SendOptions, 'sendId'>;
 
 export interface Poll {
   readonly question: string;
   readonly options: readonly {
     readonly text: string;
-    /** In the order of their votes. */
+    /** The voters are in the order of their votes. */
     readonly voters: readonly PersonView[];
-    /** This person has chosen it. */
+    /** The field is true if this person has chosen the option. */
     readonly isMine: boolean;
   }[];
   readonly isMultiple: boolean;
-  /** The newest text, if the author has edited it with 0.2.0, which knew no polls. The votes stay with the options above. */
+  /**
+   * The field has the newest text if the author edited the poll with version 0.2.0, which did not support polls. The
+   * votes still refer to the original options.
+   */
   readonly editedText?: string;
-  /** Votes that were cast before the closing still count when they arrive. */
+  /** Votes that were cast before the poll closed still count if they arrive later. */
   readonly isClosed: boolean;
-  /** The people who have chosen anything. */
+  /** Counts the people who have chosen at least one option. */
   readonly voterCount: number;
-  /** It is open, and this person has asked it or is an owner. */
+  /** The field is true if the poll is open and this person created it or is an owner. */
   readonly mayClose: boolean;
 }
 
 declare module '../../view/entries.ts' {
   interface Aggregations {
-    /** Only a text has one. Its `text` has the question and the numbered options, which is all that versions without polls show. */
+    /**
+     * Only a text entry can be a poll. The entry's `text` has the question and the numbered options, which is all that
+     * versions without polls show.
+     */
     readonly poll?: Poll;
   }
 }
@@ -78,7 +84,10 @@ declare module '../../base/errors.ts' {
 
 export const failed = failuresOf(ERRORS);
 
-/** This is more options than a poll may have, so that too many options fail with the poll's own error. */
+/**
+ * This bound is far above the number of options that a poll may have, so that too many options fail with the poll's own
+ * error.
+ */
 const GIVEN_MAX = 1_000;
 
 export const polls = {
@@ -90,7 +99,7 @@ export const polls = {
       [map({ question: anyText, options: array(anyText, GIVEN_MAX) }, { isMultiple: flag })],
       inPool<(poolId: Id, poll: NewPoll) => Acted<{ readonly entryId: Id }>>(),
     ),
-    /** Like `createPoll`, for a client that repeats what it may not have sent. */
+    /** Works like `createPoll`, for a client that repeats a call whose poll may not have been sent. */
     sendPoll:
       inPool<
         (poolId: Id, poll: NewPoll, options?: PollOptions) => Acted<{ readonly entryId: Id }>
@@ -100,7 +109,7 @@ export const polls = {
       ['entry', array(uint(), GIVEN_MAX)],
       inPool<(poolId: Id, entryId: Id, choices: readonly number[]) => Acted>(),
     ),
-    /** For the person who has asked, and for owners. A poll cannot be opened again. */
+    /** The poll's author or an owner can close it. A closed poll cannot be reopened. */
     closePoll: forPrograms(['entry'], inPool<(poolId: Id, entryId: Id) => Acted>()),
   },
 } as const;

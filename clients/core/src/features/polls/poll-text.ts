@@ -1,4 +1,4 @@
-// A poll as a text: the question, and below it the numbered options. Pure.
+// Formats and parses a poll as text: the question, followed by the numbered options. The functions are pure.
 
 import { toCleanLine } from '@rockpool/protocol';
 import {
@@ -13,7 +13,7 @@ export interface Asked {
   readonly options: readonly string[];
 }
 
-/** Undefined unless it is a valid poll after cleaning. */
+/** Returns undefined unless the poll is valid after cleaning. */
 export function textOfPoll(typed: Asked): string | undefined {
   const question = toCleanLine(typed.question);
   const options = typed.options.map((option) => toCleanLine(option)).filter((it) => it !== '');
@@ -29,7 +29,7 @@ export function textOfPoll(typed: Asked): string | undefined {
   return isValid ? [question, ...numbered].join('\n') : undefined;
 }
 
-/** [CON-9] Undefined if the text has another form. */
+/** [CON-9] Returns undefined if the text does not have the format of a poll. */
 export function pollInText(text: string): Asked | undefined {
   const [question = '', ...lines] = text.split('\n');
   const isPoll = lines.length >= OPTIONS_MIN && lines.length <= OPTIONS_MAX;

@@ -1,3 +1,5 @@
+// Creates polls, writes votes, and aggregates the votes into each poll's result.
+
 import { succeeded } from '../../base/result.ts';
 import type { Acted, DevicePluginOf } from '../../engine/feature.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';

@@ -1,4 +1,5 @@
-// Pinning and archiving pools in a person's list. docs/using/pools.md says how people see it.
+// Declares the action that pins or archives a pool in a person's list. docs/using/pools.md describes the feature for
+// users.
 
 import type { Acted } from '../../engine/feature.ts';
 import { inPool } from '../../engine/feature.ts';
@@ -8,7 +9,7 @@ type ListPlace = 'pinned' | 'archived';
 
 declare module '../../view/pool.ts' {
   interface PoolView {
-    /** Where the person has put the pool in their list. No other member learns it. */
+    /** Says whether the person has pinned or archived the pool in their list. No other member learns of that choice. */
     readonly listPlace?: ListPlace;
   }
 }

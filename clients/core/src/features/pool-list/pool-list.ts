@@ -1,3 +1,5 @@
+// Stores whether the person has pinned or archived a pool, in the values that their devices share.
+
 import { succeeded } from '../../base/result.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
 import type { DevicePluginOf } from '../../engine/feature.ts';

@@ -1,4 +1,4 @@
-// Making pools, and changing their members and rules.
+// Declares the actions that create pools and change their members and rules.
 
 import { failuresOf } from '../../base/result.ts';
 import type { Acted } from '../../engine/feature.ts';
@@ -8,15 +8,15 @@ import type { Id } from '../../view/entries.ts';
 import type { PoolRules } from '../../view/pool.ts';
 
 export interface InviteView {
-  /** The id under which the pool's open invites list it. */
+  /** The pool's open invites list the invite under this id. */
   readonly id: Id;
   readonly link: string;
-  /** The same invite with the names of the pool and of the person. */
+  /** This link is for the same invite, but also carries the names of the pool and of the inviting person. */
   readonly namedLink: string;
   readonly expiryMs: number;
 }
 
-/** `pool` and `by` are the names that the pool and the owner had then. */
+/** `pool` and `by` are the names that the pool and the removing owner had at the time. */
 export interface RemovalNotice {
   readonly poolId: Id;
   readonly pool: string;
@@ -26,18 +26,18 @@ export interface RemovalNotice {
 
 declare module '../../view/account.ts' {
   interface Me {
-    /** The pools from which the person was removed, until `dismissRemoval`; omitted if there is none. */
+    /** Lists the pools from which the person was removed, until `dismissRemoval`. The field is omitted if there are none. */
     readonly removedFrom?: readonly RemovalNotice[];
-    /** The pools that the person has left, of which a client must keep nothing; omitted if there is none. */
+    /** Lists the pools that the person has left, of which a client must keep nothing. The field is omitted if there are none. */
     readonly leftPoolIds?: readonly Id[];
   }
 }
 
 declare module '../../view/pool.ts' {
   interface PoolView {
-    /** What the invite link said, as long as `hasInventedName` is set. */
+    /** These names come from the invite link, and are present only while `hasInventedName` is set. */
     readonly invitedAs?: InviteNames;
-    /** This person is the only owner of a pool that has grown, and has not declined to choose a second one. */
+    /** This person is the only owner of a pool that has grown, and has not declined to choose a second owner. */
     readonly asksForOwner?: true;
   }
 }
@@ -82,9 +82,12 @@ export const pools = {
   errors: ERRORS,
   actions: {
     createPool: onDevice<(name: string) => Acted<{ readonly poolId: Id }>>({ order: 'queued' }),
-    /** For owners. */
+    /** Only owners can rename a pool. */
     renamePool: inPool<(poolId: Id, name: string) => Acted>({ isNotForOwnPool: true }),
-    /** `uses`: how many people the link admits; 1 by default. `days`: 1 to 30; 7 by default. A private chat takes no invite. */
+    /**
+     * `uses` is how many people the link admits (1 by default). `days` is how long the link is valid, from 1 to 30 (7
+     * by default). A private chat cannot have invites.
+     */
     invite: inPool<(poolId: Id, uses?: number, days?: number) => Acted<InviteView>>({
       isNotForOwnPool: true,
       order: 'queued',
@@ -93,18 +96,21 @@ export const pools = {
       isNotForOwnPool: true,
       order: 'queued',
     }),
-    /** Ends the membership of a user, or that of this person. What was written stays with the others. */
+    /** Ends the membership of another user or of this person. The other members keep what that user wrote. */
     endMembership: inPool<(poolId: Id, userId: Id) => Acted>({
       isNotForOwnPool: true,
       order: 'queued',
       isLocal: true,
     }),
-    /** For owners. Ends the membership of another user, and deletes their texts and files for everybody. It can be repeated. */
+    /**
+     * Lets an owner end another user's membership and delete that user's texts and files for everybody. The action can
+     * be repeated.
+     */
     removeWithMessages: inPool<(poolId: Id, userId: Id) => Acted>({
       isNotForOwnPool: true,
       order: 'queued',
     }),
-    /** For owners. A silenced member only reads, votes, and whispers to owners. */
+    /** Lets an owner silence a member, who can then only read, vote, and whisper to owners. */
     setSilenced: inPool<(poolId: Id, userId: Id, isSilenced: boolean) => Acted>({
       isNotForOwnPool: true,
       order: 'queued',
@@ -113,13 +119,16 @@ export const pools = {
       isNotForOwnPool: true,
       order: 'queued',
     }),
-    /** For owners. Changes the given rules. */
+    /** Lets an owner change the given rules. */
     setRules: inPool<(poolId: Id, rules: Partial<Omit<PoolRules, 'silenced'>>) => Acted>(),
-    /** This device deletes older messages and files of the pool, also if the pool keeps them. 0: never. */
+    /**
+     * Makes this device delete the pool's messages and files after `days`, even if the pool keeps them longer. With 0,
+     * the device has no limit of its own.
+     */
     setKeptDaysHere: inPool<(poolId: Id, days: number) => Acted>({ isLocal: true }),
-    /** Ends `asksForOwner` of a pool for good, on all the person's devices. */
+    /** Clears a pool's `asksForOwner` for good, on all the person's devices. */
     declineSecondOwner: atOnce<(poolId: Id) => void>(),
-    /** Takes a pool off `me.removedFrom`, on all the person's devices. */
+    /** Removes a pool from `me.removedFrom`, on all the person's devices. */
     dismissRemoval: atOnce<(poolId: Id) => void>(),
   },
 } as const;

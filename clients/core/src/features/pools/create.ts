@@ -32,7 +32,7 @@ import { failed, type InviteView } from './api.ts';
 
 const TRIES_MAX = 3;
 
-/** `naming` has the name, by the pool's id, while the pool is open but its name is not written yet. */
+/** `naming` maps the pool's id to its name while the pool is open but the name has not been written yet. */
 export async function createPool(
   engine: FeatureContext,
   name: string,
@@ -66,7 +66,7 @@ export async function createPool(
   return failed('CHAIN_STALE');
 }
 
-/** Whom an invite admits: the users with these ids for a year, or whoever has its link. */
+/** An invite admits either the users with the given ids, for a year, or whoever has its link. */
 type Admitted =
   | { readonly userIds: readonly Id[] }
   | { readonly uses?: number | undefined; readonly days?: number | undefined };
@@ -81,7 +81,10 @@ export async function createInvite(
   return signInvite(engine, openPool, admitted, 'member');
 }
 
-/** Unlike `createInvite`, it also invites into a private chat, so there only the partner may get the link. */
+/**
+ * Unlike `createInvite`, this function also invites into a private chat, in which case only the partner may be given
+ * the link.
+ */
 export async function signInvite(
   engine: FeatureContext,
   openPool: OpenPool,
@@ -139,7 +142,10 @@ function termsOf(admitted: Admitted) {
   return fits ? { fields: { uses }, lifeMs: days * DAY_MS } : undefined;
 }
 
-/** A name for this pool alone may be too long for a link. The usual name must not stand in, because it may be a secret. */
+/**
+ * The person's name is omitted if their alias in this pool is too long for a link. The usual name must not be used
+ * instead, because it may be a secret.
+ */
 function namesIn(openPool: OpenPool): Pick<InviteLink, 'name' | 'by'> {
   const [pool, me] = [openPool.view(), openPool.people.person(openPool.userId)];
   const fits = utf8(me.name).length <= DISPLAY_NAME_BYTES_MAX;

@@ -1,4 +1,4 @@
-// The names that an invite link has brought. They are kept until the pool's own name arrives, which can take days.
+// Stores the names that an invite link carried until the pool's own name arrives, which can take days.
 
 import {
   DISPLAY_NAME_BYTES_MAX,
@@ -24,7 +24,7 @@ const rowSchema = map(
 
 const kept = new WeakMap<FeatureContext, InvitedNames>();
 
-/** Joining keeps the names, and the open pool shows them. */
+/** Each engine has one instance, because the code that joins a pool stores the names and the open pool shows them. */
 export function invitedNamesOf(engine: FeatureContext): InvitedNames {
   const names = kept.get(engine) ?? new InvitedNames(engine);
   kept.set(engine, names);
@@ -39,7 +39,7 @@ class InvitedNames {
     this.#engine = engine;
   }
 
-  /** A row that is damaged or newer counts as absent: the pool then says that its name is not known. */
+  /** A row that is damaged or from a newer version counts as absent, so the pool then says that its name is not known. */
   async load(): Promise<void> {
     for (const [key, row] of await this.#engine.platform.store.list(rowKeys.invitedAs)) {
       const decoded = decodeCbor(row, rowSchema, ROW_BYTES_MAX);
@@ -53,7 +53,7 @@ class InvitedNames {
     return this.#byPool.get(poolId);
   }
 
-  /** Call it before joining, so that the pool is never shown without the names. */
+  /** Call this method before joining, so that the pool is never shown without the names. */
   keep(link: InviteLink): void {
     const [poolId, names] = [toHex(link.pool[1]), namesOfInvite(link)];
     if (names === undefined) return;

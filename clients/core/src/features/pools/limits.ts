@@ -1,4 +1,4 @@
-// The limits of this feature. Each name ends with its unit.
+// The limits for managing pools. Each name ends with its unit.
 
-/** The only owner of a pool of this size is asked for a second one. */
+/** Once a pool has this many members, a sole owner is asked to choose a second owner. */
 export const SECOND_OWNER_FROM_MEMBERS = 5;

@@ -1,3 +1,6 @@
+// Connects the actions for pools, their members and their rules to the engine, and tells the person when they are
+// removed or made an owner.
+
 import { equalBytes, oneOf, POOL_NAME_BYTES_MAX, toCleanLine, toHex } from '@rockpool/protocol';
 import { succeeded } from '../../base/result.ts';
 import { nameFailure } from '../../base/text/name-failure.ts';
@@ -29,7 +32,7 @@ declare module '../../pool/sleep/summary.ts' {
   }
 }
 
-/** The section of the shared values with the pools in which the person has declined a second owner. */
+/** This section of the shared values lists the pools in which the person has declined to choose a second owner. */
 const SOLE = 'sole';
 const soleSchema = oneOf(1);
 
@@ -44,7 +47,7 @@ export function start(engine: FeatureContext, { values }: SignIn): DevicePluginO
     load: () => invited.load(),
     actions: {
       createPool: (typed) => {
-        // A pool without a name shows a generated one.
+        // An empty name is allowed, because a pool without a name shows a generated one.
         const name = toCleanLine(typed);
         return (
           (name !== '' && nameFailure(name, POOL_NAME_BYTES_MAX)) ||
@@ -159,7 +162,7 @@ async function setKeptDaysHere(openPool: OpenPool, days: number): Acted {
   return succeeded();
 }
 
-/** The newest change of this person's membership, if somebody else has made it. */
+/** Returns the newest change of this person's membership, if somebody else made it. */
 function changeByOther(engine: FeatureContext, openPool: OpenPool) {
   const [, user] = openPool.self.user;
   const chain = engine.chains.pool(openPool.ref);
@@ -181,7 +184,7 @@ function tellOfOwnership(engine: FeatureContext, openPool: OpenPool): void {
   if (change) engine.notify('info', say('madeOwner', { name: change.name, pool: change.pool }));
 }
 
-/** Tells the person if somebody else has removed them, because the pool disappears. */
+/** Tells the person if somebody else has removed them, because the pool disappears from their list. */
 function tellOfRemoval(engine: FeatureContext, openPool: OpenPool, notices: RemovalNotices): void {
   const end = changeByOther(engine, openPool);
   if (end === undefined) return;

@@ -1,5 +1,5 @@
-// The pools from which somebody has removed the person. Each stays in the list of all own devices until it is dismissed, because
-// the person may be away when the pool disappears.
+// Tracks the pools from which somebody has removed the person. Each notice stays on all the person's devices until it
+// is dismissed, because the person may be away when the pool disappears.
 
 import { FULL_NAME_BYTES_MAX, map, text, uint } from '@rockpool/protocol';
 import type { SharedValues } from '../../identity/values/shared-values.ts';
@@ -26,7 +26,10 @@ export class RemovalNotices {
     });
   }
 
-  /** The version comes from `seq`, the removal's place in the chain: a device that learns of it later repeats no dismissed note. */
+  /**
+   * The version is derived from `seq`, the removal's position in the chain, so that a device that learns of the removal
+   * later does not bring back a dismissed notice.
+   */
   add({ poolId, ...notice }: RemovalNotice, seq: number): void {
     this.#values.raise(SECTION, poolId, 2 * seq, notice).catch(this.#onStoreFailed);
   }

@@ -1,4 +1,4 @@
-// Links that take something back: they end a membership, lower an owner, or withdraw an invite.
+// Submits the chain entries that revoke access: they end a membership, demote an owner, or withdraw an invite.
 
 import { fromHex } from '@rockpool/protocol';
 import type { ActionResult } from '../../base/result.ts';
@@ -14,7 +14,7 @@ import { entryId } from '../../records/logs/entry-id.ts';
 import type { Id } from '../../view/entries.ts';
 import { failed } from './api.ts';
 
-/** The member's logs end at the lengths that are stored here. Devices that hold more records report them afterwards. */
+/** The member's logs end at the lengths that this device has stored. Devices that have more records report them afterwards. */
 export async function endMembership(
   engine: FeatureContext,
   openPool: OpenPool,
@@ -39,7 +39,7 @@ export async function endMembership(
   return isDone ? succeeded() : resultOf(submitted);
 }
 
-/** [CON-16] The removal comes first, so that the member can add nothing meanwhile. */
+/** [CON-16] The member is removed before their messages are deleted, so that they cannot add messages meanwhile. */
 export async function removeWithMessages(
   engine: FeatureContext,
   openPool: OpenPool,
@@ -54,7 +54,8 @@ export async function removeWithMessages(
   const { logs, authors, rules } = openPool;
   const isTheirs = (logKey: string) => authors.userOf(deviceOf(logKey)) === userId;
   const expiredMs = rules.expiredBeforeMs(engine.session.nowMs());
-  // Headers decide, because a body may be hidden here. Other kinds stay, because some hold the secrets of a folder.
+  // Messages are recognised by their headers, because a body may be hidden on this device. Other kinds of records stay,
+  // because some contain the secrets of a shared folder.
   const isMessage = ({ header: { kind, ms } }: StoredRecord) =>
     (kind === 'text' || kind === 'file') && ms >= expiredMs;
   const retract = (records: readonly StoredRecord[]) =>
@@ -82,12 +83,14 @@ export async function setRole(
   if (role === 'member' && isOnlyOwner(engine, openPool, userId)) return failed('POOL_ONLY_OWNER');
   const { user } = member.entry;
   if (role === 'owner') {
-    // In a large pool, nothing else asks about this member. If no node answers, the change fails too.
+    // The member's chain is refreshed, because in a large pool nothing else would reveal a deleted account. If no node
+    // answers, the role change fails anyway.
     if (engine.session.online) await engine.chains.refreshUser(user);
     if (engine.chains.isDeleted(user)) return failed('MEMBER_DELETED');
   }
   const submitted = await changePool(engine, openPool.ref, { kind: 'pool.role', user, role });
-  // The person may leave the pool next, and nodes then take no push of theirs.
+  // The new owner's push is awaited, because the person may leave the pool next, after which nodes accept no push from
+  // them.
   if (role === 'owner' && submitted !== 'offline' && submitted.ok)
     for (const plugin of openPool.plugins.values()) await plugin.onMadeOwner?.(userId);
   return unlessDone(
@@ -110,7 +113,10 @@ export async function withdrawInvite(
   return unlessDone(engine, openPool, submitted, () => !isOpen());
 }
 
-/** Another owner may have made the same change at the same moment. */
+/**
+ * A refused change still succeeds if it has taken effect, because another owner may have made the same change at the
+ * same moment.
+ */
 async function unlessDone(
   engine: FeatureContext,
   openPool: OpenPool,
@@ -122,13 +128,16 @@ async function unlessDone(
   return isDone() ? succeeded() : resultOf(submitted);
 }
 
-/** This person is an owner, and the other members would have none without them. A deleted one is of no use to anybody. */
+/**
+ * Returns whether `userId` is this person, and the other members would have no owner without them. An owner whose
+ * account is deleted does not count.
+ */
 export function isOnlyOwner({ chains }: FeatureContext, openPool: OpenPool, userId: Id): boolean {
   const all = openPool.members.all();
   if (userId !== openPool.userId || all.get(userId)?.entry.role !== 'owner') return false;
   const others = [...all].flatMap(([id, { entry }]) => (id === userId ? [] : entry));
   const living = others.filter(({ user }) => !chains.isDeleted(user));
-  // The chain demands an owner even for members who are all deleted.
+  // The chain demands an owner even if all remaining members' accounts are deleted.
   const needing = living.length > 0 ? living : others;
   return needing.length > 0 && needing.every(({ role }) => role === 'member');
 }

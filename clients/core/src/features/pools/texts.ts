@@ -1,4 +1,4 @@
-// The texts for people about pools.
+// The user-facing texts about pools.
 
 import { textsOf } from '../../base/text/wording.ts';
 

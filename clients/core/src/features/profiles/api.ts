@@ -1,4 +1,4 @@
-// The names and pictures of a person and of this device, and the picture of a pool.
+// Declares the actions that set the person's name and picture, this device's name, and a pool's picture.
 
 import { failuresOf } from '../../base/result.ts';
 import type { Acted } from '../../engine/feature.ts';
@@ -7,20 +7,20 @@ import type { Id } from '../../view/entries.ts';
 
 declare module '../../view/account.ts' {
   interface Me {
-    /** A `data:` URL, if the person has chosen a picture. */
+    /** The picture is a `data:` URL, and is omitted unless the person has chosen one. */
     readonly picture?: string;
   }
 }
 
 declare module '../../view/pool.ts' {
   interface MemberView {
-    /** A `data:` URL, if the person has chosen a picture. */
+    /** The picture is a `data:` URL, and is omitted unless the member has chosen one. */
     readonly picture?: string;
-    /** The picture is the one that the person chose for this pool. */
+    /** The field is set if `picture` is the one that the member chose for this pool only. */
     readonly hasAliasPicture?: true;
   }
   interface PoolView {
-    /** A `data:` URL, if an owner has chosen a picture. */
+    /** The picture is a `data:` URL, and is omitted unless an owner has chosen one. */
     readonly picture?: string;
   }
 }
@@ -50,13 +50,16 @@ export const profiles = {
     }),
     /** Names this device. The members of its pools see the name. */
     renameDevice: onDevice<(name: string) => Acted>({ order: 'queued', opensAllPools: true }),
-    /** A JPEG of at most PICTURE_BYTES_MAX; without one, the picture is removed. */
+    /** Sets the person's picture to a JPEG of at most PICTURE_BYTES_MAX. Without `image`, the picture is removed. */
     setPicture: onDevice<(image?: Uint8Array) => Acted>({ order: 'queued', opensAllPools: true }),
-    /** Another name for this person in one pool; without one, the usual name counts. Members can still learn the usual name. */
+    /**
+     * Sets another name for this person in one pool. Without `name`, the usual name applies again. Members can still
+     * learn the usual name.
+     */
     setAlias: inPool<(poolId: Id, name?: string) => Acted>(),
-    /** Another picture for this person in one pool; without one, the usual picture counts. */
+    /** Sets another picture for this person in one pool. Without `image`, the usual picture applies again. */
     setAliasPicture: inPool<(poolId: Id, image?: Uint8Array) => Acted>(),
-    /** For owners. A JPEG of at most PICTURE_BYTES_MAX; without one, the picture is removed. */
+    /** Lets an owner set the pool's picture to a JPEG of at most PICTURE_BYTES_MAX. Without `image`, the picture is removed. */
     setPoolPicture: inPool<(poolId: Id, image?: Uint8Array) => Acted>(),
   },
 } as const;

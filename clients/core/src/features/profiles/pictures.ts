@@ -1,4 +1,4 @@
-// The newest picture of a pool, and of each of its people.
+// Tracks the newest picture of a pool and of each of its members.
 
 import type { Bytes } from '@rockpool/protocol';
 import { toBase64url } from '@rockpool/protocol';
@@ -9,7 +9,7 @@ import type { NewestRecords } from '../../records/readers.ts';
 type PoolForPictures = Pick<OpenPool, 'authors' | 'memberChanged' | 'newestRecords'>;
 
 interface Picture {
-  /** Who has set it (hex). */
+  /** This is the id (in hex) of the user who set the picture. */
   readonly user: string;
   readonly image: Bytes;
   url?: string;
@@ -19,7 +19,7 @@ const POOL = 'pool';
 const aliasName = (user: string) => `alias/${user}`;
 
 export class Pictures {
-  /** By user (hex), `aliasName` or POOL. */
+  /** Each key is a user id in hex, a result of `aliasName`, or POOL. */
   readonly #pictures: NewestRecords<Picture>;
 
   constructor(openPool: PoolForPictures) {
@@ -37,12 +37,12 @@ export class Pictures {
     });
   }
 
-  /** Empty if the user (hex) has removed the picture; undefined if there never was one. */
+  /** Returns an empty array if `user` (an id in hex) has removed their picture, and undefined if they never had one. */
   image(user: string): Uint8Array | undefined {
     return this.#pictures.of(user)?.image;
   }
 
-  /** A `data:` URL of the user's (hex) picture for this pool only. */
+  /** Returns a `data:` URL of the picture that `user` (an id in hex) has chosen for this pool only. */
   aliasUrl(user: string): string | undefined {
     return this.url(aliasName(user));
   }
@@ -51,11 +51,11 @@ export class Pictures {
     return this.url(POOL);
   }
 
-  /** A `data:` URL of the user's (hex) usual picture. */
+  /** Returns a `data:` URL of the usual picture of `user` (an id in hex). */
   url(user: string): string | undefined {
     const picture = this.#pictures.of(user);
     if (picture === undefined || picture.image.length === 0) return undefined;
-    // Browsers need no padding there.
+    // Browsers need no base64 padding in a `data:` URL.
     picture.url ??= `data:image/jpeg;base64,${toBase64url(picture.image).replaceAll('-', '+').replaceAll('_', '/')}`;
     return picture.url;
   }

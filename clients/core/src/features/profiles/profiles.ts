@@ -1,3 +1,5 @@
+// Writes the names, aliases and pictures of the person, the device and the pool, and adds the pictures to the views.
+
 import {
   DISPLAY_NAME_BYTES_MAX,
   FULL_NAME_BYTES_MAX,
@@ -23,7 +25,7 @@ export function start(
 ): DevicePluginOf<typeof profiles> {
   const userId = toHex(account.user[1]);
   const picturesIn = new WeakMap<OpenPool, Pictures>();
-  /** The pictures of the first pool that has the person's usual picture, or a record that removes it. */
+  /** Returns the pictures of the first pool that has the person's usual picture, or a record that removes it. */
   const newest = () =>
     names
       .writtenPools()
@@ -73,7 +75,7 @@ function poolPlugin(openPool: OpenPool, pictures: Pictures): PoolPluginOf<typeof
         openPool.isOwner ? setPicture([openPool], image, 'pool') : failed('POOL_OWNERS_ONLY'),
     },
     view: () => (pictures.poolUrl === undefined ? {} : { picture: pictures.poolUrl }),
-    // Only a chat shows a member's picture in the list of pools.
+    // The summary drops members' pictures, because only a private chat shows one in the list of pools.
     summary: () => ({
       shorten: (view) => ({
         ...view,

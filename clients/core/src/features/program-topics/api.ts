@@ -1,4 +1,5 @@
-// Topics whose code is not in the engine but in the program that runs it, such as the shared folders of an agent.
+// Declares the topics whose code is in the program that runs the engine rather than in the engine, such as an agent's
+// shared folders.
 
 import type { Bytes } from '@rockpool/protocol';
 import type { Platform } from '../../base/ports.ts';
@@ -6,41 +7,47 @@ import type { MeshDevice } from '../../net/mesh/mesh-deps.ts';
 import type { FileConnection, Peer } from '../../net/mesh/peer.ts';
 import type { LivePeer, Topic, TopicDeps } from '../../pool/live/topic.ts';
 
-/** A topic of the program itself, whose code is not in the engine. It may also use the connections for files. */
+/** Unlike the engine's own topics, a program's topic may also use the connections for files. */
 export interface ProgramTopic extends Topic {
-  /** False if the frame is not for this topic. The frame's bytes are valid only during the call. */
+  /** Returns false if the frame is not for this topic. The frame's bytes are valid only during the call. */
   onBulk(peer: LivePeer, frame: Bytes): boolean;
-  /** A connection for files has opened, or can take more data again. */
+  /** Called when a connection for files has opened, or can accept more data again. */
   onBulkReady(peer: LivePeer): void;
-  /** What was on its way on an extra connection is lost. */
+  /** Called when an extra connection has closed, which loses any data that was in flight on it. */
   onExtraClosed(peer: LivePeer): void;
 }
 
 export interface ProgramTopicDeps extends TopicDeps {
-  /** The connections for files to a device of `peers`. */
+  /** Returns the connections for files to one of the devices in `peers`. */
   files(peer: LivePeer): FileConnection & Pick<Peer, 'extra'>;
-  /** Whether the servers report the device. */
+  /** Returns whether the servers report the device as online. */
   isOnline(id: string): boolean;
-  /** A device of a member or former member, expired or not. */
+  /** Finds a device of a member or former member, even if the device has expired. */
   knownDevice(id: string): MeshDevice | undefined;
   describe(id: string): DeviceDescription;
-  /** [CHAT-7] Whether the pool was this person's private chat, and the device is that of somebody who came later. */
+  /** [CHAT-7] Returns whether the pool was this person's private chat and the device belongs to somebody who joined later. */
   isNewToChat?(id: string): boolean;
-  /** Whether a server has confirmed this device's clock. */
+  /** Returns whether a server has confirmed this device's clock. */
   isClockRight(): boolean;
 }
 
 export interface DeviceDescription {
-  /** The device's newest id. It gets another one with each renewal of its keys. */
+  /** This is the device's newest id. A device gets a new id with each renewal of its keys. */
   readonly id: string;
   readonly name: string | undefined;
   readonly person: string;
-  /** It was shut out, or its person is no member. A device whose keys have only expired is not removed. */
+  /**
+   * The field is true if the device was revoked or its person is not a member. A device whose keys have only expired is
+   * not removed.
+   */
   readonly isRemoved: boolean;
 }
 
 export interface PlatformWithTopics extends Platform {
-  /** By name. Each is made once for each pool that opens, and may use its host only after that call. */
+  /**
+   * The factories are keyed by topic name. Each factory is called once for each pool that opens, and its topic may use
+   * `deps` only after that call has returned.
+   */
   readonly topics?: Readonly<Record<string, (deps: ProgramTopicDeps) => ProgramTopic>>;
 }
 

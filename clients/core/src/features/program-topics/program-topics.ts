@@ -1,3 +1,6 @@
+// Adds the topics that the program supplies to each open pool, and forwards the events of the connections for files to
+// them.
+
 import type { FeatureContext } from '../../engine/context.ts';
 import type { DevicePluginOf } from '../../engine/feature.ts';
 import type { Peer } from '../../net/mesh/peer.ts';

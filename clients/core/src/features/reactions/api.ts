@@ -1,4 +1,4 @@
-// Emoji with which members answer a text or file.
+// Declares reactions: emoji with which members respond to a text or file.
 
 import { failuresOf } from '../../base/result.ts';
 import type { Acted } from '../../engine/feature.ts';
@@ -12,9 +12,9 @@ export interface Reaction {
 
 declare module '../../view/entries.ts' {
   interface Aggregations {
-    /** In the order of their first use. At most REACTIONS_SHOWN_MAX, the most frequent ones. */
+    /** The reactions are in the order of their first use. Only the REACTIONS_SHOWN_MAX most frequent emoji are listed. */
     readonly reactions?: readonly Reaction[];
-    /** The number of reactions that are left out. */
+    /** Counts the reactions that `reactions` omits. */
     readonly moreReactions?: number;
   }
 }
@@ -42,7 +42,7 @@ export const reactions = {
   name: 'reactions',
   errors: ERRORS,
   actions: {
-    /** Adds or removes this person's reaction, which is one emoji. Not for whispers. */
+    /** Adds or removes this person's reaction, which is one emoji. Whispers cannot have reactions. */
     react: inPool<(poolId: Id, entryId: Id, emoji: string, isOn: boolean) => Acted>(),
   },
 } as const;

@@ -1,3 +1,5 @@
+// Recognises and normalises the single emoji of a reaction.
+
 import { utf8 } from '@rockpool/protocol';
 import { REACTION_BYTES_MAX } from '@rockpool/protocol/conversation';
 
@@ -7,7 +9,10 @@ const PLAIN_SYMBOL = /^\P{Emoji_Presentation}$/u;
 
 let graphemes: Intl.Segmenter | undefined;
 
-/** Undefined unless the text is one emoji. A symbol such as ❤ gets its coloured form, so that both count as one reaction. */
+/**
+ * Returns undefined unless the text is one emoji. A symbol such as ❤ gets its coloured form, so that both forms count
+ * as the same reaction.
+ */
 export function asEmoji(typed: string): string | undefined {
   const text = typed.trim();
   if (utf8(text).length > REACTION_BYTES_MAX) return undefined;

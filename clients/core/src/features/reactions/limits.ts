@@ -1,6 +1,6 @@
-// The limits of this feature. Each name ends with its unit.
+// The limits of reactions. Each name ends with its unit.
 
-/** Emoji of one person at one message. */
+/** One person can add at most this many emoji to one message. */
 export const REACTIONS_PER_PERSON_MAX = 10;
-/** Different emoji that a message shows. The others are counted. */
+/** A message shows at most this many different emoji. The remaining reactions are only counted. */
 export const REACTIONS_SHOWN_MAX = 20;

@@ -1,3 +1,5 @@
+// Writes reactions, and aggregates them for each message.
+
 import { succeeded } from '../../base/result.ts';
 import type { Acted, DevicePluginOf } from '../../engine/feature.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
@@ -61,7 +63,8 @@ function aggregate(
   const byEmoji = new Map<string, Set<string>>();
   for (const { value, user, key } of relations.filter(REACTION.has)) {
     const { emoji, isOn } = value;
-    // [CON-13] Unlike under `writers`, a silenced member's reactions do not count.
+    // [CON-13] A silenced member's reactions do not count, unlike those of a member whom only the `writers` rule keeps
+    // from writing.
     if (rules.at(key).silenced?.includes(user) && !authors.isOrWasOwner(user, key.ms)) continue;
     if (isOn) byEmoji.set(emoji, (byEmoji.get(emoji) ?? new Set<string>()).add(user));
     else byEmoji.get(emoji)?.delete(user);

@@ -1,4 +1,4 @@
-// Read receipts: who says that they have seen a message.
+// Declares read receipts, with which members say that they have seen a message.
 
 import type { Acted } from '../../engine/feature.ts';
 import { inPool, onDevice } from '../../engine/feature.ts';
@@ -6,7 +6,10 @@ import type { Id } from '../../view/entries.ts';
 
 declare module '../../view/entries.ts' {
   interface Aggregations {
-    /** The other members who say that they have seen it. Only for this person's messages, and those with `importance`. */
+    /**
+     * These other members say that they have seen the message. The field is set only for this person's messages and for
+     * messages with `importance`.
+     */
     readonly seenBy?: readonly Id[];
   }
 }

@@ -1,3 +1,5 @@
+// Writes this person's read receipts, and aggregates who has seen each message.
+
 import { oneOf } from '@rockpool/protocol';
 import { logOf } from '../../base/log.ts';
 import { succeeded } from '../../base/result.ts';
@@ -42,7 +44,7 @@ class Receipts implements PoolPluginOf<typeof receipts> {
   readonly #openPool: OpenPool;
   readonly #sharesSeen: () => boolean;
   readonly #seen = new SeenLengths();
-  /** For each log, how far the person has read, until that is announced to the pool. */
+  /** For each log, the map has how far the person has read, until that is announced to the pool. */
   readonly #due = new Map<string, number>();
   readonly #telling: Soon;
 
@@ -50,7 +52,7 @@ class Receipts implements PoolPluginOf<typeof receipts> {
     const { platform } = openPool.deps;
     this.#openPool = openPool;
     this.#sharesSeen = sharesSeen;
-    // If this fails or is stopped, the next message that the person sees makes up for it.
+    // If this write fails or is stopped, the receipt for the next message that the person sees covers the earlier ones.
     this.#telling = new Soon(openPool.scope, SEEN_DELAY_MS, () =>
       logOf(platform, 'receipts').spawn(this.#tell(), 'A read receipt was not written.'),
     );
@@ -75,13 +77,15 @@ class Receipts implements PoolPluginOf<typeof receipts> {
     const isImportant = aggregations.importance !== undefined;
     if (entry.whisperTo !== undefined || !(entry.mine || isImportant)) return {};
     const { authors, keeping } = this.#openPool;
-    // History counts as read without having been on a screen.
+    // A member's read position proves nothing for history from before they joined, because history counts as read
+    // without having been on a screen.
     const hasText = (user: string) => {
       const device = authors.deviceOf(user) ?? '';
       const mayBeUnseen = isImportant && keeping.isHistoryFor(device, origin.written);
       return !mayBeUnseen && !keeping.isHiddenFrom(device, origin.written);
     };
-    // The length of a log does not say which text of a message somebody has seen.
+    // Read positions do not count for an edited important message, because a log's length does not say which version
+    // somebody has seen.
     const readers = isImportant && lastEdit ? [] : this.#seen.usersOf(...recordPlace(entry.id));
     const ofThisText = lastEdit ? relations.slice(relations.indexOf(lastEdit) + 1) : relations;
     const acknowledging = ofThisText.filter(ACKNOWLEDGE.has).map(({ user }) => user);
@@ -106,7 +110,10 @@ class Receipts implements PoolPluginOf<typeof receipts> {
     if (this.#due.size > 0) this.#telling.request();
   }
 
-  /** [CON-3] Each `seen` goes to every device, so in a large pool it is written for important messages only. */
+  /**
+   * [CON-3] Returns whether reading this log is reported. Each `seen` record goes to every device, so in a large pool
+   * it is written only for important messages.
+   */
   #isTold(logKey: string): boolean {
     const { authors, members, ignored, entries, userId, deviceId, logs, keeping } = this.#openPool;
     const author = authors.userOf(deviceOf(logKey)) ?? userId;

@@ -1,5 +1,5 @@
-// How much of each first log the members say that they have seen. Lengths, not times: a message that arrives late has
-// not been seen, although newer ones have.
+// Tracks how much of each device's first log the members say that they have seen. Lengths are used rather than times,
+// because a message that arrives late has not been seen although newer ones have.
 
 import { fromHex, type SecondBodies } from '@rockpool/protocol';
 import { SEEN_LOGS_MAX } from '@rockpool/protocol/conversation';
@@ -8,10 +8,13 @@ import { logKeyOf, type StoredRecord } from '../../records/logs/device-log.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 
 export class SeenLengths {
-  /** By log, then by user (hex). */
+  /** The outer map's keys are log keys, and the inner map's keys are user ids in hex. */
   readonly #lengths = new Map<string, Map<string, number>>();
 
-  /** Reads a record of any kind. `onSeen` gets each range [from, to) that is new for its author. */
+  /**
+   * Accepts a record of any kind, and ignores all but `seen` records. `onSeen` gets each range [from, to) that the
+   * record's author has newly seen.
+   */
   add(
     record: StoredRecord,
     authorOf: (record: StoredRecord) => string | undefined,
@@ -41,7 +44,7 @@ export class SeenLengths {
   }
 }
 
-/** The records that say that these lengths of logs were seen. */
+/** Returns the bodies of the `seen` records that report these log lengths. */
 export function seenBodies(
   lengths: readonly (readonly [logKey: string, length: number])[],
 ): readonly SecondBodies['seen'][] {

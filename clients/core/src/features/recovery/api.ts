@@ -1,17 +1,24 @@
-// The paper key, with which a person joins who can make no passkey, or comes back who has lost every one.
+// Declares the actions for the paper key, with which a person signs up if they cannot create a passkey, or signs in
+// after losing all their passkeys.
 
 import { failuresOf } from '../../base/result.ts';
 import type { Acted } from '../../engine/feature.ts';
 import { onDevice } from '../../engine/feature.ts';
 import type { Id } from '../../view/entries.ts';
 
-/** The devices and passkeys that were added with the paper key, or by a device or passkey that was itself added that way. */
+/**
+ * Lists the devices and passkeys that were added with the paper key, or by a device or passkey that was itself added
+ * that way.
+ */
 export interface PaperKeyUse {
   readonly deviceIds: readonly Id[];
   readonly passkeyIds: readonly Id[];
-  /** The account still has the paper key that was used, or one that was made by such a device or passkey. */
+  /**
+   * The field is true if the account still has the paper key that was used, or a paper key that one of the listed
+   * devices or passkeys created.
+   */
   readonly isKeyKnown: boolean;
-  /** No passkey would be left, so that paper key can only be replaced. */
+  /** No passkey would remain, so the compromised paper key can only be replaced, not removed. */
   readonly needsNewKey?: true;
 }
 
@@ -35,21 +42,22 @@ export const recovery = {
   errors: ERRORS,
   actions: {
     /**
-     * Returns the text of a new paper key, with which the person comes back without a passkey. It is stored nowhere, and
-     * works only after `addPaperKey` or `createPaperAccount`. It first finishes an account whose making was interrupted.
+     * Returns the text of a new paper key, with which the person can sign in without a passkey. The text is stored
+     * nowhere, and works only after `addPaperKey` or `createPaperAccount`. The action first finishes an account whose
+     * creation was interrupted.
      */
     createPaperKey: onDevice<() => Acted<string>>({ remote: 'here' }),
     /**
-     * Does what `createAccount` does, without a passkey. Call it once the person has the text of `createPaperKey` on paper. After a
-     * failure it can be called again with the same text.
+     * Works like `createAccount`, but without a passkey. Call this action once the person has written down the text
+     * from `createPaperKey`. After a failure it can be called again with the same text.
      */
     createPaperAccount: onDevice<(text: string, name?: string, isRestorable?: boolean) => Acted>({
       remote: 'here',
       order: 'queued',
     }),
     /**
-     * Call it once the person has the text on paper: the former paper key is void then. Asks for a passkey, unless the text of the
-     * `former` one is given.
+     * Call this action only once the person has written down the text, because it invalidates the former paper key.
+     * Prompts for a passkey, unless the text of the `former` paper key is given.
      */
     addPaperKey: onDevice<(text: string, former?: string) => Acted>({
       remote: 'here',
@@ -57,8 +65,9 @@ export const recovery = {
     }),
     removePaperKey: onDevice<() => Acted>({ remote: 'here', order: 'queued' }),
     /**
-     * Signs in on this device with what a person typed from their paper. With `makesPasskey`, the account also gets a new
-     * passkey. After DEVICE_LIMIT it has that already, and `removedIds` names the devices to remove first.
+     * Signs in on this device with the text that the person typed from their paper. With `makesPasskey`, the account
+     * also gets a new passkey. After DEVICE_LIMIT, that passkey already exists, and `removedIds` names the devices to
+     * remove first.
      */
     recoverAccount: onDevice<
       (typed: string, makesPasskey: boolean, removedIds?: readonly Id[]) => Acted
@@ -66,11 +75,11 @@ export const recovery = {
       remote: 'here',
       order: 'queued',
     }),
-    /** Finds what was added to the account with the paper key after this time, and after this device was added. */
+    /** Finds what was added to the account with the paper key after `afterMs` and after this device was added. */
     findPaperKeyUse: onDevice<(afterMs: number) => Acted<PaperKeyUse>>(),
     /**
-     * Removes what `findPaperKeyUse` finds, and the paper key if `isKeyKnown`. Asks for a passkey that is not being removed. With
-     * `text`, the same link does what `addPaperKey` does.
+     * Removes what `findPaperKeyUse` finds, and the paper key if `isKeyKnown`. Prompts for a passkey that is not being
+     * removed. With `text`, the same chain entry also does what `addPaperKey` does.
      */
     undoPaperKeyUse: onDevice<(afterMs: number, text?: string, former?: string) => Acted>({
       remote: 'here',

@@ -1,5 +1,5 @@
-// [CLI-46] Creates an account that has a paper key and no passkey. The device takes the account only when a node has both links, so a
-// page that stops before then leaves nobody in an account that the paper does not open.
+// [CLI-46] Creates an account that has a paper key and no passkey. The device adopts the account only once a node has
+// both chain entries, so a page that stops earlier leaves nobody in an account that the paper key cannot access.
 
 import {
   type Bytes,
@@ -39,13 +39,13 @@ interface SignedAccount {
   readonly handle: Bytes;
   readonly account: Account;
   readonly genesis: Bytes;
-  /** The envelope of the link that names the paper key. */
+  /** This is the envelope of the chain entry that names the paper key. */
   readonly change: Bytes;
 }
 
 /**
- * A further try with the same paper sends the same links. Nodes find one account for each paper key, and would forget the paper when
- * they drop the account of the first try.
+ * A retry with the same paper key sends the same chain entries. Nodes map each paper key to one account, and would
+ * forget the key when they drop the account of the first attempt.
  */
 const tried = new WeakMap<FeatureContext, SignedAccount>();
 
@@ -96,7 +96,7 @@ async function create(
   return done;
 }
 
-/** The placeholder's private key exists only during this call. */
+/** The placeholder passkey's private key exists only during this call. */
 async function signAccount(
   engine: FeatureContext,
   realm: Bytes,

@@ -1,4 +1,4 @@
-// Makes and removes the account's paper key.
+// Creates, adds and removes the account's paper key.
 
 import {
   type Bytes,
@@ -19,20 +19,24 @@ import { type AccountChange, changeAccount } from '../account/change-account.ts'
 import { refuseInvite } from '../sign-in/sign-in.ts';
 import { resumeAccount } from '../sign-in/unfinished-account.ts';
 
-/** Returns the text for a new paper, which is stored nowhere. Nobody is asked to write it down for an invite that has ended. */
+/**
+ * Returns the text of a new paper key, which is stored nowhere. Fails if the account is to be created with an invite
+ * that has ended, so that nobody writes a key down in vain.
+ */
 export async function createPaperKey(engine: FeatureContext): Promise<ActionResult<string>> {
   const text = paperText(engine.platform.random.bytes(PAPER_SECRET_BYTES));
   if (engine.session.hello === undefined) return failed('OFFLINE');
   if (engine.account() !== undefined) return succeeded(text);
-  // A paper that the person has confirmed comes first. If this signs in, the caller has no use for the text.
+  // An interrupted account whose paper key the person has already confirmed is finished first. If that signs the device
+  // in, the caller does not need the new text.
   const resumed = await resumeAccount(engine);
   if (!resumed.ok) return resumed;
   return (engine.account() ? undefined : await refuseInvite(engine)) ?? succeeded(text);
 }
 
 /**
- * The account takes this paper key. The former one is void from then on, and signs if its text is given. `removalsOf` says what
- * goes with the same link.
+ * Sets the account's paper key, which invalidates the former one. The former paper key signs the change if its text is
+ * given. `removalsOf` adds removals to the same chain entry.
  */
 export async function addPaperKey(
   engine: FeatureContext,
@@ -54,7 +58,8 @@ export async function addPaperKey(
     };
   };
   const done = await changeAccount(engine, changeOf, former);
-  // The answer of the node may be lost, and then the former paper is void already.
+  // After a failure the chain is checked, because the node's answer may have been lost although the former paper key is
+  // already invalid.
   return done.ok || (await hasPaperKey(engine, recovery)) ? succeeded() : done;
 }
 

@@ -1,4 +1,5 @@
-// Makes for a placeholder what an authenticator makes for a passkey (W3C WebAuthn sections 6.1, 6.5 and 8.7).
+// Builds the data that an authenticator would produce, for a placeholder passkey (W3C WebAuthn sections 6.1, 6.5 and
+// 8.7).
 
 import { p256 } from '@noble/curves/nist.js';
 import {
@@ -18,13 +19,13 @@ export interface Party {
   readonly origin: string;
 }
 
-/** Nodes and devices refuse a credential without the flags for presence and verification. */
+/** Nodes and devices refuse a credential without the flags for user presence and user verification. */
 const FLAGS_UP_UV = 0x05;
 const FLAG_AT = 0x40;
 const COUNTER_BYTES = 4;
 const AAGUID_BYTES = 16;
 
-/** The COSE_Key {1: 2 (EC2), 3: -7 (ES256), -1: 1 (P-256), -2: x, -3: y}. */
+/** Returns the COSE_Key {1: 2 (EC2), 3: -7 (ES256), -1: 1 (P-256), -2: x, -3: y}. */
 export function coseKeyOf(point: Bytes): Bytes {
   return concatBytes(
     Uint8Array.of(0xa5, 0x01, 0x02, 0x03, 0x26, 0x20, 0x01, 0x21, 0x58, 0x20),
@@ -34,7 +35,7 @@ export function coseKeyOf(point: Bytes): Bytes {
   );
 }
 
-/** The format `none` has no signature, so this needs no private key. */
+/** The attestation format `none` has no signature, so no private key is needed. */
 export function attest({ rpId, origin }: Party, coseKey: Bytes, challenge: Bytes) {
   const authData = concatBytes(
     authDataOf(rpId, FLAGS_UP_UV | FLAG_AT),

@@ -39,10 +39,13 @@ import { say } from './texts.ts';
 
 const TRIES_MAX = 3;
 
-/** That of the passkey that was just made. It outlasts an attempt that could not add the device. */
+/**
+ * The map keeps the result of trying the passkey that was just created, so that the result survives an attempt that
+ * could not add the device.
+ */
 const newTrials = new WeakMap<FeatureContext, PasskeyTrial | undefined>();
 
-/** `makesPasskey`: the account gets a new passkey in a place that the person chooses. */
+/** With `makesPasskey`, the account also gets a new passkey in an authenticator that the person chooses. */
 export async function recoverAccount(
   engine: FeatureContext,
   typed: string,
@@ -55,7 +58,7 @@ export async function recoverAccount(
   if (hello === undefined) return failed('OFFLINE');
   const paper = paperKeyOf(engine.platform.crypto, secret.value);
   if (makesPasskey) {
-    // Find the account before asking for a passkey.
+    // The account is found first, so that the person is not prompted for a passkey in vain.
     const found = await withAccount(engine, paper, async (_, state) => ({
       ok: true,
       value: state,
@@ -91,7 +94,7 @@ function remove(engine: FeatureContext, paper: PaperKey, removedIds: readonly Id
   });
 }
 
-/** Says which limit the account has reached, if that was the reason. */
+/** Turns a refusal into a failure that names the limit that the account has reached, if a limit was the reason. */
 async function refused(
   engine: FeatureContext,
   paper: PaperKey,
@@ -154,7 +157,7 @@ async function addThisDevice(
   return succeeded();
 }
 
-/** Adds the next link to the account's chain. If another link came first, it is built again. */
+/** Adds the next entry to the account's chain. If another entry came first, the entry is built again. */
 async function submit(
   engine: FeatureContext,
   paper: PaperKey,
@@ -176,7 +179,7 @@ async function submit(
   return last;
 }
 
-/** Opens a new socket for each step, because nodes close idle ones, and a passkey prompt may take minutes. */
+/** Opens a new socket for each step, because nodes close idle sockets, and a passkey prompt may take minutes. */
 async function withAccount(
   engine: FeatureContext,
   paper: PaperKey,
@@ -197,8 +200,8 @@ async function withAccount(
 }
 
 /**
- * [CLI-17] The chain is accepted only if the paper key has signed the link that names it. A server could make an account that
- * names any key.
+ * [CLI-17] The chain is accepted only if the paper key has signed the chain entry that names the key, because a server
+ * could create an account that names any key.
  */
 async function findAccount(
   engine: FeatureContext,

@@ -1,3 +1,5 @@
+// Connects the actions for the paper key to the engine.
+
 import { toCleanLine } from '@rockpool/protocol';
 import type { FeatureContext } from '../../engine/context.ts';
 import type { DevicePluginOf } from '../../engine/feature.ts';

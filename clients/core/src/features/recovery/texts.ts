@@ -1,4 +1,4 @@
-// The texts for people about the paper key.
+// The user-facing texts about the paper key.
 
 import { textsOf } from '../../base/text/wording.ts';
 

@@ -1,4 +1,4 @@
-// For a person whose paper key somebody else found and used: one signature takes away all that came of it.
+// Undoes somebody else's use of a person's paper key: one signature removes everything that was added with the key.
 
 import { type Bytes, NO_PAPER_KEY, toHex, type UserState } from '@rockpool/protocol';
 import type { ActionResult } from '../../base/result.ts';
@@ -50,7 +50,10 @@ export async function undoPaperKeyUse(
   return done;
 }
 
-/** What was added with the paper key after `afterMs`. This device and all that was added before it are never included. */
+/**
+ * Returns what was added with the paper key after `afterMs`. This device and everything that was added before it are
+ * never included.
+ */
 function usedAfter(engine: FeatureContext, state: UserState, afterMs: number) {
   const account = engine.account();
   const chain = account && engine.chains.user(account.user);
@@ -63,7 +66,7 @@ function usedAfter(engine: FeatureContext, state: UserState, afterMs: number) {
     return seq > arrived && (chain.entries[seq]?.time ?? 0) > afterMs;
   };
   const isListed = ({ id }: { readonly id: Bytes }) => isUsed(toHex(id));
-  // A device that signed itself out can still be shut out, so that nothing counts that it writes with old dates.
+  // A device that signed itself out can still be revoked, so that any backdated records that it writes do not count.
   const open = state.devices.filter(({ ended }) => ended === undefined || ended.by === 'device');
   return {
     devices: open.filter(isListed).map(({ id }) => id),

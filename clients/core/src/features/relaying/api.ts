@@ -1,4 +1,4 @@
-// Whether this device is reached through a relay only, and what it relays for others.
+// Declares the actions that set whether this device is reached only through a relay, and how much it relays for others.
 
 import type { Acted } from '../../engine/feature.ts';
 import { onDevice } from '../../engine/feature.ts';
@@ -7,11 +7,11 @@ import type { Relaying } from '../../view/pool.ts';
 export const relaying = {
   name: 'relaying',
   actions: {
-    /** With `true`, others reach this device through a relay only. Reconnects to all devices. */
+    /** With `true`, other devices reach this device only through a relay. The action reconnects to all devices. */
     hideAddress: onDevice<(hides: boolean) => Acted>({ order: 'queued' }),
-    /** What this device relays for other members, and its quota. */
+    /** Returns what this device relays for other members, and its quota. */
     relaying: onDevice<() => Acted<Relaying>>(),
-    /** How much this device may relay in a day. With 0, it relays nothing. */
+    /** Sets how much this device may relay in a day. With 0, it relays nothing. */
     setRelayQuota: onDevice<(bytesPerDay: number) => Acted>({ order: 'queued' }),
   },
 } as const;

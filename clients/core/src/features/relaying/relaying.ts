@@ -1,3 +1,5 @@
+// Connects the actions for hiding this device's address and for its relay quota to the engine.
+
 import { failed, succeeded } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import type { DevicePluginOf } from '../../engine/feature.ts';

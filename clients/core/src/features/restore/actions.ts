@@ -1,4 +1,5 @@
-// Turns saving on and off, and opens what is saved with a key that the person shows.
+// Switches the saving of the person's data for a restore on and off, and decrypts the saved data with a passkey or the
+// paper key.
 
 import { type Bytes, readPaperText } from '@rockpool/protocol';
 import { logOf } from '../../base/log.ts';
@@ -34,13 +35,13 @@ export async function setRestorable(
   if (!isOn) return switchOwnPool(openPool, false).then(() => succeeded());
   const rpId = engine.session.hello?.rpId;
   if (rpId === undefined) return failed('OFFLINE');
-  // An account that was made a moment ago has not asked the servers yet.
+  // An account that was created a moment ago has not yet asked the servers whether they keep backups.
   if (syncRuns.service.offer === undefined)
     await syncRuns.service
       .readInfo()
       .catch(logOf(engine.platform, 'restore').warning('The mailbox has not described itself.'));
   if (!syncRuns.service.hasBackup) return failed('RESTORE_UNAVAILABLE');
-  // The paper key needs no opener.
+  // An account without a passkey needs no prompt, because the paper key decrypts the keyring directly.
   if (passkeysOf(chain).length === 0) return switchOwnPool(openPool, true).then(() => succeeded());
   const asked = await askForOpener(engine, rpId, passkeysToAsk(syncRuns, chain));
   if (typeof asked === 'string') return failed(PASSKEY_FAILURES[asked]);
@@ -56,7 +57,10 @@ export async function setRestorable(
     : failed('RESTORE_NO_SECRET');
 }
 
-/** Among several passkeys a browser takes the nearest, so it gets only those whose prompt would help, if there are any. */
+/**
+ * A browser picks the nearest of several allowed passkeys, so only the passkeys whose prompt would help are allowed, if
+ * there are any.
+ */
 function passkeysToAsk({ keyrings, trials, isOn }: SyncRuns, chain: UserChain): readonly Bytes[] {
   const all = passkeysOf(chain).map(({ id }) => id);
   const helping = all.filter(

@@ -1,4 +1,5 @@
-// Brings a person's things back to an empty device while nobody else is online (docs/internals/protocol/restore.md).
+// Declares the actions that restore a person's data to an empty device while nobody else is online
+// (docs/internals/protocol/restore.md).
 
 import { failuresOf } from '../../base/result.ts';
 import { type Acted, onDevice } from '../../engine/feature.ts';
@@ -29,42 +30,48 @@ export const failed = failuresOf(ERRORS);
 
 export interface RestoreView {
   readonly isOn: boolean;
-  /** How many of the account's passkeys would open the saved things, and how many there are. */
+  /**
+   * `openingPasskeys` counts the passkeys that could decrypt the saved data, and `passkeys` counts all of the account's
+   * passkeys.
+   */
   readonly openingPasskeys: number;
   readonly passkeys: number;
-  /** The passkeys that would not open them. `setRestorable` asks for one of these. */
+  /** These passkeys could not decrypt the saved data. `setRestorable` prompts for one of them. */
   readonly withoutOpener?: readonly Id[];
-  /** The passkeys that have lately given no secret on this device, so that asking for them again is in vain. */
+  /** These passkeys have recently returned no PRF secret on this device, so prompting for them again is pointless. */
   readonly withoutSecret?: readonly Id[];
   readonly paperKeyOpens: boolean;
   /**
-   * - `saved`: the server has listed all that this device wants it to keep.
-   * - `checking`: it has not yet done so, or this device is offline.
-   * - `failed`: it does not answer, or has no room.
+   * - `saved`: the server has listed everything that this device wants it to keep.
+   * - `checking`: the server has not done so yet, or this device is offline.
+   * - `failed`: the server does not answer, or has no free space.
    */
   readonly state: 'saved' | 'checking' | 'failed';
-  /** The server keeps things that this device cannot open. */
+  /** The server keeps data that this device cannot decrypt. */
   readonly isLocked?: true;
   /** This device has just signed in, and is reading what the server keeps. */
   readonly isFetching?: true;
-  /** This device has opened and read what another device has saved. */
+  /** This device has decrypted and read what another device has saved. */
   readonly isRestored?: true;
 }
 
-/** A row of the list that the person's devices have saved, while this device has yet to open or fill its pool. */
+/**
+ * Describes a pool from the list that the person's devices have saved, until this device has opened the pool and
+ * received its messages.
+ */
 export interface AwaitedPool {
   readonly id: Id;
-  /** Of a private chat, these two are the partner's. */
+  /** For a private chat, `name` and `hue` are the partner's. */
   readonly name: string;
   readonly hue: number;
-  /** Sorts it like the time of a newest entry, but may be earlier. */
+  /** This time sorts the pool as the time of its newest entry would, but may be earlier. */
   readonly orderMs: number;
   readonly isChat?: true;
   readonly listPlace?: 'pinned' | 'archived';
   readonly newest?: NewestMessage;
 }
 
-/** The beginning of a text, or the name of a file, as the pool's backup has it. */
+/** Gives the beginning of a pool's newest text, or the name of its newest file, as read from the pool's backup. */
 export interface NewestMessage {
   readonly text: string;
   readonly timeMs: number;
@@ -72,9 +79,9 @@ export interface NewestMessage {
 
 declare module '../../view/account.ts' {
   interface Me {
-    /** Only with `Platform.poolsSleep`. Showing such a pool opens it before the others. */
+    /** The field is used only with `Platform.poolsSleep`. Showing an awaited pool opens it before the others. */
     readonly awaitedPools?: readonly AwaitedPool[];
-    /** Omitted while it is off and these servers keep no backups, and on a borrowed computer. */
+    /** The field is omitted while saving is off and these servers keep no backups, and on a borrowed computer. */
     readonly restore?: RestoreView;
   }
 }
@@ -84,11 +91,12 @@ export const restore = {
   errors: ERRORS,
   actions: {
     /**
-     * Has the servers keep the person's keys, notes and settings, sealed. Turning it on asks for a passkey, which opens them from
-     * then on, and also opens what is there already. It stays on after RESTORE_NO_SECRET, for the paper key and pairing.
+     * Makes the servers keep the person's keys, notes and settings in encrypted form. Switching this on prompts for a
+     * passkey, which can decrypt the data from then on, and also decrypts what is already saved. After
+     * RESTORE_NO_SECRET saving stays on, because the paper key and pairing can still restore.
      */
     setRestorable: onDevice<(isOn: boolean) => Acted>({ remote: 'here' }),
-    /** Opens what the servers keep, on a device whose passkey could not. */
+    /** Decrypts the saved data with the paper key, on a device whose passkey could not decrypt it. */
     restoreWithPaperKey: onDevice<(text: string) => Acted>(),
   },
 } as const;

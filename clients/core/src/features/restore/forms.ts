@@ -1,4 +1,5 @@
-// [PER-2] [PER-3] [PER-10] What a device keeps in the backup of its person's own pool, and in its store.
+// [PER-2] [PER-3] [PER-10] The schemas of what a device keeps for a restore, in the backup of its person's own pool and
+// in its store.
 
 import {
   array,
@@ -65,7 +66,7 @@ export const keyringSchema = map({
 });
 export type Keyring = SchemaType<typeof keyringSchema>;
 
-/** `own` is the key in use, with the seqs at which it was made and at which it last counted. */
+/** `own` is the person's key in use, with the chain positions at which the key was made (`since`) and was last valid (`seq`). */
 export const rowSchema = map(
   { v, pairs: pairsSchema, openers },
   { own: map({ point, since: uint(), seq: uint() }), isRestoring: oneOf(1), checkedMs: uint() },

@@ -1,4 +1,5 @@
-// [PER-3] [PER-4] Opens the rings in the backup, stores what they hold, and keeps one there that has it all.
+// [PER-3] [PER-4] Decrypts the keyrings in the backup, stores their keys, and keeps one keyring in the backup that
+// contains them all.
 
 import {
   type Bytes,
@@ -39,29 +40,29 @@ import {
   verified,
 } from './proofs.ts';
 
-/** One pass over the backup of the own pool. */
+/** A sync run is one pass over the backup of the person's own pool. */
 export interface SyncRun {
   readonly openPool: OpenPool;
   readonly namespace: Namespace;
   readonly chain: UserChain;
-  /** What the person has just shown to open the rings. */
+  /** The person has just supplied these secrets for decrypting the keyrings. */
   readonly secrets: SignInSecrets | undefined;
-  /** It also reads the streams whose names are the expected ones. */
+  /** A thorough run also reads back the streams that already have the expected names. */
   readonly isThorough: boolean;
-  /** Throws if the chain has grown since the visit began, or may lack a removal. */
+  /** Throws if the chain has grown since the sync run began, or may lack a removal. */
   checkEncryption(): void;
 }
 
 export class Keyrings {
-  /** A ring of this account is there that does not open. */
+  /** The flag is true if the backup has a keyring of this account that this device cannot decrypt. */
   isLocked = false;
-  /** A ring of another device has opened in this run. */
+  /** The flag is true if this device has decrypted another device's keyring since it started. */
   hasOpened = false;
   readonly #engine: FeatureContext;
   readonly #signIn: SignIn;
   readonly #info: Bytes;
   #row: Row = { v: 1, pairs: [], openers: [] };
-  /** The names (hex) of the rings of which this device has everything. */
+  /** The set has the names (in hex) of the keyrings whose whole content this device has. */
   readonly #merged = new Set<string>();
 
   constructor(engine: FeatureContext, signIn: SignIn) {
@@ -86,18 +87,21 @@ export class Keyrings {
     return this.openers(chain).some((it) => equalBytes(it.credential, credential));
   }
 
-  /** The key in use, unless it has stopped counting. */
+  /** Returns the person's key in use, unless a revocation has invalidated it. */
   pair(chain: UserChain): KeyPair | undefined {
     const { own } = this.#row;
     return own && stillCounts(own, chain) ? this.#pairOf(own.point) : undefined;
   }
 
-  /** The person has opened a ring here, and the values have not been read since. */
+  /** Returns whether the person has decrypted a keyring on this device and the saved values have not been read since. */
   get isRestoring(): boolean {
     return this.#row.isRestoring === 1;
   }
 
-  /** What is held already comes first, so that a thief's ring displaces nothing. `isFresh`: the passkey has just made the opener. */
+  /**
+   * Merges keys into the stored row. Keys that are already stored come first, so that a thief's keyring displaces
+   * nothing. `isFresh` means that `openers` come straight from a passkey prompt on this device.
+   */
   async add(
     chain: UserChain,
     { pairs = [], openers = [], own, isRestoring }: Partial<Row>,
@@ -124,7 +128,10 @@ export class Keyrings {
     if (this.#row.pairs.length > before.pairs.length) this.#signIn.personKeys.changed();
   }
 
-  /** Without `own`, nothing more is sealed to the key in use. It still opens what was. */
+  /**
+   * After `own` is forgotten, nothing more is encrypted to the key in use. The key still decrypts what was encrypted to
+   * it before.
+   */
   async forget(field: 'own' | 'isRestoring'): Promise<void> {
     if (this.#row[field] === undefined) return;
     const row = { ...this.#row };
@@ -170,7 +177,7 @@ export class Keyrings {
     this.isLocked = locked.some((point) => this.#pairOf(point) === undefined);
   }
 
-  /** Resolves with the ring's point if it does not open. */
+  /** Resolves to the keyring's public key if the keyring cannot be decrypted, and to an empty list otherwise. */
   async #merge(
     syncRun: SyncRun,
     stream: Stream,
@@ -181,7 +188,8 @@ export class Keyrings {
     const item =
       statement && items.find(({ data }) => equalBytes(taggedHash('person', data), statement.ring));
     const keyring = decoded(item?.data, keyringSchema);
-    // A device that has missed an ending would seal the new key to an old one.
+    // A keyring that cites an unknown chain head is ignored, because a device that has missed a revocation would
+    // encrypt the new key to an old key.
     if (statement === undefined || keyring === undefined || !knowsHead(statement, chain)) return [];
     const { point, since, head } = statement;
     const priv = this.#pairOf(point)?.priv ?? (await this.#openSlot(syncRun, keyring));
@@ -227,7 +235,7 @@ export class Keyrings {
     return undefined;
   }
 
-  /** The points to which this device would seal its ring, and that ring's name. */
+  /** Returns the public keys to which this device would encrypt its keyring, and that keyring's name. */
   #plan({ openPool, chain }: SyncRun) {
     const openers = this.openers(chain);
     const holders = [
@@ -244,7 +252,7 @@ export class Keyrings {
     return { holders, openers, name };
   }
 
-  /** Resolves with the streams that are not needed any more. */
+  /** Resolves to the streams that are no longer needed. */
   async write(syncRun: SyncRun): Promise<readonly Stream[]> {
     const [{ crypto }, { namespace, chain, openPool }] = [this.#engine.platform, syncRun];
     const head = headOf(newestState(chain));
@@ -255,7 +263,7 @@ export class Keyrings {
         own: { point: pair.pub, since: head[0], seq: head[0] },
       });
     const { holders, openers, name } = this.#plan(syncRun);
-    // A `put` that has failed may have stored only one of the two items.
+    // The stream's range is checked, because a failed `put` may have stored only one of the two items.
     if (`${namespace.own('person', name)?.ranges}` !== '0,2' || !this.#merged.has(toHex(name))) {
       const encrypt = async (point: Bytes) => [
         pointId(point),

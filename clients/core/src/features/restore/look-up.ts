@@ -1,4 +1,4 @@
-// [PER-7] Asks the backup for the public halves of other people's keys.
+// [PER-7] Asks the backup for other people's public keys.
 
 import { type Ref, toHex } from '@rockpool/protocol';
 import { BACKUP_PEOPLE_MAX, BACKUP_PERSON_STREAMS_MAX } from '@rockpool/protocol/limits';
@@ -36,7 +36,7 @@ export async function lookUp(
   return (await Promise.all(users.map(keysOf))).flat();
 }
 
-/** Undefined if the work takes longer than mail should wait for it. */
+/** Resolves to undefined if the work takes longer than LOOK_UP_WAIT_MS, which is as long as mail should wait. */
 export function inTime<T>(scope: Scope, work: Promise<T>): Promise<T | undefined> {
   return new Promise((resolve, reject) => {
     const cancel = scope.after(LOOK_UP_WAIT_MS, () => resolve(undefined));

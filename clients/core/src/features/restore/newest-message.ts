@@ -1,4 +1,5 @@
-// [PER-16] Reads the newest message of a pool from its backup, for the list of a new device. It opens no pool and stores nothing.
+// [PER-16] Reads a pool's newest message from its backup, for the list of pools on a new device, without opening the
+// pool or storing anything.
 
 import {
   type AnyHeader,
@@ -24,10 +25,10 @@ import type { NewestMessage } from './api.ts';
 import { NEWEST_CHARACTERS_MAX, NEWEST_RECORDS_READ, NEWEST_STREAMS_READ } from './limits.ts';
 
 const NOTHING_STORED = { has: () => true, itemsOf: () => undefined };
-/** These notes change what a message shows, so its line waits for the pool. */
+/** These relations change what a message shows, so a message that has one is not shown until its pool is open. */
 const REVISIONS = ['retract', 'edit', 'clipboard'];
 
-/** Undefined if the backup has none, or if only the open pool can tell whether it may be shown. */
+/** Resolves to undefined if the backup has no message, or if only the open pool can tell whether the message may be shown. */
 export async function readNewestMessage(
   engine: FeatureContext,
   { mailbox, scope, account, personKeys }: SignIn,
@@ -72,7 +73,7 @@ export async function readNewestMessage(
   };
 }
 
-/** The last records of the logs that were written to last. Their request also asks for the keys, which spares a round trip. */
+/** Reads the last records of the most recently written logs. The same request also fetches the keys, which saves a round trip. */
 async function readEnds(
   openPool: PoolForKeys,
   namespace: Namespace,

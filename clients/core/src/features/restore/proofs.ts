@@ -1,4 +1,5 @@
-// What a user's chain says about the keys that a server or a device has shown. Anybody can seal to a point, so only signatures count.
+// Verifies the keys that a server or a device has presented against a user's chain. Anybody can encrypt to a public
+// key, so only signatures prove anything.
 
 import {
   type Bytes,
@@ -21,7 +22,7 @@ import { type Saved, type Statement, savedSchema, signedSchema, statementSchema 
 const SCHEMAS = { personkey: statementSchema, personvalues: savedSchema };
 type Signed = { personkey: Statement; personvalues: Saved };
 
-/** Undefined unless a full device of the chain has signed it, which may have ended since. */
+/** Resolves to undefined unless a full device of the chain has signed the data. That device may have been revoked since. */
 export async function verified<Tag extends keyof Signed>(
   crypto: CryptoPort,
   chain: UserChain,
@@ -36,7 +37,7 @@ export async function verified<Tag extends keyof Signed>(
   return isSigned ? (content as Signed[Tag]) : undefined;
 }
 
-/** Whether the chain here has all links that the signer knew. */
+/** Returns whether this device's copy of the chain has all entries that the signer knew. */
 export function knowsHead({ user, head: [seq, hash] }: Statement, chain: UserChain): boolean {
   const cited = chain.states[seq];
   return equalBytes(user, chain.ref[1]) && cited !== undefined && equalBytes(cited.head, hash);
@@ -51,9 +52,12 @@ export function counts(statement: Statement, chain: UserChain): boolean {
   return knowsHead(statement, chain) && stillCounts({ seq: statement.head[0] }, chain) && !hasEnded;
 }
 
-/** Whether the halves belong together. Otherwise a thief could give the newest point a private key that they know. */
+/**
+ * Resolves to whether the private key matches the public key. Without this check, a thief could pair the newest public
+ * key with a private key that they know.
+ */
 export async function isWhole(crypto: CryptoPort, pair: KeyPair): Promise<boolean> {
-  // Sealing fails for what is no point.
+  // Encryption fails if the public key is not a point on the curve.
   const encrypted = await crypto.encrypt(pair.pub, pair.pub, pair.pub).catch(() => undefined);
   return encrypted !== undefined && (await crypto.open?.(pair, encrypted, pair.pub)) !== undefined;
 }
@@ -63,7 +67,10 @@ export function byAge(a: Pick<Statement, 'since' | 'point'>, b: typeof a): numbe
   return a.since - b.since || (toHex(a.point) < toHex(b.point) ? -1 : 1);
 }
 
-/** [PER-6] Undefined if that passkey may open nothing now. */
+/**
+ * [PER-6] Returns the passkey from which the key pair is derived, or undefined if that passkey may no longer decrypt
+ * anything.
+ */
 export function passkeyOf({ credential }: Opener, chain: UserChain) {
   if (newestState(chain).policy !== 0) return undefined;
   return passkeysOf(chain).find(({ id }) => equalBytes(id, credential));
@@ -89,7 +96,7 @@ export async function isVouchedFor(
   return check.ok && crypto.verifyCose(passkey.key, check.value.message, check.value.signature);
 }
 
-/** [USR-22] The paper key has signed last in the link that names it. */
+/** [USR-22] Returns the paper key's public key, which is in the last signature of the chain entry that names the paper key. */
 export function paperPoint(chain: UserChain): Bytes | undefined {
   const { recovery, recoverySeq = -1 } = newestState(chain);
   const signature = recovery && chainEntryAt(chain, recoverySeq)?.envelope.sigs.at(-1);

@@ -1,3 +1,6 @@
+// Connects saving and restoring to the engine: schedules a sync run when values or pools change, and shows the state of
+// the restore.
+
 import { equalRefs, toHex } from '@rockpool/protocol';
 import { logOf } from '../../base/log.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
@@ -61,14 +64,15 @@ export function start(engine: FeatureContext, signIn: SignIn): DevicePluginOf<ty
       );
     },
     onOnline: () => syncRuns.lookUpAgain(),
-    // A phone may be gone again before it has connected to this device.
+    // The backup is listed again when one of the person's devices goes offline, because a phone may be gone before it
+    // has connected to this device.
     onServerFrame: (frame) => {
       if (frame.type === 'onlineChanged' && frame.down.length > 0 && equalRefs(frame.pool, user))
         syncRuns.lookUpAgain();
     },
     onValuesChanged: (section, _, from) => {
       syncRuns.list.onValuesChanged();
-      // The order is changed only by a visit, which also saves it.
+      // ORDER_SECTION needs no new sync run, because only a sync run changes the order, and that run also saves it.
       if ([UNSAVED_SECTION, ORDER_SECTION].includes(section) || !syncRuns.isWorking) return;
       if (syncRuns.ownPool?.isHidden) return void syncRuns.task.run();
       syncRuns.task.runAfter(from || section === 'transfer' ? SLOW_SAVE_DELAY_MS : SAVE_DELAY_MS);

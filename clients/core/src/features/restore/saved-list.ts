@@ -1,4 +1,5 @@
-// [PER-15] The list of pools as the person's devices have saved it. A new device shows these rows until it has filled their pools.
+// [PER-15] Keeps the list of pools as the person's devices have saved it. A new device shows each saved row until it
+// has received that pool's messages.
 
 import {
   FULL_NAME_BYTES_MAX,
@@ -27,11 +28,11 @@ import { readNewestMessage } from './newest-message.ts';
 const chatSchema = map({ v: oneOf(1), name: text(FULL_NAME_BYTES_MAX), hue: uint() });
 
 export class SavedList {
-  /** This device is new, and no node has named its pools yet. */
+  /** The flag is true while this device is new and no node has named its pools yet. */
   lacksPools = false;
   readonly #engine: FeatureContext;
   readonly #signIn: SignIn;
-  /** The rooms that are open for the first time, each with whether it has just opened. */
+  /** The keys are the pools that are open for the first time. A value is true during the pool's first FIRST_FILL_MS. */
   readonly #firstPools = new WeakMap<OpenPool, boolean>();
   readonly #newest = new Map<Id, NewestMessage>();
   #rows: readonly AwaitedPool[] | undefined;
@@ -59,7 +60,7 @@ export class SavedList {
     this.#engine.changed();
   }
 
-  /** [PER-16] Opening a pool costs many times more than this, so all rows get their line first. */
+  /** [PER-16] Reads the newest message for every row before the pools open, because opening a pool costs many times more. */
   async #readNewest(): Promise<void> {
     const { pools } = this.#engine;
     const rows = this.#signIn.mailbox.hasBackup ? this.#read() : [];
@@ -76,7 +77,8 @@ export class SavedList {
 
   async #readNewestOf(pool: ListedPool): Promise<void> {
     const newest = await readNewestMessage(this.#engine, this.#signIn, pool).catch((cause) => {
-      // The open pool asks again, and tells the person if the backup is in trouble.
+      // NotNow is ignored, because the pool asks again once it is open, and then tells the person if the backup is
+      // failing.
       if (!(cause instanceof NotNow)) throw cause;
     });
     if (newest === undefined) return;
@@ -127,7 +129,10 @@ export class SavedList {
     });
   }
 
-  /** A time is raised only when its pool has overtaken another, so that a conversation does not save the list with each message. */
+  /**
+   * A pool's saved time is raised only when the pool has overtaken another, so that a conversation does not save the
+   * list with each message.
+   */
   async save(): Promise<void> {
     const { values } = this.#signIn;
     const dated = this.#engine.view().pools.map((pool) => ({ pool, ms: newestMs(pool) }));

@@ -1,4 +1,5 @@
-// [PER-14] Keeps prepared pushes in the backup while some passkey would not open it, and hands them to a device that is locked.
+// [PER-14] Keeps prepared pushes in the backup while some passkey could not decrypt the backup, and supplies them to a
+// device that cannot decrypt it.
 
 import {
   type Bytes,
@@ -23,7 +24,7 @@ import type { SyncRun } from './keyrings.ts';
 import { ALL_PUSHES_MAX, ONLINE_LIST_WAIT_MS, POOL_PUSHES_MAX } from './limits.ts';
 import { verified } from './proofs.ts';
 
-/** They stand in place of a key's id. */
+/** In a stream's name, these prefixes take the place of a key's id. */
 const PREFIXES: Readonly<Record<Saying, Bytes>> = {
   newDevice: new Uint8Array(SHORT_ID_BYTES).fill(1),
   written: new Uint8Array(SHORT_ID_BYTES).fill(2),
@@ -34,7 +35,7 @@ export class SavedPushes {
   readonly #engine: FeatureContext;
   readonly #namespace: Namespace;
   readonly #client: NotifyClient;
-  /** The stream that was read last, because a person writes several messages in one pool. */
+  /** The stream that was read last is cached, because a person usually writes several messages in one pool. */
   #last: { readonly id: string; readonly pushes: readonly Push[] } | undefined;
 
   constructor(engine: FeatureContext, namespace: Namespace) {
@@ -54,10 +55,13 @@ export class SavedPushes {
     return saved?.pushes ?? [];
   }
 
-  /** Asks for help in the pools in which nobody is online. Dropping the stream keeps the next start from asking again. */
+  /**
+   * Sends the prepared requests for help in the pools in which nobody is online. The stream is then dropped, so that
+   * the next start does not ask again.
+   */
   async wakeMembers({ chain, namespace }: SyncRun, openPools: readonly OpenPool[]): Promise<void> {
     const prepared = openPools.filter(({ ref }) => this.#streams('newDevice', ref).length > 0);
-    // The list of a pool's online devices names this one too.
+    // A pool's list of online devices includes this device, so if this device is missing, the list has not arrived yet.
     if (prepared.some(({ deps, id, deviceId }) => !deps.mesh.isOnline(id, deviceId)))
       await new Promise<void>((resolve) =>
         this.#engine.platform.clock.after(ONLINE_LIST_WAIT_MS, resolve),
@@ -78,7 +82,7 @@ export class SavedPushes {
     }
   }
 
-  /** Resolves with the streams that are not needed any more. */
+  /** Resolves to the streams that are no longer needed. */
   async write(
     syncRun: SyncRun,
     pair: KeyPair,
@@ -117,7 +121,7 @@ export class SavedPushes {
   }
 
   #shareOf(openPool: OpenPool): number {
-    // The view of a pool that has not opened yet has no members.
+    // The members are counted in the chain, because the view of a pool that has not opened yet has no members.
     const membersOf = ({ ref }: Pick<OpenPool, 'ref'>) =>
       this.#engine.chains.pool(ref)?.states.at(-1)?.members.length ?? 0;
     const all = [...this.#engine.pools.values()].reduce((sum, it) => sum + membersOf(it), 0);

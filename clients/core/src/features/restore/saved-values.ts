@@ -1,5 +1,5 @@
-// [PER-10] Keeps the shared values, and the standing records of pools, in the backup. A stream is named by its content, so a
-// device needs no memory of what it has saved.
+// [PER-10] Saves the shared values and the pools' standing records (names, rules and push addresses) in the backup. A
+// stream's name is derived from its content, so a device need not remember what it has saved.
 
 import {
   type Bytes,
@@ -34,21 +34,21 @@ import type { Keyrings, SyncRun } from './keyrings.ts';
 import { ALL_STANDING_BYTES_MAX, STANDING_BYTES_MAX, STANDING_RECORDS_MAX } from './limits.ts';
 import { verified } from './proofs.ts';
 
-/** It changes at every start, and an empty device can do without it. */
+/** This section is not saved, because it changes at every start and an empty device can do without it. */
 export const UNSAVED_SECTION = 'seen';
-/** It changes with every file, so it is saved in parts. */
+/** This section changes with every file, so it is saved in parts. */
 const SPLIT_SECTION = 'transfer';
-/** Stands for the pool in the name of a section's stream. */
+/** A section's stream has no pool id in its name, so `poolOf` returns this value for it. */
 const NO_POOL = '';
 const RECORD_OVERHEAD_BYTES = 24;
 
-/** By name (hex). */
+/** The map's keys are stream names in hex. */
 type Wanted = Map<string, { readonly name: Bytes; content(): Pick<Saved, 'section' | 'records'> }>;
 
 export class SavedValues {
   readonly #engine: FeatureContext;
   readonly #signIn: SignIn;
-  /** The names (hex) of the listed streams of which this device has everything. */
+  /** The set has the names (in hex) of the listed streams whose whole content this device has. */
   #merged = new Set<string>();
 
   constructor(engine: FeatureContext, signIn: SignIn) {
@@ -56,7 +56,7 @@ export class SavedValues {
     this.#signIn = signIn;
   }
 
-  /** Merges the sections, and the records of these rooms. */
+  /** Merges the saved sections, and the saved records of the given pools. */
   async read(syncRun: SyncRun, keyrings: Keyrings, openPools: readonly OpenPool[]): Promise<void> {
     const [{ namespace }, pair] = [syncRun, keyrings.pair(syncRun.chain)];
     const wanted = pair && (await this.#wanted(pair, openPools));
@@ -93,7 +93,8 @@ export class SavedValues {
     const [device, [section = '', values = []] = []] = [toHex(saved.device), saved.section];
     const revocation = deviceRevocations(chain).ended.get(device);
     const { expiry = 0 } = findDevice(newestState(chain), saved.device) ?? {};
-    // The person may have removed their only device before they could open what it had saved.
+    // A revoked or expired device's values are accepted only during a restore, because the person may have removed
+    // their only device before they could decrypt what it had saved.
     if ((revocation?.isShutOut || !outlastsRevocations(chain, expiry)) && !isRestoring) return true;
     const untilMs = revocation
       ? (chain.entries[revocation.seq]?.time ?? 0)
@@ -106,7 +107,7 @@ export class SavedValues {
     return true;
   }
 
-  /** Resolves with the streams that are not needed any more. */
+  /** Resolves to the streams that are no longer needed. */
   async write(
     syncRun: SyncRun,
     pair: KeyPair,
@@ -115,7 +116,7 @@ export class SavedValues {
     const { namespace } = syncRun;
     const wanted = await this.#wanted(pair, openPools);
     const cipher = new Cipher(this.#engine.platform, pointId(pair.pub), pair.priv);
-    // The sections go first, in case there is no room for all.
+    // The sections are uploaded first, in case there is not enough space for everything.
     const due = [...wanted.values()].filter(({ name }) => !this.#merged.has(toHex(name))).reverse();
     const contents = due.map(({ name, content }) => ({
       name,
@@ -150,7 +151,10 @@ export class SavedValues {
     ];
   }
 
-  /** The sections come last, so that none changes between its name and its content. */
+  /**
+   * The sections are added after the last await, so that no section changes between computing its name and reading its
+   * content.
+   */
   async #wanted({ priv, pub }: KeyPair, openPools: readonly OpenPool[]): Promise<Wanted> {
     const [wanted, id]: [Wanted, Bytes] = [new Map(), pointId(pub)];
     const nameOf = (...content: Bytes[]) =>
@@ -188,7 +192,7 @@ function poolOf({ name }: Stream): string {
   return toHex(name.subarray(2 * SHORT_ID_BYTES));
 }
 
-/** Those of the sections and of these rooms. */
+/** Returns the streams of the sections and of the given pools. */
 function streamsOf({ namespace }: SyncRun, openPools: readonly OpenPool[]): readonly Stream[] {
   const pools = new Set([NO_POOL, ...openPools.map(({ id }) => id)]);
   return namespace.ofKind('values').filter((it) => pools.has(poolOf(it)));
@@ -203,8 +207,8 @@ function fitting(records: readonly WireRecord[], pools: number): readonly WireRe
 }
 
 /**
- * Cuts the values, in the order of their versions, after one key in sixteen. The keys are hashes, so all devices cut alike, and
- * a new value or the loss of the oldest changes only one part.
+ * Splits the values, sorted by version, after one key in sixteen. The keys are hashes, so all devices split alike, and
+ * adding a value or losing the oldest changes only one part.
  */
 function partsOf({ values }: Section): readonly Section[] {
   const parts: SharedValue[][] = [[]];
@@ -216,7 +220,7 @@ function partsOf({ values }: Section): readonly Section[] {
   return parts.flatMap((part) => (part[0] === undefined ? [] : sectionOf(part[0], part)));
 }
 
-/** By its first value. An unchanged part keeps its section, and so its digest. */
+/** Caches each part's section by the part's first value, so that an unchanged part keeps its section and therefore its digest. */
 const SECTIONS = new WeakMap<SharedValue, Section>();
 
 function sectionOf(first: SharedValue, part: readonly SharedValue[]): Section {

@@ -26,7 +26,7 @@ export class SyncRuns {
   readonly list: SavedList;
   readonly service: MailboxService;
   readonly task: Task;
-  /** The rooms whose standing records may differ from the saved ones. */
+  /** The standing records (names, rules and push addresses) of these pools may differ from the saved records. */
   readonly due = new Set<OpenPool>();
   state: RestoreView['state'] = 'checking';
   isRestored = false;
@@ -36,14 +36,14 @@ export class SyncRuns {
   readonly #values: SavedValues;
   readonly #pushes: SavedPushes;
   readonly #recheck: Task;
-  /** The pools that have fallen asleep while they were due, because the backup had failed. */
+  /** These pools went to sleep with unsaved records, because the backup had failed. */
   readonly #missed = new Set<string>();
   readonly #lockedPauses = [...LOCKED_PAUSES_MS];
-  /** Kept in memory until the rings and values have been read with it. */
+  /** The secrets are kept in memory until the keyrings and values have been read with them. */
   #secrets: SignInSecrets | undefined;
   #switch: boolean | undefined;
   #isStale = true;
-  /** The chains of a new device are fresh, so it need not wait until all are read again. */
+  /** The flag is true on a new device, whose chains are fresh, so that it need not wait until all chains have been read again. */
   #isNew = false;
   #onKeyringsRead = () => {};
   #onValuesRead = () => {};
@@ -78,7 +78,7 @@ export class SyncRuns {
     return this.#switch === true;
   }
 
-  /** To be called with each view of the own pool. Undefined until a setting is known. */
+  /** Call this method with each view of the person's own pool. `isOn` is undefined until the setting is known. */
   onSwitch(isOn: boolean | undefined): void {
     if (isOn === this.#switch) return;
     this.#switch = isOn;
@@ -97,7 +97,7 @@ export class SyncRuns {
     );
   }
 
-  /** Whether work that is due will be done soon. */
+  /** Returns whether work that is due will be done soon. */
   get isWorking(): boolean {
     const { platform } = this.#engine;
     const isWanted = this.isOn || this.#isNew || this.#secrets !== undefined;
@@ -109,7 +109,7 @@ export class SyncRuns {
     );
   }
 
-  /** Another device may have written. */
+  /** Lists the backup again, because another device may have written to it. */
   lookUpAgain(): void {
     this.#isStale = true;
     if (this.isWorking) this.task.runAfter(0);
@@ -136,17 +136,17 @@ export class SyncRuns {
     );
   }
 
-  /** Resolves with whether the backup could be read. */
+  /** Decrypts the backup with these secrets. Resolves to whether the backup could be read. */
   async open(secrets: SignInSecrets): Promise<boolean> {
     this.#secrets = secrets;
     this.#isStale = true;
     await this.task.run();
-    // A run that was under way may have failed before this one could begin.
+    // A second run is needed if a run that was already under way failed before the requested run could begin.
     if (this.#secrets !== undefined) await this.task.run();
     return this.#secrets === undefined;
   }
 
-  /** [PER-14] A backup that is out of order has none, so that messages do not wait for it. */
+  /** [PER-14] Resolves to no pushes if the backup is out of order, so that messages do not wait for the backup. */
   async preparedPushes(pool: Ref): Promise<readonly Push[]> {
     const chain = this.#engine.chains.user(this.#signIn.account.user);
     if (chain === undefined || !this.isWorking) return [];
@@ -159,7 +159,10 @@ export class SyncRuns {
     }
   }
 
-  /** [PER-13] A passkey restores only once the ring with its opener is saved. */
+  /**
+   * [PER-13] Adds newly derived passkey key pairs to the keyring. A passkey can restore only once a keyring with its
+   * key pair has been saved.
+   */
   async takeOpeners(chain: UserChain): Promise<void> {
     const openers = this.trials.dueOpeners(chain);
     if (openers.length === 0) return;
@@ -236,7 +239,7 @@ export class SyncRuns {
     this.#onValuesRead();
   }
 
-  /** Resolves with false if it could only read. */
+  /** Resolves to false if the run could only read the backup, and not write it. */
   async #syncRun(syncRun: SyncRun, openPools: readonly OpenPool[]): Promise<boolean> {
     const [{ namespace, chain }, { keyrings }, areAllPoolsOpen] = [
       syncRun,
@@ -271,7 +274,8 @@ export class SyncRuns {
     );
     await namespace.dropStreams(unneeded);
     if (syncRun.isThorough) await keyrings.trackCheck();
-    // Another device may have dropped this one's streams at the same time.
+    // The backup is checked again later, because another device may have dropped this device's streams at the same
+    // time.
     if (unneeded.length > 0) this.#recheck.postpone(RECHECK_DELAY_MS);
     return true;
   }

@@ -1,5 +1,5 @@
-// [PER-13] What prompts on this device have shown about the account's passkeys: that one gives no secret here, or its opener,
-// which waits until the passkey is in the chain.
+// [PER-13] Stores what passkey prompts on this device have shown: either that a passkey yields no PRF secret here, or
+// the key pair derived from the passkey, which is kept until the passkey is in the account's chain.
 
 import { type Bytes, encodeCbor, equalBytes } from '@rockpool/protocol';
 import type { PasskeyFailure } from '../../base/ports.ts';
@@ -18,7 +18,10 @@ import { type TrialsRow, trialsSchema } from './forms.ts';
 import { NO_SECRET_LIFE_MS, TRIALS_MAX } from './limits.ts';
 import { passkeyOf } from './proofs.ts';
 
-/** One prompt, in which one of the passkeys in `allow` vouches for a new opener and wraps it. */
+/**
+ * Shows one prompt, in which a passkey from `allow` signs the public key of a new key pair and yields the secret that
+ * wraps the pair.
+ */
 export async function askForOpener(
   { platform }: FeatureContext,
   rpId: string,
@@ -35,7 +38,10 @@ export async function askForOpener(
   return { trial: { credential, opener }, secret };
 }
 
-/** The second prompt for a new passkey. Without it the passkey signs in all the same, and the view says that it opens nothing. */
+/**
+ * Shows the second prompt for a new passkey. If this prompt fails, the passkey still signs in, but the view says that
+ * the passkey decrypts nothing.
+ */
 export async function tryNewPasskey(
   engine: FeatureContext,
   { id, rpId }: { readonly id: Bytes; readonly rpId: string },
@@ -46,7 +52,7 @@ export async function tryNewPasskey(
 
 const ofEngine = new WeakMap<FeatureContext, Trials>();
 
-/** Undefined on a device that saves nothing, such as one without an account. */
+/** Returns undefined on a device that saves nothing, such as a device without an account. */
 export function trialsOf(engine: FeatureContext): Trials | undefined {
   return ofEngine.get(engine);
 }
@@ -83,7 +89,7 @@ export class Trials {
     return trial !== undefined && trial.opener === undefined && isRecent;
   }
 
-  /** The openers whose passkeys have come into the chain. */
+  /** Returns the stored key pairs whose passkeys have been added to the chain. */
   dueOpeners(chain: UserChain): readonly Opener[] {
     return this.#all.flatMap(({ opener }) => (opener && passkeyOf(opener, chain) ? [opener] : []));
   }

@@ -1,4 +1,5 @@
-// Calls that ring, and the line that each leaves in the conversation. docs/internals/protocol/live.md has the rules.
+// Declares the API for calls that ring, and for the line that each call leaves in the conversation. The rules are in
+// docs/internals/protocol/live.md.
 
 import type { Acted } from '../../engine/feature.ts';
 import { inPool } from '../../engine/feature.ts';
@@ -6,32 +7,41 @@ import type { Id, PersonView } from '../../view/entries.ts';
 import type { PathError } from '../../view/pool.ts';
 
 export interface Ring {
-  /** What the call is for this person. Only a caller has `calling` and `unanswered`, and only the others `ringing` and `missed`. */
+  /**
+   * The state of the call for this person. Only the caller sees `calling` and `unanswered`, and only the people called
+   * see `ringing` and `missed`.
+   */
   readonly state: 'calling' | 'unanswered' | 'ringing' | 'missed' | 'accepted' | 'declined';
-  /** Until when it rings at the latest, by the servers' clock. Omitted once it rings for nobody. */
+  /**
+   * The call stops ringing at this time at the latest, by the servers' clock. The field is omitted once the call rings
+   * for nobody.
+   */
   readonly untilMs?: number;
   readonly acceptedBy: readonly Id[];
   readonly declinedBy: readonly Id[];
-  /** How long this person has talked, or else whoever has talked longest. Omitted until one of them has left. */
+  /**
+   * The time that this person has talked, or else the longest time of any participant. The field is omitted until a
+   * participant has left the call.
+   */
   readonly seconds?: number;
 }
 
 declare module '../../view/entries.ts' {
   interface Aggregations {
-    /** The text stands for a call. Versions without ringing show only that text. */
+    /** This field is set if the text message stands for a call. Versions without the ringing feature show only the text. */
     readonly ring?: Ring;
   }
 }
 
 declare module '../../view/pool.ts' {
   interface PoolView {
-    /** The call for which this device rings now. Joining the pool's call accepts it. */
+    /** This device is ringing for this call. Joining the pool's call accepts it. */
     readonly incomingCall?: { readonly entryId: Id; readonly caller: PersonView };
-    /** What has become of this device's own call, as long as it stays in it. */
+    /** The state of the call that this device started. The field is set only while the device stays in the call. */
     readonly ownCall?: Ring;
     /**
-     * Who has called this device or accepted its call, and is online but not connected with it yet. `trouble` says why, once
-     * an attempt has failed. Omitted if there is nobody.
+     * These people have called this device or accepted its call, and are online but not yet connected to it. `error`
+     * gives the reason once a connection attempt has failed. The field is omitted if the list is empty.
      */
     readonly awaitedInCall?: readonly { readonly userId: Id; readonly error?: PathError }[];
   }
@@ -40,7 +50,7 @@ declare module '../../view/pool.ts' {
 export const ringing = {
   name: 'ringing',
   actions: {
-    /** Rings the other members, if this device has just begun a call in a small pool. Otherwise it does nothing. */
+    /** Rings the other members if this device has just started a call in a small pool, and does nothing otherwise. */
     ring: inPool<(poolId: Id) => Acted>(),
     /** Stops the ringing on all devices of this person, and tells the caller. */
     declineCall: inPool<(poolId: Id, entryId: Id) => Acted>(),

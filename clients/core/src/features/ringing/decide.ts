@@ -1,4 +1,4 @@
-// Decides what a call is for a person, and what a device has to write about it.
+// Computes the state of a call for one person, and the next step that a device must write about the call.
 
 import { RECORD_FUTURE_MAX_MS, type SecondBodies } from '@rockpool/protocol';
 import type { Id } from '../../view/entries.ts';
@@ -12,7 +12,7 @@ interface Relations {
   readonly steps: readonly { readonly user: Id; readonly value: Step }[];
 }
 
-/** A record that lies far in the future does not count, because the writer's or the reader's clock must be wrong. */
+/** A record dated far in the future does not count as recent, because the writer's or the reader's clock must be wrong. */
 export function isRecent(timeMs: number, nowMs: number): boolean {
   return nowMs < timeMs + RING_MS && timeMs <= nowMs + RECORD_FUTURE_MAX_MS;
 }
@@ -25,7 +25,7 @@ interface Known {
   readonly me: Id;
   /** The number of people who were called. */
   readonly called: number;
-  /** Undefined if the time is up or the caller has vanished. */
+  /** The time at which the ringing ends, or undefined if that time has passed or the caller is gone. */
   readonly untilMs: number | undefined;
 }
 
@@ -44,7 +44,7 @@ export function ringOf({ caller, steps }: Relations, { me, called, untilMs }: Kn
   return { state: stateOf(), ...(rings && { untilMs }), acceptedBy, declinedBy };
 }
 
-/** [RING-5] Only the notes of people who have taken part count. */
+/** [RING-5] Only the durations reported by people who took part in the call count. */
 export function timeOf(
   { state, acceptedBy }: Ring,
   relations: readonly { readonly user: Id; readonly value: number }[],
@@ -57,15 +57,15 @@ export function timeOf(
 }
 
 interface Scene {
-  /** The other members of the pool, and those of them who are in its call. */
+  /** `others` lists the other members of the pool, and `othersInCall` lists those who are in the pool's call. */
   readonly others: readonly Id[];
   readonly othersInCall: readonly Id[];
   readonly isInCall: boolean;
 }
 
 /**
- * [RING-2] What the calling device writes next. A device that lacks the text joins without a note, so the caller writes one for
- * it.
+ * [RING-2] Returns the step that the calling device writes next. A device that has not received the call's message
+ * joins without writing `accepted`, so the caller writes that step instead.
  */
 export function callerStep(ring: Ring, scene: Scene): Step | undefined {
   const { others, othersInCall, isInCall } = scene;

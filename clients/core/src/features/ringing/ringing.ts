@@ -1,4 +1,5 @@
-// Follows the newest call of each member in a pool: writes this device's part, and says whether it rings here.
+// Tracks the newest call of each member in a pool, writes this device's relations to the call, and decides whether this
+// device rings.
 
 import { CALL_SECONDS_MAX } from '@rockpool/protocol/limits';
 import { NOTIFY_ALL_MEMBERS_MAX } from '@rockpool/protocol/push';
@@ -26,7 +27,7 @@ import { callerStep, isCall, isRecent, ringOf, type Step, timeOf } from './decid
 import { RING_MS } from './limits.ts';
 import { withRing } from './ring-count.ts';
 
-/** What exports and programs show. */
+/** Exports and programs show a call as this text. */
 const CALL_TEXT = '📞 I am calling.';
 
 const RING = relationKind('ring', {
@@ -41,25 +42,34 @@ const RING_TIME = relationKind('ringTime', {
   countsUnconfirmed: true,
 });
 
-/** A call that this device has heard of while it was recent. */
+/** Describes a call that this device learnt of while the call was still recent. */
 interface Heard {
   readonly entryId: Id;
   readonly timeMs: number;
-  /** By this device's clock, because it may not know the servers' time yet. */
+  /** This time is by the device's own clock, because the device may not know the servers' time yet. */
   readonly heardMs: number;
-  /** Whether the calling device is in the pool's call. Its record may come before its announcement. */
+  /**
+   * Says whether the calling device is in the pool's call. The call's record may arrive before the device announces
+   * that it has joined.
+   */
   caller: 'unknown' | 'there' | 'gone';
-  /** False if the caller has rung here too often. It is decided once, when the call would first ring. */
+  /** This is false if the caller has rung this device too often. The value is decided once, when the call would first ring. */
   mayRing?: boolean;
   readonly written: Set<Step>;
-  /** The people who have been in the call with this device. Undefined until it has joined, and `left` afterwards. */
+  /**
+   * The set has the people who have been in the call with this device. The field is undefined until the device joins,
+   * and `left` after the device leaves.
+   */
   met?: Set<Id> | 'left';
-  /** By this device's clock: since when it is in the call with another person, and since when alone again. */
+  /**
+   * `fromMs` is when this device was first in the call with another person, and `untilMs` is when the device was alone
+   * again. Both times are by the device's own clock.
+   */
   talk?: { readonly fromMs: number; readonly untilMs?: number } | 'written';
 }
 
 type Shown = Pick<PoolView, 'incomingCall' | 'ownCall' | 'awaitedInCall'>;
-/** By caller, for all pools: when their calls have rung here. */
+/** Maps a caller's user id to the times at which that person's calls have rung on this device, across all pools. */
 type Rung = Map<Id, readonly number[]>;
 
 export function start(engine: FeatureContext): DevicePluginOf<typeof ringing> {
@@ -82,7 +92,8 @@ export function start(engine: FeatureContext): DevicePluginOf<typeof ringing> {
         },
       };
     },
-    // The servers' time is known now. With a wrong clock of its own, this device may have mistaken a recent call for an old one.
+    // Going online reveals the servers' time. If the device's own clock is wrong, the device may have mistaken a recent
+    // call for an old call.
     onOnline: () => {
       for (const openPool of engine.openPools.values())
         for (const { id, timeMs } of openPool.entries.newest())
@@ -96,7 +107,7 @@ class PoolRinging {
   readonly #engine: FeatureContext;
   readonly #openPool: OpenPool;
   readonly #rung: Rung;
-  /** By caller. */
+  /** The map's keys are the callers' user ids. */
   readonly #heard = new Map<Id, Heard>();
   readonly #soon: Soon;
   #cancelEnd: (() => void) | undefined;
@@ -116,8 +127,8 @@ class PoolRinging {
     const call = { caller: entry.author.userId, steps: relations.filter(RING.has) };
     if (entry.kind !== 'text' || !isCall(call)) return {};
     const { members, userId, authors } = this.#openPool;
-    // A newcomer has not missed the calls from before they joined. The time counts too, because first logs that releases up to
-    // 0.5.0 wrote may cite an old link. The partner of a chat is called before they join.
+    // Calls from before a member joined do not count as missed. The times are compared too, because first logs written
+    // by releases up to 0.5.0 may cite an old chain entry. The partner of a private chat can be called before joining.
     const { poolSeq, ms } = origin.written;
     const states = this.#engine.chains.pool(this.#openPool.ref)?.states;
     const present = [...members.all()].filter(
@@ -140,7 +151,10 @@ class PoolRinging {
     };
   }
 
-  /** [RING-2] Whoever joins a call that still rings, as when two people call at once, accepts it instead. */
+  /**
+   * [RING-2] A device that joins a call which is still ringing, as when two people call at once, accepts that call
+   * instead of starting another.
+   */
   async ring(): Acted {
     const openPool = this.#openPool;
     const { callers = [] } = openPool.view();
@@ -159,7 +173,10 @@ class PoolRinging {
     return sent.ok ? succeeded() : sent;
   }
 
-  /** [RING-2] Whom a call is for: the other members, or the partner of a chat whose devices will join by themselves. */
+  /**
+   * [RING-2] Returns the people to call: the other members, or the partner of a private chat whose devices will join
+   * automatically.
+   */
   #others(): readonly Id[] {
     const { id, members, userId } = this.#openPool;
     const others = [...members.all().keys()].filter((it) => it !== userId);
@@ -184,7 +201,7 @@ class PoolRinging {
     if (heard?.entryId !== id || heard.caller === 'gone') return undefined;
     const { session, platform } = this.#engine;
     const nowMs = session.nowMs();
-    // A time that lies ahead must not make it ring longer.
+    // A record dated in the future must not make the call ring longer.
     const ageMs = Math.max(nowMs - heard.timeMs, platform.clock.nowMs() - heard.heardMs);
     return ageMs < RING_MS ? Math.ceil(nowMs - ageMs + RING_MS) : undefined;
   }
@@ -200,7 +217,7 @@ class PoolRinging {
     const openPool = this.#openPool;
     const { callers = [] } = openPool.view();
     for (const { heard, entry, ring } of this.#calls()) {
-      // Once the caller has gone, a later call of theirs is another one.
+      // Once the calling device has left, this call is over even if the device joins again.
       if (!callers.some(({ deviceId }) => deviceId === entry.deviceId)) {
         if (heard.caller === 'there' || entry.deviceId === openPool.deviceId) heard.caller = 'gone';
       } else if (heard.caller === 'unknown') heard.caller = 'there';
@@ -224,7 +241,10 @@ class PoolRinging {
     this.#cancelEnd = openPool.scope.after(Math.ceil(waitMs), this.#soon.request);
   }
 
-  /** [RING-6] A ring and its answer can travel through the mailbox, while announcements need a connection. */
+  /**
+   * [RING-6] Returns the participants who are online but not yet connected. A ring and its answer can travel through
+   * the mailbox, but announcing that a device has joined needs a connection.
+   */
   #awaited(heard: Heard, entry: Message, ring: Ring): NonNullable<Shown['awaitedInCall']> {
     const { deviceId, userId: me } = this.#openPool;
     const { callers = [], members } = this.#openPool.view();
@@ -336,7 +356,10 @@ function write(openPool: OpenPool, entryId: Id, step: Step): Acted {
   });
 }
 
-/** The mark of a call depends on the time and on who is in the call, and no note says that those have changed. */
+/**
+ * A call's aggregation depends on the time and on who is in the call. No relation signals a change in either, so the
+ * aggregation must be invalidated explicitly.
+ */
 function aggregateAgain(openPool: OpenPool, entryId: Id): void {
   const [logKey, seq] = recordPlace(entryId);
   openPool.entries.aggregations.outdateRange(logKey, [seq, seq + 1], 'all');

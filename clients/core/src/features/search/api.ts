@@ -1,23 +1,23 @@
-// Finding messages, and going to an old one.
+// Declares the API for searching messages and for jumping to an old message.
 
 import type { Acted } from '../../engine/feature.ts';
 import { inPool, onDevice } from '../../engine/feature.ts';
 import type { FileEntry, Id, TextEntry } from '../../view/entries.ts';
 
-/** All parts are optional, and a message must fulfil all that are given. */
+/** All fields are optional, and a message must match every field that is given. */
 export interface SearchQuery {
-  /** Each word must be in the text or file name, in any case, with or without accents. */
+  /** Each word must occur in the message's text or file name. Case and accents are ignored. */
   readonly words?: string;
-  /** Without it, all pools on this device. */
+  /** If `poolId` is omitted, all pools on this device are searched. */
   readonly poolId?: Id;
-  /** Only these are read, however long the history is. */
+  /** The search reads only these entries, however long the history is. */
   readonly entryIds?: readonly Id[];
   readonly userId?: Id;
   readonly kind?: 'text' | 'file';
   readonly sinceMs?: number;
-  /** Excludes this time itself. */
+  /** This upper bound is exclusive. */
   readonly beforeMs?: number;
-  /** The number of hits; SEARCH_HITS by default. */
+  /** The search returns at most this many hits. The default is SEARCH_HITS. */
   readonly limit?: number;
 }
 
@@ -27,20 +27,20 @@ export interface SearchHit {
 }
 
 export interface SearchResult {
-  /** The newest ones, the newest first. */
+  /** The list has the newest matches, newest first. */
   readonly hits: readonly SearchHit[];
-  /** A higher limit may find older ones. */
+  /** If true, a higher `limit` may find older matches. */
   readonly hasMore: boolean;
   /**
-   * The part of the stored messages that was searched, from 0 to 1. Each search reads some more of them into memory, the
-   * newest first. Repeat it until this is 1.
+   * The fraction of the stored messages that was searched, from 0 to 1. Each search reads more messages into memory,
+   * newest first, so repeat the search until `progress` is 1.
    */
   readonly progress: number;
 }
 
-/** The ids that the messages of a pool can have. Not each of them belongs to a message. */
+/** Describes the ids that the messages of a pool can have. Some of the ids belong to no message. */
 export interface PossibleIds {
-  /** An id is a prefix, followed by a number from 0 to below the count. */
+  /** Each id of a run is `prefix` followed by a number from 0 to `count` - 1. */
   readonly runs: readonly { readonly prefix: string; readonly count: number }[];
   readonly others: readonly Id[];
 }
@@ -54,11 +54,15 @@ export const search = {
   name: 'search',
   actions: {
     search: onDevice<(query: SearchQuery) => Acted<SearchResult>>(),
-    /** For each of these pools, in one action because each action builds the view. Reads no record. */
+    /**
+     * Returns the possible ids of each given pool without reading any record. One action covers many pools, because
+     * every action rebuilds the view.
+     */
     possibleIds: onDevice<(poolIds: readonly Id[]) => Acted<readonly PossibleIds[]>>(),
     /**
-     * Brings an entry into the view of a pool: the one with this id, the first from this time on, or the first unread one. If it
-     * is older than all of `entries`, it appears in `earlier`, with the entries around it. Resolves with its id, if it exists.
+     * Brings an entry into the view of a pool: the entry with the given id, the first entry from the given time on, or
+     * the first unread entry. An entry older than all of `entries` appears in `earlier`, with its neighbours. Resolves
+     * with the entry's id, if the entry exists.
      */
     showFrom: inPool<(poolId: Id, from: JumpTarget) => Acted<{ readonly entryId?: Id }>>({
       isLocal: true,

@@ -16,14 +16,14 @@ type PoolForJump = Pick<
 >;
 
 export interface JumpDeps {
-  /** Whether the index of the pool is in memory. */
+  /** Returns whether the pool's search index is in memory. */
   hasIndex(): boolean;
   index(): SearchIndex;
-  /** Whether another jump has begun since this one. */
+  /** Returns whether a newer jump has started in the meantime. */
   isReplaced(): boolean;
 }
 
-/** Resolves with the entry, or the first one from that time on. */
+/** Resolves with the id of the target entry. If the target is a time, the target entry is the first entry from that time on. */
 export async function jump(
   openPool: PoolForJump,
   to: JumpTarget,
@@ -35,7 +35,8 @@ export async function jump(
   if (timeMs === undefined) return undefined;
   const { window } = openPool.entries;
   const isInView = () => !window.hasOlder || (window.newest()[0]?.timeMs ?? Infinity) < timeMs;
-  // A page that opens where it was left mostly wants one of the newest entries, and those need no index.
+  // A page that reopens at its last position usually wants one of the newest entries, which can be shown without the
+  // index.
   if (!isInView() && wanted !== undefined && !deps.hasIndex()) await window.filled;
   if (!isInView() && !deps.isReplaced()) await showAround(openPool, deps.index(), timeMs);
   const { earlier, entries } = openPool.view();
@@ -68,7 +69,7 @@ async function showAround(
   });
 }
 
-/** `all` is sorted, the newest first. Messages of the same millisecond are not separated. */
+/** `all` must be sorted newest first. Messages with the same timestamp are either all inside the span or all outside it. */
 function spanAround(all: readonly Summary[], timeMs: number) {
   const at = countBefore(all, (it) => it.timeMs >= timeMs);
   const toMs = all[Math.max(0, at - ENTRIES_PER_JUMP)]?.timeMs ?? timeMs;

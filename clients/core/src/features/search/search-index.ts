@@ -1,28 +1,32 @@
-// The summaries of one pool's records in memory. They are read from the store when somebody searches or jumps, the newest
-// first. The index only names candidates; what a message says now is read from its record and its notes.
+// Keeps the summaries of one pool's records in memory. The summaries are read from the store, newest first, when
+// somebody searches or jumps. The index only names candidates; a message's current text comes from its record and its
+// relations.
 
 import { SerialQueue } from '../../base/serial-queue.ts';
 import type { Summaries, Summary } from '../../records/logs/log-summaries.ts';
 import type { PoolLogs } from '../../records/logs/pool-logs.ts';
 import { RECORDS_PER_SEARCH, SUMMARIZED_PER_SEARCH } from './limits.ts';
 
-/** The records of a log in [from, to) are read. */
+/** The index has read a log's records in the range [from, to). */
 interface Range {
   from: number;
   to: number;
-  /** The time of the oldest summary among them. */
+  /** The time of the oldest summary in the range. */
   oldestMs: number;
 }
 
 export class SearchIndex {
   readonly #logs: PoolLogs;
   readonly #ranges = new Map<string, Range>();
-  /** Summaries of notes, such as edits, that `readRelations` has not loaded yet. The key is their message's record id in hex. */
+  /**
+   * Keeps the summaries of relations, such as edits, that `readRelations` has not loaded yet. The key is the record id
+   * of the related message in hex.
+   */
   readonly #relations = new Map<string, Summary[]>();
   #candidates: Summary[] = [];
   #isSorted = true;
   #filledBodies = 0;
-  /** Older messages have expired, and are not read. */
+  /** Messages older than this time have expired and are not read. */
   #startMs = 0;
   readonly #reads = new SerialQueue();
 
@@ -30,7 +34,7 @@ export class SearchIndex {
     this.#logs = logs;
   }
 
-  /** Numbers of records. */
+  /** `read` and `stored` are numbers of records. */
   get progress(): { readonly read: number; readonly stored: number } {
     let [read, stored] = [0, 0];
     for (const { from, to, oldestMs } of this.#ranges.values()) {
@@ -40,9 +44,9 @@ export class SearchIndex {
     return { read, stored };
   }
 
-  /** Messages and edits, newest first. */
+  /** Returns the summaries of messages and edits, newest first. */
   candidates(): readonly Summary[] {
-    // A copy, because an earlier search may still go through the list.
+    // The list is sorted into a copy, because an earlier search may still be iterating over it.
     if (!this.#isSorted) {
       this.#candidates = this.#candidates.toSorted((a, b) => b.timeMs - a.timeMs || b.seq - a.seq);
     }
@@ -50,7 +54,7 @@ export class SearchIndex {
     return this.#candidates;
   }
 
-  /** Adds the notes about these record ids (hex) to those in memory. */
+  /** Loads into memory the relations that refer to the given record ids (hex). */
   readonly readRelations = async (ids: readonly string[]): Promise<void> => {
     const relations = ids.flatMap((id) => this.#relations.get(id) ?? []);
     if (relations.length === 0) return;
@@ -59,8 +63,8 @@ export class SearchIndex {
   };
 
   /**
-   * Reads all records that are new since the last call, and then older ones. `share` is the fraction of one search's work limit
-   * that the older ones may use. Returns the fraction that is left.
+   * Reads all records that are new since the last call, and then older records. `share` is the fraction of one search's
+   * work limit that the older records may use. Returns the unused fraction.
    */
   read(share: number, startMs: number): Promise<number> {
     this.#startMs = startMs;
@@ -95,12 +99,12 @@ export class SearchIndex {
     return remaining;
   }
 
-  /** Begins anew if the log has become shorter. */
+  /** Returns the range of the log that has been read. The range is reset if the log has become shorter. */
   #rangeOf(key: string, length: number): Range {
     const known = this.#ranges.get(key);
     if (known !== undefined && known.to <= length) return known;
     if (known !== undefined) this.#candidates = this.#candidates.filter((it) => it.logKey !== key);
-    // Second logs first, so that the edits of a text are known when it is found.
+    // Second logs are read first, so that the edits of a text are known by the time the text is found.
     const oldestMs = this.#logs.isSecond(key) ? Number.POSITIVE_INFINITY : Number.MAX_VALUE;
     const range = { from: length, to: length, oldestMs };
     this.#ranges.set(key, range);

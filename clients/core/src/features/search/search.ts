@@ -81,7 +81,7 @@ class Search {
     this.#engine = engine;
   }
 
-  /** Frees the memory. */
+  /** Drops all search indexes to free their memory. */
   stop(): void {
     this.#cancelDrop?.();
     this.#indexes = new WeakMap();
@@ -193,7 +193,7 @@ async function findIn(
   return [...found.values(), ...withRelations, ...entries.privateTexts().filter(isHit)];
 }
 
-/** The records that may match, in pages of one more than the limit. Most searches need the first page only. */
+/** Yields the records that may match, in pages of `limit` + 1. Most searches need only the first page. */
 function* pagesOf(
   candidates: readonly Summary[],
   { authors }: OpenPool,
@@ -217,7 +217,8 @@ function mayMatch(candidate: Omit<Summary, 'logKey' | 'seq'>, filter: Filter): b
   const { folded, timeMs, about } = candidate;
   for (const word of filter.words) if (!folded.includes(word)) return false;
   if (timeMs < filter.sinceMs) return false;
-  // An edit is later than its message. Without words, the message itself is a candidate.
+  // `beforeMs` does not apply to an edit, because an edit is later than its message. A query without words needs no
+  // edits, because the message itself is a candidate.
   return about === '' ? timeMs < filter.beforeMs : filter.words.length > 0;
 }
 

@@ -1,4 +1,5 @@
-// Lets a guest use shared folders: a device that cannot keep a directory, such as a browser.
+// Declares the API for using shared folders on an on-demand device, which is a device that cannot keep a directory,
+// such as a browser.
 
 import { failuresOf } from '../../base/result.ts';
 import type { FileSource } from '../../blocks/files/file-source.ts';
@@ -9,56 +10,59 @@ import type { IfTaken } from './folder-index/on-demand-changes.ts';
 export interface OnDemandFolderView {
   readonly id: Id;
   readonly name: string;
-  /** A computer that has it is online. */
+  /** This is true if a computer that has the folder is online. */
   readonly isOnline: boolean;
   readonly mayWrite: boolean;
-  /** This person may take it out of the backup. */
+  /** This is set if this person may remove the folder from the pool backup. */
   readonly mayEnd?: true;
-  /** Only the backup has it. */
+  /** This is set if only the pool backup has the folder. */
   readonly hasNoComputer?: true;
-  /** The pool's backup keeps it. */
+  /** This is set if the pool backup keeps the folder. */
   readonly isBackedUp?: true;
-  /** Why the backup lacks changes of this device, or cannot be read. */
+  /** Says why the backup lacks changes from this device, or why the backup cannot be read. */
   readonly backupError?: 'noRoom' | 'tooLarge' | 'unreachable';
-  /** How many changes of this device neither the backup nor a computer has taken yet. */
+  /** Counts this device's changes that neither the backup nor a computer has received yet. */
   readonly waiting: number;
-  /** `here`: some go only while this device and a computer are on together. */
+  /** `here` means that some changes can be sent only while this device and a computer are online at the same time. */
   readonly waitsIn: 'mailbox' | 'leaving' | 'here';
-  /** It changes whenever `listFolder` may have another answer. */
+  /** The revision changes whenever `listFolder` may return a different result. */
   readonly revision: string;
 }
 
 export interface EndedFolder {
   readonly id: Id;
   readonly name: string;
-  /** Until then, `setFolderBackup` brings it back with its files. */
+  /** Until this time, `setFolderBackup` can restore the folder with its files. */
   readonly untilMs: number;
 }
 
 export interface OnDemandListing {
-  /** The directory. With `words`, the whole folder is searched instead. */
+  /** The directory to list. If `words` is given, the whole folder is searched instead. */
   readonly path?: string;
   readonly words?: string;
-  /** Only the file that a link names is listed. */
+  /** If a link is given, only the file that the link names is listed. */
   readonly link?: string;
-  /** How many rows are wanted, from the first. */
+  /** The listing returns at most this many rows, starting with the first. */
   readonly count: number;
 }
 
 export interface OnDemandRow {
   readonly path: string;
   readonly kind: 'folder' | 'file' | 'link';
-  /** For a directory, this and the next two are about all files below it. */
+  /** For a directory, `size`, `files` and `modifiedMs` cover all files below it. */
   readonly size: number;
   readonly files: number;
   readonly modifiedMs: number;
-  /** Names a file in an address without revealing its name. It changes with the content, and old ones go on working. */
+  /**
+   * Identifies the file in a URL without revealing its name. The link changes with the file's content, and old links
+   * keep working.
+   */
   readonly link?: string;
-  /** For a conflict copy: the path of the file that has kept the name. */
+  /** If the file is a conflict copy, this is the path of the file that kept the original name. */
   readonly conflictWith?: string;
-  /** It is a change of this device that neither the backup nor a computer has taken yet. */
+  /** This is set if the row is a change from this device that neither the backup nor a computer has received yet. */
   readonly isWaiting?: true;
-  /** It is a file that only computers have, and none is on. */
+  /** This is set if only computers have the file and none of them is online. */
   readonly isAway?: true;
 }
 
@@ -67,39 +71,48 @@ export interface OnDemandPage {
   readonly total: number;
   /** Whether `path` is a directory of the folder. */
   readonly isDirectory: boolean;
-  /** Of the whole folder. */
+  /** `files` and `bytes` are totals for the whole folder. */
   readonly files: number;
   readonly bytes: number;
-  /** A connected computer or the backup has named all its files. Otherwise the rows are what this device has seen before. */
+  /**
+   * This is true if a connected computer or the backup has listed all its files. Otherwise the rows show what this
+   * device saw earlier.
+   */
   readonly isCurrent: boolean;
-  /** Some files are not listed. */
+  /** This is true if some files are not listed. */
   readonly isPartial: boolean;
-  /** No computer is on, and what they have left in the mailbox is on its way. */
+  /** This is true while no computer is online and this device is downloading what the computers have uploaded to the mailbox. */
   readonly isFetching: boolean;
-  /** The files whose content the backup lacks, apart from those that wait here. Omitted until all of the backup is read. */
+  /**
+   * Counts the files whose content the backup lacks, apart from files that wait on this device. The field is omitted
+   * until the whole backup has been read.
+   */
   readonly notBackedUp?: number;
 }
 
-/** What a file was before it was replaced. */
+/** Describes an earlier version of a file. */
 export interface OnDemandVersion {
   readonly hash: string;
   readonly size: number;
   readonly modifiedMs: number;
 }
 
-/** A file, or a directory that went as a whole. */
+/** Describes a deleted file, or a directory that was deleted as a whole. */
 export interface OnDemandDeletion extends OnDemandRow {
-  /** 0 if it is not known. */
+  /** The time is 0 if it is unknown. */
   readonly deletedMs: number;
 }
 
 declare module '../../view/pool.ts' {
   interface PoolView {
-    /** The names of the pool's shared folders; omitted if there is none, and on a device that can join them. */
+    /**
+     * Lists the names of the pool's shared folders. The field is omitted if the pool has none, and on a device that can
+     * join shared folders.
+     */
     readonly sharedFolders?: readonly string[];
-    /** The same folders. */
+    /** Describes the folders that `sharedFolders` names. */
     readonly onDemandFolders?: readonly OnDemandFolderView[];
-    /** Only those that this person can bring back; omitted if there is none. */
+    /** Lists only the ended folders that this person can restore. The field is omitted if the list is empty. */
     readonly endedFolders?: readonly EndedFolder[];
   }
 }
@@ -159,21 +172,24 @@ export const sharedFolders = {
   name: 'shared-folders',
   errors: ERRORS,
   actions: {
-    /** The names of the folders that only this computer keeps, and no backup. */
+    /** Returns the names of the folders that only the given computer keeps and that are not in the backup. */
     foldersOnlyOn: inPool<(poolId: Id, deviceId: Id) => Acted<readonly string[]>>({
       isLocal: true,
     }),
-    /** Makes a folder that the pool's backup keeps, and in which all members write, or only this person and today's owners. */
+    /**
+     * Creates a folder that the pool backup keeps. All members may write in the folder or, with `isReadOnly`, only this
+     * person and the current owners.
+     */
     startFolder: inPool<(poolId: Id, name: string, isReadOnly?: boolean) => Acted<Id>>(),
-    /** Off, a folder without a computer ends. On, it comes back. */
+    /** Turning the backup off ends a folder that no computer keeps. Turning the backup on again restores the folder. */
     setFolderBackup: inPool<(poolId: Id, folder: Id, isOn: boolean) => Acted>(),
     /** Answers at once with what this device knows, and follows the folder from then on. */
     listFolder: inPool<(poolId: Id, folder: Id, listing: OnDemandListing) => Acted<OnDemandPage>>({
       isLocal: true,
     }),
     /**
-     * Its `read` fetches the parts that it needs, and rejects if no computer sends them. `isEarlier` is for a file whose
-     * newest content has not reached the backup, and opens the last version that has.
+     * The file's `read` fetches the chunks that it needs, and rejects if no computer sends them. If the file's newest
+     * content has not reached the backup, `isEarlier` opens the last version that the backup has.
      */
     openFolderFile: inPool<
       (poolId: Id, folder: Id, path: string, isEarlier?: boolean) => Acted<FileSource>
@@ -181,8 +197,8 @@ export const sharedFolders = {
       isLocal: true,
     }),
     /**
-     * Resolves once the file is durable on this device, or with `isThere` if it is listed already. If another file has
-     * its name, it gets a number, unless `ifTaken` says otherwise.
+     * Resolves once the file is durable on this device, or with `isThere` if the folder already lists the file. If the
+     * name is in use, the new file's name gets a number, unless `ifTaken` says otherwise.
      */
     addToFolder:
       inPool<
@@ -196,18 +212,18 @@ export const sharedFolders = {
         ) => Acted<'isThere' | undefined>
       >(),
     makeSubfolder: inPool<(poolId: Id, folder: Id, directory: string, name: string) => Acted>(),
-    /** This and the next one also take a directory. */
+    /** `renameInFolder` and `deleteInFolder` also accept the path of a directory. */
     renameInFolder: inPool<(poolId: Id, folder: Id, path: string, name: string) => Acted>(),
     deleteInFolder: inPool<(poolId: Id, folder: Id, path: string) => Acted>(),
-    /** The newest deletions that can be undone now or, with `path`, only that one. */
+    /** Lists the newest deletions that can still be undone or, with `path`, only the deletion of that path. */
     listDeletedInFolder: inPool<
       (poolId: Id, folder: Id, path?: string) => Acted<readonly OnDemandDeletion[]>
     >({ isLocal: true }),
-    /** The earlier versions of a file that the backup has, the newest first. */
+    /** Lists the earlier versions of a file that the backup has, newest first. */
     listFolderVersions: inPool<
       (poolId: Id, folder: Id, path: string) => Acted<readonly OnDemandVersion[]>
     >({ isLocal: true }),
-    /** The version that it replaces becomes an earlier one. */
+    /** The file's current version is kept as an earlier version. */
     restoreFolderVersion: inPool<(poolId: Id, folder: Id, path: string, hash: string) => Acted>(),
     /** Resolves with the number of files that stay deleted, because nobody has their content. */
     restoreInFolder:

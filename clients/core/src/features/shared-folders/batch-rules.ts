@@ -1,4 +1,4 @@
-// Who may write in a shared folder, which batches a device accepts, and how it makes them.
+// Decides who may write in a shared folder and which batches a device accepts, and creates batches.
 
 import { type Bytes, encodeCbor, equalBytes, toHex } from '@rockpool/protocol';
 import {
@@ -21,8 +21,9 @@ export function isWriter(deps: Deps, { writers }: FolderDefinition, device: stri
 }
 
 /**
- * [FOLD-2] The changes of a batch that came from the device `sender`. Undefined if they are void, `newer` if a newer version
- * wrote them, and `unconfirmed` if they may count later, or from another sender. Without `sender`, a writer has vouched for them.
+ * [FOLD-2] Returns the changes of a batch that came from the device `sender`. Returns undefined if the batch is
+ * invalid, `newer` if a newer version wrote it, and `unconfirmed` if it may be accepted later or from another sender.
+ * An undefined `sender` means that a writer has vouched for the batch.
  */
 export async function acceptedChanges(
   deps: Deps,
@@ -76,7 +77,7 @@ export function inBatches(changes: readonly FolderChange[]): readonly FolderChan
   return batches;
 }
 
-/** Returns the batch for the folder with this id (hex). */
+/** Encodes and signs a batch. `folder` is the folder's id in hex. */
 export async function signedBatch(
   { pool, self, sign }: Pick<ProgramTopicDeps, 'pool' | 'self' | 'sign'>,
   folder: string,

@@ -1,4 +1,5 @@
-// [FOLD-18] The file of a parcel: batches of a shared folder, and the parts of the files that they name.
+// [FOLD-18] Defines the file format of a bundle, which contains batches of a shared folder and the chunks of the files
+// that the batches name.
 
 import {
   array,
@@ -37,32 +38,32 @@ const manifestSchema = map(
   },
   { times: array(uint(), BUNDLE_BATCHES_MAX) },
 );
-/** A batch's and a file's share of the manifest are at most this much beyond their own bytes. */
+/** Each batch and each file adds at most this many bytes of overhead to the manifest. */
 export const LINE_BYTES = 48;
 
 export interface BundleContent {
   readonly batches: readonly Bytes[];
-  /** Only in the backup: when each batch first went there. */
+  /** Gives the time at which each batch was first uploaded to the backup. Only bundles in the backup have this field. */
   readonly times?: readonly number[] | undefined;
-  /** The size of each file, by its hash. */
+  /** Maps each file's hash to its size. */
   readonly files: ReadonlyMap<string, number>;
-  /** Returns a FOLDER_CHUNK of a file. Whoever uses the result must check its hash. */
+  /** Returns a FOLDER_CHUNK of a file. The caller must check the hash of the result. */
   get(hash: string, chunk: number): Promise<Bytes | undefined>;
 }
 
 export interface UnpackedBundle extends BundleContent {
-  /** Where each file begins, by its hash. */
+  /** Maps each file's hash to the file's offset in the bundle. */
   readonly offsets: ReadonlyMap<string, number>;
 }
 
-/** The offset and the length of a FOLDER_CHUNK of the file that begins at `offset`. */
+/** Returns the offset and the length of a FOLDER_CHUNK of the file that starts at `offset`. */
 export function rangeOfChunk(offset: number, size: number, chunk: number): [number, number] {
   if (chunk === FOLDER_CHUNK.hashes) return [offset, hashesBytesOf(size)];
   const block = chunk - FOLDER_CHUNK.firstBlock;
   return [offset + hashesBytesOf(size) + block * blockBytesOf(size), lengthOf(size, block)];
 }
 
-/** The bytes that a file adds to a parcel, apart from its line in the manifest. */
+/** Returns the bytes that a file adds to a bundle, apart from the file's line in the manifest. */
 export function packedBytesOf(size: number): number {
   return hashesBytesOf(size) + size;
 }
@@ -72,7 +73,10 @@ function hashesBytesOf(size: number): number {
   return count === 1 ? 0 : count * HASH_BYTES;
 }
 
-/** The result can be read once, in order. A read rejects if `get` lacks a part. `head` is what comes before the files. */
+/**
+ * The returned file can be read only once, in order. A read rejects if `get` lacks a chunk. `head` is the part of the
+ * bundle before the files.
+ */
 export function packBundle(content: BundleContent): FileSource & { readonly head: Bytes } {
   const { batches, times, files, get } = content;
   const listed = [...files].map(([hash, size]) => [bytesOf(hash), size]);
@@ -113,7 +117,7 @@ export function packBundle(content: BundleContent): FileSource & { readonly head
   };
 }
 
-/** Undefined if the file is no parcel. */
+/** Returns undefined if the file is not a valid bundle. */
 export async function unpackBundle({
   size,
   read,

@@ -1,5 +1,5 @@
-// [FOLD-18] The parcels of one pool. Each is a file of the pool without an entry, so that connections and the mailbox carry it like
-// any other.
+// [FOLD-18] Tracks, sends and downloads the bundles of one pool. Each bundle is a file of the pool without a timeline
+// entry, so connections and the mailbox carry it like any other file.
 
 import { type Bytes, sha256Bytes, toHex } from '@rockpool/protocol';
 import { MAILBOX_ITEM_LIFE_MAX_MS } from '@rockpool/protocol/limits';
@@ -20,29 +20,32 @@ import { BUNDLE_LIFE_SHARE, FOR_ON_DEMAND_DEVICES } from './limits.ts';
 const DAY_MS = 86_400_000;
 
 export interface Receipt {
-  /** What the computer lacked of its index then. */
+  /** `files` and `bytes` count what the computer still lacked of its index when it wrote the receipt. */
   readonly files: number;
   readonly bytes: number;
-  /** 1 if it wants a file that the parcel names without bringing it. */
+  /** The value is 1 if the computer wants a file that the bundle names but does not contain. */
   readonly misses: 0 | 1;
 }
 
 export interface Bundle {
-  /** The id that its record would have as an entry. */
+  /** The id that the bundle's record would have as a timeline entry. */
   readonly id: string;
   readonly recordId: Bytes;
-  /** This and the next two are hex. */
+  /** `folder`, `device` and `batches` are ids in hex. */
   readonly folder: string;
   readonly device: string;
   readonly batches: readonly string[];
   readonly root: Bytes;
   readonly size: number;
   readonly timeMs: number;
-  /** The numbers of the copies that it is for. Empty if it is for guests. Undefined if it is from a guest, and for whichever computer comes first. */
+  /**
+   * Lists the numbers of the folder copies that the bundle is for. The list is empty if the bundle is for on-demand
+   * devices. It is undefined if the bundle is from an on-demand device, and so is for whichever computer comes first.
+   */
   readonly to: readonly number[] | undefined;
-  /** It leaves out content that its recipients should have. */
+  /** This is true if the bundle omits content that its recipients should have. */
   readonly isThin: boolean;
-  /** What devices say that they have taken. `receiptsOf` has those that count. */
+  /** Keeps every receipt that a device has written for the bundle. `receiptsOf` returns only the valid receipts. */
   readonly claims: Map<string, Receipt & { readonly device: string; readonly copy: number }>;
 }
 
@@ -51,9 +54,9 @@ export class Bundles implements RecordReader {
   readonly #records: FolderRecords;
   readonly #changed: () => void;
   isOnDemandDevice = false;
-  /** [FOLD-26] Whether a computer (hex) gets a guest's parcel from the backup. */
+  /** [FOLD-26] Returns whether the backup delivers the changes in an on-demand device's bundle to the computers. */
   isCovered: (bundle: Bundle) => boolean = () => false;
-  /** By the id (hex) of their record. A parcel is in `#ready` once its stored receipts are read. */
+  /** The map's keys are record ids in hex. A bundle is added to `#ready` once its stored receipts have been read. */
   readonly #known = new Map<string, Bundle>();
   readonly #ready = new Set<Bundle>();
 
@@ -67,13 +70,13 @@ export class Bundles implements RecordReader {
     return this.#openPool.isRead && this.#ready.size === this.#known.size;
   }
 
-  /** The oldest first. Without `folder`, those of all folders. */
+  /** Returns the bundles of `folder`, or of all folders if it is omitted, oldest first. */
   all(folder?: string): readonly Bundle[] {
     const found = [...this.#ready].filter((it) => folder === undefined || it.folder === folder);
     return found.sort((a, b) => a.timeMs - b.timeMs);
   }
 
-  /** [FOLD-22] The newest first. */
+  /** [FOLD-22] Returns the bundles newest first. */
   forOnDemandDevices(folder: string): readonly Bundle[] {
     const found = this.all(folder).filter(({ to }) => to?.length === 0);
     const senders = found.length > 0 ? this.#records.computersOf(folder) : [];
@@ -87,12 +90,16 @@ export class Bundles implements RecordReader {
   isOwn({ device, to, root, size }: Bundle): boolean {
     const { members, deviceId, authors, userId, deps } = this.#openPool;
     if (members.newestId(device) === deviceId) return true;
-    // A sign-in after months gives a device an id that has no link to its former one. A guest has the file of no other guest's parcel.
+    // A sign-in after months gives a device an id that cannot be traced to its former id. An on-demand device never
+    // downloads another on-demand device's bundle, so having the file shows that the bundle is its own.
     const mayBeOwn = this.isOnDemandDevice && to === undefined && authors.userOf(device) === userId;
     return mayBeOwn && deps.swarm.file(fileId(root, size))?.complete === true;
   }
 
-  /** By the number of a copy. Only that copy's computer can confirm, and a guest's parcel only if it writes. */
+  /**
+   * Returns the valid receipts, keyed by the number of a folder copy. Only that copy's computer can write the receipt,
+   * and for an on-demand device's bundle the computer must be a writer.
+   */
   receiptsOf({ folder, to, claims }: Bundle): ReadonlyMap<number, Receipt> {
     const computers = claims.size === 0 ? [] : this.#records.computersOf(folder);
     const counted = [...claims.values()].filter(({ device, copy }) => {
@@ -102,30 +109,36 @@ export class Bundles implements RecordReader {
     return new Map(counted.map((it) => [it.copy, it]));
   }
 
-  /** This device's parcels as a guest that no computer has taken yet. */
+  /** Returns the bundles that this on-demand device has sent and that no computer has confirmed yet. */
   untaken(folder?: string): readonly Bundle[] {
     return this.all(folder).filter((it) => this.isOwn(it) && this.receiptsOf(it).size === 0);
   }
 
-  /** [POOL-15] Whether its sender is out of the pool, and the statement that ends the log includes the parcel. */
+  /**
+   * [POOL-15] Returns whether the bundle's sender is no longer in the pool, and the statement that ends the sender's
+   * log includes the bundle.
+   */
   isBeforeEnd({ id }: Bundle): boolean {
     const [log, seq] = recordPlace(id);
     const { chainEnds, logs } = this.#openPool;
     return seq < (chainEnds.endOf(log)?.count ?? 0) && !logs.isUnconfirmed([log, seq]);
   }
 
-  /** Whether a member has joined since who gets no history, and so no key for it. */
+  /**
+   * Returns whether a member who gets no history has joined since the bundle was sent. Such a member has no key for the
+   * bundle.
+   */
   isHiddenFromSomebody({ timeMs }: Bundle): boolean {
     const { members, keeping } = this.#openPool;
     return [...members.all().keys()].some((user) => timeMs < (keeping.hiddenBeforeMs(user) ?? 0));
   }
 
-  /** Whether `open` has begun its download. It does not while the device lacks room. */
+  /** Returns whether `open` has started the bundle's download. No download starts while the device lacks space. */
   isRequested({ id }: Bundle): boolean {
     return this.#openPool.files.ofEntry(id) !== undefined;
   }
 
-  /** Whether the mailbox is about to delete it for its age. */
+  /** Returns whether the bundle is so old that the mailbox will soon delete it. */
   isOld({ timeMs }: Bundle, lifeShare = BUNDLE_LIFE_SHARE): boolean {
     const { rules, deps } = this.#openPool;
     const lifeMs = Math.min(MAILBOX_ITEM_LIFE_MAX_MS, rules.current.keptDays * DAY_MS || Infinity);
@@ -163,7 +176,7 @@ export class Bundles implements RecordReader {
     if (body?.kind !== 'parcel') return;
     this.#forget(toHex(record.id));
     if (!this.#openPool.logs.isDeleted(record)) return;
-    // Another parcel may have the same file, and may not be read yet.
+    // All entries are loaded first, because a bundle that has not been read yet may have the same file.
     const deleting = this.#openPool.allEntries().then(() => this.#deleteFile(body));
     logOf(this.#openPool.deps.platform, 'folders').spawn(deleting, 'A parcel was not deleted.');
   }
@@ -175,7 +188,7 @@ export class Bundles implements RecordReader {
     }
   }
 
-  /** Resolves once the parcel and its record are durable. */
+  /** Resolves once the bundle and its record are durable. */
   async send(
     folder: string,
     content: BundleContent,
@@ -198,18 +211,22 @@ export class Bundles implements RecordReader {
     }
   }
 
-  /** Begins to download the parcel. Undefined unless it is here. One that cannot be read is empty. */
+  /**
+   * Starts the bundle's download, and returns undefined until the download is complete. A bundle that cannot be decoded
+   * is treated as empty.
+   */
   async open(bundle: Bundle): Promise<BundleContent | undefined> {
     const { files, deps } = this.#openPool;
     const { size } = bundle;
     const id = fileId(bundle.root, size);
     if (files.ofEntry(bundle.id) === undefined) {
-      // [FILE-8] Nobody here has asked for it.
+      // [FILE-8] No person has asked for this download, so it must not use the reserved free space.
       if (((await deps.platform.blobs.freeBytes()) ?? Infinity) < size + FREE_BYTES_RESERVED)
         return undefined;
       this.#offer(bundle);
       await files.fetch(bundle.id);
-      // The cache must not take it before it is used. One for guests is never used up, and may outlast its sender.
+      // The cache must not evict the bundle before it is applied. A bundle for on-demand devices stays evictable,
+      // because it is never consumed and may outlast its sender.
       if (bundle.to?.length !== 0) await deps.swarm.setKept(id, true);
     } else if (deps.swarm.transferFacts(id)?.state === 'failed') await files.fetch(bundle.id);
     if (!files.hasCome(bundle.id)) return undefined;
@@ -219,17 +236,20 @@ export class Bundles implements RecordReader {
       return (await unpackBundle({ size, read })) ?? empty;
     } catch (cause) {
       if (files.hasCome(bundle.id)) throw cause;
-      // A parcel is withdrawn once the backup or a computer has it, which may be while it is read.
+      // A bundle is withdrawn once the backup or a computer has it, which may happen during this read.
       return undefined;
     }
   }
 
-  /** Whether its sender is online, or the mailbox has it. */
+  /** Returns whether the bundle's sender is online or the mailbox has the bundle. */
   canCome({ id, device }: Bundle): boolean {
     return !this.isAway(device) || this.#openPool.view().mailbox?.listed?.includes(id) === true;
   }
 
-  /** Whether the mailbox has the record and the file of an own parcel. Guests that were online got the record directly. */
+  /**
+   * Returns whether the mailbox has the record and the file of a bundle from this device. A bundle for on-demand
+   * devices needs only its file there, because devices that were online got the record directly.
+   */
   isUploaded({ id, to }: Bundle, { mailbox }: PoolView = this.#openPool.view()): boolean {
     const [log, seq] = recordPlace(id);
     const hasRecord =
@@ -242,7 +262,7 @@ export class Bundles implements RecordReader {
     return ['offline', 'unreachable'].includes(deps.mesh.path(id, members.newestId(device)).path);
   }
 
-  /** Writes the receipt, and deletes this device's copy. */
+  /** Writes the receipt, and deletes this device's copy of the bundle. */
   async confirm(bundle: Bundle, copy: number, receipt: Receipt): Promise<void> {
     await this.#openPool.writeSecond('parcelTaken', {
       v: 1,
@@ -253,13 +273,13 @@ export class Bundles implements RecordReader {
     await this.discard(bundle);
   }
 
-  /** Deletes this device's copy of somebody else's parcel. */
+  /** Deletes this device's copy of another device's bundle. */
   async discard(bundle: Bundle): Promise<void> {
     this.#openPool.files.remove(bundle.id);
     await this.#deleteFile(bundle);
   }
 
-  /** Deletes an own parcel on all devices and in the mailbox. */
+  /** Deletes a bundle that this device sent from all devices and from the mailbox. */
   withdraw({ id }: Bundle): Promise<void> {
     return this.#openPool.retract(id);
   }
@@ -276,7 +296,8 @@ export class Bundles implements RecordReader {
     const { folder, to } = bundle;
     if (to?.length === 0) return 'anybody';
     const [computers, receipts] = [this.#records.computersOf(folder), this.receiptsOf(bundle)];
-    // Each computer counts for a guest's parcel, because the one that is on may not want its file.
+    // Every writing computer is a recipient of an on-demand device's bundle, because the computer that is online may
+    // not want the bundle's file.
     const waiting = computers.filter(({ number, writes }) =>
       to ? to.includes(number) && !receipts.has(number) : writes && receipts.size === 0,
     );

@@ -1,4 +1,4 @@
-// Asks one device for batches and content. Every request of shared folders leaves through `#sendWaiting`.
+// Requests batches and file content from one device. Every shared-folder request is sent through `#sendWaiting`.
 
 import { type Bytes, equalBytes } from '@rockpool/protocol';
 import { FOLDER_CHUNK, type FolderFrame, type FolderPiece } from '@rockpool/protocol/live';
@@ -17,7 +17,7 @@ interface Open extends Request {
   receivedBytes: number;
 }
 
-/** Requests that wait, and the bytes of those that are open. */
+/** A lane has a queue of unsent requests, and counts the bytes of its requests in flight. */
 interface Lane {
   readonly waiting: Request[];
   openBytes: number;
@@ -32,7 +32,7 @@ export interface RequestsDeps {
 
 export class ChunkRequests {
   readonly #deps: RequestsDeps;
-  /** Batches and the beginnings of files. They do not wait for the further blocks of large files. */
+  /** This lane carries batches and the beginnings of files, so that they do not wait behind the later blocks of large files. */
   readonly #first: Lane = { waiting: [], openBytes: 0 };
   readonly #further: Lane = { waiting: [], openBytes: 0 };
   readonly #open = new Map<number, Open>();
@@ -45,7 +45,10 @@ export class ChunkRequests {
     this.#deps = deps;
   }
 
-  /** Empty if the device lacks the part. Undefined if it sends more than `bytesMax`, or nothing. */
+  /**
+   * Resolves with an empty array if the device lacks the chunk, and with undefined if the device sends more than
+   * `bytesMax` or does not answer.
+   */
   get(folder: Bytes, hash: string, chunk: number, bytesMax: number): Promise<Bytes | undefined> {
     if (this.#isClosed) return Promise.resolve(undefined);
     return new Promise((resolve) => {
@@ -71,7 +74,7 @@ export class ChunkRequests {
     if (open.receivedBytes >= size) this.#end(request, open, open.content);
   }
 
-  /** Sends all open requests again. Called when their answers may have been lost. */
+  /** Sends all open requests again. This is called when their answers may have been lost. */
   askAgain(): void {
     for (const open of [...this.#open.values()].reverse()) this.#laneOf(open).waiting.unshift(open);
     this.#open.clear();
@@ -80,7 +83,7 @@ export class ChunkRequests {
     this.sendSoon();
   }
 
-  /** Ends the requests of one folder, or all. */
+  /** Fails the requests for `folder`, or all requests if `folder` is omitted. */
   failAll(folder?: Bytes): void {
     const isMeant = ({ names }: Request) => folder === undefined || equalBytes(names[0], folder);
     for (const request of [...this.#first.waiting.splice(0), ...this.#further.waiting.splice(0)]) {
@@ -106,7 +109,7 @@ export class ChunkRequests {
     this.sendSoon();
   }
 
-  /** Starts the time anew after which a silent device counts as gone. */
+  /** Restarts the timeout after which a silent device counts as gone. */
   #awaitAnswers(): void {
     this.#cancelSilence?.();
     this.#cancelSilence =

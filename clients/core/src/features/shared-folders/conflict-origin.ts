@@ -1,4 +1,4 @@
-// [FOLD-6] What the name of a conflict copy says about its version.
+// [FOLD-6] Computes the facts about a version that appear in the name of its conflict copy.
 
 import type { FolderContent } from '@rockpool/protocol/live';
 import type { DeviceDescription } from '../program-topics/api.ts';

@@ -1,4 +1,4 @@
-// [FOLD-7] How a file of a shared folder is divided into parts.
+// [FOLD-7] Defines how a file of a shared folder is divided into chunks.
 
 import { type Bytes, fromHex } from '@rockpool/protocol';
 
@@ -26,7 +26,7 @@ export function hashAt(hashes: string, block: number): string {
   return hashes.slice(block * 2 * HASH_BYTES, (block + 1) * 2 * HASH_BYTES);
 }
 
-/** For an id or a hash that is known to be in hex. */
+/** Decodes an id or a hash that is known to be valid hex. */
 export function bytesOf(hex: string): Bytes {
   return fromHex(hex) ?? new Uint8Array(0);
 }

@@ -1,4 +1,5 @@
-// [FOLD-27] The lines that say who has started, ended and brought back a folder. They follow from all records about it.
+// [FOLD-27] Shows the timeline lines that say who started, ended or restored a folder. The lines are derived from all
+// records about the folder.
 
 import { toHex } from '@rockpool/protocol';
 import type { FolderDefinition } from '@rockpool/protocol/live';
@@ -10,7 +11,10 @@ import type { NewestRecords } from '../../records/readers.ts';
 import { compareKeys, keyOf } from '../../records/timeline.ts';
 import type { FolderTransition } from '../../view/entries.ts';
 
-/** A computer has joined or left the folder or, without `device`, a person has turned its backup on or off. */
+/**
+ * A step says that a computer joined or left the folder or, without `device`, that a person turned the folder's backup
+ * on or off.
+ */
 export interface FolderStep {
   readonly id: string;
   readonly definition: FolderDefinition;
@@ -56,13 +60,16 @@ export function showLines(
   });
 }
 
-/** The steps of one folder that change its state. A lost computer never says that it has left, so it must be in use to count. */
+/**
+ * Returns the steps that change one folder's state. A lost computer never reports that it has left, so only computers
+ * that are still in use count.
+ */
 function transitionsIn(steps: readonly Step[], isInUse: (device: string) => boolean) {
   const computers = new Set<string>();
   let last: FolderTransition | undefined;
   let isBackedUp = false;
   const turnOn = ({ device, definition: { starter, writers }, author }: Step) => {
-    // The record of somebody who has joined may arrive before that of the starter.
+    // The record of a person who joined the folder may arrive before the record of the person who started it.
     if (last === undefined && starter && toHex(starter) !== author) return undefined;
     if (last === undefined) return writers ? 'startedReadOnly' : 'started';
     if (last === 'ended') return device && computers.has(device) ? undefined : 'broughtBack';

@@ -1,4 +1,5 @@
-// [FOLD-17] What the records of one pool say about its shared folders: which computers keep them, and whether always-on devices and the backup may.
+// [FOLD-17] Tracks what one pool's records say about its shared folders: which computers keep each folder, and whether
+// always-on devices and the backup may keep it.
 
 import { equalBytes, toHex } from '@rockpool/protocol';
 import { type FolderDefinition, folderIdOf } from '@rockpool/protocol/live';
@@ -16,25 +17,28 @@ import { bytesOf } from './file-chunks.ts';
 import { type FolderStep, showLines } from './folder-lines.ts';
 import { IN_BACKUP } from './limits.ts';
 
-/** The directory in which a computer keeps a folder. It gets another number whenever it begins anew. */
+/** Describes the directory in which a computer keeps a folder. The copy gets a new number whenever it starts from scratch. */
 export interface FolderCopy {
   readonly number: number;
-  /** When it began. */
+  /** The time at which the copy was started. */
   readonly ms: number;
-  /** 0 if it only reads. */
+  /** The value is 0 if the copy is read-only. */
   readonly writes: 0 | 1;
 }
 
 export interface Computer extends FolderCopy {
-  /** The newest id (hex). */
+  /** The computer's newest device id, in hex. */
   readonly device: string;
-  /** It has reported that the backup has all of its copy, since the folder was last put there. */
+  /**
+   * This is true if, since the folder was last added to the backup, the computer has reported that the backup has its
+   * whole copy.
+   */
   readonly isAllBackedUp: boolean;
 }
 
 export interface RecordedFolder {
   readonly definition: FolderDefinition;
-  /** This device too, if it has joined. */
+  /** The list includes this device if it has joined the folder. */
   readonly computers: readonly Computer[];
 }
 
@@ -61,10 +65,13 @@ interface Kept {
 export class FolderRecords {
   readonly #openPool: OpenPool;
   readonly #told: NewestRecords<Told>;
-  /** By folder and user, because only the definition says whose word counts, and it may come later. */
+  /**
+   * Records are kept per folder and user, because only the folder's definition says whose choice counts, and the
+   * definition may arrive later.
+   */
   readonly #kept: NewestRecords<Kept>;
   readonly #backedUp: NewestRecords<BackedUp>;
-  /** The folders that have ever been in the backup. */
+  /** Tracks the folders that have ever been in the backup. */
   readonly #onceBackedUp: NewestRecords<true>;
   #view: Partial<PoolView> = {};
 
@@ -86,24 +93,24 @@ export class FolderRecords {
     showLines(openPool, (record) => this.#readStep(record));
   }
 
-  /** [CHAT-7] False in a pool that is or was this person's private chat, because later members would get the records. */
+  /** [CHAT-7] Returns false in a pool that is or was this person's private chat, because later members would get the records. */
   get mayWrite(): boolean {
     const { authors, userId, isMember, isSendingPaused } = this.#openPool;
     const isChat = authors.chatPeople !== undefined || authors.openedChat?.people.includes(userId);
     return isMember && !isSendingPaused && !isChat;
   }
 
-  /** [CON-13] A new folder would show its name to everybody. */
+  /** [CON-13] A silenced member may not start a folder, because everybody would see the folder's name. */
   refusalToStart(): Failure | undefined {
     return refusalIfSilenced(this.#openPool);
   }
 
-  /** The folders that some device in use or the backup keeps, by id. */
+  /** Returns the folders that the backup or a device in use keeps, keyed by folder id. */
   folders(): ReadonlyMap<string, RecordedFolder> {
     const { members, deps, ignored, authors } = this.#openPool;
     const folders = new Map<string, RecordedFolder>();
     const newest = new Map<string, Told>();
-    // A device's word replaces what it said with its former keys.
+    // A device's newest record replaces the records that it wrote with its former keys.
     for (const told of this.#told.all().toSorted((a, b) => a.timeMs - b.timeMs)) {
       const device = members.deviceInUse(told.device, deps.session.nowMs());
       if (device === undefined || ignored.isBlocked(authors.userOf(device) ?? '')) continue;
@@ -129,7 +136,10 @@ export class FolderRecords {
     return this.folders().get(folder)?.computers ?? [];
   }
 
-  /** The names of the folders that only this device (hex) and silent ones keep, unless it has reported that the backup has all of them. */
+  /**
+   * Returns the names of the folders that only `device` (hex) keeps, not counting computers that have gone silent. A
+   * folder is omitted if the device has reported that the backup has all of it.
+   */
   async onlyOn(device: string): Promise<readonly string[]> {
     await this.#openPool.allEntries();
     const newest = this.#openPool.members.newestId(device);
@@ -142,7 +152,7 @@ export class FolderRecords {
     });
   }
 
-  /** Says that this device keeps the folder or, without `copy`, that it has left it. */
+  /** Writes a record saying that this device keeps the folder or, without `copy`, that it has left the folder. */
   async tell(
     definition: FolderDefinition,
     copy?: FolderCopy,
@@ -152,7 +162,7 @@ export class FolderRecords {
     await this.#openPool.writeSecond('folder', { ...body, ...(isAllBackedUp && { backedUp: 1 }) });
   }
 
-  /** Whether the newest word of a writer lets always-on devices keep the folder. */
+  /** Returns whether the newest choice by a writer lets always-on devices keep the folder. */
   isKept(id: string, definition: FolderDefinition): boolean {
     const words = this.#kept.all().filter((it) => it.id === id && isWriter(definition, it.user));
     return words.toSorted((a, b) => a.timeMs - b.timeMs).at(-1)?.isOn === true;
@@ -162,31 +172,37 @@ export class FolderRecords {
     await this.#openPool.writeSecond('folderKept', { v: 1, folder: bytesOf(id), on: isOn ? 1 : 0 });
   }
 
-  /** [FOLD-23] The newest word that counts on whether the backup keeps the folder. Undefined if nobody has chosen. */
+  /** [FOLD-23] Returns the newest valid choice of whether the backup keeps the folder, or undefined if nobody has chosen. */
   backupOf(id: string): boolean | undefined {
     return this.#backedUp.of(id)?.isOn;
   }
 
-  /** That, and the pool has a backup. */
+  /** Returns whether the folder's backup is turned on and the pool has a backup. */
   isBackedUp(id: string): boolean {
     return (
       this.backupOf(id) === true && namespacesOf(this.#openPool).backup.components.setting.isOn
     );
   }
 
-  /** When somebody took the folder out of the backup. Undefined unless that is the newest word. */
+  /**
+   * Returns the time at which somebody removed the folder from the backup, or undefined unless that removal is the
+   * newest choice.
+   */
   backupEndedMs(id: string): number | undefined {
     const word = this.#backedUp.of(id);
     return word?.isOn === false ? word.timeMs : undefined;
   }
 
-  /** The user (hex) whose computer has written in the folder for the longest time. */
+  /** Returns the user (hex) whose computer has been a writer in the folder for the longest time. */
   sharerOf(id: string): string | undefined {
     const [first] = this.computersOf(id).toSorted((a, b) => b.writes - a.writes || a.ms - b.ms);
     return first && this.#openPool.authors.userOf(first.device);
   }
 
-  /** Whether this person may put the folder into the backup: its sharer, or whoever has taken it out. An owner overrules all but the sharer. */
+  /**
+   * Returns whether this person may add the folder to the backup. The folder's sharer may, and so may whoever removed
+   * it from the backup. An owner can overrule anybody except the sharer.
+   */
   mayBackUp(id: string): boolean {
     const [{ userId, isOwner }, word] = [this.#openPool, this.#backedUp.of(id)];
     const sharer = this.sharerOf(id);
@@ -196,13 +212,16 @@ export class FolderRecords {
     return [sharer, word.user].includes(userId) || (isOwner && word.user !== sharer);
   }
 
-  /** [FOLD-23] Whether this person may take the folder out of the backup, which ends it unless a computer has it. */
+  /**
+   * [FOLD-23] Returns whether this person may remove the folder from the backup, which ends the folder unless a
+   * computer has it.
+   */
   mayEnd(id: string, { starter }: FolderDefinition): boolean {
     const { userId, isOwner } = this.#openPool;
     return isOwner || (starter ? toHex(starter) : this.sharerOf(id)) === userId;
   }
 
-  /** The ended folders whose files are still in the backup, and that this person can bring back. */
+  /** Returns the ended folders whose files are still in the backup and that this person can restore. */
   ended(): readonly EndedFolder[] {
     const nowMs = this.#openPool.deps.session.nowMs();
     return this.#backedUp.all().flatMap(({ id, definition, isOn, timeMs }) => {
@@ -222,7 +241,7 @@ export class FolderRecords {
     return this.#view;
   }
 
-  /** Does what a person asks for, if they may. A repeated request writes nothing. */
+  /** Turns the folder's backup on or off, if this person is allowed to. A repeated request writes nothing. */
   async changeBackup(id: string, isOn: boolean, joined?: FolderDefinition): Acted {
     await this.#openPool.allEntries();
     const listed = joined ?? this.folders().get(id)?.definition;

@@ -1,4 +1,4 @@
-// What an agent's shared folders have in common with guests. Programs do not use it.
+// Exports the shared-folder code that an agent has in common with on-demand devices. Programs do not use this module.
 
 export { FolderBackup, type FolderBackupState } from './backup/folder-backup.ts';
 export { acceptedChanges, decoded, inBatches, isWriter, signedBatch } from './batch-rules.ts';

@@ -1,3 +1,5 @@
+// Starts the shared-folders plugin for each pool, in the form for an agent or in the form for an on-demand device.
+
 import type { Platform } from '../../base/ports.ts';
 import { succeeded } from '../../base/result.ts';
 import { Soon } from '../../base/soon.ts';
@@ -13,39 +15,45 @@ import { Bundles } from './bundles.ts';
 import { FolderRecords } from './folder-records.ts';
 import { OnDemandFolders } from './on-demand/on-demand-folders.ts';
 
-/** What an agent's folders use of a pool beside their topic. */
+/** What an agent's folders need from a pool, apart from their topic. */
 export interface FolderMail extends BackupDeps {
-  /** Hex. */
+  /** The pool id is in hex. */
   readonly pool: string;
   readonly bundles: Bundles;
-  /** The pool's mailbox takes files of up to this size now. Undefined if it is off. */
+  /** Returns the size of the largest file that the pool's mailbox currently accepts, or undefined if the mailbox is off. */
   fileBytesMax(): number | undefined;
-  /** The members' devices (hex) that cannot keep a directory. */
+  /** Returns the members' devices (hex) that cannot keep a directory. */
   onDemandDevices(): readonly string[];
   mailbox(): MailboxFacts;
 }
 
 interface MailboxFacts extends Pick<PoolMailbox, 'files'> {
-  /** It may have parcels of which this device does not know yet. */
+  /** This is true if the mailbox may have bundles that this device does not know of yet. */
   readonly isUnread: boolean;
-  /** Why it takes no parcel now. */
+  /** Says why the mailbox currently accepts no bundle. */
   readonly obstacle: 'unreachable' | 'noRoom' | undefined;
-  /** Its limit for a file, also while it has no room. Undefined until it has answered. */
+  /**
+   * This is the mailbox's size limit for a file, even while the mailbox is full. It is undefined until the mailbox has
+   * answered.
+   */
   readonly limitBytes: number | undefined;
 }
 
 export interface PlatformWithFolders extends Platform {
-  /** Called for each pool that opens, after its topics are made. The result is called whenever anything in it may have changed. */
+  /**
+   * This is called for each pool that opens, after the pool's topics are created. The returned function is called
+   * whenever anything in `mail` may have changed.
+   */
   onFolderMail?(mail: FolderMail): () => void;
 }
 
 /** Changes of a pool's view within this time are handled together. */
 const GATHER_MS = 100;
-/** From here on, parcels would soon push people's files out of the mailbox. */
+/** No bundles are uploaded once the mailbox is this full, because they would soon push people's files out of it. */
 const MAILBOX_USED_PERCENT_MAX = 80;
 
 export function start(engine: FeatureContext): DevicePluginOf<typeof sharedFolders> {
-  // A topic has one listener, and in an agent that is the code that keeps the folders.
+  // A topic can have only one listener. In an agent, that listener is the code that keeps the folders on disk.
   const { topics }: PlatformWithTopics = engine.platform;
   return {
     pool: (openPool) =>

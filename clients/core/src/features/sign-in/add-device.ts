@@ -1,6 +1,6 @@
-// Pairing on the device of the account. It looks up the new device by its code, shows the person six digits
-// derived from all messages so far, and signs the link that adds the device once the person has confirmed
-// them. The code alone never adds a device.
+// Runs the pairing on a device that is already in the account. This device looks up the new device by its code and
+// shows six digits derived from all messages so far. Once the person confirms the digits, it signs the chain entry that
+// adds the new device. The code alone never adds a device.
 
 import {
   type Announcement,
@@ -30,7 +30,7 @@ import {
 import type { NewDeviceView } from '../../view/account.ts';
 import { PAIRING_REPLY_MS, PAIRING_STATEMENT_TRIES_MAX } from './limits.ts';
 
-/** `scanned`: the content of the new device's QR code, if it was scanned. */
+/** `scanned` is the content of the new device's QR code, if that was scanned. */
 export async function addDevice(
   engine: FeatureContext,
   attempt: PairingAttempt,
@@ -82,7 +82,7 @@ async function pairWithNewDevice(
   const committed = await attempt.receive(replyDeadline(), 'commit');
   if (!committed.ok) return committed;
   const { commit } = committed.value;
-  // A different commit means that this is not the device whose QR code was scanned.
+  // A different commit means that the peer is not the device whose QR code was scanned.
   if (scanned !== undefined && !equalBytes(scanned.commit, commit)) return failure('LINK_DIGITS');
   const introduction = createIntroduction(engine, state, random.bytes(32));
   const transcript: PairingTranscript = { realm, commit, introduction };
@@ -107,7 +107,7 @@ function createIntroduction(engine: FeatureContext, state: UserState, nonce: Byt
   return { user: account.user, head: headOf(state), device: account.device, nonce };
 }
 
-/** Both devices sign the next link of the chain. They repeat that if another link came first. */
+/** Both devices sign the next chain entry. They sign again if another entry reaches the chain first. */
 async function signAndSubmit(
   engine: FeatureContext,
   attempt: PairingAttempt,
@@ -128,8 +128,8 @@ async function signAndSubmit(
     attempt.show({ step: 'adding' });
     const { sig: own } = signed.value;
     const message = signInput('stmt', statement);
-    // A node would refuse this signature too. Checking here reports it while the other device is still
-    // connected.
+    // A node would also refuse an invalid signature, but checking here reports the error while the other device is
+    // still connected.
     if (!(await engine.platform.crypto.verifyP256(device.sign, message, own))) {
       return failure('LINK_ENDED');
     }
@@ -150,7 +150,7 @@ async function signAndSubmit(
   return last;
 }
 
-/** The current state of the account's chain. */
+/** Refreshes the account's chain and returns its newest state. */
 async function ownState(engine: FeatureContext): Promise<Outcome<UserState>> {
   const account = engine.account();
   if (account === undefined) return failure('OFFLINE');

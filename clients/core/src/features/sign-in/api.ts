@@ -1,4 +1,4 @@
-// How a person or a device comes into an account and a pool, and how a device leaves.
+// Declares the API with which a person or a device joins an account and a pool, and with which a device signs out.
 
 import { failuresOf } from '../../base/result.ts';
 import type { Acted } from '../../engine/feature.ts';
@@ -21,21 +21,27 @@ const ERRORS = {
   },
 } as const;
 
-/** A device that counts towards the limit. A device without an account cannot know its name. */
+/**
+ * Describes a device that counts towards the device limit. The name is missing, because a device without an account
+ * cannot know it.
+ */
 export interface RemovableDevice {
   readonly deviceId: Id;
   readonly kind: DeviceKind;
   readonly addedMs: number;
-  /** When it last extended its sign-in or got new keys, which shows that it was still in use. */
+  /**
+   * The time at which the device last extended its sign-in or got new keys, which shows that the device was still in
+   * use then.
+   */
   readonly renewedMs?: number;
   readonly isTemporary?: true;
-  /** It looks like the sign-in of a browser that has forgotten its data since. */
+  /** This is set if the device looks like the sign-in of a browser that has since deleted its data. */
   readonly isSuggested?: true;
 }
 
 declare module '../../base/result.ts' {
   interface ActionError {
-    /** With DEVICE_LIMIT: the devices among which the person chooses, the oldest first. */
+    /** With DEVICE_LIMIT, this lists the devices that the person can choose to remove, oldest first. */
     readonly devices?: readonly RemovableDevice[];
   }
 }
@@ -61,34 +67,40 @@ export const signIn = {
       order: 'queued',
     }),
     /**
-     * Signs in on this device with an existing passkey. Also joins the pool if the page was opened with an
-     * invite link. With `lifeMs` (a day at most), this device cannot add others, and is signed out after that time.
-     * After DEVICE_LIMIT, `removedIds` names the devices to remove first, which takes a second prompt.
+     * Signs in on this device with an existing passkey, and also joins the pool if the page was opened with an invite
+     * link. With `lifeMs` (a day at most), this device cannot add other devices and is signed out after that time.
+     * After DEVICE_LIMIT, `removedIds` names the devices to remove first, which needs a second prompt.
      */
     signIn: onDevice<(lifeMs?: number, removedIds?: readonly Id[]) => Acted>({
       remote: 'here',
       order: 'queued',
     }),
-    /** Joins a pool with this device's account: that of the link with which the page was opened, or with this fragment. */
+    /**
+     * Joins a pool with this device's account. The invite comes from the URL fragment `fragment`, or else from the link
+     * with which the page was opened.
+     */
     acceptInvite: onDevice<(fragment?: string) => Acted<{ readonly poolId: Id }>>({
       order: 'queued',
     }),
     /** Discards the invite, first-admin or new-device link. */
     dismissArrival: atOnce<() => void>(),
     /**
-     * For a device without an account: shows a code (`view.linking`) until a device of the person's account
-     * adds this one. Resolves when that has succeeded, failed, timed out or been cancelled.
+     * On a device without an account, shows a code (`view.linking`) until a device of the person's account adds this
+     * device. Resolves when the linking has succeeded, failed, timed out or been cancelled.
      */
     linkThisDevice: onDevice<() => Acted>({ remote: 'here', order: 'afterOthers' }),
     /**
-     * For a device of the account: adds the new device that shows `code`, or, without `code`, the one whose QR
-     * code opened this page. Resolves when that has succeeded, failed, timed out or been cancelled.
+     * On a device of the account, adds the new device that shows `code` or, without `code`, the device whose QR code
+     * opened this page. Resolves when the linking has succeeded, failed, timed out or been cancelled.
      */
     addDevice: onDevice<(code?: string) => Acted>({ remote: 'here', order: 'afterOthers' }),
     /** Says whether both screens show the same six digits. `false` cancels on both devices. */
     answerDigits: atOnce<(same: boolean) => void>(),
     cancelLinking: atOnce<() => void>(),
-    /** The servers and other devices accept this device no more. The caller then deletes what is stored here. */
+    /**
+     * Makes the servers and other devices stop accepting this device. The caller must then delete the data stored on
+     * this device.
+     */
     signOut: onDevice<() => Acted>({ remote: 'here', order: 'queued' }),
   },
 } as const;

@@ -34,11 +34,11 @@ import { say } from './texts.ts';
 export type Admission =
   | { readonly by: 'token'; readonly token: Bytes }
   | { readonly by: 'invite'; readonly invite: InviteLink }
-  /** Servers that let everybody create an account. */
+  /** This case is for servers that let everybody create an account. */
   | { readonly by: 'nobody' };
 
 export interface AccountChoices {
-  /** Empty for a generated one. */
+  /** If the name is empty, a name is generated. */
   readonly name: string;
   readonly isRestorable: boolean;
 }
@@ -46,20 +46,20 @@ export interface AccountChoices {
 const REGISTER_TRIES_MAX = 3;
 
 /**
- * Keys and salt of an account that is being created. They determine the handle, and authenticators replace a
- * passkey by a new one with the same handle.
+ * Keeps the keys and the salt of an account that is being created. The keys and the salt determine the user handle, and
+ * an authenticator replaces a passkey with a new passkey that has the same handle.
  */
 interface AccountDraft {
   readonly keys: string;
   readonly points: { readonly sign: Bytes; readonly ecdh: Bytes };
   readonly salt: Bytes;
-  /** [PER-6] The salt vouches for it. */
+  /** [PER-6] The salt is derived from this key pair's public key, and so vouches for the pair. */
   readonly opener?: KeyPair;
 }
 
 /**
- * Drafts of attempts that made a passkey but no account. The next attempt reuses the draft, so that its
- * passkey replaces the unused one.
+ * Keeps the drafts of attempts that created a passkey but no account. The next attempt reuses the draft, so that its
+ * passkey replaces the unused passkey.
  */
 const unusedDrafts = new WeakMap<FeatureContext, AccountDraft>();
 
@@ -116,7 +116,7 @@ export async function createAccount(
     const refused = failedBy(answer === 'closed' ? 'offline' : answer);
     const mayHaveSucceeded = answer === 'closed' ? wasOpen : RETRYABLE.has(answer.code);
     if (!mayHaveSucceeded) return keepDraft(engine, draft, me.name, refused);
-    // The node may have stopped after it created the account. Ask another one.
+    // The node may have stopped after it created the account, so another node is asked.
     if (!(await engine.isKnownDevice(account))) return refused;
   }
   const time = answer !== 'closed' && answer.ok && 'time' in answer.value && answer.value.time;
@@ -125,7 +125,7 @@ export async function createAccount(
     envelope: genesis,
     time: logTime,
   });
-  // The authenticator lists the account under this name, so the account starts with it.
+  // The authenticator lists the account under this name, so the profile starts with the same name.
   await saveProfile(engine.writer, me);
   await engine.adoptAccount(account, isRestorable ? secretsOf(draft, registration) : {});
   return succeeded();

@@ -1,4 +1,4 @@
-// [CLI-42] Makes room for a device in an account that is at the protocol's limit of devices, or at the operator's.
+// [CLI-42] Frees a place for a new device in an account that has reached the protocol's or the operator's device limit.
 
 import {
   type Bytes,
@@ -27,7 +27,7 @@ import { allIdsOf } from '../account/shut-out.ts';
 import { failed, type RemovableDevice } from './api.ts';
 import { say } from './texts.ts';
 
-/** Stores the chain that has this state, because the functions below read its links. */
+/** Stores the chain that `state` belongs to, because the functions below read the chain's entries. */
 export async function storeChain(
   { chains }: FeatureContext,
   ask: Ask,
@@ -57,7 +57,7 @@ function isFull({ seq, chainBytes }: UserState): boolean {
   );
 }
 
-/** The devices whose removal makes room, the oldest first. */
+/** Returns the devices whose removal frees a place, oldest first. */
 function removableDevices(
   { session, platform }: FeatureContext,
   chain: UserChain,
@@ -67,14 +67,15 @@ function removableDevices(
   const { addedBy } = deviceRevocations(chain);
   const active = newestState(chain).devices.filter((it) => isDeviceActive(it, nowMs));
   const activeIds = new Set(active.map(({ id }) => toHex(id)));
-  // The operator's limit does not count borrowed computers.
+  // The operator's limit does not count temporary devices, such as borrowed computers.
   const counts = (it: DeviceEntry) => active.length >= USER_DEVICES_MAX || it.capability === 'full';
   const arrivalOf = ({ id, addedSeq }: DeviceEntry) => arrivedSeq.get(toHex(id)) ?? addedSeq;
   const timeOf = (seq: number) => chain.entries[seq]?.time ?? 0;
   const devices = active
     .filter(({ id }) => !activeIds.has(renewed.get(toHex(id)) ?? ''))
     .sort((a, b) => arrivalOf(a) - arrivalOf(b));
-  // A browser that forgets leaves a row of sign-ins of its own kind. The oldest of that kind may be the device that is really in use.
+  // A browser that deletes its data leaves a series of sign-ins of the same device kind. The oldest device of that kind
+  // is not suggested, because it may be the device that is really in use.
   const [, ...later] = devices.filter(
     ({ keys, capability }) => keys.kind === platform.deviceKind && capability === 'full',
   );
@@ -94,7 +95,10 @@ function removableDevices(
   });
 }
 
-/** The link that shuts these devices out, by the stored chain. Undefined if an earlier attempt has done that. */
+/**
+ * Builds the chain entry that revokes the given devices, based on the stored chain. Returns undefined if an earlier
+ * attempt has already revoked them.
+ */
 export function removalChainEntry(
   engine: FeatureContext,
   state: UserState,

@@ -1,4 +1,5 @@
-// [CLI-48] A browser that deletes its data cannot remember having done so, but the account's chain shows its sign-ins.
+// [CLI-48] Detects a browser that keeps deleting its data. The browser cannot remember having done so, but the
+// account's chain shows its repeated sign-ins.
 
 import { findDevice, toHex } from '@rockpool/protocol';
 import type { FeatureContext } from '../../engine/context.ts';

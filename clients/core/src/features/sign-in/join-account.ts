@@ -1,6 +1,6 @@
-// Pairing on the new device. It waits until its code is entered, commits to its keys before it knows the
-// other device, and joins only the account on whose device the person saw the same digits. No decision
-// depends on a server.
+// Runs the pairing on the new device. The device waits until its code is entered, commits to its keys before it knows
+// the other device, and joins only the account on whose device the person saw the same digits. No decision depends on a
+// server.
 
 import {
   type Announcement,
@@ -57,7 +57,7 @@ export async function joinAccount(
   }
 }
 
-/** The keys of this device, and what it announces about them. */
+/** Describes this device's keys and what the device announces about them. */
 interface NewDevice {
   readonly keys: string;
   readonly realm: Bytes;
@@ -65,7 +65,7 @@ interface NewDevice {
   readonly commit: Bytes;
 }
 
-/** The account that the other device introduced and the person confirmed. */
+/** Describes the account that the other device introduced and the person confirmed. */
 interface AgreedAccount {
   readonly account: Account;
   readonly introduction: Introduction;
@@ -111,7 +111,7 @@ async function pairWithAccount(
   if (!introduced.ok) return introduced;
   const { introduction, mac } = introduced.value;
   const transcript: PairingTranscript = { realm, commit, introduction };
-  // A device that claims to have scanned the code must know its secret.
+  // A device that claims to have scanned the QR code must know the secret in that code.
   if (mac !== undefined && !equalBytes(mac, pairingMac(secret, transcript)))
     return failure('LINK_DIGITS');
   const announced = await attempt.send({ step: 'announce', announcement });
@@ -125,7 +125,10 @@ async function pairWithAccount(
   return signStatements(engine, attempt, newDevice, introduction, endMs);
 }
 
-/** Signs the link that adds this device to the agreed account; again each time the chain has grown meanwhile. */
+/**
+ * Signs the chain entry that adds this device to the agreed account, and signs again whenever the chain has grown in
+ * the meantime.
+ */
 async function signStatements(
   engine: FeatureContext,
   attempt: PairingAttempt,
@@ -159,9 +162,7 @@ async function signStatements(
   }
 }
 
-/**
- * [MEET-5] The link must add exactly the announced keys to the introduced account, after the introduced head.
- */
+/** [MEET-5] The chain entry must add exactly the announced keys to the introduced account, after the introduced head. */
 function addsThisDevice(
   engine: FeatureContext,
   statement: DeviceAdd,
@@ -182,8 +183,8 @@ function addsThisDevice(
 }
 
 /**
- * Waits until the cluster knows this device and sends the chain that the other device named. Retries, because
- * sockets break and the other device may still be submitting the link.
+ * Waits until the cluster knows this device and sends the chain that the other device named. The check is retried,
+ * because sockets break and the other device may still be submitting the chain entry.
  */
 async function confirmAccount(
   engine: FeatureContext,

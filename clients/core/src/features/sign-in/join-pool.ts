@@ -46,7 +46,7 @@ export async function proveInvite(
   }
   const { pool, pub, priv } = invite;
   const { crypto, sockets } = engine.platform;
-  // The socket may have been open for days.
+  // The expiry is based on the current time, because the socket may have been open for days.
   const expiry = engine.session.nowMs() + SOCKET_PROOF_LIFE_MAX_MS / 2;
   const { realm, node, nonce } = hello;
   const proof = { realm, node, origin: sockets.origin, nonce, invite: pub, expiry };
@@ -96,12 +96,14 @@ export async function joinPool(
       last = preview;
     }
     if (last !== 'offline' && !RETRYABLE.has(last.code)) {
-      // This person may have used the invite: on another device, or in an attempt whose response was lost.
+      // This person may already have used the invite, either on another device or in an attempt whose response was
+      // lost.
       const opened = await openJoinedPool(engine, invite, tries === 0 ? 1 : TRIES_MAX);
       if (opened.ok) return opened;
       keptLinksOf(engine).forget(toHex(invite.pool[1]));
       if (preview === 'offline' || !preview.ok) return withInviter(inviteRefused(last), invite);
-      // A pool that is full is refused with the same code, but its chain has more links than this.
+      // A full pool is refused with the same error code, but the chain of a full pool has more than POOL_MEMBERS_MAX
+      // entries.
       const mayBeFull = preview.value.links.length > POOL_MEMBERS_MAX;
       return mayBeFull ? failedBy(last) : withLimitExplained(engine, failedBy(last));
     }
@@ -112,7 +114,10 @@ export async function joinPool(
   return failedBy(last);
 }
 
-/** Words a refusal by `proveInvite` for a person who opened an invite link. The default texts do not mention invites. */
+/**
+ * Turns a refusal from `proveInvite` into a message for a person who opened an invite link. The default texts do not
+ * mention invites.
+ */
 export function inviteRefused(refusal: Refusal | 'offline'): ReturnType<typeof failed> {
   const failure = failedBy(refusal);
   const { code } = failure.error;
@@ -122,7 +127,7 @@ export function inviteRefused(refusal: Refusal | 'offline'): ReturnType<typeof f
   return reworded(failure, { message, remedy: textIn(ended, 'remedy') });
 }
 
-/** Says whom to ask for a new link, if this one has ended and has the name of its maker. */
+/** Tells the person whom to ask for a new link, if the invite has ended and its link contains the inviter's name. */
 export function withInviter(
   failure: ReturnType<typeof failed>,
   invite: InviteLink,
@@ -172,7 +177,7 @@ async function joinEnvelope(
   });
 }
 
-/** After the join was accepted: reads and verifies the whole chain and its authors' chains, and opens the pool. */
+/** Runs after the join was accepted. Reads and verifies the pool's whole chain and its authors' chains, and opens the pool. */
 async function openJoinedPool(
   engine: FeatureContext,
   { pool }: InviteLink,

@@ -1,6 +1,6 @@
-// Signs in on another device with one prompt. The passkey signs the hash of a certificate that this device
-// created, and the same assertion adds the device to the account's chain. Nothing from a server is ever
-// signed, and the chain that a server sends must match the authenticator's handle.
+// Signs in on another device with one prompt. The passkey signs the hash of a certificate that this device created, and
+// the same assertion adds the device to the account's chain. Nothing from a server is ever signed, and the chain that a
+// server sends must match the authenticator's handle.
 
 import {
   type Bytes,
@@ -50,16 +50,16 @@ interface NewDevice {
   };
 }
 
-/** A passkey has signed the certificate of this device. */
+/** Describes a sign-in attempt in which a passkey has signed this device's certificate. */
 interface Attempt extends NewDevice {
   readonly assertion: PasskeyAssertion;
   readonly certificateExpiryMs: number;
 }
 
-/** The attempt that has met the limit of devices. It is kept while the person chooses, which saves them a prompt. */
+/** Keeps the attempt that hit the device limit while the person chooses devices to remove, which saves a prompt. */
 const refusedAttempts = new WeakMap<FeatureContext, Attempt>();
 
-/** With `lifeMs`, this device is temporary: it can add no other device and no pool, and ends by itself. */
+/** With `lifeMs`, this device is temporary: it cannot add devices or pools, and its sign-in expires by itself. */
 export async function signInWithPasskey(
   engine: FeatureContext,
   lifeMs: number | undefined,
@@ -95,7 +95,7 @@ export async function signInWithPasskey(
   return succeeded();
 }
 
-/** Discards it unless the person goes on with it, and in time. */
+/** Returns the refused attempt if the person continues it before its certificate runs out, and discards the attempt otherwise. */
 async function takeRefusedAttempt(
   engine: FeatureContext,
   lifeMs: number | undefined,
@@ -134,7 +134,7 @@ async function beginAttempt(
   return { keys, certificate, capability, device, assertion, ...times };
 }
 
-/** [CLI-42] The passkey that signs in also signs the removal. */
+/** [CLI-42] The passkey that is used to sign in also signs the removal of the devices. */
 async function remove(
   engine: FeatureContext,
   attempt: Attempt,
@@ -182,7 +182,7 @@ async function addDevice(
   return refuse('CHAIN_CONFLICT', 'every attempt conflicted with a link that was added first');
 }
 
-/** Opens a new socket for each step, because nodes close idle ones, and a prompt may have taken minutes. */
+/** Opens a new socket for each step, because nodes close idle sockets and a prompt may have taken minutes. */
 async function withOwnChain<T>(
   engine: FeatureContext,
   { certificate, assertion }: Attempt,
@@ -208,8 +208,8 @@ async function withOwnChain<T>(
 }
 
 /**
- * [CLI-5] The chain is accepted only if its genesis yields the handle that the authenticator returned. A
- * chain that a server made and that merely lists the person's credential is refused.
+ * [CLI-5] The chain is accepted only if its genesis yields the handle that the authenticator returned. This rejects a
+ * chain that a server forged and that merely lists the person's credential.
  */
 export function readOwnChain(
   engine: Pick<FeatureContext, 'platform'>,
@@ -227,7 +227,10 @@ export function readOwnChain(
   });
 }
 
-/** Verifies the user's chain that a node shows to a device without an account. `foreign` says why it is not this person's. */
+/**
+ * Verifies the user chain that a node shows to a device without an account. `foreign` returns the reason if the chain
+ * is not this person's.
+ */
 export async function readShownChain(
   engine: Pick<FeatureContext, 'platform'>,
   ask: Ask,

@@ -1,6 +1,6 @@
-// Checks an invite before joining, when the members' chains cannot be read yet: the links must be contiguous
-// from the genesis that the invite names, and the invite must still be valid. Signatures are verified after
-// joining, before the pool is used.
+// Checks an invite before joining, when the members' chains cannot be read yet. The chain entries must be contiguous
+// from the genesis that the invite names, and the invite must still be valid. Signatures are verified after joining,
+// before the pool is used.
 
 import {
   type Bytes,
@@ -17,7 +17,7 @@ import {
 
 export interface InvitePreview {
   readonly head: Head;
-  /** Link hash of the invite. */
+  /** The hash of the chain entry that created the invite. */
   readonly invite: Bytes;
   readonly isMember: boolean;
 }

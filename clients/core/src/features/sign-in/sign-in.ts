@@ -1,4 +1,4 @@
-// The actions with which a person or a device arrives: a new account, a sign-in, an invite, a new device.
+// Implements the actions that create an account, sign in, accept an invite and add a device.
 
 import {
   DISPLAY_NAME_BYTES_MAX,
@@ -71,14 +71,14 @@ export function start(engine: FeatureContext): DevicePluginOf<typeof signIn> {
   };
 }
 
-/** Keeps the code, which programs may test for. */
+/** Only the texts are replaced. The error code stays, because programs may test for it. */
 function namingDeviceLimit(added: ActionResult): ActionResult {
   if (added.ok || added.error.code !== 'CHAIN_QUOTA') return added;
   const { error } = failed('DEVICE_LIMIT');
   return reworded(added, { message: textIn(error, 'message'), remedy: textIn(error, 'remedy') });
 }
 
-/** Says that an invite is no longer valid before a person makes a passkey for it. */
+/** Checks the invite early, so that the person learns that it is no longer valid before creating a passkey. */
 async function checkInvite(engine: FeatureContext): Promise<void> {
   const arrival = engine.arrival.secret;
   if (arrival.kind !== 'invite') return;
@@ -114,7 +114,10 @@ function isOfOtherCluster({ session }: FeatureContext, { realm }: InviteLink): b
   return session.hello !== undefined && !equalBytes(session.hello.realm, realm);
 }
 
-/** Says why the invite with which the page was opened admits nobody. Undefined if it does, or if there is none. */
+/**
+ * Returns the reason why the invite with which the page was opened admits nobody. Returns undefined if the invite is
+ * valid or the page has no invite.
+ */
 export async function refuseInvite(
   engine: FeatureContext,
   given?: NodeConnection,
@@ -129,7 +132,10 @@ export async function refuseInvite(
 
 type Create = (connection: NodeConnection, admission: Admission) => Promise<ActionResult>;
 
-/** Lets `create` make the account if the link of this page admits one, and then joins the pool of an invite. */
+/**
+ * Calls `create` if the link with which the page was opened admits a new account. If the link is an invite, its pool is
+ * then joined.
+ */
 export function registerAccount(
   engine: FeatureContext,
   { name }: AccountChoices,
@@ -177,14 +183,14 @@ async function registerWithConnection(
     return !created.ok && created.error.code === 'AUTH_ADMISSION' ? FIRST_ADMIN_REFUSED : created;
   }
   if (arrival.kind !== 'invite') return create(connection, { by: 'nobody' });
-  // Check the invite before asking for a passkey.
+  // The invite is checked before the person is asked for a passkey.
   const refusal = await refuseInvite(engine, connection);
   if (refusal !== undefined) return refusal;
   const created = await create(connection, { by: 'invite', invite: arrival.invite });
   return created.ok ? withoutValue(await acceptInvite(engine)) : created;
 }
 
-/** Cancels pairing, because a device has one account. True if the device has got one meanwhile. */
+/** Cancels any pairing, because a device has only one account. Returns true if the device has got an account in the meantime. */
 async function pairedMeanwhile(engine: FeatureContext): Promise<boolean> {
   const before = engine.account();
   await engine.pairing.cancel();
@@ -229,7 +235,7 @@ function withoutValue(result: ActionResult<unknown>): ActionResult {
   return result.ok ? succeeded() : result;
 }
 
-/** If no link is given, this uses the one with which the page was opened. */
+/** Without `fragment`, the invite comes from the link with which the page was opened. */
 async function acceptInvite(
   engine: FeatureContext,
   fragment?: string,
@@ -244,7 +250,7 @@ async function acceptInvite(
     ? succeeded({ poolId: toHex(pool[1]) })
     : await joinPool(engine, arrival.invite);
   if (done.ok) engine.arrival.forget();
-  // Without an answer the join may have succeeded all the same.
+  // After OFFLINE the names are kept, because the join may have succeeded although no answer came.
   else if (done.error.code !== 'OFFLINE') invitedNamesOf(engine).forget(toHex(pool[1]));
   return done;
 }

@@ -1,4 +1,4 @@
-// The texts for people about signing in and joining.
+// Defines the user-facing texts about signing in and joining.
 
 import { textsOf } from '../../base/text/wording.ts';
 

@@ -1,5 +1,6 @@
-// [CLI-46] An account without a passkey needs two links, and only this device has the second. That is stored before the first is
-// sent, so that the next start finishes what a stop has interrupted.
+// [CLI-46] Finishes the creation of an account without a passkey. Such an account needs two chain entries, and only
+// this device has the second. The second entry is stored before the first is sent, so that the next start can finish an
+// interrupted creation.
 
 import {
   type Bytes,
@@ -26,7 +27,10 @@ const rowSchema = map({
   account: accountSchema,
   profile: profileSchema,
   isRestorable: oneOf(0, 1),
-  /** The envelope of the link that names the paper key. A genesis that no node has is not sent again, because it has spent nothing. */
+  /**
+   * The envelope of the chain entry that names the paper key. The genesis is not stored or sent again, because a
+   * genesis that no node has received has used up nothing.
+   */
   change: bytesUpTo(ROW_BYTES_MAX),
 });
 export type UnfinishedAccount = SchemaType<typeof rowSchema>;
@@ -39,7 +43,7 @@ async function load({ platform }: FeatureContext): Promise<UnfinishedAccount | u
   return decoded?.ok ? decoded.value : undefined;
 }
 
-/** Replaces the one of an earlier try, and deletes its keys. */
+/** Replaces the unfinished account of an earlier attempt, and deletes that attempt's keys. */
 export async function storeUnfinished(
   engine: FeatureContext,
   next: UnfinishedAccount | undefined,
@@ -50,7 +54,7 @@ export async function storeUnfinished(
   await engine.writer.put(rowKeys.unfinishedAccount, next && encodeCbor(next));
 }
 
-/** Sends the second link, and takes the account. A node must have the genesis. */
+/** Sends the second chain entry, and adopts the account on this device. A node must already have the genesis. */
 export async function finishAccount(
   engine: FeatureContext,
   connection: NodeConnection,
@@ -85,7 +89,7 @@ export async function finishAccount(
   return applyChoices(engine, unfinished);
 }
 
-/** A stop may have come after the account was stored. */
+/** This step also runs on resume, because the device may have stopped after the account was stored. */
 async function applyChoices(
   engine: FeatureContext,
   { account, isRestorable }: UnfinishedAccount,
@@ -96,14 +100,17 @@ async function applyChoices(
   return succeeded();
 }
 
-/** Fails only if another try may yet finish an account. It joins no pool, because the page may have another link now. */
+/**
+ * Fails only if another attempt may still finish the account. No pool is joined, because the page may since have been
+ * opened with another link.
+ */
 export function resumeAccount(engine: FeatureContext): Promise<ActionResult> {
   const running = resuming.get(engine) ?? resume(engine).finally(() => resuming.delete(engine));
   resuming.set(engine, running);
   return running;
 }
 
-/** A device has one account, so each other way in waits for this. */
+/** A device has only one account, so every other way of signing in waits for a running `resumeAccount`. */
 export function whileResuming(engine: FeatureContext): Promise<unknown> | undefined {
   return resuming.get(engine);
 }
@@ -121,7 +128,8 @@ async function resume(engine: FeatureContext): Promise<ActionResult> {
   const done = await finishAccount(engine, connection, unfinished).finally(() =>
     connection.close(),
   );
-  // The servers have no such account, or want none. The row stays, because a node may still be storing the genesis.
+  // An `AUTH_` error means that the servers do not have the account or do not admit it. The stored row stays, because a
+  // node may still be storing the genesis.
   return !done.ok && done.error.code.startsWith('AUTH_') ? succeeded() : done;
 }
 

@@ -1,4 +1,4 @@
-// "Is typing". docs/using/conversation.md says how people see it.
+// Declares the API of the typing indicator. docs/using/conversation.md describes how people see it.
 
 import type { Acted } from '../../engine/feature.ts';
 import { atOnce, onDevice } from '../../engine/feature.ts';
@@ -6,14 +6,14 @@ import type { Id } from '../../view/entries.ts';
 
 declare module '../../view/pool.ts' {
   interface PoolView {
-    /** The other members who are writing to everybody now; omitted if there is none. */
+    /** Lists the other members who are typing a message to the whole pool. The field is omitted if nobody is typing. */
     readonly typing?: readonly Id[];
   }
 }
 
 declare module '../../view/account.ts' {
   interface Me {
-    /** The person has turned "is typing" off. */
+    /** This is set if the person has turned the typing indicator off. */
     readonly hidesTyping?: true;
   }
 }
@@ -22,11 +22,14 @@ export const typing = {
   name: 'typing',
   actions: {
     /**
-     * The person has changed a text for everybody in the pool, or has emptied it. Not for whispers. It ends by itself after a few
-     * seconds, and when a message is sent.
+     * Reports that the person has changed or emptied the draft of a message to the whole pool. Do not call this for
+     * whispers. The indicator ends by itself after a few seconds, and when a message is sent.
      */
     setTyping: atOnce<(poolId: Id, isTyping: boolean) => void>(),
-    /** Turns "is typing" on or off, in both directions, for all pools and devices of this person. It is on by default. */
+    /**
+     * Turns the typing indicator on or off, both sending and showing it, for all pools and devices of this person. The
+     * indicator is on by default.
+     */
     shareTyping: onDevice<(isShared: boolean) => Acted>(),
   },
 } as const;

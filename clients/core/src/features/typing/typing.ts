@@ -1,3 +1,5 @@
+// Implements the typing indicator: announces that this person is typing, and shows who else in the pool is typing.
+
 import { decodeCbor, encodeCbor, map, oneOf } from '@rockpool/protocol';
 import { succeeded } from '../../base/result.ts';
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
@@ -50,7 +52,7 @@ class Typing implements Topic {
   readonly #openPool: PoolForTyping;
   readonly #isOn: () => boolean;
   #users: readonly Id[] = [];
-  /** Set while this device announces that its person is typing. */
+  /** This field is set while this device announces that its person is typing. */
   #cancelEnd: (() => void) | undefined;
 
   constructor(deps: TopicDeps, openPool: PoolForTyping, isOn: () => boolean) {
@@ -91,7 +93,7 @@ class Typing implements Topic {
     this.#deps.changed();
   }
 
-  /** The topic has announcements only. */
+  /** The typing topic uses only announcements, so frames are ignored. */
   onFrame(): void {}
 
   wanted(): readonly string[] {

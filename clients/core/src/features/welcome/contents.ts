@@ -1,4 +1,5 @@
-// [WEL-2] [WEL-3] Which of this device's records belong into a welcome. They are read once, and again when they change.
+// [WEL-2] [WEL-3] Selects the records on this device that belong in a welcome. The records are cached, and are read
+// again when they change.
 
 import { toHex } from '@rockpool/protocol';
 import type { OpenPool } from '../../pool/open-pool.ts';
@@ -21,17 +22,23 @@ import { ANSWER_MONTHS, ANSWERS_MAX, MESSAGE_ITEMS_MAX, RECENT_MESSAGES_MAX } fr
 export interface Content {
   readonly layer: Layer;
   readonly record: StoredRecord;
-  /** In the layer `messages`: the record itself, or the one that it is a note on. */
+  /** In the `messages` layer, this is the record itself or, for a relation, the message that the relation refers to. */
   readonly message?: StoredRecord | undefined;
 }
 
 export class Contents {
   readonly #openPool: OpenPool;
   #standing: readonly Content[] | undefined;
-  /** By entry: the notes on a message, and then the message, which must not be shown without its edits. */
+  /**
+   * Maps an entry id to the message's relations, followed by the message. The message comes last, because it must not
+   * be shown without its edits.
+   */
   #messages = new Map<string, readonly StoredRecord[]>();
   #isStandingOutdated = false;
-  /** The messages (record ids in hex) that have got notes since they were read. Undefined if all must be read. */
+  /**
+   * The set has the messages (record ids in hex) that have gained relations since they were read. It is undefined if
+   * all messages must be read again.
+   */
   #noted: Set<string> | undefined;
 
   constructor(openPool: OpenPool) {
@@ -62,7 +69,10 @@ export class Contents {
     return this.#standing;
   }
 
-  /** The most important first: old pins and running events, the messages from the newest on, and then answers. */
+  /**
+   * Returns the most important records first: old pins and running events, then the messages from newest to oldest, and
+   * then answers.
+   */
   async recent(): Promise<readonly Content[]> {
     const { entries } = this.#openPool;
     entries.aggregations.refresh();
@@ -92,7 +102,7 @@ export class Contents {
           answers.push({ record, message, date: date ?? '' });
       }
     }
-    // Newer answers go first, so that the limit leaves none without the one that has replaced it.
+    // Newer answers come first, so that the limit never keeps an old answer while dropping the answer that replaced it.
     answers.sort(
       (a, b) => a.date.localeCompare(b.date) || compareKeys(keyOf(b.record), keyOf(a.record)),
     );
@@ -112,7 +122,7 @@ export class Contents {
     const counts = (relation: StoredRecord) =>
       toHex(messageOf(relation) ?? relation.id) === toHex(message.id) &&
       !logs.isUnconfirmed(positionOf(relation));
-    // Loose notes are returned for every month.
+    // `relationsTo` returns loose relations for every month, so the result is filtered by month.
     const relations = [undefined, ...comingMonths(entry)].map(async (month) =>
       (await logs.relationsTo(message.id, month)).filter((it) => monthOf(it) === month),
     );
@@ -134,18 +144,21 @@ function answeredDate(record: StoredRecord): string | undefined {
   return body !== undefined && 'date' in body ? body.date : undefined;
 }
 
-/** A moved date keeps its name, so its new start decides. */
+/** A moved occurrence keeps its original date as its name, so its new start decides whether it is still to come. */
 function isComing({ event }: Message, date: string): boolean {
   if (event === undefined) return false;
   return (event.changes[date]?.start ?? date) >= comingFrom(event).slice(0, date.length);
 }
 
-/** An edit keeps the names of dates too, so the next one may start days after its name. */
+/**
+ * Editing an event also keeps the original dates as the names of its occurrences, so the next occurrence may start days
+ * after the date in its name.
+ */
 function comingFrom({ next: { date, start } }: NonNullable<Message['event']>): string {
   return date < start ? date : start;
 }
 
-/** A series gathers answers for years, so only these months of them are read. */
+/** Returns the months whose answers are read. A recurring event gathers answers for years, so only the coming months are read. */
 function comingMonths(entry: Message): ReadonlySet<string> {
   const { event } = entry;
   if (event?.plan.repeat === undefined) return new Set();

@@ -1,5 +1,5 @@
-// [WEL-6] Takes out of the welcomes what is deleted or hidden, and drops those of ended invites. What is due follows from the
-// box's listing, so nothing is stored.
+// [WEL-6] Removes deleted or hidden records from the welcomes, and drops the welcomes of ended invites. The work is
+// derived from the namespace's listing, so nothing is stored.
 
 import { toHex } from '@rockpool/protocol';
 import { MAILBOX_ITEMS_PER_PUT_MAX } from '@rockpool/protocol/limits';
@@ -16,9 +16,9 @@ import { MESSAGE_ITEMS_MAX } from './limits.ts';
 export class WelcomeDrops {
   readonly #components: Components;
   readonly #contents: Contents;
-  /** The listed records that were found to need no mark, each as invite, log and seq. */
+  /** Remembers the listed records that were found to need no deletion marker. The key is `invite/log/seq`. */
   #kept = new Set<string>();
-  /** What the last run has dropped. */
+  /** Identifies the slices that the last run dropped. */
   #dropped = '';
 
   constructor(components: Components, contents: Contents) {
@@ -40,12 +40,13 @@ export class WelcomeDrops {
       for (let at = 0; at < marks.length; at += MAILBOX_ITEMS_PER_PUT_MAX)
         await namespace.put(marks.slice(at, at + MAILBOX_ITEMS_PER_PUT_MAX));
     } finally {
-      // A mailbox that is too full for a mark must not keep its record from being dropped.
+      // A record is dropped even if the mailbox is too full to store its deletion marker.
       const due = welcomes
         .flatMap(([invite, listing]) => this.#dueIn(invite, listing))
         .concat(...old)
         .filter(({ stream }) => openPool.isOwner || toHex(stream.account) === openPool.userId);
-      // Each drop brings a look, and so another run. That must end even if the box goes on listing the same.
+      // Each drop causes a new listing and so another run. Skipping an identical drop ends that loop even if the
+      // mailbox keeps listing the same items.
       const named = due
         .map(({ stream, range }) => `${stream.id} ${stream.version} ${range}`)
         .join();
@@ -54,7 +55,7 @@ export class WelcomeDrops {
     }
   }
 
-  /** It leaves out those whose invites are not in the chain here, which may be behind. */
+  /** Omits welcomes whose invites are not in this device's copy of the chain, because that copy may be behind. */
   #welcomes(): readonly (readonly [Invite, Listing])[] {
     return [...welcomesIn(this.#components.namespace)].flatMap(([seq, listing]) => {
       const invite = inviteAt(this.#components.openPool, seq);
@@ -73,7 +74,10 @@ export class WelcomeDrops {
     });
   }
 
-  /** What is older than the recent messages and no longer belongs there, if the welcome needs room for new ones. */
+  /**
+   * If the welcome needs space for new messages, returns the items that are older than the recent messages and no
+   * longer belong in it.
+   */
   async #oldIfFull(invite: Invite, listing: Listing): Promise<readonly Slice[]> {
     if (listing.messageItems < MESSAGE_ITEMS_MAX || !this.#isFilled(invite)) return [];
     const recent = await this.#contents.recent();
@@ -85,7 +89,8 @@ export class WelcomeDrops {
     const old: Slice[] = [];
     for (const it of listing.of('messages')) {
       const logKey = byTag.get(toHex(it.log));
-      // Another account may keep the message, which must not be shown without its edits.
+      // Edits stay while their message is listed. Another account may have uploaded the message, which must not be
+      // shown without its edits.
       if (!oldest || logKey === undefined || (it.of && listing.has('messages', ...it.of))) continue;
       const stored = await this.#components.openPool.logs.reader.readAt(
         seqsIn(it).map((seq) => [logKey, seq]),

@@ -1,4 +1,4 @@
-// [WEL-7] Opens the welcome of a link, and hands its records to the pool, which verifies them.
+// [WEL-7] Decrypts the welcome of an invite link, and passes its records to the pool, which verifies them.
 
 import {
   type Bytes,
@@ -34,7 +34,7 @@ interface Opened {
 /** Resolves with false if some records must be tried again once the chains have grown. */
 export async function fetchWelcome(components: Components, link: KeptLink): Promise<boolean> {
   const { openPool, namespace } = components;
-  // The room of somebody who has joined again may have a listing from their earlier membership.
+  // If this person has rejoined, the open pool may still have a listing from the earlier membership.
   if (findFormerMember(openPool.members.state, openPool.self.user)) await namespace.list();
   const invite = inviteWithKey(openPool, link.pub);
   if (invite === undefined) return true;
@@ -50,7 +50,7 @@ export async function fetchWelcome(components: Components, link: KeptLink): Prom
   return isDownloaded;
 }
 
-/** [WEL-8] Like `fetchWelcome`, with the secrets that another device of the person has found. */
+/** [WEL-8] Works like `fetchWelcome`, but uses the secrets that another device of this person has decrypted. */
 export async function fetchSharedWelcome(
   components: Components,
   isLastTry: boolean,
@@ -72,7 +72,7 @@ export async function fetchSharedWelcome(
     invite,
     openerOf(openPool.deps.platform, invite, find),
   );
-  // A room that is closing takes no records.
+  // A pool that is closing accepts no records, so the welcome does not count as read then.
   if ((isDownloaded || isLastTry) && !openPool.scope.isClosed)
     await shareSecrets(openPool, invite.seq, shared.secrets);
   return isDownloaded;
@@ -100,7 +100,7 @@ async function read(
   const opened = await Promise.all(opening);
   const receive = async (layer: Layer) => {
     const wires = distinct([...wiresOf(opened, 'headers'), ...wiresOf(opened, layer)]);
-    // Second logs say how to read the others.
+    // Second logs are received first, because they say how to read the other logs.
     const second = await openPool.peers.sync.receive(
       wires.filter(({ record }) => isOfSecondLog(record)),
     );
@@ -113,7 +113,7 @@ async function read(
   return (!givesHistory(openPool, invite) || (await receive('messages'))) && hasStanding;
 }
 
-/** Resolves with undefined for an item that was not sealed to the link for its place. */
+/** Resolves with undefined for an item that was not encrypted to the invite link for the position at which it is stored. */
 type Opener = (item: Item) => Promise<WireRecord | undefined>;
 
 export function openerOf(
@@ -140,7 +140,7 @@ function wiresOf(opened: readonly Opened[], layer: Layer): readonly WireRecord[]
   return opened.flatMap((it) => (it.layer === layer && it.wire ? [it.wire] : []));
 }
 
-/** Of two copies of a record, the later one stays. */
+/** If a record occurs twice, the later copy is kept. */
 function distinct(wires: readonly WireRecord[]): readonly WireRecord[] {
   return [...new Map(wires.map((wire) => [toHex(wire.record), wire])).values()];
 }

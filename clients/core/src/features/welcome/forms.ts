@@ -1,4 +1,4 @@
-// [WEL-1] The names and items of a welcome. Any member can put any bytes there.
+// [WEL-1] Defines the stream names and the items of a welcome. Any member can store arbitrary bytes in a welcome.
 
 import {
   type Bytes,
@@ -20,9 +20,9 @@ import { decoded, TAG_BYTES } from '../../mailbox/forms.ts';
 import type { Namespace, Stream } from '../../mailbox/namespace.ts';
 import type { Invite } from './invites.ts';
 
-/** It stands where other streams have the id of their key. */
+/** A welcome stream's name has this prefix where other streams' names have the id of their key. */
 const PREFIX = utf8('rockpool/welcome');
-/** A stream has at most 256 ranges, and the records of a welcome are not consecutive. */
+/** Streams are split into pages, because a stream has at most 256 ranges and the records of a welcome are not consecutive. */
 const PAGE_SEQS = 256;
 
 const labelSchema = map(
@@ -37,7 +37,7 @@ const labelSchema = map(
 export type Label = SchemaType<typeof labelSchema>;
 export type Layer = Label['layer'];
 
-/** [the sealed secret, the sealed record] */
+/** An item is the pair [encrypted secret, encrypted record]. */
 export const itemSchema = tuple(bytesUpTo(256), bytesUpTo(MAILBOX_ITEM_BYTES_MAX));
 
 export interface WelcomeStream extends Label {
@@ -58,7 +58,7 @@ export function labelOf(name: Bytes): Label | undefined {
   return isWelcome ? decoded(name.subarray(PREFIX.length), labelSchema) : undefined;
 }
 
-/** By the seq of their invite. */
+/** Returns the listing of each welcome, keyed by the seq of its invite. */
 export function welcomesIn(namespace: Namespace): ReadonlyMap<number, Listing> {
   const all = namespace.ofKind('records').flatMap((stream) => {
     const label = labelOf(stream.name);
@@ -68,7 +68,7 @@ export function welcomesIn(namespace: Namespace): ReadonlyMap<number, Listing> {
   return new Map([...byInvite].map(([seq, streams]) => [seq, new Listing(streams)]));
 }
 
-/** The numbers of a stream's items, as far as they are on its page. */
+/** Returns the numbers of a stream's items, ignoring items outside the stream's page. */
 export function seqsIn({ stream, page }: WelcomeStream): readonly number[] {
   return stream.ranges.flatMap(([from, to]) => {
     const first = Math.max(from, page * PAGE_SEQS);
@@ -77,11 +77,14 @@ export function seqsIn({ stream, page }: WelcomeStream): readonly number[] {
   });
 }
 
-/** What the box lists of one welcome. */
+/** Wraps what the mailbox namespace lists for one welcome. */
 export class Listing {
   readonly streams: readonly WelcomeStream[];
   readonly #byLog: ReadonlyMap<string, readonly WelcomeStream[]>;
-  /** The records (tag in hex, and seq) whose marks this device is about to put. */
+  /**
+   * The set has the records whose deletion markers this device is about to upload. The key is the log's tag in hex and
+   * the seq.
+   */
   readonly #marked = new Set<string>();
 
   constructor(streams: readonly WelcomeStream[] = []) {
@@ -108,7 +111,7 @@ export class Listing {
     );
   }
 
-  /** Whether the record at this seq, or the message of which it is a part, is marked as deleted. */
+  /** Returns whether the record at `seq`, or the message that the record belongs to, has a deletion marker. */
   isDeleted({ layer, log, of }: Omit<Label, 'page'>, seq: number): boolean {
     if (layer !== 'messages') return false;
     return this.has('deleted', log, seq) || (of !== undefined && this.has('deleted', ...of));

@@ -1,4 +1,4 @@
-// [WEL-3] to [WEL-6] What the chains and rules say about the welcome of an invite.
+// [WEL-3] to [WEL-6] Derives from the chains and the pool's rules how the welcome of an invite is treated.
 
 import {
   type Bytes,
@@ -23,16 +23,19 @@ export interface Invite {
   readonly seq: number;
   readonly hash: Bytes;
   readonly key: Bytes;
-  /** As its author has signed it. */
+  /** This is the time that the invite's author signed. */
   readonly time: number;
-  /** When its welcome ends. */
+  /** The invite's welcome ends at this time. */
   readonly expiry: number;
   readonly hides: boolean;
-  /** The name of a log in its welcome. */
+  /** Returns the name that a log has in this invite's welcome. */
   tagOf(logKey: string): Bytes;
 }
 
-/** By their links. Each message makes a pass over all welcomes, which would otherwise cost an HMAC for each log and invite. */
+/**
+ * Caches invites by their chain entry. Each new message causes a pass over all welcomes, which would otherwise cost an
+ * HMAC for each log and invite.
+ */
 const readInvites = new WeakMap<object, Invite>();
 
 const statesOf = ({ deps, ref }: OpenPool) => deps.chains.pool(ref)?.states ?? [];
@@ -45,7 +48,7 @@ export function inviteAt({ deps, ref }: OpenPool, seq: number): Invite | undefin
   if (!peeked.ok) return undefined;
   const { statement, hash } = peeked.value;
   if (statement.kind !== 'pool.invite') return undefined;
-  // An invite that nobody uses must not cost a further upload of every message for a year.
+  // The expiry is capped, so that an unused invite does not cost an extra upload of every message for a year.
   const expiry = Math.min(statement.expiry, statement.time + INVITE_LIFE_MAX_MS);
   const invite = { ...statement, hash, expiry, hides: hidesHistory(statement), tagOf: tags(hash) };
   readInvites.set(link, invite);
@@ -77,7 +80,10 @@ function invitesWithWelcome(components: Components) {
   return openPool.members.openInvites(openPool.deps.session.nowMs());
 }
 
-/** The invites to whose welcomes records may be added now. Adding people one by one must not displace a link that is posted. */
+/**
+ * Returns the invites whose welcomes may get new records. Multi-person invites have priority, so that inviting people
+ * one by one does not displace a posted link.
+ */
 export function invitesToFill(components: Components): readonly Invite[] {
   const { openPool } = components;
   return invitesWithWelcome(components)
@@ -90,7 +96,7 @@ export function invitesToFill(components: Components): readonly Invite[] {
     .reverse();
 }
 
-/** [WEL-5] The open invites for several people whose welcomes have stopped. */
+/** [WEL-5] Returns the open multi-person invites whose welcomes are no longer updated. */
 export function staleInviteIds(components: Components): readonly Id[] {
   const { openPool } = components;
   return invitesWithWelcome(components).flatMap(({ id, usesLeft }) => {
@@ -103,12 +109,15 @@ function endedSince({ members }: OpenPool, invite: Invite) {
   return members.state.former?.filter(({ endedSeq }) => endedSeq > invite.seq) ?? [];
 }
 
-/** The people whose membership has ended since the invite. */
+/** Returns the people whose membership has ended since the invite was created. */
 export function leaversSince(openPool: OpenPool, invite: Invite): readonly Ref[] {
   return endedSince(openPool, invite).map(({ user }) => user);
 }
 
-/** Whoever has left by themselves could join again with the link, so its welcome tells them nothing that is kept from them. */
+/**
+ * People who left voluntarily do not count. They could rejoin with the link, so its welcome reveals nothing that is
+ * withheld from them.
+ */
 function wasAnybodyRemovedSince(openPool: OpenPool, invite: Invite): boolean {
   const { chains } = openPool.deps;
   const chain = chains.pool(openPool.ref);
@@ -140,12 +149,13 @@ function hasAnybodyEndedSince(openPool: OpenPool, invite: Invite): boolean {
 }
 
 export function givesHistory({ rules, keeping }: OpenPool, { hides }: Invite): boolean {
-  // A device from which messages are hidden may not have the setting yet.
+  // `isWithholding` is checked too, because a device from which messages are hidden may not have the history setting
+  // yet.
   const isHidden = rules.current.history !== 'all' || keeping.isWithholding;
   return !isHidden && !hides;
 }
 
-/** Whether nobody will read the welcome any more. */
+/** Returns true once nobody will read the invite's welcome any more. */
 export function isOver(
   { openPool, namespace }: Components,
   { hash, seq, expiry }: Invite,

@@ -1,4 +1,5 @@
-// [WEL-7] The keys of the links whose welcomes this device has yet to read. A page may stop right after its join.
+// [WEL-7] Stores the keys of the invite links whose welcomes this device has not read yet, because a page may stop
+// right after joining.
 
 import {
   bytes,
@@ -58,7 +59,7 @@ export class KeptLinks {
 
   forget(poolId: string): void {
     if (!this.#byPool.delete(poolId)) return;
-    // The engine logs each failure of its store, and the next start finds the row again.
+    // A failure is ignored, because the engine logs every failure of its store and the next start finds the row again.
     this.#engine.writer.erase(rowKeys.welcomeLinks + poolId).catch(() => {});
   }
 }

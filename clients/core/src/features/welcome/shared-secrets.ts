@@ -1,12 +1,12 @@
-// [WEL-8] The secrets with which a person's other devices open what the first one has found in a welcome. They do not get the link's
-// key, because a thief could join with that.
+// [WEL-8] Shares the secrets of a welcome with the person's other devices, so that they can decrypt what the first
+// device found. The other devices do not get the invite link's key, because a thief could use that key to join.
 
 import { array, type Bytes, bytes, equalBytes, map, oneOf, tuple, uint } from '@rockpool/protocol';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import { SECRET_BYTES } from './forms.ts';
 import { READERS_MAX, SECRETS_SHARED_MAX } from './limits.ts';
 
-/** The section of the shared values. Its keys are the ids of pools. */
+/** The secrets are kept in this section of the shared values. The section's keys are pool ids. */
 const SECTION = 'welcome';
 export const TAIL_BYTES = 8;
 
@@ -15,9 +15,9 @@ export type Secrets = readonly (readonly [tail: Bytes, secret: Bytes])[];
 const schema = map({
   v: oneOf(1),
   invite: uint(),
-  /** Each with the tail of its sealed form. */
+  /** Each secret is paired with the last bytes of its encrypted form. */
   secrets: array(tuple(bytes(TAIL_BYTES), bytes(SECRET_BYTES)), SECRETS_SHARED_MAX),
-  /** The tails of the ids of the devices that have read the welcome. */
+  /** Lists the last bytes of the id of each device that has read the welcome. */
   readers: array(bytes(TAIL_BYTES), READERS_MAX),
 });
 
@@ -27,7 +27,7 @@ export function sharedSecrets({ values, id, self }: OpenPool) {
   return value && { ...value, isRead };
 }
 
-/** Also notes that this device has read the welcome. */
+/** Also records that this device has read the welcome. */
 export function shareSecrets(openPool: OpenPool, invite: number, secrets: Secrets): Promise<void> {
   const before = sharedSecrets(openPool);
   const others = before?.invite === invite ? before.readers : [];

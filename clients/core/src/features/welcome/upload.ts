@@ -1,4 +1,4 @@
-// [WEL-4] [WEL-5] Adds to the welcomes what the box does not list.
+// [WEL-4] [WEL-5] Uploads to the welcomes the records that the mailbox namespace does not list yet.
 
 import { encodeCbor, toHex } from '@rockpool/protocol';
 import { MAILBOX_ITEMS_PER_PUT_MAX } from '@rockpool/protocol/limits';
@@ -30,7 +30,7 @@ export async function uploadSome(
     contents.standing(),
     withHistory.length > 0 ? contents.recent() : [],
   ]);
-  // Pictures are large, and matter less than messages.
+  // Pictures go last, because they are large and matter less than messages.
   const isPicture = ({ record }: Content) => record.header.kind === 'picture';
   const [first, last] = [standing.filter((it) => !isPicture(it)), standing.filter(isPicture)];
   const listings = welcomesIn(components.namespace);
@@ -38,7 +38,8 @@ export async function uploadSome(
     const all = [...first, ...(withHistory.includes(invite) ? recent : []), ...last];
     const due = nextDue(components, invite, listings.get(invite.seq) ?? new Listing(), all);
     if (due.length === 0) continue;
-    // Nodes report no links of somebody who has left, and no mailbox key names their endings.
+    // The chains of former members are read first. Nodes do not report their new chain entries, and no mailbox key
+    // names their revocations.
     await chains.read(leaversSince(components.openPool, invite));
     await put(components, invite, due);
     return true;
@@ -54,7 +55,7 @@ function nextDue(
 ) {
   const { openPool, counts } = components;
   const tagFor = ({ logKey }: StoredRecord) => invite.tagOf(logKey);
-  // A header may link both a name and a message.
+  // A map removes duplicates, because the same header may be needed to connect both a name and a message to their log.
   const due = new Map<string, Due>();
   let messages = listing.messageItems;
   let bytes = 0;
@@ -69,7 +70,7 @@ function nextDue(
     if (!isOwnWork || lifeMsOf(components, invite, content) <= 0) continue;
     const place = placeOf(label, seq);
     if (counts.records.missing(toHex(place.name), [seq, seq + 1], []).length === 0) continue;
-    // An edit goes beyond the limit too, or newcomers would read what its author has replaced.
+    // An edit is uploaded even beyond the limit, or new members would read text that its author has replaced.
     const isCorrection = kind === 'edit' && of && listing.has('messages', ...of);
     if (message && messages++ >= MESSAGE_ITEMS_MAX && !isCorrection) continue;
     due.set(`${toHex(place.name)}/${seq}`, { ...content, place });
@@ -78,7 +79,7 @@ function nextDue(
   return [...due.values()];
 }
 
-/** [WEL-6] How long the welcome may have it from now on. */
+/** [WEL-6] Returns how much longer the welcome may keep the record, in milliseconds. */
 function lifeMsOf(
   { openPool }: Components,
   invite: Invite,
@@ -94,7 +95,7 @@ function lifeMsOf(
 async function put(components: Components, invite: Invite, due: readonly Due[]): Promise<void> {
   const { openPool, namespace, keys, counts } = components;
   const { platform } = openPool.deps;
-  // The key seals nothing here. Getting it reads the chains in which another device knows of an ending.
+  // The key encrypts nothing here. Getting the key refreshes the chains in which another device knows of a revocation.
   const key = await keys.forEncryption(FOR_ALL);
   const secret = platform.random.bytes(SECRET_BYTES);
   const encryptedSecret = await platform.crypto.encrypt(invite.key, secret, secretInfo(invite));

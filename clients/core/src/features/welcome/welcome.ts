@@ -1,4 +1,4 @@
-// Turns the events of a pool into reading and writing its welcomes.
+// Reads and writes a pool's welcomes in response to the pool's events.
 
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
 import type { FeatureContext } from '../../engine/context.ts';
@@ -44,7 +44,7 @@ class WelcomeInPool implements PoolPlugin, NamespaceUser, ScheduledPool {
   readonly #reading: Task;
   readonly #chains: FreshChains;
   #staleIds: readonly Id[] = [];
-  /** Counts the events that may have made work due, and those of them whose work is done. */
+  /** `due` counts the events that may have caused work, and `done` counts the events whose work is finished. */
   readonly #counts = { due: 0, done: 0 };
   #partialFetches = 0;
 
@@ -65,7 +65,7 @@ class WelcomeInPool implements PoolPlugin, NamespaceUser, ScheduledPool {
     return this.#staleIds.length > 0 ? { staleInviteIds: this.#staleIds } : {};
   }
 
-  /** It looks at every member's chain, which is too much for each view. */
+  /** The result is cached, because it checks every member's chain, which is too slow to do for each view. */
   #findStale(): void {
     const before = this.#staleIds;
     this.#staleIds = reuseIfEqual(
@@ -98,7 +98,7 @@ class WelcomeInPool implements PoolPlugin, NamespaceUser, ScheduledPool {
     }
     const isDownloaded = await fetchWelcome(this.#namespace.components, link);
     if (!isDownloaded && ++this.#partialFetches < FETCHES_MAX) return;
-    // A room that is closing takes no records.
+    // A pool that is closing accepts no records, so the link is kept for another attempt.
     if (!this.#openPool.scope.isClosed) this.#links.forget(this.#openPool.id);
   }
 
@@ -111,7 +111,7 @@ class WelcomeInPool implements PoolPlugin, NamespaceUser, ScheduledPool {
     return this.#writing.isPending || this.#reading.isPending;
   }
 
-  /** It never says true, because that reminds the person of an unsent message. */
+  /** Never returns true, because true makes the app remind the person of an unsent message. */
   hasUnsent(): false | undefined {
     const isDue =
       this.#counts.done < this.#counts.due && this.#namespace.components.service.mayExist;
@@ -179,7 +179,8 @@ class WelcomeInPool implements PoolPlugin, NamespaceUser, ScheduledPool {
       while (await uploadSome(components, this.#contents, this.#chains))
         if (!this.#namespace.isReady) return;
     } catch (cause) {
-      // The pool must be able to sleep while the mailbox is full. The next event tries again.
+      // A full mailbox is not treated as a failure, because the pool must be able to sleep meanwhile. The next event
+      // retries the upload.
       if (!(cause instanceof NotNow && cause.reason === 'full')) throw cause;
     }
     this.#findStale();

@@ -1,4 +1,4 @@
-// Encrypts a whisper with a key of its own, and seals that key to each device of author and recipient.
+// Encrypts a whisper with its own key, and encrypts that key to each device of the author and the recipient.
 
 import { type Bytes, concatBytes, type SecondBodies } from '@rockpool/protocol';
 import {
@@ -13,7 +13,7 @@ import {
 } from '@rockpool/protocol/conversation';
 import type { CryptoPort, Platform } from '../../base/ports.ts';
 
-/** The part of SubtleCrypto that is needed here. */
+/** Declares the part of SubtleCrypto that this file needs. */
 interface Subtle {
   importKey(
     format: 'raw',
@@ -33,13 +33,16 @@ const NONCE = new Uint8Array(12);
 
 export interface Encryption {
   readonly context: Bytes;
-  /** The ECDH keys of the devices that can read it, by slot. */
+  /** Maps a slot number to the ECDH key of a device that may read the whisper. */
   readonly readers: ReadonlyMap<number, Bytes>;
-  /** Any valid ECDH key. */
+  /** Unused slots are encrypted to this key, which can be any valid ECDH key. */
   readonly filler: Bytes;
 }
 
-/** [CON-6] An empty slot holds random bytes that are sealed in the same way, because a slot begins with a curve point. */
+/**
+ * [CON-6] An unused slot is filled with random bytes that are encrypted like a real key. Plain random bytes would stand
+ * out, because a slot begins with a curve point.
+ */
 export async function encryptWhisper(
   { crypto, random }: Pick<Platform, 'crypto' | 'random'>,
   content: WhisperContent | WrappedKeyContent,
@@ -49,7 +52,7 @@ export async function encryptWhisper(
   const slots = Array.from({ length: WHISPER_SLOTS }, (_, slot) => {
     const fill = () => crypto.encrypt(filler, random.bytes(WHISPER_KEY_BYTES), context);
     const reader = readers.get(slot);
-    // A member may have published an invalid key.
+    // A member may have published an invalid key, whose slot is then filled like an unused slot.
     return reader === undefined ? fill() : crypto.encrypt(reader, key, context).catch(fill);
   });
   const encrypted = await aesGcm(
@@ -65,25 +68,25 @@ export function slotOf({ slots }: Whisper, slot: number): Bytes {
   return slots.subarray(slot * WHISPER_SLOT_BYTES, (slot + 1) * WHISPER_SLOT_BYTES);
 }
 
-/** Undefined if the key does not fit, or the content is malformed. 'newer' if a newer version wrote it. */
+/** Returns undefined if the key is wrong or the content is malformed, and 'newer' if a newer version wrote the whisper. */
 export async function openWhisper(
   crypto: CryptoPort,
   { sealed: encrypted }: Whisper,
   secret: { readonly key: Bytes; readonly context: Bytes },
 ): Promise<WhisperContent | 'newer' | undefined> {
-  // Decrypting fails with any key but the right one.
+  // A rejection only means that the key is wrong.
   const padded = await aesGcm(crypto, 'decrypt', secret, encrypted).catch(() => undefined);
   const content = padded && decodeWhisperContent(padded);
   return content?.ok ? content.value : content?.isNewer && 'newer';
 }
 
-/** Undefined if the key does not fit, or this version cannot read the content. */
+/** Returns undefined if the key is wrong or this version cannot read the content. */
 export async function unwrapKeys(
   crypto: CryptoPort,
   { sealed: encrypted }: Whisper,
   secret: { readonly key: Bytes; readonly context: Bytes },
 ): Promise<WrappedKeyContent | undefined> {
-  // Decrypting fails with any key but the right one.
+  // A rejection only means that the key is wrong.
   const padded = await aesGcm(crypto, 'decrypt', secret, encrypted).catch(() => undefined);
   const content = padded && decodeWrappedKeyContent(padded);
   return content?.ok ? content.value : undefined;

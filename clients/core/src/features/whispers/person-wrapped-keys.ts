@@ -1,4 +1,5 @@
-// [PER-9] Seals the keys of this device's whispers to the person's key of their recipients, who may come back with another device.
+// [PER-9] Encrypts the key of each whisper from this device to the recipient's person key, because the recipient may
+// come back with another device.
 
 import { type Bytes, concatBytes, toHex, utf8 } from '@rockpool/protocol';
 import { MAILBOX_ITEM_LIFE_MAX_MS } from '@rockpool/protocol/limits';
@@ -13,9 +14,9 @@ import type { OpenedWhisper } from './whisper-readers.ts';
 export class PersonWrappedKeys {
   readonly #openPool: OpenPool;
   readonly #keys: WhisperKeys;
-  /** The tags (hex) of the whispers for which this person has written one. */
+  /** The set has the tags (hex) of the whispers for which this person has written a `personGrant` record. */
   readonly #written = new Set<string>();
-  /** Those that `#pairs` have not opened. */
+  /** Lists the `personGrant` records that no key in `#pairs` could decrypt. */
   readonly #unopened: StoredRecord[] = [];
   #pairs: object;
 
@@ -25,7 +26,10 @@ export class PersonWrappedKeys {
     this.#pairs = openPool.personKeys.pairs;
   }
 
-  /** All whispers and grants must have been read. What the servers do not allow now stays due. */
+  /**
+   * All whispers and wrapped keys must have been read before this call. A key that cannot be written now because of the
+   * servers stays due.
+   */
   async writeDue(): Promise<void> {
     const openPool = this.#openPool;
     const { session } = openPool.deps;
@@ -52,7 +56,8 @@ export class PersonWrappedKeys {
       devices.some(([id, { revocation }]) => !revocation && members.isRemoved(id));
     if (found === undefined || mayBeRemoved || !openPool.isMember || openPool.isSendingPaused)
       return;
-    // A grant for somebody without such a key looks the same, so that it does not give away the recipient.
+    // A recipient without a person key gets a dummy wrapped key that looks the same, so that the record does not reveal
+    // the recipient.
     const point = found[0]?.point ?? (await crypto.createInviteKey()).pub;
     for (const { tag, key } of whispers) {
       const slot = await crypto.encrypt(
@@ -66,13 +71,14 @@ export class PersonWrappedKeys {
     }
   }
 
-  /** Resolves with the whispers that it may open. */
+  /** Decrypts a `personGrant` record, and resolves with the positions of the whispers that its key may decrypt. */
   async open(record: StoredRecord): Promise<readonly Position[]> {
     const { authors, userId, deviceId, personKeys, deps } = this.#openPool;
     const [body, author = ''] = [secondBodyOf(record), authors.authorOf(record)];
     if (body?.kind !== 'personGrant') return [];
     if (author === userId) this.#written.add(toHex(body.tag));
-    // What was written well after this device came has a slot for it. Trying would cost a key exchange for each of the person's keys.
+    // A whisper written well after this device was added has a slot for the device, so its wrapped key is skipped.
+    // Trying it would cost a key exchange for each of the person's keys.
     const chain = authors.chainOf(userId);
     const cameMs = chain?.entries[accountHistory(chain).arrivedSeq.get(deviceId) ?? 0]?.time ?? 0;
     if (author === userId || record.header.ms > cameMs + UNHEARD_DEVICE_MS) return [];
@@ -84,7 +90,7 @@ export class PersonWrappedKeys {
     return [];
   }
 
-  /** The grants to try again, because this device has got more of the person's keys. */
+  /** Returns the wrapped keys to try again, if this device has got more of the person's keys. */
   takeUnopened(): readonly StoredRecord[] {
     if (this.#pairs === this.#openPool.personKeys.pairs) return [];
     this.#pairs = this.#openPool.personKeys.pairs;

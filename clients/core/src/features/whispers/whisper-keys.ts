@@ -1,5 +1,5 @@
-// Seals this device's whispers in one pool, and opens those that it can read. The key of each opened whisper is stored
-// and shared with the person's other devices, because devices are added and get new keys.
+// Encrypts this device's whispers in one pool, and decrypts the whispers that the device can read. The key of each
+// decrypted whisper is stored and shared with the person's other devices, because devices are added and get new keys.
 
 import {
   type Bytes,
@@ -48,13 +48,22 @@ export class WhisperKeys {
   readonly readers = new WhisperReaders();
   readonly #openPool: OpenPool;
   readonly #platform: Platform;
-  /** Whispers without a key, by record id (hex). Another device of either person may still send one. */
+  /**
+   * Tracks the whispers that have no key yet, by record id (hex). Another device of the author or the recipient may
+   * still send the key.
+   */
   readonly #unopened = new Map<string, { readonly position: Position; readonly tag: string }>();
-  /** The keys that grants have brought, by the tag (hex) of the whisper and then by who wrote the grant. Anybody can name a tag. */
+  /**
+   * Keeps the unwrapped keys, by the whisper's tag (hex) and then by the user who wrapped the key. Keys are kept per
+   * user because anybody can name any tag.
+   */
   readonly #unwrapped = new Map<string, Map<string, Bytes>>();
-  /** The whispers (hex) that were first opened with a key from a grant or from another own device, not from their slot. */
+  /**
+   * The set has the whispers (record ids in hex) that were first decrypted with a wrapped key or with a key from
+   * another device of this person, instead of the key in their slot.
+   */
   readonly #openedLate = new Set<string>();
-  /** By log key. */
+  /** Maps a log key to the result of `endOf`. */
   readonly #ends = new Map<string, number>();
 
   constructor(openPool: OpenPool) {
@@ -62,17 +71,17 @@ export class WhisperKeys {
     this.#platform = openPool.deps.platform;
   }
 
-  /** Reads a whisper or a grant, whomever it is for. */
+  /** Tracks the position of a whisper or a wrapped key, whoever its recipient is. */
   add({ logKey, header }: StoredRecord): void {
     this.#ends.set(logKey, Math.max(this.endOf(logKey), header.seq + 1));
   }
 
-  /** The length of a log up to its newest whisper or grant. */
+  /** Returns the length of a log up to its newest whisper or wrapped key. */
   endOf(logKey: string): number {
     return this.#ends.get(logKey) ?? 0;
   }
 
-  /** Undefined if no device of the recipient is known. */
+  /** Encrypts a whisper for `to`. Returns undefined if no device of the recipient is known. */
   async keyRecord(
     to: Ref,
     content: Omit<WhisperContent, 'v' | 'to'>,
@@ -85,7 +94,7 @@ export class WhisperKeys {
     return encrypted;
   }
 
-  /** Seals the keys of these whispers to the devices that both people have now. */
+  /** Encrypts the keys of the given whispers to the current devices of both people. */
   wrapKeys(to: Ref, whispers: readonly OpenedWhisper[]): Promise<WhisperBody | undefined> {
     const keys = whispers.map(({ tag, key }) => [tag, key] as const);
     return this.#keyRecord(to, { v: 1, to: to[1], seq: this.#newestSeqOf(to), keys });
@@ -113,7 +122,10 @@ export class WhisperKeys {
     return encryptWhisper(platform, content, encryption);
   }
 
-  /** If two devices share a slot, the later one in this list gets it: a full device wins over a borrowed one, else the one that lasts longer. */
+  /**
+   * If two devices share a slot, the later device in the returned list gets it. A full device wins over a temporary
+   * device, and otherwise the device that expires later wins.
+   */
   #slotsOf(user: Ref, side: 'author' | 'recipient'): readonly (readonly [number, Bytes])[] {
     const { members, deps } = this.#openPool;
     const member = members.all().get(toHex(user[1]));
@@ -133,7 +145,7 @@ export class WhisperKeys {
     return chain && accountHistory(chain).slotPlace.get(toHex(device));
   }
 
-  /** Undefined unless this person wrote the whisper or it is for them. */
+  /** Returns undefined unless this person is the whisper's author or recipient. */
   async open(record: StoredRecord): Promise<WhisperContent | 'newer' | undefined> {
     const [platform, { self }] = [this.#platform, this.#openPool];
     const body = secondBodyOf(record);
@@ -155,7 +167,7 @@ export class WhisperKeys {
       this.#unopened.set(toHex(record.id), { position: positionOf(record), tag: toHex(tag) });
       return undefined;
     }
-    // The key of newer content is kept too, so that the whisper opens after an update.
+    // The key is also kept for content from a newer version, so that the whisper can be read after an update.
     if (content !== 'newer' && !isOwn && !equalBytes(content.to, self.user[1])) return undefined;
     if (!found.isStored) this.#keep(record, key);
     if (!found.isStored && !found.isInSlot) this.#openedLate.add(toHex(record.id));
@@ -176,7 +188,10 @@ export class WhisperKeys {
     return content;
   }
 
-  /** Reads a grant, if it is by or for this person. Returns the whispers that it may open. */
+  /**
+   * Reads a `grant` record of wrapped keys, if it is by or for this person. Returns the positions of the whispers that
+   * the keys may decrypt.
+   */
   async unwrapKeys(record: StoredRecord): Promise<readonly Position[]> {
     const body = secondBodyOf(record);
     if (body?.kind !== 'grant') return [];
@@ -196,7 +211,10 @@ export class WhisperKeys {
     return this.addUnwrapped(author, wrappedKey.keys);
   }
 
-  /** Takes the [tag, key] of whispers from a member (hex). Returns the whispers that they may open. */
+  /**
+   * Adds the [tag, key] pairs of whispers that the member `author` (hex) has sent. Returns the positions of the
+   * whispers that the keys may decrypt.
+   */
   addUnwrapped(author: string, keys: WrappedKeyContent['keys']): readonly Position[] {
     for (const [tag, unwrapped] of keys) {
       const byAuthor = this.#unwrapped.get(toHex(tag)) ?? new Map<string, Bytes>();
@@ -210,14 +228,15 @@ export class WhisperKeys {
     const [platform, { ref: pool, self }] = [this.#platform, this.#openPool];
     const author = this.#openPool.authors.authorOf(record) ?? '';
     const isOwn = author === toHex(self.user[1]);
-    // [REC-11] A restored device may have written the record again after a renewal. It is still sealed for the former id.
+    // [REC-11] A restored device may have written the record again after a renewal. The record is then still encrypted
+    // for the device's former id.
     const { device } = record.header;
     const former = this.#openPool.members.formerOf(toHex(device));
     const ids = [device, former === undefined ? undefined : fromHex(former)];
     const contexts = ids.flatMap((id) => (id === undefined ? [] : [whisperContext(pool[1], id)]));
     const stored = await platform.store.get(rowKeys.whisperKey(record.id));
     const inSlot = stored === undefined ? await this.#keyInSlot(body, isOwn, contexts) : undefined;
-    // The shared key last, because it may arrive while the slot is tried.
+    // The shared key is read last, because it may arrive while the slot is being tried.
     const key = stored ?? inSlot ?? this.#sharedKey(toHex(record.id));
     const source = { isStored: stored !== undefined, isInSlot: inSlot !== undefined };
     return { key, ...source, author, isOwn, contexts };
@@ -232,7 +251,7 @@ export class WhisperKeys {
     logOf(this.#platform, 'whispers').spawn(sharing, 'The key of a whisper was not shared.');
   }
 
-  /** The key of the whisper with this record id (hex), if a device of the person has opened it. */
+  /** Returns the key of the whisper with this record id (hex), if a device of this person has decrypted the whisper. */
   #sharedKey(id: string): Bytes | undefined {
     return this.#openPool.values.shared.get('whisper', this.#sharedName(id), keySchema);
   }
@@ -242,9 +261,9 @@ export class WhisperKeys {
   }
 
   /**
-   * The seq of the other person's chain for which a whisper was sealed. Only the device that wrote the whisper knows it. Other
-   * devices estimate it from the whisper's time. That is too much if the writer had no server, and for 0.2.0, which neither
-   * reads the chain first nor notes its seq.
+   * Returns the seq of the other person's chain for which a whisper was encrypted. Only the device that wrote the
+   * whisper knows the seq, so other devices estimate it from the whisper's time. The estimate is too high if the writer
+   * could reach no server, or ran 0.2.0, which neither refreshes the chain first nor stores the seq.
    */
   async #encryptedFor(
     { header }: StoredRecord,
@@ -257,7 +276,8 @@ export class WhisperKeys {
     if (decoded?.ok) return { seq: decoded.value.seq, timeMs: header.ms };
     const chainEntries = authors.chainOf(other)?.entries ?? [];
     const writer = members.newestId(toHex(header.device));
-    // A writer that has named its program sends the grants for the whispers that it stored under 0.2.0 by itself.
+    // A writer that has announced its program version wraps the keys of the whispers that it stored under 0.2.0 by
+    // itself.
     const mayBeOldest =
       authors.userOf(writer) === userId &&
       (writer === deviceId || programs.view(writer).version === undefined);
@@ -266,7 +286,10 @@ export class WhisperKeys {
     return { seq: seqAt(header.ms), sureSeq, timeMs: header.ms };
   }
 
-  /** Whether 0.3.0 has opened this whisper here. Only the first start after the update can tell, so that notes it. */
+  /**
+   * Returns whether release 0.3.0 decrypted this whisper on this device. Only the first start after the update can
+   * tell, so that start stores the answer.
+   */
   async #isOf030(tag: Bytes): Promise<boolean> {
     const { logs, deps } = this.#openPool;
     const key = `${rowKeys.encryptedFor(tag)}/0.3.0`;
@@ -275,13 +298,14 @@ export class WhisperKeys {
   }
 
   /**
-   * Returns true once for a whisper whose key came separately. It is new to this device, even if its record was stored before.
+   * Returns true once for a whisper whose key arrived separately. Such a whisper is new to this device, even if its
+   * record was stored earlier.
    */
   takeOpenedLate({ id }: StoredRecord): boolean {
     return this.#openedLate.delete(toHex(id));
   }
 
-  /** Whether this device has opened the whisper, whose body may be deleted by now. */
+  /** Returns whether this device has ever decrypted the whisper, whose body may since have been deleted. */
   async wasOpened({ id }: StoredRecord): Promise<boolean> {
     return (await this.#platform.store.get(rowKeys.whisperKey(id))) !== undefined;
   }
@@ -294,7 +318,7 @@ export class WhisperKeys {
       if (place === undefined) continue;
       const slot = slotOf(body, whisperSlot(isOwn ? 'author' : 'recipient', place));
       for (const context of contexts) {
-        // The slot of another device, or one with random bytes, does not open.
+        // Decryption is expected to fail if the slot belongs to another device or contains random bytes.
         const key = await platform.keys.open(keys, slot, context).catch(() => undefined);
         if (key !== undefined) return key;
       }
@@ -302,7 +326,7 @@ export class WhisperKeys {
     return undefined;
   }
 
-  /** The whispers whose keys have come from another device of the person since they were read. */
+  /** Returns the undecrypted whispers whose keys have since arrived from another device of this person. */
   takeUnlocked(): readonly Position[] {
     return this.#takeUnopened((id) => this.#sharedKey(id) !== undefined);
   }

@@ -1,5 +1,6 @@
-// [CON-8] Which devices of the other person can open each whisper of this person. A whisper is sealed to the devices that its
-// author knew of, and a grant brings its key to those that came later. Pure.
+// [CON-8] Tracks which devices of the other person can decrypt each of this person's whispers. A whisper is encrypted
+// to the devices that its author knew of, and a wrapped key serves the devices that were added later. This module is
+// pure.
 
 import { type Bytes, toHex } from '@rockpool/protocol';
 import { accountHistory } from '../../identity/chains/account-history.ts';
@@ -7,41 +8,53 @@ import { deviceRevocations, withFormerIds } from '../../identity/chains/ended-de
 import { newestState, type UserChain } from '../../identity/chains/stored-chain.ts';
 import type { Position } from '../../records/logs/device-log.ts';
 
-/** A record that has the key of a whisper for the devices in the other person's chain up to link `seq`. */
+/** Describes a record that carries a whisper's key for the devices in the other person's chain up to entry `seq`. */
 export interface KeyRecord {
   readonly position: Position;
   readonly seq: number;
-  /** Set if `seq` is an estimate. The writer may not have known the devices that arrived after this link. */
+  /**
+   * This is set if `seq` is an estimate. The writer may not have known the devices that were added after chain entry
+   * `sureSeq`.
+   */
   readonly sureSeq?: number;
-  /** 0.3.0 has marked it by the estimate. An update takes no mark back, but grants go by `sureSeq`. */
+  /**
+   * This is true if release 0.3.0 showed a delivery status based on the estimate. An update never retracts a delivery
+   * status, but keys are wrapped according to `sureSeq`.
+   */
   readonly isOf030?: boolean;
-  /** When a whisper was written. Keys that had expired by then got no slot. */
+  /** The time at which the whisper was written. Device keys that had expired by then got no slot. */
   readonly timeMs?: number;
 }
 
-/** A whisper that this device has opened. */
+/** Describes a whisper that this device has decrypted. */
 export interface OpenedWhisper extends KeyRecord {
   readonly tag: Bytes;
   readonly key: Bytes;
-  /** Its recipient, or its author if it is for this person (hex). */
+  /** The other person's user id in hex: the whisper's recipient, or its author if this person is the recipient. */
   readonly other: string;
   readonly isOwn: boolean;
 }
 
 export class WhisperReaders {
-  /** By position. */
+  /** The map's keys are the whispers' positions. */
   readonly #opened = new Map<string, OpenedWhisper>();
-  /** The grants of this person's devices, by the tag (hex) of the whisper, then by their position. */
+  /**
+   * Keeps the wrapped keys that this person's devices wrote, by the whisper's tag (hex) and then by the wrapped key's
+   * position.
+   */
   readonly #wrappedKeys = new Map<string, Map<string, KeyRecord>>();
 
-  /** By the tag (hex) of a whisper: the newest seq of this person's own chain for which one of their devices has granted it. */
+  /**
+   * Maps a whisper's tag (hex) to the newest seq of this person's own chain for which one of the person's devices has
+   * wrapped the whisper's key.
+   */
   readonly #ownSeqs = new Map<string, number>();
 
   add(whisper: OpenedWhisper): void {
     this.#opened.set(whisper.position.join(), whisper);
   }
 
-  /** The whisper is deleted, or does not count any more. */
+  /** Forgets a whisper that was deleted or is no longer valid. */
   remove(position: Position): void {
     this.#opened.delete(position.join());
   }
@@ -73,14 +86,14 @@ export class WhisperReaders {
     return this.#opened.get(position.join())?.key;
   }
 
-  /** The whisper at this position itself, and the grants of its key. */
+  /** Returns the whisper at `position`, followed by the records that wrap its key. */
   keyRecordsOf(position: Position): readonly KeyRecord[] {
     const whisper = this.#opened.get(position.join());
     return whisper ? [whisper, ...(this.#wrappedKeys.get(toHex(whisper.tag))?.values() ?? [])] : [];
   }
 }
 
-/** Whether the device (hex) has a slot in the seal. After a renewal it still has the keys that it had before. */
+/** Returns whether the device (hex) has a slot in the key record. After a renewal, a device still has its previous keys. */
 export function opens(chain: UserChain, device: string, keyRecord: KeyRecord): boolean {
   const former = deviceRevocations(chain).formerOf.get(device) ?? device;
   const entry = newestState(chain).devices.find(({ id }) => toHex(id) === former);
@@ -89,7 +102,7 @@ export function opens(chain: UserChain, device: string, keyRecord: KeyRecord): b
   );
 }
 
-/** Whether the writer of the seal knew the device (hex) as part of the account, whatever keys it had. */
+/** Returns whether the writer of the key record knew the device (hex) as part of the account, under any of the device's keys. */
 export function wasThere(
   chain: UserChain,
   device: string,
@@ -99,7 +112,7 @@ export function wasThere(
   const knownSeq = keyRecord.sureSeq ?? keyRecord.seq;
   if (arrivedSeq > knownSeq || keyRecord.timeMs === undefined) return arrivedSeq <= knownSeq;
   const ids = withFormerIds(deviceRevocations(chain), device);
-  // The writer gave no slot to keys whose extension it had not seen.
+  // The writer gave no slot to keys that looked expired because it had not seen their extension.
   const { devices } = chain.states[knownSeq] ?? newestState(chain);
   const known = devices.findLast(({ id }) => ids.includes(toHex(id)));
   return known !== undefined && known.expiry > keyRecord.timeMs;

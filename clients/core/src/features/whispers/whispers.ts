@@ -1,4 +1,5 @@
-// Turns the whispers that this person can read into entries, and says where their own have arrived.
+// Turns the whispers that this person can read into timeline entries, and reports where the person's own whispers have
+// been delivered.
 
 import type { Bytes } from '@rockpool/protocol';
 import { toHex } from '@rockpool/protocol';
@@ -33,7 +34,7 @@ class Whispers implements PoolPlugin, PrivateMessages, RecordReader {
   readonly #keys: WhisperKeys;
   readonly #wrappedKeys: WrappedKeyWriter;
   readonly #log: Log;
-  /** The whispers and grants that are being opened, by entry id. */
+  /** Keeps the whispers and wrapped keys that are being decrypted. The map's keys are entry ids. */
   readonly #opening = new Map<string, StoredRecord>();
   readonly #personWrappedKeys: PersonWrappedKeys;
   readonly #personWrites = new SerialQueue();
@@ -75,7 +76,7 @@ class Whispers implements PoolPlugin, PrivateMessages, RecordReader {
     if (unlocked.length > 0) logs.reader.showAt(unlocked).catch(onReadFailed);
   }
 
-  /** Whispers are written in the order of the calls, although a node may answer the second one first. */
+  /** Whispers are written in the order of the calls, although a node may answer the second call's request first. */
   write(...whisper: Parameters<PrivateMessages['write']>): Promise<Id | undefined> {
     return this.#writes.run(() => this.#write(...whisper));
   }
@@ -84,7 +85,8 @@ class Whispers implements PoolPlugin, PrivateMessages, RecordReader {
     ...[to, content, rowsOf]: Parameters<PrivateMessages['write']>
   ): Promise<Id | undefined> {
     const { chains, session } = this.#openPool.deps;
-    // Nodes report a member's new and removed devices only to devices that are online at that moment.
+    // The recipient's chain is refreshed, because nodes report a member's new and removed devices only to devices that
+    // are online at that moment.
     if (session.online) await chains.refreshUser(to);
     const encrypted = await this.#keys.keyRecord(to, content);
     if (encrypted === undefined) return undefined;
@@ -166,12 +168,15 @@ class Whispers implements PoolPlugin, PrivateMessages, RecordReader {
     return this.#keys.endOf(logKey);
   }
 
-  /** Another device may have got a grant, and may now be able to read more whispers. */
+  /** Another device may have received a wrapped key, and so may be able to read more whispers. */
   onStored(): void {
     if (this.#keys.readers.hasWrappedKeys) this.#openPool.entries.recountPrivate();
   }
 
-  /** [CON-8] All devices store a whisper, but its author wants to know whether the recipient (hex) can read it. */
+  /**
+   * [CON-8] Counts only the devices of the recipient (hex) that can read the whisper. All devices store a whisper, but
+   * its author wants to know whether the recipient can read it.
+   */
   copiesOf(position: Position, to: string): number {
     const { deps, authors, members, peers, entries } = this.#openPool;
     const { holders } = entries;
@@ -180,7 +185,7 @@ class Whispers implements PoolPlugin, PrivateMessages, RecordReader {
       .keyRecordsOf(position)
       .map((it) => (it.isOf030 ? { ...it, sureSeq: it.seq } : it));
     const holding = holders.devicesWith(...position).filter((it) => authors.userOf(it) === to);
-    // Somebody who has left is known only by their devices.
+    // A former member's chain can be found only through one of the member's devices.
     const former = members.device(holding[0] ?? '')?.user;
     const chain = authors.chainOf(to) ?? (former && deps.chains.user(former));
     if (chain === undefined) return 0;
@@ -190,7 +195,8 @@ class Whispers implements PoolPlugin, PrivateMessages, RecordReader {
           opens(chain, device, keyRecord) && holders.has(device, ...keyRecord.position),
       ),
     );
-    // A third device does not say which of the recipient's devices has it, so all of them must have a key.
+    // A delivery reported by a third device does not say which of the recipient's devices has the whisper, so all of
+    // those devices must have a key.
     const devices = newestState(chain).devices.map(({ id }) => toHex(id));
     const inUse = devices.filter((device) => deviceInUse(device) === device);
     const isOnAny = keyRecords.some(

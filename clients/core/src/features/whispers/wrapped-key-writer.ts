@@ -1,5 +1,6 @@
-// [CON-8] When somebody with whom this person has whispered has a new device, writes a grant that lets it read those whispers.
-// Their other devices would share the keys too, but may be lost, or never be online together with it.
+// [CON-8] When a person with whom this person has whispered adds a device, writes wrapped keys that let the new device
+// read those whispers. That person's other devices would share the keys too, but they may be lost, or may never be
+// online together with the new device.
 
 import type { SecondBodies } from '@rockpool/protocol';
 import { WRAPPED_KEYS_MAX } from '@rockpool/protocol/conversation';
@@ -14,7 +15,7 @@ import { type OpenedWhisper, opens, wasThere } from './whisper-readers.ts';
 export class WrappedKeyWriter {
   readonly #openPool: OpenPool;
   readonly #keys: WhisperKeys;
-  /** Doubles with each grant, so that a member who adds device after device cannot make this one write without end. */
+  /** The delay doubles with each write, so that a member who keeps adding devices cannot make this device write without end. */
   #delayMs = WRAP_DELAY_MS;
   #cancelTimer: (() => void) | undefined;
   readonly #writes = new SerialQueue();
@@ -24,7 +25,7 @@ export class WrappedKeyWriter {
     this.#openPool = openPool;
   }
 
-  /** To be called when members' devices have changed, and when a whisper was opened. */
+  /** Call this when members' devices have changed, and when a whisper has been decrypted. */
   checkSoon(): void {
     this.#cancelTimer ??= this.#openPool.scope.after(this.#delayMs, () => {
       this.#cancelTimer = undefined;
@@ -41,7 +42,7 @@ export class WrappedKeyWriter {
     const { members } = openPool;
     await openPool.allEntries();
     if (openPool.scope.isClosed || !openPool.isMember || openPool.isSendingPaused) return;
-    // Somebody who has left grants nothing to this person's new devices, so this device does that in their place.
+    // A former member wraps no keys for this person's new devices, so this device does that instead.
     const readerOf = ({ other }: OpenedWhisper) =>
       members.all().has(other) ? other : openPool.userId;
     for (const [user, all] of Map.groupBy(this.#keys.readers.all(), readerOf)) {
@@ -57,7 +58,7 @@ export class WrappedKeyWriter {
     }
   }
 
-  /** The whispers in `all` that some device of this member (hex) may be unable to open. */
+  /** Returns the whispers in `all` that some device of the member `other` (hex) may be unable to decrypt. */
   #lackingKeys(other: string, all: readonly OpenedWhisper[]): readonly OpenedWhisper[] {
     const { deps, members, authors, peers } = this.#openPool;
     const member = members.all().get(other);
@@ -75,11 +76,11 @@ export class WrappedKeyWriter {
       });
     }
     return all.filter(({ position, isOwn }) => {
-      // A grant beyond the end of its log is passed on to nobody.
+      // A wrapped key beyond the confirmed end of its log is passed on to nobody, so it does not count.
       const [whisper, ...wrappedKeys] = this.#keys.readers.keyRecordsOf(position);
       const passedOn = wrappedKeys.filter((it) => !authors.isUnconfirmed(it.position));
       const keyRecords = whisper === undefined ? [] : [whisper, ...passedOn];
-      // A device stores the key when it opens a whisper, so later renewals do not matter then.
+      // A device stores the key when it decrypts a whisper, so later renewals do not matter for a delivered whisper.
       const isOpened = !isOwn || peers.isDelivered(other, position);
       const hasKey = (device: string) =>
         keyRecords.some(
@@ -90,7 +91,10 @@ export class WrappedKeyWriter {
   }
 }
 
-/** Resolves with the id of the record's entry, once this device has opened it like those of others. */
+/**
+ * Resolves with the id of the record's entry, once this device has decrypted the record in the same way as records from
+ * others.
+ */
 export async function writeEncrypted(
   openPool: OpenPool,
   kind: 'whisper' | 'grant',

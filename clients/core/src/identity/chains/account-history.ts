@@ -1,4 +1,4 @@
-// What the links of an account's chain tell beyond its newest state.
+// Derives from the entries of an account's chain the facts that the chain's newest state does not show.
 
 import {
   deviceId,
@@ -12,26 +12,29 @@ import { renewedBy } from './renewed-devices.ts';
 import type { UserChain } from './stored-chain.ts';
 
 export interface AccountHistory {
-  /** For each device that goes on with new keys: its next id. */
+  /** Maps the id of each device that has renewed its keys to the device's next id. */
   readonly renewed: ReadonlyMap<Id, Id>;
-  /** For each device that has extended its sign-in: when it did so last. */
+  /** Maps each device that has extended its sign-in to the time of its last extension. */
   readonly extendedMs: ReadonlyMap<Id, number>;
-  /** For each device: its place among the slots of a whisper. */
+  /** Maps each device to its position among the slots of a whisper. */
   readonly slotPlace: ReadonlyMap<Id, number>;
   readonly passkeyAddedMs: ReadonlyMap<Id, number>;
-  /** For each device: the passkey with which it signed in or, if it came by the paper key, the passkey made just before. */
+  /**
+   * Maps each device to the passkey with which it signed in. A device that the paper key added is mapped to the passkey
+   * that was created just before.
+   */
   readonly passkeyOfDevice: ReadonlyMap<Id, Id>;
-  /** Devices and passkeys that the paper key added. */
+  /** The set has the devices and passkeys that the paper key added. */
   readonly byPaperKey: ReadonlySet<Id>;
-  /** For each device: the seq of the link that first added it. A renewal of its keys keeps that seq. */
+  /** Maps each device to the seq of the chain entry that first added it. A key renewal keeps that seq. */
   readonly arrivedSeq: ReadonlyMap<Id, number>;
-  /** Somebody came with the paper key and made no passkey, and no passkey has signed since. */
+  /** This is true if somebody signed in with the paper key without creating a passkey, and no passkey has signed since. */
   readonly passkeysMayBeLost: boolean;
-  /** The seqs of the links that the paper key authorised. */
+  /** Lists the seqs of the chain entries that the paper key authorised. */
   readonly paperKeyUses: readonly number[];
 }
 
-/** A return with the paper key adds its passkey and its device within this time. */
+/** A sign-in with the paper key adds its passkey and its device within this time of each other. */
 const RETURN_MAX_MS = 10 * 60_000;
 
 const read = new WeakMap<
@@ -59,7 +62,7 @@ function readHistory(chain: UserChain): AccountHistory {
   const byPaperKey = new Set<Id>();
   const paperKeyUses: number[] = [];
   let passkeysMayBeLost = false;
-  // Whoever comes back with the paper key makes a passkey first, and then adds the device.
+  // A person who signs in with the paper key creates a passkey first, and then adds the device.
   let made: { readonly id: Id; readonly seq: number; readonly time: number } | undefined;
   for (const [seq, { envelope: bytes, time }] of chain.entries.entries()) {
     const peeked = peekUserStatement(bytes);
@@ -79,12 +82,13 @@ function readHistory(chain: UserChain): AccountHistory {
     }
     if (statement.kind === 'device.extend') {
       extendedMs.set(toHex(statement.device), time);
-      // [USR-25] Former keys that extend themselves are in other hands, so they must not stay hidden behind the newer ones.
+      // [USR-25] If former keys extend their own sign-in, somebody else has them, so they must be shown as a separate
+      // device.
       renewed.delete(toHex(statement.device));
     }
     if (statement.kind === 'user.change' || statement.kind === 'device.extend') continue;
     const device = toHex(deviceId(statement.device.sign));
-    // [CON-6] A device that has extended its sign-in keeps its slot, however many come after it.
+    // [CON-6] A device that has extended its sign-in keeps its slot, however many devices are added after it.
     const { devices = [], timeMs = 0 } = chain.states[seq] ?? {};
     const kept =
       extendedMs.size === 0
@@ -104,7 +108,8 @@ function readHistory(chain: UserChain): AccountHistory {
     if (isByPaperKey) {
       const recent = made && time - made.time <= RETURN_MAX_MS ? made : undefined;
       passkeysMayBeLost = recent === undefined;
-      // A person also adds passkeys with the paper on a device that they have, and those belong to no later device.
+      // Only a passkey from the directly preceding chain entry counts. A person may also use the paper key to add
+      // passkeys on an existing device, and those passkeys belong to no later device.
       signedIn = recent?.seq === seq - 1 ? recent.id : undefined;
       made = undefined;
     }

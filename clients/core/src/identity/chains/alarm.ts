@@ -8,11 +8,11 @@ import { say } from '../texts.ts';
 export interface ChainFacts {
   /** Two validly signed histories of the pool's or a member's chain were received. */
   readonly isForked: boolean;
-  /** A peer reports another history, but has not sent its links. */
+  /** A peer reports another history, but has not sent the chain entries that prove it. */
   readonly isContradicted: boolean;
-  /** A peer knows a newer link than the servers show. */
+  /** A peer knows a newer chain entry than the servers show. */
   readonly isServerBehind: boolean;
-  /** The chain of the pool or of a member has a link that this version does not know. */
+  /** The chain of the pool or of a member has an entry that this version does not understand. */
   readonly isNewer: boolean;
   /** A member's chain is missing or invalid. */
   readonly hasUnreadChain: boolean;
@@ -25,7 +25,7 @@ export function alarmOf(facts: ChainFacts): Alarm | undefined {
       ...worded({ message: say('alarm.forked') }),
     };
   }
-  // The unknown link may remove a member or a device, who must get nothing more.
+  // Sending stops, because the unknown chain entry may remove a member or a device that must receive nothing more.
   if (facts.isNewer) {
     return {
       level: 'stop',
@@ -54,7 +54,7 @@ export function alarmOf(facts: ChainFacts): Alarm | undefined {
   return undefined;
 }
 
-/** How sending fails while this alarm stops it. */
+/** Returns the failure with which sending is refused while the alarm stops it. */
 export function pausedFailure(alarm: Alarm | undefined): Failure {
   return failed(alarm?.needsUpdate ? 'UPDATE_NEEDED' : 'CHAIN_FORK');
 }

@@ -1,5 +1,5 @@
-// All chains that this device uses: fetched, verified link by link, stored, and never shortened. Each chain
-// is refreshed by one call at a time. Proof of a conflicting history is kept.
+// Keeps all chains that this device uses. Chains are fetched, verified entry by entry, stored, and never shortened.
+// Only one call at a time refreshes a chain. Proof of a conflicting history is kept.
 
 import {
   type Bytes,
@@ -50,9 +50,9 @@ export interface ChainsDeps {
   readonly store: StorePort;
   readonly writer: RowWriter;
   readonly ask: Ask;
-  /** The user whose device this is. */
+  /** Returns the user to whom this device belongs. */
   self(): Ref | undefined;
-  /** A chain grew or forked, or its account was deleted. */
+  /** This is called when a chain has grown or forked, or its account was deleted. */
   onChanged(name: ChainName, ref: Ref): void;
 }
 
@@ -76,14 +76,14 @@ export class Chains {
     (id) => this.#newer.add(`pool/${id}`),
   );
   readonly #forked = new Set<string>();
-  /** Users (hex). */
+  /** The set has the ids (hex) of users whose accounts are deleted. */
   readonly #deleted = new Set<string>();
   /**
-   * The servers' head of chains for which they have fewer links than this device; 'unknown' if they do not
-   * send the chain.
+   * Keeps the servers' head of each chain for which the servers have fewer entries than this device. The value is
+   * 'unknown' if the servers do not send the chain.
    */
   readonly #serverHeads = new Map<string, Head | 'unknown'>();
-  /** Chains with a link that this version does not know. */
+  /** The set has the chains with an entry that this version does not understand. */
   readonly #newer = new Set<string>();
   readonly #running = new Map<string, Promise<unknown>>();
 
@@ -105,17 +105,20 @@ export class Chains {
     return self !== undefined && equalRefs(self, ref);
   }
 
-  /** The pools whose chains are held here, without the person's own. `pool` may yet find that one is damaged. */
+  /**
+   * Returns the pools whose chains are stored here, except the person's own pool. `pool` may still find that one of the
+   * chains is damaged.
+   */
   poolRefs(): readonly Ref[] {
     return this.#pools.refs();
   }
 
-  /** The head of the servers' chain, if they lack links that are stored here. */
+  /** Returns the head of the servers' chain, if the servers lack entries that are stored here. */
   serverHead(name: ChainName, ref: Ref): Head | 'unknown' | undefined {
     return this.#serverHeads.get(`${name}/${toHex(ref[1])}`);
   }
 
-  /** The chains of which the servers have shown fewer links than are stored here, or other ones. */
+  /** Returns the chains for which the servers have shown fewer or different entries than are stored here. */
   differingChains(): readonly { readonly name: ChainName; readonly ref: Ref }[] {
     const of = (name: ChainName, refs: readonly Ref[]) =>
       refs
@@ -124,9 +127,9 @@ export class Chains {
     return [...of('pool', this.#pools.refs()), ...of('user', this.#users.refs())];
   }
 
-  /** Whether the chain goes on with a link that this version does not know. */
+  /** Returns whether the chain continues with an entry that this version does not understand. */
   isNewer(name: ChainName, ref: Ref): boolean {
-    // Only decoding a stored chain shows this.
+    // The call decodes the stored chain, which is the only way to find an unknown entry in it.
     this[name](ref);
     return this.#newer.has(`${name}/${toHex(ref[1])}`);
   }
@@ -135,17 +138,20 @@ export class Chains {
     return this.#forked.has(`${name}/${toHex(ref[1])}`);
   }
 
-  /** [CLI-53] Whether a node has said that the account is deleted. Nobody signs that, so no chain is judged by it. */
+  /**
+   * [CLI-53] Returns whether a node has reported that the account is deleted. The report is unsigned, so it never
+   * affects whether a chain is valid.
+   */
   isDeleted(user: Ref): boolean {
     return this.#deleted.has(toHex(user[1]));
   }
 
-  /** A restore of the servers may bring an account back. */
+  /** The flag can also be cleared, because restoring the servers may bring an account back. */
   setDeleted(user: Ref, isDeleted: boolean): void {
     if (isDeleted === this.isDeleted(user) || !this.user(user) || this.#isOwn(user)) return;
     const id = toHex(user[1]);
     this.#deleted[isDeleted ? 'add' : 'delete'](id);
-    // If this fails, a node says it again.
+    // If this write fails, a node reports the state again.
     const row = isDeleted ? encodeCbor({ v: 1 }) : undefined;
     this.#deps.writer.putUnawaited(rowKeys.deletedUsers + id, row);
     this.#deps.onChanged('user', user);
@@ -165,7 +171,10 @@ export class Chains {
     for (const [key] of deleted) this.#deleted.add(key.slice(rowKeys.deletedUsers.length));
   }
 
-  /** Asks about many chains at once, if the nodes can answer that. The pages are for `refreshUser` and `refreshPool`. */
+  /**
+   * Asks about many chains in one request, if the nodes support that. Pass the returned pages to `refreshUser` and
+   * `refreshPool`.
+   */
   firstPages(
     users: readonly Ref[],
     pools: readonly Ref[] = [],
@@ -175,7 +184,10 @@ export class Chains {
     return fetchFirstPages(this.#deps.ask, [...of('pool', pools), ...of('user', users)]);
   }
 
-  /** Fetches together the chains that these links of pools cite. What fails here is asked for again by the link that needs it. */
+  /**
+   * Fetches in bulk the user chains that the given pool chain entries cite. A chain that fails here is requested again
+   * for the entry that needs it.
+   */
   async readAuthors(chainEntries: readonly StoredChainEntry[]): Promise<void> {
     const lacking = new Map<string, Ref>();
     for (const { envelope } of chainEntries) {
@@ -194,7 +206,7 @@ export class Chains {
     });
   }
 
-  /** Fetches the new links of a user's chain. `first` is a page that was received already. */
+  /** Fetches the new entries of a user's chain. `first` is a page that has already been received. */
   refreshUser(ref: Ref, ask = this.#deps.ask, first?: ServerFrame): Promise<Refreshed> {
     return this.#runInOrder(`user/${toHex(ref[1])}`, async () => {
       const stored = this.user(ref);
@@ -206,13 +218,13 @@ export class Chains {
       const extension = await extendUser(chain, fetched.value, this.verify);
       this.#users.keep(chain);
       const refreshed = await this.#persist('user', chain, before, extension);
-      // Another source, such as an archive, knows of no deletion.
+      // Only the servers know of deletions. Another source, such as an archive, must not clear the flag.
       if (ask === this.#deps.ask) this.setDeleted(ref, fetched.isDeleted);
       return refreshed;
     });
   }
 
-  /** Fetches the new links of a pool's chain, and of its authors' chains as far as it refers to them. */
+  /** Fetches the new entries of a pool's chain, and the authors' chains up to the entries that the pool's chain cites. */
   refreshPool(ref: Ref, ask = this.#deps.ask, first?: ServerFrame): Promise<Refreshed> {
     if (this.#isOwn(ref)) return this.refreshUser(ref, ask);
     return this.#runInOrder(`pool/${toHex(ref[1])}`, async () => {
@@ -221,7 +233,7 @@ export class Chains {
       const fetched = await fetchChainEntries(ask, 'pool', ref, refetchSeq(stored), first);
       this.#updateServerHead('pool', ref, stored, fetched);
       if (fetched === 'offline' || !fetched.ok) return fetched;
-      // Another source, such as an archive, answers only `fetch`.
+      // Only the servers answer bulk requests. Another source, such as an archive, answers only `fetch`.
       if (ask === this.#deps.ask) await this.readAuthors(fetched.value);
       const authorAt: AuthorAt = async (user, head) => {
         if (this.#stateAt(user, head) === undefined) await this.refreshUser(user, ask);
@@ -235,8 +247,8 @@ export class Chains {
   }
 
   /**
-   * Adds a link that a node pushed, with the chain of a new member as evidence. Both are verified like
-   * fetched links. False if the chain must be fetched, because it is not stored here or lacks earlier links.
+   * Adds a chain entry that a node pushed, with the chain of a new member as evidence. Both are verified like fetched
+   * entries. Returns false if the chain must be fetched, because it is not stored here or lacks earlier entries.
    */
   async addPushedChainEntry(
     name: ChainName,
@@ -265,7 +277,7 @@ export class Chains {
     return (await this.refreshPool(ref, ask, page(name, ref, [chainEntry]))) === 'ok';
   }
 
-  /** Adds a link that this device created and a node accepted, without fetching it. */
+  /** Adds a chain entry that this device created and a node accepted, without fetching it. */
   async addAcceptedChainEntry(
     name: ChainName,
     ref: Ref,
@@ -292,8 +304,8 @@ export class Chains {
   }
 
   /**
-   * Compares the pool's head with that of a peer. A different hash for a stored link is only a claim: anybody
-   * can invent a hash, and only a signed link proves a second history.
+   * Compares the pool's head with a peer's head. A different hash for a stored chain entry is only a claim: anybody can
+   * invent a hash, and only a signed entry proves a second history.
    */
   comparePeerHead(ref: Ref, head: Head): 'same' | 'older' | 'newer' | 'other' {
     const chain = this.pool(ref);
@@ -322,7 +334,7 @@ export class Chains {
     return isMatch ? state : undefined;
   }
 
-  /** Stores the verified links, even if a later link of the same page was invalid. */
+  /** Stores the verified chain entries, even if a later entry of the same page was invalid. */
   async #persist(
     name: ChainName,
     chain: UserChain | PoolChain,
@@ -352,7 +364,7 @@ export class Chains {
     if (this.#forked.has(id)) return;
     this.#forked.add(id);
     const evidence = encodeCbor({ v: 1, shown });
-    // If this fails, the fork is found again when a node or peer sends it.
+    // If this write fails, the fork is found again when a node or a peer sends it.
     this.#deps.writer.putUnawaited(rowKeys.fork(name, ref[1]), evidence);
     this.#deps.onChanged(name, ref);
   }
@@ -382,7 +394,7 @@ function isOfNewerVersion(extension: Result<Extension>): boolean {
   return !extension.ok && extension.code === 'CHAIN_UNKNOWN_KIND';
 }
 
-/** The newest stored link is fetched again, to detect a conflicting history. */
+/** The newest stored chain entry is fetched again, to detect a conflicting history. */
 function refetchSeq(chain: UserChain | PoolChain | undefined): number {
   return chain === undefined ? 0 : chain.states.length - 1;
 }

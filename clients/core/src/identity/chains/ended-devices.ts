@@ -1,5 +1,6 @@
-// Which device ids of an account have ended. A device gets a new id at each renewal, and its former keys stay valid for up to 30
-// days. The statements that 0.2.0 signed name only the newest id of an ended device, so readers work out the others themselves.
+// Works out which device ids of an account are revoked. A device gets a new id at each renewal, and its former keys
+// stay valid for up to 30 days. Statements signed by 0.2.0 name only the newest id of a revoked device, so readers
+// derive the former ids themselves.
 
 import { deviceId, peekUserStatement, toHex } from '@rockpool/protocol';
 import type { Id } from '../../view/entries.ts';
@@ -7,20 +8,26 @@ import { renewedBy } from './renewed-devices.ts';
 import type { UserChain } from './stored-chain.ts';
 
 export interface Revocation {
-  /** Seq of the link that ended the id, or the device from which it comes. */
+  /** The seq of the chain entry that revoked this id, or that revoked the device which added it. */
   readonly seq: number;
-  /** False if the device signed itself out. */
+  /** This is false if the device signed itself out. */
   readonly isShutOut: boolean;
 }
 
 export interface DeviceRevocations {
-  /** [USR-23] The ids that a link names, their former ids, and whatever any of them added afterwards. */
+  /**
+   * [USR-23] Contains the ids that a chain entry revokes, their former ids, and every device that any of those ids
+   * added afterwards.
+   */
   readonly ended: ReadonlyMap<Id, Revocation>;
-  /** For each id that a device signed into the account without a passkey: the id of that device. */
+  /** Maps each id that a device added to the account without a passkey to the id of that device. */
   readonly addedBy: ReadonlyMap<Id, Id>;
-  /** For each id that came by a renewal: the id before it. */
+  /** Maps each id that a renewal created to the device's previous id. */
   readonly formerOf: ReadonlyMap<Id, Id>;
-  /** [PER-1] Seq of the newest link that ends a full device, a passkey or the paper key; -1 without one. */
+  /**
+   * [PER-1] The seq of the newest chain entry that revokes a full device, a passkey or the paper key, or -1 if there is
+   * no such entry.
+   */
   readonly newestSeq: number;
 }
 
@@ -37,8 +44,8 @@ export function deviceRevocations(chain: UserChain): DeviceRevocations {
 }
 
 /**
- * [PER-2] Whether keys with this expiry were still valid at the newest ending. Keys that had expired by then may lie on the removed
- * device, from before it signed in again.
+ * [PER-2] Returns whether keys with this expiry were still valid at the newest revocation. Keys that had expired by
+ * then may still be on the removed device, from before the device signed in again.
  */
 export function outlastsRevocations(chain: UserChain | undefined, expiry: number): boolean {
   return (
@@ -46,7 +53,7 @@ export function outlastsRevocations(chain: UserChain | undefined, expiry: number
   );
 }
 
-/** The id and all former ids of its device, the newest first. */
+/** Returns `id` and all former ids of its device, newest first. */
 export function withFormerIds({ formerOf }: Pick<DeviceRevocations, 'formerOf'>, id: Id): Id[] {
   const ids = [];
   for (let each: Id | undefined = id; each !== undefined; each = formerOf.get(each)) ids.push(each);

@@ -1,3 +1,5 @@
+// Fetches chain entries from the nodes, either page by page for one chain or in bulk for many chains.
+
 import type { Head, Ref, Refusal, ServerFrame, StoredChainEntry } from '@rockpool/protocol';
 import { equalRefs, refuse, toHex } from '@rockpool/protocol';
 import { CHAINS_PER_REQUEST_MAX } from '@rockpool/protocol/limits';
@@ -9,14 +11,14 @@ export type Fetched =
   | {
       readonly ok: true;
       readonly value: readonly StoredChainEntry[];
-      /** The head of the servers' chain, if it is before `from`. */
+      /** This is the head of the servers' chain, and is set only if that chain ends before `from`. */
       readonly head?: Head;
       readonly isDeleted: boolean;
     }
   | Refusal
   | 'offline';
 
-/** Fetches the links of a chain from seq `from` on, page by page. `firstPage` was received already. */
+/** Fetches the entries of a chain from seq `from` on, page by page. `firstPage` is a page that has already been received. */
 export async function fetchChainEntries(
   ask: Ask,
   chain: ChainName,
@@ -52,10 +54,13 @@ export async function fetchChainEntries(
   return refuse('CHAIN_QUOTA', 'the chain has too many pages');
 }
 
-/** By the id (hex) of the chain. The page of a chain without news has no links. A chain without a page must be fetched. */
+/**
+ * The map's keys are chain ids in hex. The page of an unchanged chain has no entries. A chain without a page must be
+ * fetched separately.
+ */
 export type FirstPages = Map<string, Extract<ServerFrame, { type: 'chain' }>>;
 
-/** [CMD-10] Asks for what follows the heads of many chains. */
+/** [CMD-10] Requests the entries that follow the known heads of many chains. */
 export async function fetchFirstPages(
   ask: Ask,
   wanted: readonly (readonly [ChainName, Ref, readonly Head[]])[],
@@ -88,7 +93,7 @@ export async function fetchFirstPages(
   return pages;
 }
 
-/** Reads several chains at once, but fewer than a node lets wait for answers (GW-4). */
+/** Reads several chains at once, but stays below a node's limit on pending requests (GW-4). */
 export async function readEach(refs: Iterable<Ref>, read: (ref: Ref) => unknown): Promise<void> {
   const remaining = [...refs].values();
   const work = async () => {

@@ -1,11 +1,12 @@
-// A person's own pool has no chain. It has the user's id, the user as its only member, and the heads of the user's chain.
+// Derives a chain for a person's own pool, which has no real chain. The derived chain has the user's id, the user as
+// its only member, and the heads of the user's chain.
 
 import type { PoolState, UserState } from '@rockpool/protocol';
 import type { PoolChain, UserChain } from './stored-chain.ts';
 
 const derived = new WeakMap<UserChain, PoolChain>();
 
-/** Has a state for each link of the user's chain, and no links. */
+/** The result has a state for each entry of the user's chain, but no entries of its own. */
 export function ownPoolChain(user: UserChain): PoolChain {
   const chain = derived.get(user) ?? { ref: user.ref, entries: [], states: [] };
   derived.set(user, chain);

@@ -1,14 +1,17 @@
-// Finds the devices and passkeys that a thief of the paper key could control: those that the paper key added, and those that they
-// added in turn.
+// Finds the devices and passkeys that a thief of the paper key could control: everything that the paper key added,
+// directly or through another device or passkey.
 
 import { deviceId, peekUserStatement, type Signature, toHex } from '@rockpool/protocol';
 import type { Id } from '../../view/entries.ts';
 import type { UserChain } from './stored-chain.ts';
 
-/** Stands for the paper key among the ids of devices and passkeys. */
+/** This id stands for the paper key among the ids of devices and passkeys. */
 export const PAPER_KEY: Id = 'paperKey';
 
-/** For each device and passkey that came by the paper key, directly or not: seq of the link that the paper key signed. */
+/**
+ * Maps each device and passkey that the paper key added, directly or indirectly, to the seq of the chain entry that the
+ * paper key signed.
+ */
 export function readPaperKeyUses({ entries: chainEntries }: UserChain): ReadonlyMap<Id, number> {
   const uses = new Map<Id, number>();
   for (const [seq, { envelope: bytes }] of chainEntries.entries()) {

@@ -1,5 +1,6 @@
-// [CLI-45] Nodes demand a passkey in each genesis. An account that is made without one has a placeholder there: a credential whose
-// private key signs the link that names the paper key, and is then dropped.
+// [CLI-45] Recognises placeholder credentials. Nodes require a passkey in each genesis, so an account created without a
+// passkey has a placeholder there. The placeholder's private key signs the chain entry that names the paper key, and is
+// then discarded.
 
 import {
   type Bytes,
@@ -11,14 +12,14 @@ import {
 import { newestState, type UserChain } from './stored-chain.ts';
 
 export const PLACEHOLDER_ID = utf8('rockpool/placeholder');
-/** The links of an account that has just been made with a paper key. */
+/** An account that has just been created with a paper key has this many chain entries. */
 const FIRST_CHAIN_ENTRIES = 2;
 
 const read = new WeakMap<UserChain, { readonly length: number; readonly isFound: boolean }>();
 
 /**
- * Whether the account still has its placeholder. The id alone does not make one, or a thief could hide a passkey under it. Nor is
- * it one after it has signed again, because somebody has its key then.
+ * Returns whether the account still has its placeholder. The id alone is not enough, or a thief could hide a passkey
+ * under that id. A credential that has signed again is no placeholder either, because somebody has its key.
  */
 function hasPlaceholder(chain: UserChain): boolean {
   const { length } = chain.entries;
@@ -42,18 +43,21 @@ function scanForPlaceholder(chain: UserChain): boolean {
   });
 }
 
-/** The credentials with which somebody can sign. */
+/** Returns the credentials with which somebody can sign, which excludes the placeholder. */
 export function passkeysOf(chain: UserChain): UserState['credentials'] {
   const { credentials } = newestState(chain);
   return hasPlaceholder(chain) ? credentials.filter(({ id }) => !isPlaceholder(id)) : credentials;
 }
 
-/** Whether the account can be without passkeys. Nodes let the last credential go only when the account is closed. */
+/**
+ * Returns whether the account can do without passkeys. That needs a placeholder, because nodes allow the last
+ * credential to be removed only when the account is closed.
+ */
 export function isPaperKeyEnough(chain: UserChain): boolean {
   return newestState(chain).recovery !== undefined && hasPlaceholder(chain);
 }
 
-/** Whether the chain has only the links with which the account was made. */
+/** Returns whether the chain has only the entries that created the account. */
 export function isJustMade(chain: UserChain): boolean {
   return chain.entries.length <= (hasPlaceholder(chain) ? FIRST_CHAIN_ENTRIES : 1);
 }

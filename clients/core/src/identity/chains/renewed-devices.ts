@@ -1,12 +1,12 @@
-// Tells which devices of an account are the former keys of another one.
+// Detects which devices in an account's chain are only the former keys of another device.
 
 import { type Bytes, findDevice, peekUserStatement, toHex } from '@rockpool/protocol';
 import { DEVICE_RENEWAL_MS } from '../limits.ts';
 import type { UserChain } from './stored-chain.ts';
 
 /**
- * The device (hex) whose keys this link replaces; undefined if it adds another device. Devices renew themselves only shortly
- * before they expire, and then add one of their own kind.
+ * Returns the device (hex) whose keys the chain entry at `seq` replaces, or undefined if the entry adds a separate
+ * device. A device renews itself only shortly before it expires, and then adds a device of its own kind.
  */
 export function renewedBy(
   { entries: chainEntries, states }: UserChain,

@@ -1,5 +1,5 @@
-// After the servers were restored from an older state, sends them the links that they lost. Links are signed,
-// so any device that stores them may send them: for its own chains and for those of members it knows.
+// After the servers were restored from an older state, sends them the chain entries that they lost. Entries are signed,
+// so any device that stores them may send them, both for its own chains and for the chains of members that it knows.
 
 import {
   type Bytes,
@@ -18,10 +18,10 @@ import type { Ask } from '../../net/session/node-request.ts';
 import type { Chains } from './chains.ts';
 import { newestState, type PoolChain, type UserChain } from './stored-chain.ts';
 
-/** Links and evidence per frame. Frames may have twice that size. */
+/** One frame carries at most this many bytes of chain entries and evidence. The frame limit itself is twice this size. */
 const OFFER_BYTES_MAX = EVIDENCE_BYTES_MAX;
 
-/** Limits for the delay that a busy server asks for. */
+/** The delay that a busy server asks for is clamped to this range. */
 const WAIT_MIN_MS = 1_000;
 const WAIT_MAX_MS = 600_000;
 
@@ -29,14 +29,14 @@ export interface RestorePorts {
   readonly clock: Clock;
   readonly chains: Chains;
   readonly ask: Ask;
-  /** The servers do not know this device, so they send it no chains. */
+  /** This is true if the servers do not know this device, and so send it no chains. */
   readonly isUnknownDevice?: boolean;
 }
 
 export interface RestoredChain {
   readonly name: ChainName;
   readonly ref: Ref;
-  /** A pool that lists the user as a member, so that the servers accept an account that they lost. */
+  /** Names a pool that lists the user as a member, so that the servers accept an account that they have lost. */
   readonly pool?: Ref;
 }
 
@@ -49,7 +49,7 @@ async function restoreChain(ports: RestorePorts, target: RestoredChain): Promise
   if (chain === undefined || serverHead === undefined) return;
   let next =
     serverHead === 'unknown' ? await findFirstMissing(ports, target, chain) : serverHead[0] + 1;
-  // The servers have another history, which a person has to examine.
+  // If the servers' head is not in this chain, the servers have another history, which a person has to examine.
   if (serverHead !== 'unknown' && !includesChainEntry(chain, serverHead[0], serverHead[1])) return;
   while (next !== undefined && next < chain.entries.length) {
     next = await offerChainEntries(ports, target, chain, next);
@@ -62,9 +62,9 @@ function includesChainEntry(chain: UserChain | PoolChain, seq: number, hash: Byt
 }
 
 /**
- * The servers do not send the chain: either they lack it, or in their state this person is no member. Finds
- * the first missing link by binary search: CHAIN_STALE means that they have later links, CHAIN_CONFLICT that
- * they lack earlier ones.
+ * Finds the first chain entry that the servers lack, when they do not send the chain because they lack it or do not
+ * list this person as a member. The search is binary: CHAIN_STALE means that the servers have later entries, and
+ * CHAIN_CONFLICT that they lack earlier entries.
  */
 async function findFirstMissing(
   ports: RestorePorts,
@@ -85,7 +85,7 @@ async function findFirstMissing(
   return undefined;
 }
 
-/** Sends the next links. Returns the seq after them; undefined if the servers refuse them. */
+/** Sends the next chain entries. Returns the seq after them, or undefined if the servers refuse them. */
 async function offerChainEntries(
   ports: RestorePorts,
   target: RestoredChain,
@@ -116,7 +116,8 @@ function offerFrame(
       bytesOf([...chainEntries, chainEntry, ...more]) > OFFER_BYTES_MAX;
     if (isOverLimit && chainEntries.length > 0) break;
     chainEntries.push(chainEntry);
-    // The servers have the older links of a long account, and may have lost the newest.
+    // Evidence is cut from the front, because the servers have the older entries of a long account chain and may have
+    // lost only the newest.
     evidence = more.slice(-OFFER_EVIDENCE_ENTRIES_MAX);
     while (bytesOf(evidence) > OFFER_BYTES_MAX) evidence = evidence.slice(1);
   }
@@ -136,8 +137,8 @@ function offerFrame(
 }
 
 /**
- * Evidence for new links: their authors' own links up to the cited heads, without those that earlier links of
- * the pool cite.
+ * Returns the evidence for new pool chain entries: the entries of their authors' chains up to the cited heads, except
+ * those that earlier entries of the pool already cite.
  */
 function evidenceOf(
   chains: Chains,
@@ -160,7 +161,7 @@ function evidenceOf(
   });
 }
 
-/** Retries while the servers are busy, because many devices send their links at the same time. */
+/** Retries while the servers are busy, because many devices send their chain entries at the same time. */
 function retryWhenLimited({ ask, clock }: RestorePorts): Ask {
   return async (request) => {
     for (;;) {
@@ -199,8 +200,8 @@ export async function restoreChains(all: RestorePorts, user: Ref | undefined): P
 }
 
 /**
- * [CLI-30] Outside a grace period, offers the servers the first links of a chain that they lack. They append those that revoke.
- * Resolves to whether they say that they still lack some.
+ * [CLI-30] Outside a grace period, offers the servers the first chain entries that they lack. The servers append only
+ * the entries that revoke something. Resolves with true if the servers report that they still lack entries.
  */
 export async function showLostChainEntries(
   all: RestorePorts,
@@ -211,7 +212,7 @@ export async function showLostChainEntries(
   const chain = name === 'user' ? ports.chains.user(ref) : ports.chains.pool(ref);
   if (chain === undefined) return false;
   const head = ports.isUnknownDevice ? undefined : ports.chains.serverHead(name, ref);
-  // The servers have all links before `from`, and lack one of those that were offered at `lacking`.
+  // The servers have all chain entries before `from`, and lack one of the entries that were offered at `lacking`.
   let from = typeof head === 'object' && includesChainEntry(chain, ...head) ? head[0] + 1 : 0;
   let lacking = chain.entries.length;
   while (from < lacking) {

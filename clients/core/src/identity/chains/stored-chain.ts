@@ -1,5 +1,5 @@
-// A chain as this device stores it: verified from the genesis on, with the state after every link. Extending
-// it is pure except for the signature checks, which the caller passes in.
+// Defines a chain as this device stores it: verified from the genesis on, with the state after every entry. Extending a
+// chain is pure except for the signature checks, which the caller passes in.
 
 import {
   equalBytes,
@@ -46,7 +46,7 @@ export function headOf(state: ChainPosition): Head {
 
 export type AuthorAt = (user: Ref, head: Head) => Promise<UserState | undefined>;
 
-/** Verifies all signatures of one link. */
+/** Verifies all signatures of one chain entry. */
 export type Verify = (checks: readonly SignatureCheck[]) => Promise<boolean>;
 
 type Validate<State> = (
@@ -68,8 +68,8 @@ function storedPoolChainEntryValidator(authorAt: AuthorAt): Validate<PoolState> 
 }
 
 /**
- * 'fits' if all links extend the chain. Otherwise `fork` is a validly signed link that conflicts with a
- * stored one.
+ * The value is 'fits' if all entries extend the chain. Otherwise `fork` is a validly signed entry that conflicts with a
+ * stored entry.
  */
 export type Extension = 'fits' | { readonly fork: StoredChainEntry };
 
@@ -124,7 +124,7 @@ async function extend<State extends ChainPosition>(
       return refuse('CHAIN_FOREIGN', 'the link belongs to another chain');
     if (!(await verify(checks)))
       return refuse('CHAIN_SIGNATURE', `the signature of link ${seq} is invalid`);
-    // Only a link with valid signatures proves a second history.
+    // Only a chain entry with valid signatures proves a second history.
     if (stored !== undefined) return { ok: true, value: { fork: chainEntry } };
     chain.entries.push(chainEntry);
     chain.states.push(state);

@@ -1,4 +1,5 @@
-// The chains of one kind on this device. A stored chain is decoded when it is first used, because the first screen needs few.
+// Keeps the chains of one kind on this device. A stored chain is decoded only when it is first used, because the first
+// screen needs few chains.
 
 import {
   type Bytes,
@@ -25,12 +26,12 @@ type Validate<State> = (
 ) => Result<{ state: State }>;
 
 export class StoredChains<State extends ChainPosition> {
-  /** By id (hex): the chain, or its rows until it is used. */
+  /** Maps a chain's id (hex) to the decoded chain, or to its raw rows until the chain is first used. */
   readonly #chains = new Map<string, StoredChain<State> | [Bytes, ...Bytes[]]>();
   readonly #validate: Validate<State>;
   readonly #onNewer: (id: string) => void;
 
-  /** `onNewer`: after a rollback, the store itself may have links of a newer version. */
+  /** `onNewer` is called if a stored chain has entries from a newer version, which can happen after a rollback. */
   constructor(validate: Validate<State>, onNewer: (id: string) => void) {
     this.#validate = validate;
     this.#onNewer = onNewer;
@@ -55,7 +56,7 @@ export class StoredChains<State extends ChainPosition> {
     return chain;
   }
 
-  /** A chain without links is not kept. */
+  /** A chain without entries is not kept. */
   keep(chain: StoredChain<State>): void {
     if (chain.states.length > 0) this.#chains.set(idOf(chain.ref), chain);
   }
@@ -68,7 +69,10 @@ export class StoredChains<State extends ChainPosition> {
     });
   }
 
-  /** Links are validated again, but not their signatures, which were verified before storing. What is damaged is fetched again. */
+  /**
+   * The entries are validated again, except for their signatures, which were verified before storing. Damaged entries
+   * are fetched again.
+   */
   #replay(id: string, rows: readonly Bytes[]): StoredChain<State> | undefined {
     let chain: StoredChain<State> | undefined;
     for (const row of rows) {

@@ -1,4 +1,4 @@
-// The chain link with which one device adds another. Both devices sign it.
+// Encodes and decodes the chain entry with which one device adds another. Both devices sign the entry.
 
 import {
   type Bytes,
@@ -14,7 +14,7 @@ import {
   type UserState,
 } from '@rockpool/protocol';
 
-/** Encodes the next link of the chain. */
+/** Encodes the statement as the chain entry that follows `state`. */
 export function encodeDeviceAdd(state: UserState, device: DeviceKeys, nowMs: number): Bytes {
   return encodeCbor({
     v: 1,

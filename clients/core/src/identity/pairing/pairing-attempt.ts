@@ -1,6 +1,6 @@
-// The state of one pairing attempt, on either device: received messages, the person's answer, the progress to
-// show, and the reason for a failure. The two flows wait here for the next event; every wait ends when the
-// attempt does.
+// Keeps the state of one pairing attempt, on either device: the received messages, the person's answer, the progress to
+// show, and the reason for a failure. Both pairing flows wait here for their next event, and every wait ends when the
+// attempt ends.
 
 import {
   decodePairingBody,
@@ -15,7 +15,7 @@ import type { NodeConnection } from '../../net/session/node-connection.ts';
 import type { PairingView } from '../../view/account.ts';
 import { PAIRING_BODIES_MAX, PAIRING_LEAVE_MS } from '../limits.ts';
 
-/** Result of one step: a value, or the error code for the person. */
+/** The result of one pairing step is either a value or an error code to show to the person. */
 export type Outcome<T> =
   | { readonly ok: true; readonly value: T }
   | { readonly ok: false; readonly code: EngineErrorCode };
@@ -55,7 +55,7 @@ export class PairingAttempt {
     return this.#view;
   }
 
-  /** Cancelled by the person or by this device. No step may complete after that. */
+  /** Returns whether the person or this device has cancelled the attempt. No step may complete after a cancellation. */
   get cancelled(): boolean {
     return this.#failure === 'LINK_CANCELLED';
   }
@@ -65,21 +65,21 @@ export class PairingAttempt {
     this.#deps.changed();
   }
 
-  /** Ties the attempt to this connection: it fails when the connection ends. */
+  /** Ties the attempt to the connection, so that the attempt fails when the connection ends. */
   bindTo(connection: NodeConnection): void {
     this.#connection = connection;
     this.#unbind = connection.onEnded(() => this.end('LINK_ENDED'));
   }
 
-  /** Fails the attempt. The first code is kept. */
+  /** Fails the attempt. If the attempt has already failed, the first error code is kept. */
   end(code: EngineErrorCode): void {
     this.#failure ??= code;
     this.#wake();
   }
 
   /**
-   * The person's answer, accepted while digits are shown. The person may report a mismatch even after
-   * confirming the digits, or if no answer was requested.
+   * Accepts the person's answer while the digits are shown. The person may report a mismatch even after confirming the
+   * digits, or if no answer was requested.
    */
   answerDigits(same: boolean): void {
     if (this.#view?.step !== 'comparing' || (same && this.#view.answered)) return;
@@ -110,8 +110,8 @@ export class PairingAttempt {
   }
 
   /**
-   * Leaves the pairing on the node, which informs the other device. Its earlier messages arrive before the
-   * node's response, so that none is taken for a message of the next pairing.
+   * Leaves the pairing on the node, which informs the other device. The other device's earlier messages arrive before
+   * the node's response, so no message is mistaken for part of the next pairing.
    */
   async leave(): Promise<void> {
     this.#unbind();
@@ -124,7 +124,7 @@ export class PairingAttempt {
     return this.wait(untilMs, () => this.#peerArrived || undefined);
   }
 
-  /** The next message of the other device. Any step but the given ones fails the attempt. */
+  /** Waits for the other device's next message. A message whose step is not in `steps` fails the attempt. */
   async receive<S extends PairingStep>(
     untilMs: number,
     ...steps: S[]
@@ -151,7 +151,7 @@ export class PairingAttempt {
   async wait<T>(untilMs: number, findValue: () => T | undefined): Promise<Outcome<T>> {
     const { clock } = this.#deps;
     for (;;) {
-      // Read the last messages of the other device before reporting that it left.
+      // The other device's last messages are read before its departure is reported.
       const picked = this.cancelled || this.#answer === false ? undefined : findValue();
       if (picked !== undefined) return success(picked);
       if (this.#failure !== undefined) return failure(this.#failure);

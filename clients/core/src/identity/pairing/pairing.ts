@@ -46,15 +46,18 @@ export class Pairing {
     this.#attempt?.answerDigits(same);
   }
 
-  /** Resolves once the attempt has ended. It may have succeeded before the cancellation, so check the account. */
+  /**
+   * Resolves once the attempt has ended. The attempt may have succeeded before the cancellation, so the caller must
+   * check the account.
+   */
   cancel(): Promise<void> {
     this.#attempt?.end('LINK_CANCELLED');
     return this.#running;
   }
 
   /**
-   * A socket has one pairing at a time. This reserves it for `onFrame` until the returned function is called. Undefined if it is
-   * in use.
+   * A socket has only one pairing at a time. Reserves the socket for `onFrame` until the returned function is called.
+   * Returns undefined if a pairing is already running.
    */
   divert(onFrame: (frame: PairingFrame) => void): (() => void) | undefined {
     if (this.#attempt || this.#diverted) return undefined;

@@ -1,4 +1,5 @@
-// [PER-5] An opener is a pair whose private half only a passkey's PRF unwraps.
+// [PER-5] Wraps and unwraps an `Opener`, which is a key pair whose private key can be unwrapped only with a passkey's
+// PRF output.
 
 import { type Bytes, equalBytes, taggedHash, utf8 } from '@rockpool/protocol';
 import { taggedMac } from '@rockpool/protocol/mailbox';
@@ -7,7 +8,7 @@ import type { KeyPair } from '../../base/ports.ts';
 export const PRF_INPUT = utf8('rockpool/person/v1');
 const SALT_BYTES = 16;
 
-/** What a passkey has answered to `PRF_INPUT`. */
+/** `secret` is a passkey's PRF output for `PRF_INPUT`. */
 export interface PasskeySecret {
   readonly credential: Bytes;
   readonly secret: Bytes;
@@ -25,27 +26,27 @@ export interface Opener {
   };
 }
 
-/** What a prompt for a passkey's secret has shown. There is no opener if it gave none. */
+/** Describes the result of a prompt for a passkey's PRF secret. `opener` is absent if the passkey yielded no secret. */
 export interface PasskeyTrial {
   readonly credential: Bytes;
   readonly opener?: Opener;
 }
 
-/** What a device has in hand as it comes into an account. */
+/** Lists the secrets that a device has obtained while signing in to an account. */
 export interface SignInSecrets {
   readonly passkey?: PasskeySecret;
   readonly trial?: PasskeyTrial;
   readonly paperKey?: KeyPair;
-  /** Set for a new account that is to be restorable. It is empty if the passkey gave no secret. */
+  /** This is set for a new account that is to be restorable. The list is empty if the passkey yielded no secret. */
   readonly firstOpeners?: readonly Opener[];
 }
 
-/** [PER-6] What a passkey signs for the opener with this point. */
+/** [PER-6] Returns the challenge that a passkey signs to vouch for the key pair whose public key is `point`. */
 export function openerChallenge(point: Bytes): Bytes {
   return taggedHash('opener', point);
 }
 
-/** [PER-6] The salt of a genesis that vouches for the opener with this point. */
+/** [PER-6] Returns the salt with which a genesis vouches for the key pair whose public key is `point`. */
 export function openerSalt(point: Bytes): Bytes {
   return openerChallenge(point).slice(0, SALT_BYTES);
 }
@@ -59,7 +60,7 @@ export function wrapOpener({ priv, pub }: KeyPair, { credential, secret }: Passk
   };
 }
 
-/** Undefined if another secret has wrapped it. */
+/** Returns undefined if the key pair was wrapped with a different secret. */
 export function unwrapOpener(
   { point, wrapped, check }: Opener,
   secret: Bytes,
@@ -72,7 +73,7 @@ function checkOf(secret: Bytes, point: Bytes): Bytes {
   return taggedMac('person', secret, utf8('check'), point);
 }
 
-/** Each mask covers only one key, because it depends on that key's point or id. */
+/** No mask is used for two keys, because the mask depends on `name`, which is the key's point or id. */
 export function masked(key: Bytes, secret: Bytes, name: Bytes): Bytes {
   return taggedMac('person', secret, utf8('wrap'), name).map((byte, at) => byte ^ (key[at] ?? 0));
 }

@@ -1,4 +1,5 @@
-// [PER-2] The person's keys, for whoever seals to people or opens what was sealed to this person. The feature `restore` fills them.
+// [PER-2] Provides person keys to the code that encrypts to people or decrypts what was encrypted to this person. The
+// `restore` feature supplies the keys.
 
 import { type Bytes, type Ref, taggedHash } from '@rockpool/protocol';
 import type { Push } from '@rockpool/protocol/push';
@@ -8,7 +9,7 @@ import type { UserChain } from '../chains/stored-chain.ts';
 
 const ID_BYTES = 16;
 
-/** The public half of somebody's key, with the seq of a link of their chain at which it counted. */
+/** Describes a person's public key. `seq` is an entry of the person's chain at which the key was valid. */
 export interface PersonKey {
   readonly user: Ref;
   readonly point: Bytes;
@@ -27,21 +28,24 @@ export function stillCounts(
 }
 
 export class PersonKeys {
-  /** This person's pairs by id (hex). Its identity changes with its content. */
+  /** Maps an id (hex) to each of this person's key pairs. The map is replaced whenever its content changes. */
   pairs: ReadonlyMap<string, KeyPair> = new Map();
-  /** The one that this device has last chosen. */
+  /** This is the person key that this device chose most recently. */
   own: PersonKey | undefined;
-  /** An empty device is fetching the pairs until this resolves. Reading a box before that would be in vain. */
+  /**
+   * A new device is still fetching the key pairs until this promise resolves. Reading a mailbox namespace before then
+   * would be pointless.
+   */
   fetched: Promise<unknown> | undefined;
-  /** The same for the shared values, which have its list of pools. */
+  /** A new device is still fetching the shared values, which contain its list of pools, until this promise resolves. */
   listFetched: Promise<unknown> | undefined;
-  /** When it began with that, if it has signed in during this run. */
+  /** The time at which the device began those fetches, if it has signed in during this run. */
   signedInMs = Number.NEGATIVE_INFINITY;
-  /** The keys of these people that count, the oldest first. Undefined if the servers have not answered in time. */
+  /** Returns the valid keys of the given people, oldest first, or undefined if the servers have not answered in time. */
   lookUp: (users: readonly Ref[]) => Promise<readonly PersonKey[] | undefined> = async () => [];
-  /** [PER-14] The pushes that an earlier device has prepared for a message in this pool. */
+  /** [PER-14] Returns the pushes that an earlier device has prepared for a message in the given pool. */
   preparedPushes: (pool: Ref) => Promise<readonly Push[]> = async () => [];
-  /** To be called when a pair was added, so that all pools try it and grant to it. */
+  /** Call this when a key pair was added, so that all pools try to decrypt with the pair and wrap their keys for it. */
   readonly changed: () => void;
 
   constructor(changed: () => void) {

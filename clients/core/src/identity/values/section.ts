@@ -1,5 +1,5 @@
-// One section of the values that a person's devices share. The result of merging does not depend on the order. For each key, the
-// highest version wins. If there are too many keys, those with the lowest versions are dropped.
+// Keeps one section of the values that a person's devices share. For each key the highest version wins, so the result
+// of merging does not depend on the order. If there are too many keys, the keys with the lowest versions are dropped.
 
 import {
   type Bytes,
@@ -18,7 +18,7 @@ export class Section {
   #bytes = 0;
   #digest: Bytes | undefined;
 
-  /** Returns the keys that have changed: the value's own key, and the keys that were removed to make room for it. */
+  /** Returns the keys that have changed: the value's own key, and the keys that were removed to make space for the value. */
   merge(value: SharedValue): readonly string[] {
     const [key] = value;
     const stored = this.values.get(key);
@@ -34,7 +34,7 @@ export class Section {
     return [...changed];
   }
 
-  /** Equal on two devices if all values are. */
+  /** Two devices have the same digest if all their values in the section are equal. */
   get digest(): Bytes {
     if (this.#digest === undefined) {
       const sorted = [...this.values.values()].sort(([a], [b]) => (a < b ? -1 : 1));
@@ -55,7 +55,7 @@ export class Section {
   }
 }
 
-/** Equal versions are ordered by key and value, so that all devices choose the same. */
+/** Equal versions are ordered by key and value, so that all devices choose the same winner. */
 function isNewer([key, version, value]: SharedValue, other: SharedValue): boolean {
   if (version !== other[1]) return version > other[1];
   return key === other[0] ? toHex(value) > toHex(other[2]) : key > other[0];

@@ -1,5 +1,6 @@
-// What a person's devices share besides messages: read marks, drafts, settings. Each is a value with a version, and
-// replaces the one before (docs/internals/adr/0031-values-between-own-devices.md). Sections of later versions are kept too.
+// Stores what a person's devices share besides messages, such as read markers, drafts and settings. Each shared value
+// has a version and replaces the value before it (docs/internals/adr/0031-values-between-own-devices.md). Sections that
+// only later releases know are kept too.
 
 import {
   type Bytes,
@@ -23,7 +24,7 @@ import { Section } from './section.ts';
 
 const rowSchema = map({ v: oneOf(1), version: uint(), value: bytesUpTo(SHARED_VALUE_BYTES_MAX) });
 const ROW_BYTES_MAX = SHARED_VALUE_BYTES_MAX + 64;
-/** Names of sections and keys become parts of the keys of rows. */
+/** Section names and keys are restricted, because they become part of the row keys in the store. */
 const NAME = /^[0-9a-z.]+$/;
 const NOTHING = new Uint8Array(0);
 
@@ -33,9 +34,9 @@ export interface SharedValuesDeps {
   readonly store: StorePort;
   readonly writer: RowWriter;
   readonly user: Ref;
-  /** The servers' time, as far as it is known. */
+  /** Returns the servers' time, as far as it is known. */
   nowMs(): number;
-  /** Values were changed, here or by the device (hex) `from`. */
+  /** This is called when values were changed, either on this device or by the device `from` (hex). */
   onChanged(section: string, keys: readonly string[], from: string | undefined): void;
 }
 
@@ -62,12 +63,12 @@ export class SharedValues {
     return [...(this.sections.get(section)?.values.keys() ?? [])];
   }
 
-  /** 0 if there is no such value. */
+  /** Returns 0 if the value does not exist. */
   version(section: string, key: string): number {
     return this.sections.get(section)?.values.get(key)?.[1] ?? 0;
   }
 
-  /** Undefined if the value was removed, or has another shape. */
+  /** Returns undefined if the value was removed or does not match the schema. */
   get<T>(section: string, key: string, schema: Schema<T>): T | undefined {
     const value = this.sections.get(section)?.values.get(key)?.[2];
     const decoded = value && decodeCbor(value, schema, SHARED_VALUE_BYTES_MAX);
@@ -75,27 +76,28 @@ export class SharedValues {
   }
 
   /**
-   * Replaces a value on all devices; undefined removes it. The new version is higher than the former one, even if that came from
-   * a clock that is ahead. Rejects if the store is full, but the other devices still get the value.
+   * Replaces a value on all devices, or removes it if `value` is undefined. The new version is higher than the old
+   * version, even if the old version came from a clock that is ahead. Rejects if the store is full, but the other
+   * devices still get the value.
    */
   set(section: string, key: string, value: Value): Promise<void> {
     const version = Math.max(Math.floor(this.#deps.nowMs()), this.version(section, key) + 1);
     return this.raise(section, key, version, value);
   }
 
-  /** Like `set`, but the caller chooses the version. Does nothing if a higher version is known. */
+  /** Works like `set`, but the caller chooses the version. Does nothing if a higher version is known. */
   raise(section: string, key: string, version: number, value?: Value): Promise<void> {
     const bytes = value === undefined ? NOTHING : encodeCbor(value);
     return this.#merge(section, [[key, version, bytes]], undefined);
   }
 
-  /** Gives another key the same value, unless that has a newer one. */
+  /** Copies the value of the key `from` to the key `to`, unless `to` has a newer value. */
   copy(section: string, from: string, to: string): Promise<void> {
     const [, version, bytes] = this.sections.get(section)?.values.get(from) ?? [from, 0, NOTHING];
     return this.#merge(section, [[to, version, bytes]], undefined);
   }
 
-  /** Takes the values of another device (hex) of this person. */
+  /** Merges the values that the person's other device `from` (hex) has sent. */
   receive(section: string, values: readonly SharedValue[], from: string): Promise<void> {
     const hasSpace = this.sections.has(section) || this.sections.size < SHARED_SECTIONS_MAX;
     const versionMax = this.#deps.nowMs() + SHARED_VERSION_AHEAD_MAX_MS;
@@ -124,7 +126,10 @@ export class SharedValues {
   }
 }
 
-/** Whether the value before was a draft, or had a file's name or a welcome's secrets that are now forgotten. */
+/**
+ * Returns whether the previous value must be erased from the store, because it was a draft, or had a file name or a
+ * welcome's secrets that are now removed.
+ */
 function replacesWords(section: string, stored: SharedValue | undefined): boolean {
   return (
     section === 'draft' ||

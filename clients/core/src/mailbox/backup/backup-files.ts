@@ -1,4 +1,5 @@
-// [BKP-11] [BKP-12] The files of a backup. They have a list of their own, so that no message waits for it.
+// [BKP-11] [BKP-12] Lists, uploads and verifies the files in a pool backup. Files are listed separately from records,
+// so that no message waits for the file listing.
 
 import { BLOCK_BYTES, leafInput, toHex } from '@rockpool/protocol';
 import type { Range } from '@rockpool/protocol/mailbox';
@@ -23,22 +24,28 @@ import { StoredListing } from './stored-listing.ts';
 export class BackupFiles {
   readonly fetcher: FileFetcher;
   readonly turns: HelperTurns;
-  /** The entries that were sent since the room opened. Their upload needs no listing. */
+  /** The set has the entries that were sent since the pool was opened. Their files can be uploaded without a listing. */
   readonly sent = new Set<Id>();
-  /** With the box and the index of the files. */
+  /** These are the backup's components, but with the namespace and the index of the files. */
   readonly #deps: Components;
   readonly #offers: Offers;
   readonly #pace: Pace;
   readonly #stored: StoredListing;
   readonly #listings = new SerialQueue();
-  /** Comparing the list with the stored one takes a pass over all files, so it is done once while the room is open. */
+  /**
+   * Says which rule has settled the offers. Comparing the listing with the stored listing scans all files, so it is
+   * done only once while the pool is open.
+   */
   #settledBy: 'backup' | 'device' | undefined;
-  /** By entry: the streams that did not give the whole file when it was read back, with their versions. */
+  /** Maps an entry id to the versions of the streams that did not return the whole file when it was read back. */
   readonly #failed = new Map<Id, string>();
 
-  /** An upload ran beside the first look, which therefore got no cursor. The next upload waits for a look, or none would get one. */
+  /**
+   * This is true if an upload overlapped the first listing, which therefore got no cursor. The next upload then waits
+   * for a listing, or no listing would ever get a cursor.
+   */
   #wasOvertaken = false;
-  /** When the running call of `uploadSome` began. */
+  /** The time at which the running call of `uploadSome` began. */
   #uploadingSinceMs = Infinity;
 
   constructor(components: Components) {
@@ -65,12 +72,12 @@ export class BackupFiles {
     return this.#deps.openPool.scope.nowMs() >= this.#uploadingSinceMs + UPLOAD_STALL_MS;
   }
 
-  /** Whether it is listed without the rows of some settled offers. */
+  /** Returns whether the files are listed, but the stored rows of some settled offers are not loaded. */
   get isPartial(): boolean {
     return this.isListed && this.#stored.isPartial;
   }
 
-  /** Whether the pool has read settled offers whose rows only another look adds. */
+  /** Returns whether the pool has loaded settled offers whose rows will be added only by another listing. */
   get lacksRows(): boolean {
     if (!this.isPartial) return false;
     return (
@@ -79,7 +86,10 @@ export class BackupFiles {
     );
   }
 
-  /** `deleted`: entries whose streams must be listed afterwards, although they have no offer any more. */
+  /**
+   * `deleted` names the entries whose streams must be in the listing afterwards, although the entries no longer have an
+   * offer.
+   */
   list(deleted: readonly Id[] = []): Promise<void> {
     return this.#listings.run(async () => {
       const { openPool, namespace, index, keys, setting } = this.#deps;
@@ -91,7 +101,8 @@ export class BackupFiles {
       this.#wasOvertaken = !this.isListed;
       await index.update();
       if (keys.hasOpenKey) await this.#stored.showLosses();
-      // A stream of an offer that has not been read may have replaced one in a settled row.
+      // Streams of offers that are not loaded count too, because such a stream may have replaced a stream in a settled
+      // row.
       await this.#stored.add(() => [
         ...deleted,
         ...this.#offers.all().flatMap((it) => (isRecent(openPool, it) ? [] : it.entry.id)),
@@ -103,7 +114,7 @@ export class BackupFiles {
 
   async #save(): Promise<void> {
     const { openPool } = this.#deps;
-    // "My devices" keeps all its files.
+    // The pool "My devices" keeps all its files, so every wanted file there is awaited.
     const isAwaited = ({ entry, file }: OfferedFile) =>
       file.wanted && !file.complete && (openPool.isOwn || openPool.files.isRequested(entry.id));
     await settleOffers(openPool, this.#offers, {
@@ -117,7 +128,10 @@ export class BackupFiles {
     });
   }
 
-  /** [FILE-26] For a pool whose backup is off or absent. The offers that were settled by the backup are judged again. */
+  /**
+   * [FILE-26] Settles the offers of a pool whose backup is off or absent. Offers that were settled because the backup
+   * had their files are judged again.
+   */
   settleWithoutBackup(): Promise<void> {
     const { openPool } = this.#deps;
     return this.#listings.run(async () => {
@@ -138,28 +152,28 @@ export class BackupFiles {
     });
   }
 
-  /** Opens the labels for which `readKeys` brings the key. An author makes a new one after each removal. */
+  /** Decrypts the stream labels for which `readKeys` fetches the key. An author creates a new key after each removal. */
   async unlock(readKeys: () => Promise<unknown>): Promise<void> {
     if (!this.#deps.index.hasLocked) return;
     await readKeys();
     await this.#deps.index.update();
   }
 
-  /** [BKP-21] Whether this device waits for a file that the backup may get, and does not list completely. */
+  /** [BKP-21] Returns whether this device is waiting for a file that the backup may get but does not list completely yet. */
   get awaitsUpload(): boolean {
     return this.#offers
       .all()
       .some((it) => this.#fits(it) && this.fetcher.awaits(it) && !this.#isComplete(it));
   }
 
-  /** Whether `blocksOf` knows all that there is. */
+  /** Returns whether the result of `blocksOf` for the offer is complete. */
   knows(offer: OfferedFile): boolean {
     const { id } = offer.entry;
     if (!this.isListed) return this.sent.has(id);
     return this.#stored.has(id) || isRecent(this.#deps.openPool, offer);
   }
 
-  /** For this person's files only the streams of their own account count, because any member can upload junk. */
+  /** For this person's files, only the streams of the person's own account count, because any member can upload junk. */
   blocksOf({ entry }: OfferedFile): readonly Range[] {
     const { index, openPool } = this.#deps;
     return index
@@ -168,14 +182,14 @@ export class BackupFiles {
       .flatMap(({ stream }) => stream.ranges);
   }
 
-  /** Whether this device will upload the file, or leaves it to its author, who is online. */
+  /** Returns whether this device will upload the file, or expects the file's author, who is online, to upload it. */
   isComing(offer: OfferedFile): boolean {
     return (
       this.#isDue(offer) || (!this.isOwn(offer) && this.#isLeftToAuthor(offer) && this.#fits(offer))
     );
   }
 
-  /** The entries whose files are listed completely. */
+  /** Returns the entries whose files the backup lists completely. */
   complete(): readonly Id[] {
     return this.#complete().map(({ entry }) => entry.id);
   }
@@ -188,13 +202,13 @@ export class BackupFiles {
     return covers(this.#listed(offer), [0, offer.file.blocks]);
   }
 
-  /** [FILE-21] Those of them that other devices have sent, and that `readBack` may try. */
+  /** [FILE-21] Returns the completely listed files that other devices have sent and that `readBack` may try. */
   spare(): readonly Id[] {
     const { platform, swarm } = this.#deps.openPool.deps;
     const bytesMax = platform.network.isMetered?.()
       ? swarm.settings.current.askAboveMeteredBytes
       : Infinity;
-    // After a new sign-in, only the file itself tells that this device has sent it.
+    // After a new sign-in, only the file's own list of offers shows that this device sent it.
     const isReceived = (it: OfferedFile) => !this.isOwn(it) && it.file.use.offers.size === 0;
     return this.#complete()
       .filter((it) => isReceived(it) && it.file.size <= bytesMax)
@@ -202,7 +216,10 @@ export class BackupFiles {
       .filter((id) => this.#failed.get(id) !== this.#versionsOf(id));
   }
 
-  /** Whether the backup gives out every block of the file now. A listing is no proof, because any member can upload junk. */
+  /**
+   * Downloads the file, and returns whether the backup delivers every block intact. A listing is no proof, because any
+   * member can upload junk.
+   */
   async readBack(entryId: Id): Promise<boolean> {
     const offer = this.#offers.all().find(({ entry }) => entry.id === entryId);
     if (offer === undefined) return false;
@@ -259,7 +276,10 @@ export class BackupFiles {
     if (allowed.length > 0) await namespace.drop(allowed);
   }
 
-  /** This device's own files come first, then the recent ones, and the smallest: a photo waits for no history and no film. */
+  /**
+   * Sorts this device's own files first, then recent files, then by size, so that a photo waits neither for the history
+   * nor for a film.
+   */
   due(): readonly OfferedFile[] {
     const due = this.#offers.all().filter((it) => this.#isDue(it));
     const rankOf = (it: OfferedFile) =>
@@ -269,7 +289,7 @@ export class BackupFiles {
     return due.sort((a, b) => rankOf(b) - rankOf(a) || a.file.size - b.file.size);
   }
 
-  /** [BOX-26] Those of them that no other device is expected to upload first. */
+  /** [BOX-26] Returns the due files that no other device is expected to upload first. */
   dueHere(): readonly OfferedFile[] {
     const due = this.due();
     const begun = this.turns.choose(new Map(due.map((it) => [it, blocksIn(this.#missing(it))])));
@@ -280,7 +300,10 @@ export class BackupFiles {
     return this.#deps.needs.isOwn(recordPlace(entry.id)[0]);
   }
 
-  /** Resolves with whether any blocks were due. Other devices may be at the same file, and so it looks first. */
+  /**
+   * Resolves with true if any blocks were due. The backup is listed first, because other devices may be uploading the
+   * same file.
+   */
   async uploadSome(offer: OfferedFile): Promise<boolean> {
     if (!this.#isDue(offer)) return false;
     this.#uploadingSinceMs = this.#deps.openPool.scope.nowMs();
@@ -302,7 +325,7 @@ export class BackupFiles {
     return (
       (this.isOwn(offer) || !(this.#isLeftToAuthor(offer) || onlySends || network.isMetered?.())) &&
       this.#fits(offer) &&
-      // [FILE-5] The offer of a known root must not fetch a file out of another pool.
+      // [FILE-5] Offering a known root must not get a file from another pool uploaded to this pool's backup.
       openPool.files.hasCome(entry.id) &&
       lifeOf(openPool, entry.timeMs) > 0 &&
       this.#missing(offer).length > 0

@@ -1,4 +1,5 @@
-// [BKP-7] to [BKP-12] What an open pool does at its backup. Each kind of work is a task, so that a slow one holds up no other.
+// [BKP-7] to [BKP-12] Synchronises an open pool with its backup. Each kind of work is a separate task, so that slow
+// work delays no other work.
 
 import type { Range } from '@rockpool/protocol/mailbox';
 import { backoffMs } from '../../base/backoff.ts';
@@ -37,20 +38,26 @@ import {
 import { msSince, trackMoment } from './moments.ts';
 import { Rewriter } from './rewriter.ts';
 
-/** `own`: this device's records. `upkeep`: the switch, grants, deletions and the limit. `others`: other devices' records. `look`: the list of files. */
+/**
+ * `own` uploads this device's records, and `others` uploads other devices' records. `upkeep` handles the on/off switch,
+ * wrapped keys, deletions and the retention limit. `list` lists the files.
+ */
 type Work = 'read' | 'own' | 'upkeep' | 'others' | 'upload' | 'list' | 'download' | 'duplicates';
 
 export class BackupSync implements BackupRoute {
-  /** How far the backup has been read since this device connected. From `listed` on, its own records may go. */
+  /**
+   * Says how far the backup has been read since this device connected. From `listed` on, the device may upload its own
+   * records.
+   */
   stage: 'unread' | 'listed' | 'fetched' = 'unread';
   isFetching = false;
   waitsForKey = false;
-  /** The mailbox, through which the setting would have come, has been emptied. */
+  /** This is true if the mailbox, which would have delivered the backup setting, has been emptied. */
   mayLackSetting = false;
-  /** Whether the backup had keys at the last look or upload. */
+  /** This is true if the backup had keys at the last listing or upload. */
   wasFilled = false;
   completeFiles: readonly Id[] = [];
-  /** The work that has had to upload something, and has not ended. */
+  /** The set has the tasks that have had to upload something and are still running. */
   readonly saving = new Set<Work>();
   readonly tasks: Readonly<Record<Work, Task>>;
   readonly files: BackupFiles;
@@ -59,17 +66,20 @@ export class BackupSync implements BackupRoute {
   readonly #onFetched: () => void;
   readonly #rewriter: Rewriter;
   readonly #stored: StoredNamespace;
-  /** Looks again while the room is open. It does not keep it open. */
+  /** Lists the backup again later while the pool is open. This task does not keep the pool open. */
   readonly #later: Task;
-  /** [BKP-21] Lists the files again while one is awaited. It does not keep the room open either. */
+  /** [BKP-21] Lists the files again while a file is awaited. This task does not keep the pool open. */
   readonly #laterFiles: Task;
-  /** How often each work has failed in a row, also without an answer. */
+  /** Counts each task's consecutive failures, including requests that got no answer. */
   readonly #failures = new Map<Work, number>();
-  /** An item is written again only after the records that are on their way, which may have the retracted body. */
+  /** Writes are queued, so that an item is rewritten only after the uploads in flight, which may contain the retracted body. */
   readonly #writes = new SerialQueue();
   readonly #listings = new SerialQueue();
   readonly #refusals = new Map<Work, { readonly reason: NotNow['reason']; readonly ms: number }>();
-  /** [BKP-8] Streams that do not open here may have what this device would upload. */
+  /**
+   * [BKP-8] This is true while the device waits for a missing key. The streams that it cannot decrypt may already have
+   * what it would upload.
+   */
   #isPatient = false;
   #lacksChains = false;
   #hasSoughtDuplicates = false;
@@ -77,7 +87,10 @@ export class BackupSync implements BackupRoute {
   #listedMs = 0;
   #waits = 0;
   #fileWaits = 0;
-  /** The reads in a row after which listed records were lacking. One may be an item that was replaced meanwhile. */
+  /**
+   * Counts the consecutive reads after which listed records were missing. A single such read may only mean that an item
+   * was replaced in the meantime.
+   */
   #faults = 0;
   #hasFaultyFiles = false;
 
@@ -126,7 +139,10 @@ export class BackupSync implements BackupRoute {
     return this.isUsable && this.stage !== 'unread' && this.#components.service.hasReadChains;
   }
 
-  /** Whether this device has all records that the backup had at the last look, as far as they will ever come. */
+  /**
+   * Returns whether this device has all records that the backup had at the last listing, except records that will never
+   * arrive.
+   */
   get hasFetchedAll(): boolean {
     return this.stage === 'fetched' && !this.isFetching && !this.#isPatient && !this.#lacksChains;
   }
@@ -141,16 +157,23 @@ export class BackupSync implements BackupRoute {
     );
   }
 
-  /** [BKP-8] If each newcomer made a key, the grants would grow with the square of the members. */
+  /**
+   * [BKP-8] A new member of a large pool waits for an existing key. If each new member created a key, the number of
+   * wrapped keys would grow with the square of the members.
+   */
   get #isWithoutKey(): boolean {
     const { openPool, keys } = this.#components;
     if (!this.#isPatient || keys.hasOpenKey || openPool.members.all().size <= FEW_MEMBERS)
       return false;
-    // Others back up its records, but a large file only if somebody opens it.
+    // The device does not wait if it has a file of its own to upload. Other devices back up its records, but they back
+    // up a large file only if somebody opens the file.
     return !this.files.due().some((it) => this.files.isOwn(it));
   }
 
-  /** [BKP-7] An owner who turns the mailbox off wants to keep messages off the server. */
+  /**
+   * [BKP-7] The backup pauses while the mailbox is off, because an owner who turns the mailbox off wants to keep
+   * messages off the server.
+   */
   get #isPaused(): boolean {
     return this.#components.mailboxSetting.isOff;
   }
@@ -178,7 +201,7 @@ export class BackupSync implements BackupRoute {
   stateOf(offer: OfferedFile): BackupState {
     const { service, setting, namespace } = this.#components;
     const { files } = this;
-    // The backup has no files without an entry.
+    // The backup stores no files that lack a timeline entry.
     if (
       !setting.isOn ||
       !service.hasBackup ||
@@ -204,7 +227,7 @@ export class BackupSync implements BackupRoute {
 
   get isUnreadable(): boolean {
     const { error } = this;
-    // One request without an answer is more likely a fault of this device's network.
+    // A single unanswered request is ignored, because it is more likely a fault of this device's network.
     const isSilent = (['read', 'list', 'download'] as const).some(
       (it) => (this.#failures.get(it) ?? 0) > 1,
     );
@@ -225,7 +248,10 @@ export class BackupSync implements BackupRoute {
     void this.tasks.list.run();
   }
 
-  /** A file has been offered, or blocks have come, so more are likely to follow. */
+  /**
+   * Restarts the polling for files. Call this when a file was offered or blocks have arrived, because more are then
+   * likely to follow.
+   */
   expectFiles(): void {
     this.#fileWaits = 0;
     this.#listFilesLater();
@@ -242,7 +268,7 @@ export class BackupSync implements BackupRoute {
     void this.tasks.download.run();
   }
 
-  /** Looks soon whether the backup has all that is here. */
+  /** Schedules a check of whether the backup has everything that this device has. */
   checkSoon(): void {
     this.tasks.read.runAfter(
       backoffMs(CHECK_PAUSES, 0, this.#components.openPool.deps.platform.random),
@@ -264,7 +290,8 @@ export class BackupSync implements BackupRoute {
         if (!(cause instanceof NotNow) || cause.reason === 'later') throw cause;
         this.#refusals.set(name, { reason: cause.reason, ms: openPool.scope.nowMs() });
         if (cause.reason === 'down') throw cause;
-        // It may stay full for months, so that is no reason to keep the room open.
+        // The error is not rethrown, because the backup may stay full for months and retries must not keep the pool
+        // open.
         this.#listLater();
       } finally {
         const hasSavedFiles = this.saving.delete(name) && name === 'upload';
@@ -288,7 +315,7 @@ export class BackupSync implements BackupRoute {
     );
   }
 
-  /** Resolves with false if the switch must be read again once the chains have grown. */
+  /** Resolves with false if the backup's on/off switch must be read again once the chains have grown. */
   #list(): Promise<boolean> {
     const { openPool, namespace, keys, index, setting } = this.#components;
     return this.#listings.run(async () => {
@@ -307,7 +334,7 @@ export class BackupSync implements BackupRoute {
     });
   }
 
-  /** The key may be junk, or all who had it may be gone. So the wait has an end. */
+  /** The wait for a missing key is limited, because the key may be junk or everybody who had it may be gone. */
   async #trackLacking(isLacking: boolean): Promise<void> {
     const { openPool } = this.#components;
     const mayBeTracked = isLacking || this.waitsForKey || this.stage === 'unread';
@@ -327,7 +354,8 @@ export class BackupSync implements BackupRoute {
     }
     const isSwitchRead = await this.#list();
     const store = this.#stored.trackListing();
-    // A lacking record may be the rule that hides the history from somebody, who would be granted its keys.
+    // Uploads wait while records are missing. A missing record may be the rule that hides the history from a member,
+    // who would otherwise get the history's keys.
     if (this.stage === 'unread' && !fetcher.isBehind) this.stage = 'listed';
     if (setting.isOn) void this.tasks.own.run();
     if (this.files.sent.size > 0) void this.tasks.upload.run();
@@ -338,7 +366,7 @@ export class BackupSync implements BackupRoute {
       return trackMoment(openPool, 'foundEmpty');
     if (isFetched && !openPool.deps.platform.onlySends && fetcher.contradicting.size === 0)
       await store(async () => ({ keys: await this.#components.keys.stored() }));
-    // Bodies may have come that were lacking.
+    // The fetch may have brought record bodies that were missing.
     uploader.reconsider();
     void this.tasks.upkeep.run();
     this.#faults = fetcher.failedLogs().length > 0 ? this.#faults + 1 : 0;
@@ -381,7 +409,8 @@ export class BackupSync implements BackupRoute {
     void this.tasks.own.run();
     void this.tasks.others.run();
     await this.#carryOutDrops().finally(() => keys.wrapAll());
-    // After the grants, so that whoever could open a duplicate can open its survivor.
+    // Duplicates are dropped after the keys are wrapped, so that whoever could decrypt a duplicate can decrypt the copy
+    // that stays.
     if (this.#hasSoughtDuplicates || !this.#mayUpload || openPool.deps.platform.onlySends) return;
     this.#hasSoughtDuplicates = true;
     void this.tasks.duplicates.run();
@@ -390,7 +419,7 @@ export class BackupSync implements BackupRoute {
   async #carryOutDrops(): Promise<void> {
     const { openPool, drops } = this.#components;
     if (drops.due.length === 0) return;
-    // [BKP-22] The streams of settled offers are not listed until they are asked for.
+    // [BKP-22] The streams of settled offers are not in the listing until they are requested by entry id.
     const deleted: Id[] = [];
     for (const { what, of } of openPool.history.hasUnreadFiles ? drops.due : []) {
       const record = of && (await openPool.logs.reader.find(of));
@@ -399,7 +428,7 @@ export class BackupSync implements BackupRoute {
     }
     await Promise.all([this.#list(), this.files.list(deleted)]);
     await this.files.dropRetracted();
-    // That may have made room.
+    // Dropping the files may have freed space.
     this.#refusals.delete('upload');
     void this.tasks.upload.run();
     await this.#writes.run(() => this.#rewriter.carryOutDrops());
@@ -413,7 +442,8 @@ export class BackupSync implements BackupRoute {
   async #uploadOthers(): Promise<void> {
     const { openPool, namespace, needs } = this.#components;
     if (openPool.deps.platform.onlySends) return;
-    // A new limit hides younger messages too, which must go again at once.
+    // With a retention limit, an owner does not wait for missing keys. A new limit hides items that also contain
+    // younger messages, and those messages must be uploaded again at once.
     const hasLimit =
       openPool.isOwner && (openPool.rules.current.keptDays > 0 || !!namespace.limit?.beforeMs);
     const isDue = (logKey: string) => {
@@ -428,17 +458,21 @@ export class BackupSync implements BackupRoute {
     try {
       while (await this.#uploadSome(isDue)) {
         this.#onSaving('others');
-        // Other devices may be uploading the same.
+        // The backup is listed again, because other devices may be uploading the same records.
         await this.#list();
       }
       if (this.#mayUpload) await this.#rewriter.dropSpareHeaders();
     } finally {
-      // The headers are there before the limit hides the items that had them. A full backup gets the limit all the same.
+      // The limit is written last, so that the headers are stored before the limit hides the items that contained them.
+      // The limit is written even if the backup is full.
       await this.#writeLimit();
     }
   }
 
-  /** Makes one request if one is due, and otherwise merges. Resolves with whether one was. */
+  /**
+   * Makes one upload request if any records are due, and otherwise merges small items. Resolves with true if a request
+   * was due.
+   */
   #uploadSome(isAmong: (logKey: string) => boolean): Promise<boolean> {
     const { uploader } = this.#components;
     return this.#writes.run(async () => {
@@ -457,17 +491,17 @@ export class BackupSync implements BackupRoute {
       Math.floor(openPool.deps.session.nowMs()),
       openPool.rules.current.keptDays * DAY_MS,
     ];
-    // What an earlier, shorter limit has deleted stays deleted.
+    // Messages that an earlier, shorter retention limit has deleted stay deleted.
     const expiredMs = openPool.rules.expiredBeforeMs(nowMs);
     const beforeMs = keptMs > 0 && expiredMs <= nowMs - keptMs ? 0 : expiredMs;
     const there = namespace.limit ?? { keptMs: 0, beforeMs: 0 };
     if (there.keptMs === keptMs && there.beforeMs === beforeMs) return;
-    // A device that may lack the setting must not lift the limit.
+    // A device that may not have received the retention setting must not lift the limit.
     if (keptMs + beforeMs === 0 && (this.waitsForKey || fetcher.hasGap)) return;
     await this.tasks.own.run();
     await service.askBackup(openPool.ref, 'limit', { v: 1, keptMs, beforeMs });
     await this.#list();
-    // Items that it hides may have had younger messages too.
+    // The items that the new limit hides may also have contained younger messages, which must be uploaded again.
     this.#components.uploader.forgetUploads();
     if (namespace.limit?.keptMs === keptMs && namespace.limit.beforeMs === beforeMs)
       this.tasks.read.runAfter(WAIT_PAUSE_MS);
@@ -484,7 +518,8 @@ export class BackupSync implements BackupRoute {
       const toldEvery = Math.ceil(due.length / MAIL_PASSES_MAX);
       for (const [at, next] of due.entries()) {
         if (!this.#mayUpload || (this.#isPatient && !this.files.isOwn(next))) return;
-        // People wait for the mailbox, and a phone has one line for both.
+        // A large file goes to the mailbox first, because people are waiting for it there and both uploads share a
+        // phone's connection.
         const isMailed = this.#mail.isUploading(next.entry.id) && !this.#failures.has('upload');
         if (isMailed && next.file.blocks > PUT_BLOCKS_MAX)
           return this.tasks.upload.runAfter(CONFIRMATION_WAIT_MS);
@@ -492,7 +527,7 @@ export class BackupSync implements BackupRoute {
         while (this.#mayUpload && (await this.files.uploadSome(next))) {
           this.#failures.delete('upload');
           if (at % toldEvery === 0) this.#mail.onBackupChanged(true);
-          // A new file must not wait behind the earlier ones.
+          // The loop restarts when a file was added, so that the new file does not wait behind the earlier files.
           if (openPool.entries.fileEntries().length !== count) return void this.tasks.upload.run();
         }
       }

@@ -1,4 +1,4 @@
-// Makes the parts that work with the backup of one pool.
+// Creates the components that work with the backup of one pool.
 
 import type { OpenPool } from '../../pool/open-pool.ts';
 import { deviceOf } from '../../records/logs/device-log.ts';
@@ -22,7 +22,7 @@ export function createComponents(
     switch: setting,
     ...shared
   } = componentsOfNamespace(service, openPool, namespace, events);
-  // A backup is for a device that has nothing.
+  // The backup needs every log from seq 0, because it must serve a device that has nothing.
   const needs = {
     of: async () => [{ user: openPool.userId, from: 0 }],
     isOwn: (logKey: string) => openPool.members.newestId(deviceOf(logKey)) === openPool.deviceId,

@@ -1,4 +1,5 @@
-// [BKP-17] Drops the streams that newcomers of 0.4.0 stored for each log, which repeat what its author has uploaded.
+// [BKP-17] Drops the duplicate streams that new members on release 0.4.0 stored for each log. These streams repeat what
+// the log's author has uploaded.
 
 import { encodeCbor, toHex } from '@rockpool/protocol';
 import { rangesWithout } from '@rockpool/protocol/mailbox';
@@ -10,26 +11,31 @@ import type { Source } from '../stream-index.ts';
 import type { Components } from './components.ts';
 import { DUPLICATES_AT_ONCE } from './limits.ts';
 
-/** A stream that this device may drop, and the author's streams that list its ranges for the same members. */
+/**
+ * A candidate is a stream that this device may drop, followed by the author's streams that cover the same ranges for
+ * the same members.
+ */
 type Candidate = readonly [spare: LogSlice, ...survivors: LogSlice[]];
 
 /**
- * Only streams of the author's account survive, and they are never dropped here. So no two devices drop each other's survivor.
- * A few go at a time, because a phone may be open for seconds only.
+ * Only streams of the author's account count as survivors, and those streams are never dropped here, so two devices
+ * never drop each other's survivor. Streams are dropped a few at a time, because the app on a phone may be open for
+ * only seconds.
  */
 export async function dropDuplicates(components: Components, writes: SerialQueue): Promise<void> {
   const { openPool, namespace, index } = components;
-  // Under a time limit the survivor may end first.
+  // Nothing is dropped under a retention limit, because the surviving stream may expire first.
   if (openPool.rules.current.keptDays > 0) return;
   const found = index.logKeys().flatMap((logKey) => candidatesOf(components, logKey));
-  // Each visit begins elsewhere, so that streams which only look like duplicates do not keep the others.
+  // Each sync run starts at a random candidate, so that streams which only look like duplicates do not block the real
+  // duplicates.
   const [start = 0] = openPool.deps.platform.random.bytes(1);
   found.push(...found.splice(0, Math.floor((found.length * start) / 256)));
   while (found.length > 0) {
     const proven = await provenOf(components, found.splice(0, DUPLICATES_AT_ONCE));
     if (proven.length === 0) return;
     await writes.run(async () => {
-      // A retraction may have moved an item from the survivor into the duplicate meanwhile.
+      // A retraction may have moved an item from the surviving stream into the duplicate in the meantime.
       const isUnchanged = ({ stream }: LogSlice) =>
         isSame(stream, namespace.streams.get(stream.id));
       await namespace.drop(proven.filter((it) => it.every(isUnchanged)).map(([spare]) => spare));
@@ -38,7 +44,7 @@ export async function dropDuplicates(components: Components, writes: SerialQueue
   }
 }
 
-/** A listing that begins anew has new objects for the same streams. */
+/** Versions are compared too, because a listing that starts from scratch creates new objects for the same streams. */
 function isSame(stream: Stream, now: Stream | undefined): boolean {
   return now === stream || (stream.version !== UNLISTED && now?.version === stream.version);
 }
@@ -64,7 +70,7 @@ function candidatesOf({ openPool, index, keys }: Components, logKey: string): re
   });
 }
 
-/** Those whose survivors have given out each of their records, with the same body. */
+/** Returns the candidates whose surviving streams have returned every record of the duplicate, with the same body. */
 async function provenOf({ namespace }: Components, candidates: readonly Candidate[]) {
   const read = new Map<string, Set<string>>();
   for await (const { slice, items } of namespace.readSlices(candidates.flat())) {

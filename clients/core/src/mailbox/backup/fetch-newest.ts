@@ -1,4 +1,5 @@
-// [BKP-10] Shows the newest messages with their authors' names, in a time that does not depend on the history's length.
+// [BKP-10] Fetches the newest messages and their authors' names first, so that they appear in a time that does not
+// depend on the length of the history.
 
 import { isOfSecondLog, type WireRecord } from '@rockpool/protocol';
 import type { Range } from '@rockpool/protocol/mailbox';
@@ -14,7 +15,7 @@ import {
   NEWEST_RECORDS,
 } from './limits.ts';
 
-/** What fails here is asked for again with the rest of its log, and noticed then. */
+/** A record that fails here is requested again with the rest of its log, and the failure is reported then. */
 export async function fetchNewest(components: Components): Promise<void> {
   const logs = components.fetcher.shortLogs().map((logKey) => endsOf(components, logKey));
   if (logs.reduce((sum, { lacking }) => sum + lacking, 0) <= LONG_HISTORY_RECORDS) return;
@@ -33,7 +34,7 @@ export async function fetchNewest(components: Components): Promise<void> {
       );
       pages.push((await Promise.all(opened)).flat());
     }
-    // Second logs come first, because they say how to read the others.
+    // Second logs come first, because they say how to read the other logs.
     const isSecond = ([first]: readonly WireRecord[]) =>
       first && isOfSecondLog(first.record) ? 1 : 0;
     for (const page of pages.sort((a, b) => isSecond(b) - isSecond(a)))
@@ -62,7 +63,7 @@ function endsOf({ openPool: { logs }, index }: Components, logKey: string) {
   };
 }
 
-/** A part for each stream that has bodies in this range of a log. */
+/** Returns a slice for each stream that has record bodies in the given range of the log. */
 export function slicesIn(
   { index }: Pick<Components, 'index'>,
   logKey: string,

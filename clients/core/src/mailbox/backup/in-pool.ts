@@ -1,4 +1,4 @@
-// The backup in one open pool: turns the pool's events into work, and makes the view.
+// Runs the backup of one open pool: turns the pool's events into tasks, and builds the backup's view.
 
 import { MAILBOX_ITEM_LIFE_MAX_MS } from '@rockpool/protocol/limits';
 import { logOf } from '../../base/log.ts';
@@ -41,7 +41,7 @@ export class BackupInPool implements PoolPlugin, ScheduledPool {
   readonly #backupSync: BackupSync;
   #view: PoolBackup | undefined;
   #hasSent = false;
-  /** The follow-up of a removal waits for records that may be here. */
+  /** This is true while the follow-up of a removal waits for records that the backup may have. */
   #isAwaited = false;
 
   constructor(
@@ -71,7 +71,10 @@ export class BackupInPool implements PoolPlugin, ScheduledPool {
     return this.#backupSync;
   }
 
-  /** A pool without a backup costs one look on each day that it opens, because nothing else tells an empty device. */
+  /**
+   * A pool without a backup costs one listing on each day that it is opened, because nothing else tells a new device
+   * whether a backup exists.
+   */
   get #isInUse(): boolean {
     return this.components.setting.wasChosen || this.components.namespace.streams.size > 0;
   }
@@ -103,7 +106,7 @@ export class BackupInPool implements PoolPlugin, ScheduledPool {
 
   onOnline(): void {
     this.#backupSync.stage = 'unread';
-    // A read that is under way does not count.
+    // A read that began before the device came online does not count, so the read runs again.
     if (this.#backupSync.tasks.read.isPending) void this.#backupSync.tasks.read.run();
   }
 
@@ -121,7 +124,7 @@ export class BackupInPool implements PoolPlugin, ScheduledPool {
     if (this.#isInUse) this.#backupSync.tasks.read.runAfter(GATHER_MS);
   }
 
-  /** Whoever has left something in the mailbox may have granted a key here too. */
+  /** A member who has uploaded something to the mailbox may also have added a wrapped key to the backup. */
   onCaughtUp(mayHaveLost = false): void {
     const isFirstDoubt = mayHaveLost && !this.#backupSync.mayLackSetting && !this.#isInUse;
     this.#backupSync.mayLackSetting ||= mayHaveLost;
@@ -149,11 +152,13 @@ export class BackupInPool implements PoolPlugin, ScheduledPool {
     const { own, upkeep, read } = this.#backupSync.tasks;
     const { kind } = record.header;
     if (kind === 'setting') keys.outdate();
-    // [BKP-22] The stored list is read with the offer, which may be the first of many.
+    // [BKP-22] Loading an offer also loads its rows of the stored listing. The work is postponed, because the offer may
+    // be the first of many.
     if (!isNew && kind === 'file' && this.#backupSync.files.isPartial)
       this.#backupSync.tasks.download.postpone(FILES_DELAY_MS);
     if (!isNew || !this.#isInUse) return;
-    // Also while it is off, because turning it on again brings its items back. The server applies a time limit.
+    // Deletions are tracked even while the backup is off, because turning it on again restores its items. Settings are
+    // skipped, because the server applies a retention limit itself.
     if (kind !== 'setting' && drops.onRecord(record)) upkeep.runAfter(GATHER_MS);
     if (!setting.isOn) return;
     if (kind === 'file' || kind === 'whisper') this.#backupSync.expectFiles();
@@ -170,7 +175,7 @@ export class BackupInPool implements PoolPlugin, ScheduledPool {
     this.#backupSync.tasks.read.runAfter(0);
   }
 
-  /** [BKP-10] It also sends a changed switch, which an account that closes cannot do later. */
+  /** [BKP-10] Also uploads a changed on/off switch, because an account that is being closed cannot do that later. */
   async catchUp(): Promise<void> {
     if (this.#backupSync.stage === 'fetched' && !this.#isInUse) return;
     this.components.openPool.activate();
@@ -179,7 +184,10 @@ export class BackupInPool implements PoolPlugin, ScheduledPool {
     if (this.#isInUse) await this.#backupSync.tasks.upkeep.run();
   }
 
-  /** Whether it expects records that are older than any mail, and has not fetched them yet. */
+  /**
+   * Returns whether the backup is expected to have records that are older than any mail and that this device has not
+   * fetched yet.
+   */
   get lacksOlder(): boolean {
     const { openPool, setting } = this.components;
     const { stage, error } = this.#backupSync;
@@ -187,19 +195,22 @@ export class BackupInPool implements PoolPlugin, ScheduledPool {
     return setting.isOn && canRead && stage !== 'fetched';
   }
 
-  /** For shared folders, whose parcels are files that no entry offers. */
+  /** Shared folders need this access, because their bundles are files that no timeline entry offers. */
   get backupSync(): Pick<BackupSync, 'files' | 'isUsable' | 'error' | 'hasFetchedAll' | 'tasks'> {
     return this.#backupSync;
   }
 
-  /** Whether a visit would tell which files it has, and none has yet. */
+  /** Returns whether the backup's files are still unknown, although a sync run would list them. */
   get lacksListOfFiles(): boolean {
     const { setting, service } = this.components;
     const { isListed, lacksRows } = this.#backupSync.files;
     return setting.isOn && service.hasBackup && service.isUsable && (!isListed || lacksRows);
   }
 
-  /** [FILE-21] The entries whose files this device may leave to the backup, once `readBack` has confirmed them. */
+  /**
+   * [FILE-21] Returns the entries whose files this device need not keep, once `readBack` has confirmed that the backup
+   * has them.
+   */
   spareFiles(): readonly Id[] {
     const { isUsable, error, files } = this.#backupSync;
     const isReliable = this.components.setting.isOn && isUsable && error !== 'down';
@@ -238,7 +249,7 @@ export class BackupInPool implements PoolPlugin, ScheduledPool {
     const { tasks, error, mayEncrypt } = this.#backupSync;
     if (this.components.openPool.isPassive || !this.#mayExist) return false;
     if (!this.#isInUse) return tasks.read.isPending && error === undefined;
-    // It may be down for days. Only what the person has done here keeps a room open for that.
+    // The backup may be down for days. The pool stays open meanwhile only for what the person has done on this device.
     if (error === 'down') return this.#hasSent || this.components.drops.due.length > 0;
     return !mayEncrypt || Object.values(tasks).some((task) => task.isPending);
   }
@@ -252,7 +263,7 @@ export class BackupInPool implements PoolPlugin, ScheduledPool {
       : {};
   }
 
-  /** Resolves with false if these servers keep no backups. */
+  /** Resolves with false if the servers keep no backups. */
   async set(isOn: boolean): Promise<boolean> {
     const { openPool, setting, service } = this.components;
     if (isOn && service.offer !== undefined && !this.#mayExist) return false;
@@ -272,7 +283,8 @@ export class BackupInPool implements PoolPlugin, ScheduledPool {
       if (cause instanceof NotNow) return false;
       throw cause;
     } finally {
-      // It also brings back what was deleted rightly, even if its answer is lost.
+      // `undo` also restores items that were rightly deleted, even if its answer is lost, so all deletions are applied
+      // again.
       drops.add({ what: 'all', isOwn: 1 });
       void this.#backupSync.tasks.read.run();
     }
@@ -282,10 +294,10 @@ export class BackupInPool implements PoolPlugin, ScheduledPool {
   view(): Partial<PoolView> {
     const { isOn, wasChosen } = this.components.setting;
     const { error, isFetching, waitsForKey, saving, completeFiles: files } = this.#backupSync;
-    // Whoever has turned the mailbox off has decided against a backup too.
+    // A person who has turned the mailbox off has decided against a backup too.
     const isRefused = this.components.mailboxSetting.isOff && !this.components.openPool.isOwn;
     if (!wasChosen && !isRefused && !isFetching) return {};
-    // In whole days, so that the view does not change all the time.
+    // The time is rounded to whole days, so that the view does not change all the time.
     const endedMs = this.components.openPool.deps.session.nowMs() - MAILBOX_ITEM_LIFE_MAX_MS;
     const mailEndedMs = Math.ceil(endedMs / DAY_MS) * DAY_MS;
     const { openPool, index } = this.components;

@@ -1,4 +1,5 @@
-// When this device has found that a pool has no backup, and since when it waits for a key of one.
+// Stores two timestamps for each pool: when this device found that the pool has no backup, and since when the device
+// has been waiting for a backup key.
 
 import { encodeCbor, map, oneOf, uint } from '@rockpool/protocol';
 import type { OpenPool } from '../../pool/open-pool.ts';
@@ -10,7 +11,7 @@ type Moment = keyof typeof ROW_NAMES;
 const rowSchema = map({ v: oneOf(1), ms: uint() });
 const keyOf = ({ id }: OpenPool, moment: Moment) => `mailboxLeft/${id}/${ROW_NAMES[moment]}`;
 
-/** Undefined unless it is noted. */
+/** Returns undefined if the timestamp is not stored. */
 export async function msSince(openPool: OpenPool, moment: Moment): Promise<number | undefined> {
   const row = decoded(await openPool.deps.platform.store.get(keyOf(openPool, moment)), rowSchema);
   return row && Math.abs(openPool.deps.session.nowMs() - row.ms);

@@ -1,5 +1,6 @@
-// [BKP-9] [BKP-11] Writes items of records again: without retracted bodies, or many as one. It works from the items themselves,
-// because this device may lack their records, and stores the new item first, because it may never come back.
+// [BKP-9] [BKP-11] Rewrites the backup's record items, to remove retracted bodies or to merge many items into one. The
+// rewriter works from the items themselves, because this device may lack their records. It stores the new item before
+// dropping the old, because this device may never come online again.
 
 import { encodeCbor, toHex } from '@rockpool/protocol';
 import { MAILBOX_ITEM_SPAN_MAX } from '@rockpool/protocol/limits';
@@ -19,14 +20,14 @@ import { MERGED_RECORDS } from './limits.ts';
 
 export class Rewriter {
   readonly #components: Components;
-  /** By stream of this account: its end before the uploads that `merge` has not seen yet. */
+  /** Maps each stream of this account to the end that it had before the uploads that `merge` has not handled yet. */
   readonly #grown = new Map<string, number>();
 
   constructor(components: Components) {
     this.#components = components;
   }
 
-  /** Runs an upload, and notes which streams it has made longer. */
+  /** Runs an upload, and records which streams the upload has made longer. */
   async noting<T>(upload: () => Promise<T>): Promise<T> {
     const { namespace } = this.#components;
     const before = new Map(namespace.streams);
@@ -41,7 +42,7 @@ export class Rewriter {
   async merge(): Promise<void> {
     const { openPool, namespace } = this.#components;
     if (this.#grown.size === 0) return;
-    // Under a time limit, an item ends with its oldest message.
+    // Under a retention limit, items with bodies are not merged, because an item expires with its oldest message.
     const mayMerge = (it: Source) =>
       this.#isOwn(it) && (it.layer === 'headers' || openPool.rules.current.keptDays === 0);
     const components = this.#streams()
@@ -59,7 +60,7 @@ export class Rewriter {
     }
   }
 
-  /** Takes the retracted bodies out, and the records that this device has moved. */
+  /** Removes from the backup the retracted bodies, and the records that this device has moved to another log. */
   async carryOutDrops(): Promise<void> {
     const { openPool, namespace, drops, needs, uploader } = this.#components;
     const { due } = drops;
@@ -83,7 +84,10 @@ export class Rewriter {
     drops.onDone(due);
   }
 
-  /** Each late member brings a key under which all headers are uploaded again. Nobody needs the earlier copies then. */
+  /**
+   * Each late member causes a new key, under which all headers are uploaded again. Nobody needs the earlier copies
+   * after that.
+   */
   async dropSpareHeaders(): Promise<void> {
     const { namespace, index, keys } = this.#components;
     const isForAll = ({ key }: Source) => keys.rules.hasSameAudience(key.statement, FOR_ALL);
@@ -110,13 +114,15 @@ export class Rewriter {
         const isStored = await this.#put(slice, records).then(
           () => true,
           (cause: unknown) => {
-            // The deletion must not wait for room. This device uploads the other records again once there is some.
+            // A deletion must not wait for free space. This device uploads the item's other records again once the
+            // backup has space.
             const isStored = (openPool.logs.log(slice.logKey)?.length ?? 0) >= item.to;
             if (!(cause instanceof NotNow && cause.reason === 'full' && isStored)) throw cause;
           },
         );
         cleaned.add(place);
-        // Nobody has deleted anything here, and the other records may be all that names a folder's files.
+        // If only bundle records are retracted, no person has deleted anything. The item then stays, because its other
+        // records may be the only records that name a folder's files.
         const isRoutine = (it: StoredRecord) => !this.#isRetracted(it) || isBundle(it);
         if (!isStored && records.every(isRoutine)) continue;
         if (!isStored || !this.#isOwn(slice))
@@ -168,7 +174,7 @@ async function open(item: Item, slice: LogSlice): Promise<readonly StoredRecord[
   return records?.every((it) => it !== undefined) ? records : undefined;
 }
 
-/** The large or else the small page that a stream has filled by growing from one end to another. */
+/** Returns the large page, or else the small page, that a stream has completed by growing from `before` to `end`. */
 function passedRange(before: number, end: number): Range | undefined {
   return [MAILBOX_ITEM_SPAN_MAX, MERGED_RECORDS]
     .map(
@@ -177,7 +183,7 @@ function passedRange(before: number, end: number): Range | undefined {
     .find(([, to]) => to <= end);
 }
 
-/** Groups consecutive items that fit into one. */
+/** Groups consecutive items that fit into a single item. */
 function runsOf(items: readonly Item[]): readonly (readonly Item[])[] {
   const runs: Item[][] = [];
   for (const item of items) {

@@ -1,4 +1,5 @@
-// [FILE-26] Notes in the index the old offers for which nothing is left to do, so that the next opening leaves them out.
+// [FILE-26] Tags old file offers that need no more work as settled in the record index, so that the pool does not load
+// them the next time it opens.
 
 import { logOf } from '../../base/log.ts';
 import type { Row } from '../../base/store/row-writer.ts';
@@ -10,14 +11,20 @@ import { isRecent, type OfferedFile, type Offers } from '../offers.ts';
 import { SETTLED_FILES_MIN } from './limits.ts';
 
 export interface SettlingRule {
-  /** Whether `isDone` can judge the offer. */
+  /** Returns whether `isDone` can judge the offer. */
   knows(offer: OfferedFile): boolean;
   isDone(offer: OfferedFile): boolean;
-  /** The changes of the stored list that vouch for the settled offers. Undefined if none may be settled now. */
+  /**
+   * Returns the changed rows of the stored listing, which justify the settled offers. Returns undefined if no offer may
+   * be settled now.
+   */
   rows(isSettled: (entryId: Id) => boolean): readonly Row[] | undefined;
 }
 
-/** Offers become unsettled before the rule's rows are stored, and settled only after them. So a crash leaves no wrong one settled. */
+/**
+ * Offers are unsettled before the rule's rows are stored, and are settled only afterwards, so a crash never leaves an
+ * offer wrongly settled.
+ */
 export async function settleOffers(
   openPool: OpenPool,
   offers: Offers,
@@ -38,7 +45,7 @@ export async function settleOffers(
   const unsettled = new Set(marked.map((it) => entryId(...it)));
   const undone = old.filter(({ entry }) => !done.has(entry.id) && !unsettled.has(entry.id));
   if (settles) await logs.reader.settle(undone.map(placed), false);
-  // The pool may have been left and erased meanwhile.
+  // The person may have left the pool, and its data may have been erased in the meantime.
   const rows = !openPool.scope.isClosed && rule.rows((id) => settles && done.has(id));
   if (!rows) return;
   const settled = old.filter(({ entry }) => done.has(entry.id) && unsettled.has(entry.id));
@@ -49,7 +56,10 @@ export async function settleOffers(
   await save().catch(logOf(deps.platform, 'backup').warning('The list of files was not stored.'));
 }
 
-/** Pages look for these entries among the files, also when they are not shown. */
+/**
+ * Returns true for entries that the UI searches for among the files even when they are not shown. Such entries are
+ * never settled.
+ */
 function isLookedFor({ entry }: OfferedFile): boolean {
   return 'recipients' in entry || !!entry.isPinned || !!entry.folder || isImported(entry);
 }

@@ -1,5 +1,6 @@
-// [BKP-22] The stored list of a backup's files: a row for each stream, and the cursor. The rows of a settled offer (FILE-26) are
-// read only with that offer. The rows only save work: without them the backup is listed again.
+// [BKP-22] Stores the listing of a backup's files, as one row for each stream plus the cursor. The rows of a settled
+// offer (FILE-26) are read only together with that offer. The rows are only a cache: without them the backup is listed
+// again.
 
 import {
   type Bytes,
@@ -22,19 +23,22 @@ import type { StreamIndex } from '../stream-index.ts';
 const cursorSchema = map({ v: oneOf(1), user: bytesUpTo(32), cursor: bytesUpTo(32) });
 
 export class StoredListing {
-  /** The backup has been listed anew, so any settled file may be missing from it. */
+  /** This is true if the backup has been listed from scratch, so that any settled file may be missing from it. */
   #wasListedAnew = false;
   readonly #openPool: OpenPool;
   readonly #namespace: Namespace;
   readonly #index: StreamIndex;
   readonly #prefix: string;
-  /** By key: the version in each row that has been read or written. */
+  /** Maps the key of each row that has been read or written to the stream version in that row. */
   #versions = new Map<string, number | undefined>();
-  /** The entries whose rows have been read. Undefined once all have. */
+  /** The set has the entries whose rows have been read. It is undefined once all rows have been read. */
   #entries: Set<Id> | undefined = new Set();
-  /** By id: the streams that have gone since the stored cursor, and may have rows that are not read yet. */
+  /**
+   * Keeps the streams that have disappeared since the stored cursor and may have rows that are not read yet. The map's
+   * keys are stream ids.
+   */
   readonly #gone = new Map<string, Stream>();
-  /** Those of them whose entries have not been looked up. */
+  /** Lists the streams in `#gone` whose entries have not been looked up yet. */
   #unexplained: Stream[] = [];
   #cursor: Bytes | undefined;
 
@@ -70,7 +74,7 @@ export class StoredListing {
     return (await this.#openPool.deps.platform.store.get(this.#cursorKey)) !== undefined;
   }
 
-  /** Returns the rows after which the backup is listed anew, and so compared with all offers. */
+  /** Returns the writes that delete the cursor, so that the backup is listed from scratch and compared with all offers. */
   withoutCursor(): readonly Row[] {
     this.#cursor = undefined;
     return [[this.#cursorKey, undefined]];
@@ -84,13 +88,14 @@ export class StoredListing {
     const streams = await this.#read(isPartial ? '/open/' : '/');
     if (!isPartial) this.#entries = undefined;
     const stored = row ? { ...row, streams } : await this.#readRowOf050();
-    // Another person may sign in here after a sign-in has expired, and may be a late member.
+    // The listing is valid only for the user who stored it. Another person may sign in on this device after a sign-in
+    // has expired, and may be a late member.
     if (stored === undefined || !equalBytes(stored.user, self.user[1])) return undefined;
     this.#cursor = row?.cursor;
     return stored;
   }
 
-  /** Reads the one row in which releases up to 0.5.0 stored the whole list. `save` replaces it. */
+  /** Reads the single row in which releases up to 0.5.0 stored the whole listing. The rows from `changes` replace that row. */
   async #readRowOf050() {
     const bytes = await this.#openPool.deps.platform.store.get(`${this.#prefix}files`);
     const row = bytes && decodeCbor(bytes, listingSchema, STORED_NAMESPACE_BYTES_MAX);
@@ -108,7 +113,10 @@ export class StoredListing {
     });
   }
 
-  /** After a look, adds the rows of these entries to the box, or all rows once the pool has read all its offers. */
+  /**
+   * After a listing, adds the stored rows of the given entries to the namespace. Once the pool has read all its offers,
+   * all rows are added.
+   */
   async add(entryIds: () => readonly Id[]): Promise<void> {
     const [entries, openPool] = [this.#entries, this.#openPool];
     if (this.#wasListedAnew || openPool.history.isReadingSettled) await openPool.allFiles();
@@ -132,7 +140,10 @@ export class StoredListing {
     return streams.length;
   }
 
-  /** Reads the offers whose streams have gone, so that their files are uploaded again. It needs the backup's keys. */
+  /**
+   * Loads the offers whose streams have disappeared, so that their files are uploaded again. The backup's keys must be
+   * available.
+   */
   async showLosses(): Promise<void> {
     for (const stream of this.#unexplained.splice(0)) {
       const entryId = this.isPartial && (await this.#index.readLabel(stream));
@@ -142,7 +153,10 @@ export class StoredListing {
     }
   }
 
-  /** Returns the rows that have changed, for one batch. Undefined if the cursor does not vouch for the list. */
+  /**
+   * Returns the changed rows, to be written in one batch. Returns undefined if the listing in memory is not the listing
+   * that the cursor stands for.
+   */
   changes(isSettled: (entryId: Id) => boolean): readonly Row[] | undefined {
     const { cursor, streams } = this.#namespace;
     if (cursor === undefined || this.#unexplained.length > 0) return undefined;

@@ -1,4 +1,4 @@
-// Makes the parts that work with the mail of one pool.
+// Creates the components that work with the mail of one pool.
 
 import type { OpenPool } from '../../pool/open-pool.ts';
 import { type ComponentEvents, componentsOfNamespace } from '../components.ts';
@@ -16,13 +16,13 @@ import { RecordUploader } from '../upload-records.ts';
 
 export type Components = ReturnType<typeof createComponents>;
 
-/** A feature that has streams of its own in the box. */
+/** A feature implements this interface if it has its own streams in the pool's namespace. */
 export interface NamespaceUser {
-  /** It expects something in the box, even if this device knows no setting of the mailbox. */
+  /** This is true if the feature expects something in the namespace, even if this device knows no mailbox setting. */
   readonly needsListing: boolean;
-  /** It has not fetched that yet. */
+  /** This is true while the feature has not fetched what it expects. */
   readonly isAwaiting: boolean;
-  /** Runs after each look, before the mail is read. */
+  /** This runs after each listing, before the mail is read. */
   fetch(): Promise<void>;
 }
 

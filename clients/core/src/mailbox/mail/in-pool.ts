@@ -1,4 +1,4 @@
-// The mailbox in one open pool: turns the pool's events into reading and writing, and makes the view.
+// Runs the mailbox of one open pool: turns the pool's events into reads and writes, and builds the mailbox's view.
 
 import { type Bytes, type Ref, toHex } from '@rockpool/protocol';
 import { meaningOf } from '@rockpool/protocol/conversation';
@@ -35,7 +35,7 @@ export class MailboxInPool implements PoolPlugin, ScheduledPool, Watched, MailRo
   readonly #memo: MailboxMemo | undefined;
   #role: MailboxMemo['role'];
   #view: PoolMailbox | undefined;
-  /** The follow-up of a removal may be reading the box, and must not start itself again by that. */
+  /** The follow-up of a removal may itself be reading the mailbox, and that read must not trigger the follow-up again. */
   #isCatchingUp = false;
 
   constructor(
@@ -65,7 +65,7 @@ export class MailboxInPool implements PoolPlugin, ScheduledPool, Watched, MailRo
     this.#reader = new Reader(this.components, {
       onListed: (isFirst) => {
         const { own } = this.#writer.tasks;
-        // While the task waits, the devices that are online still have time to confirm a new record.
+        // A waiting task is not run early, so that the online devices still have time to confirm a new record.
         if (isFirst || !own.isWaiting) void own.run();
       },
       onWanted: () => this.#writer.tasks.files.runAfter(0),
@@ -84,7 +84,7 @@ export class MailboxInPool implements PoolPlugin, ScheduledPool, Watched, MailRo
     this.urgent = [own, files, upkeep];
   }
 
-  /** Whether this device has read the box and the chains since it connected. */
+  /** Returns whether this device has read the namespace and the chains since it connected. */
   get isReady(): boolean {
     return this.#writer.isReady && this.#reader.stage === 'fetched';
   }
@@ -179,17 +179,20 @@ export class MailboxInPool implements PoolPlugin, ScheduledPool, Watched, MailRo
     return this.components.switch.isOn && this.components.service.mayExist;
   }
 
-  /** Whether records of a device (hex) that are not here may still wait there. Undefined if the box cannot tell. */
+  /**
+   * Returns whether the mailbox may still have records of `device` (hex) that this device lacks, or undefined if the
+   * mailbox cannot tell.
+   */
   hasMoreOf(device: string): boolean | undefined {
     const { keys, statuses, recordFetcher, service } = this.components;
     const isListed = recordFetcher.shortLogs().some((logKey) => deviceOf(logKey) === device);
     if (isListed || keys.lacking().length > 0 || statuses.nameMoreOf(device)) return true;
-    // A box without statuses may have been emptied.
+    // A namespace without statuses may have been emptied, so it proves nothing.
     const isRead = this.#reader.stage === 'fetched' && !service.isDown && statuses.all.size > 0;
     return isRead && this.components.switch.isOn ? false : undefined;
   }
 
-  /** This device is about to remove another member (hex). */
+  /** This is called when this device is about to remove the member `user` (hex). */
   onRemoving(user: string): void {
     const { keys, recordFetcher, removals } = this.components;
     const isRead = this.#reader.stage === 'fetched' && !recordFetcher.hasGap;
@@ -227,7 +230,8 @@ export class MailboxInPool implements PoolPlugin, ScheduledPool, Watched, MailRo
   onBackupChanged(hasUploaded: boolean): void {
     if (this.#reader.stage === 'unread' || !this.components.switch.isOn) return;
     const { files, upkeep } = this.#writer.tasks;
-    // A hidden page may be stopped before its next timer. The task waits only while somebody lacks a file.
+    // The task runs at once, because a hidden page may be stopped before its next timer. The task is pending only while
+    // somebody lacks a file.
     if (!hasUploaded || files.isPending) void files.run();
     if (this.components.fileFetcher.isWaiting) upkeep.runAfter(CONFIRMATION_WAIT_MS);
   }
@@ -291,7 +295,7 @@ export class MailboxInPool implements PoolPlugin, ScheduledPool, Watched, MailRo
     this.#writer.runAllAfter(0);
   }
 
-  /** The box can be read, and has not been since this room was opened. */
+  /** Returns whether the namespace can be read but has not been read since the pool was opened. */
   get #isFirstRead(): boolean {
     const { openPool } = this.components;
     return (
@@ -308,7 +312,7 @@ export class MailboxInPool implements PoolPlugin, ScheduledPool, Watched, MailRo
     const error = service.isDown ? 'down' : isFaulty ? 'faulty' : this.#writer.error;
     const isLacking = (id: string) => {
       const file = openPool.deps.swarm.file(openPool.files.ofEntry(id)?.id ?? '');
-      // A pointer is no part of the file. The view of the backup says whether that has it.
+      // A pointer is not a block of the file. The backup's view says whether the backup has the file.
       const hasBlock = ({ stream }: Source) => (stream.ranges[0]?.[0] ?? 0) < (file?.blocks ?? 1);
       return !file?.complete && index.ofFile(id).some(hasBlock);
     };

@@ -1,4 +1,4 @@
-// Takes in what a look at the box has listed: the switch, keys, statuses, records and files, in that order.
+// Processes a listing of the pool's mailbox: the on/off switch, keys, statuses, records and files, in that order.
 
 import { toHex } from '@rockpool/protocol';
 import { WAIT_PAUSE_MS } from '../limits.ts';
@@ -10,26 +10,29 @@ import type { Components } from './components.ts';
 import { WantedOffers } from './wanted-offers.ts';
 
 export interface ReaderEvents {
-  /** This device knows what is in the box, and who lacks what. */
+  /** This is called once this device knows what the namespace contains, and who lacks what. */
   onListed(isFirst: boolean): void;
-  /** It has fetched what it can. `hasUpdates`: the others should hear of that at once. */
+  /**
+   * This is called once this device has fetched what it can. `hasUpdates` means that the other devices should learn of
+   * that at once.
+   */
   onFetched(hasUpdates: boolean): void;
-  /** It has read old offers whose files somebody wants. */
+  /** This is called after loading old offers whose files another device wants. */
   onWanted(): void;
 }
 
 export class Reader {
   /**
-   * How far the box has been read since this device connected. From `listed` on, its own records may go. At `fetched` it also
-   * has the rules and records that waited there.
+   * Says how far the namespace has been read since this device connected. From `listed` on, the device may upload its
+   * own records. At `fetched`, the device also has the rules and records that were waiting in the mailbox.
    */
   stage: 'unread' | 'listed' | 'fetched' = 'unread';
-  /** The list of the box is from before this device was away. */
+  /** This is true if the listing dates from before this device went offline. */
   isStale = false;
   isFetching = false;
   isFaulty = false;
   waitsForKey = false;
-  /** Files have a task of their own, so that no message waits behind one. */
+  /** Files have their own task, so that no message waits behind a file. */
   readonly tasks: Readonly<Record<'records' | 'files' | 'list' | 'wanted', Task>>;
   readonly #components: Components;
   readonly #events: ReaderEvents;
@@ -62,9 +65,9 @@ export class Reader {
     for (const user of this.#components.users) await user.fetch();
     const store = this.#stored.trackListing();
     const reading = namespace.readAhead(this.#stored);
-    // Its failure is thrown below.
+    // The rejection is ignored here, because `reading` is awaited below.
     reading.catch(() => {});
-    // With the stored grants, the request for the records need not wait for the statuses.
+    // If all wrapped keys are stored locally, the request for the records need not wait for the statuses.
     if (!namespace.ofKind('key').every(this.#stored.itemsOf)) await reading;
     await keys.read();
     await index.update();
@@ -99,13 +102,16 @@ export class Reader {
     if (!isSwitchRead || !isFetched) throw new NotNow('later');
   }
 
-  /** What has not opened may have been damaged on its way, and is read again at the next opening. */
+  /**
+   * Only streams that were decrypted are stored. Any other stream may have been damaged in transit, and is read again
+   * when the pool next opens.
+   */
   #hasOpened({ kind, name }: Stream): boolean {
     const { keys, statuses } = this.#components;
     return kind === 'key' ? keys.of(name) !== undefined : statuses.hasOpened(toHex(name));
   }
 
-  /** Resolves with whether any was new. */
+  /** Resolves with true if any status was new. */
   async #readStatuses(): Promise<boolean> {
     const all = await this.#components.statuses.read(this.#stored.has);
     for (const status of all) this.#onStatus(status);
@@ -122,7 +128,7 @@ export class Reader {
     }
   }
 
-  /** [BOX-25] While the backup is on, only a device that cannot read it wants a settled file. */
+  /** [BOX-25] While the backup is on, only a device that cannot read the backup needs a settled file from the mailbox. */
   async #readWanted(): Promise<void> {
     const { statuses, fileUploader, backup } = this.#components;
     const asking = [...statuses.all.values()].filter((it) => it.lacksBackup || backup().isOff);
@@ -158,7 +164,10 @@ export class Reader {
     this.#events.onFetched(true);
   }
 
-  /** An item may have ended between the look and the read. So it is a fault only if it is still listed after another look. */
+  /**
+   * An item may have expired between the listing and the read, so a missing item is a fault only if the next listing
+   * still has it.
+   */
   #checkForFaults(): void {
     const { recordFetcher, fileFetcher } = this.#components;
     const hasFaults = recordFetcher.failedLogs().length > 0 || fileFetcher.failedTags().length > 0;

@@ -1,4 +1,5 @@
-// Keeps the boxes of sleeping pools in the one request that waits for news, and wakes a pool whose box has changed.
+// Keeps the namespaces of sleeping pools in the single request that waits for changes, and wakes a pool whose namespace
+// has changed.
 
 import { fromHex } from '@rockpool/protocol';
 import type { ListedPool } from '../../pool/open-pool.ts';
@@ -6,9 +7,12 @@ import type { Id } from '../../view/entries.ts';
 import type { MailboxService, Watched } from '../service.ts';
 
 export interface MailboxMemo {
-  /** Nothing was left to do for the box as it was listed then. In hex, because a summary with bytes is slow to read. */
+  /**
+   * No work remained for the namespace as it was listed at this cursor. The cursor is in hex, because a summary with
+   * byte strings is slow to read.
+   */
   readonly cursor: string | undefined;
-  /** The ticket names it. */
+  /** The role is remembered because the pool's ticket names it. */
   readonly role: 'none' | 'member' | 'owner';
 }
 

@@ -1,4 +1,4 @@
-// [FILE-26] Reads the settled offers whose files a status wants. A status names them only by their tags.
+// [FILE-26] Loads the settled offers whose files a status asks for. A status names files only by their tags.
 
 import { toHex } from '@rockpool/protocol';
 import type { OpenPool } from '../../pool/open-pool.ts';
@@ -10,7 +10,7 @@ import { tagOf } from '../statuses.ts';
 export class WantedOffers {
   readonly #openPool: OpenPool;
   readonly #offers: Offers;
-  /** By tag (hex). Whispers are never settled, so no tag needs a key. */
+  /** The map's keys are tags in hex. Whispers are never settled, so no tag needs a whisper's key. */
   #settled: ReadonlyMap<string, Position> | undefined;
 
   constructor(openPool: OpenPool, offers: Offers) {
@@ -18,7 +18,7 @@ export class WantedOffers {
     this.#offers = offers;
   }
 
-  /** Resolves with whether it has read any. */
+  /** Resolves with true if any offer was loaded. */
   async read(tags: readonly string[]): Promise<boolean> {
     const openPool = this.#openPool;
     await openPool.allEntries();

@@ -1,4 +1,5 @@
-// Writes to the box. Each kind of work is a task of its own, so that one which is slow or keeps failing holds up no other.
+// Writes to the pool's mailbox. Each kind of work is a separate task, so that slow or failing work delays no other
+// work.
 
 import { SerialQueue } from '../../base/serial-queue.ts';
 import type { MailboxError } from '../../view/mailbox.ts';
@@ -14,20 +15,29 @@ import type { Components } from './components.ts';
 import type { Reader } from './reader.ts';
 
 export class Writer {
-  /** What has gone wrong a moment ago. */
+  /** This is the most recent error, which is cleared after a short time. */
   error: MailboxError | undefined;
-  /** `own`: the switch and this device's records. `upkeep`: drops, grants, the status, and other devices' records. */
+  /**
+   * `own` writes the on/off switch and this device's records. `upkeep` handles drops, wrapped keys, the status and
+   * other devices' records.
+   */
   readonly tasks: Readonly<Record<'own' | 'upkeep' | 'files' | 'endError', Task>>;
   readonly #components: Components;
   readonly #reader: Reader;
-  /** A drop waits for the records that are on their way, because the retracted body may be among them. */
+  /** A drop waits for the uploads in flight, because they may contain the retracted body. */
   readonly #queue = new SerialQueue();
-  /** Records had to be uploaded again. Only what waits in the box can tell whether somebody has deleted them on purpose. */
+  /**
+   * This is true if records had to be uploaded again. Only the records waiting in the mailbox can tell whether somebody
+   * deleted those records on purpose.
+   */
   #mayHaveLost = false;
   #deletionMs = -Infinity;
-  /** How often the person has sent something in this run, and up to which of these times each task has found nothing left. */
+  /**
+   * `sent` counts the person's sends in this run. `own` and `files` are the value of `sent` at which each task last
+   * found nothing to upload.
+   */
   readonly #counts = { sent: 0, own: -1, files: -1 };
-  /** The drops and grants that an earlier run has left are done. */
+  /** This is true once the drops and key wraps that remained from an earlier run are done. */
   #hasKeptUp = false;
 
   constructor(components: Components, reader: Reader) {
@@ -52,7 +62,7 @@ export class Writer {
     this.tasks.files.runAfter(0);
   }
 
-  /** Undefined while only an earlier run may have left something. */
+  /** Returns undefined while the only possible unsent data is from an earlier run. */
   get hasUnsent(): boolean | undefined {
     const { sent, own, files } = this.#counts;
     const { ownItems, fileUploader } = this.#components;
@@ -68,7 +78,10 @@ export class Writer {
       task.runAfter(delayMs);
   }
 
-  /** Somebody has deleted a message or changed a setting, and may have dropped this device's items for that. */
+  /**
+   * This is called when somebody has deleted a message or changed a setting, and may therefore have dropped this
+   * device's items.
+   */
   onDeletion(): void {
     this.#deletionMs = this.#components.openPool.deps.platform.clock.nowMs();
   }
@@ -79,7 +92,7 @@ export class Writer {
     this.#mayHaveLost = false;
   }
 
-  /** Repeats a step until it says that nothing more is due. */
+  /** Repeats `step` until it returns false, which means that nothing more is due. */
   async #repeat(step: () => Promise<boolean>): Promise<void> {
     await this.#components.service.scheduler.beforeWriting(
       this.#components.openPool,
@@ -95,7 +108,10 @@ export class Writer {
     }
   }
 
-  /** Another look should bring the setting of the owner who has turned it off. Otherwise the mailbox refuses wrongly. */
+  /**
+   * A new listing should bring the setting with which an owner turned the mailbox off. If it does not, the mailbox is
+   * refusing wrongly.
+   */
   async #onRefusedAsOff(): Promise<void> {
     await this.#components.namespace.list();
     await this.#reader.tasks.records.run();
@@ -145,7 +161,7 @@ export class Writer {
     await statuses.write(update, this.#components.switch);
   }
 
-  /** Makes one request, if one is due. Resolves with whether it was. */
+  /** Makes one upload request if any records are due. Resolves with true if a request was made. */
   async #uploadRecords(isAmong: (logKey: string) => boolean): Promise<boolean> {
     const { ownItems, index, recordUploader } = this.#components;
     if (!this.#components.switch.isOn) return false;

@@ -9,22 +9,31 @@ export interface ConnectionDeps<Connection> {
   readonly platform: Platform;
   sign(message: Bytes): Promise<Bytes>;
   poolHead(): Head;
-  /** Undefined while no connection is allowed. */
+  /** Returns undefined while no connection is allowed. */
   paths(): IcePaths | undefined;
   readonly score: Score;
-  /** Whether both devices are programs, which may be able to move the connection to TLS. */
+  /** This is true if both devices are programs, which may be able to move the connection to TLS. */
   readonly isBetweenPrograms: boolean;
-  /** False if either device is a program: libdatachannel cannot restart ICE, so only a new connection finds a new path. */
+  /**
+   * This is false if either device is a program. libdatachannel cannot restart ICE, so only a new connection finds a
+   * new path.
+   */
   readonly canRestartIce: boolean;
-  /** The times at which the most recent connections with this device moved to TLS. */
+  /** Lists the times at which the most recent connections to the remote device moved to TLS. */
   readonly movedMs: number[];
-  /** Timeout for an offer without an answer. */
+  /** An offer waits this long for an answer. */
   readonly answerTimeoutMs: number;
   sendSignal(signal: PeerSignal): Promise<void>;
-  /** The other device is authenticated. `head` is the newest link of the pool's chain that it knows. */
+  /**
+   * This is called once the other device is authenticated. `head` is the newest entry of the pool's chain that the
+   * other device knows.
+   */
   onAuthenticated(connection: Connection, head: Head): PeerHandlers;
   onClosed(connection: Connection): void;
   onPathChanged(): void;
-  /** Asks for a new connection: a transfer on a moved one makes no progress, or the path is lost and ICE cannot restart. */
+  /**
+   * Asks for a new connection, because a transfer on a connection that moved to TLS makes no progress, or because the
+   * path is lost and ICE cannot restart.
+   */
   onStalled(): void;
 }

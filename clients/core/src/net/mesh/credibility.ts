@@ -1,5 +1,5 @@
-// [MESH-12] Counts the promises of blocks that other devices have kept and broken, across restarts. Nothing of it is sent, because
-// silence cannot be proved.
+// [MESH-12] Counts, across restarts, how often other devices have delivered the blocks that they promised and how often
+// they have not. The counts are never sent to anybody, because a failure to deliver cannot be proved.
 
 import {
   array,
@@ -20,15 +20,15 @@ import type { RowWriter } from '../../base/store/row-writer.ts';
 import { STRIKE_PAUSE_MS } from '../limits.ts';
 
 const HALF_LIFE_MS = 7 * 86_400_000;
-/** A phone that is locked in the middle of a transfer breaks a promise too, so one or two mean nothing. */
+/** A phone that is locked in the middle of a transfer also breaks a promise, so one or two broken promises mean nothing. */
 const SILENT_FROM = 2.5;
-/** Otherwise a device that has served for years could be silent for weeks before anybody noticed. */
+/** The counts are capped. Otherwise a device that has served for years could be silent for weeks before anybody noticed. */
 const COUNT_MAX = 20;
 const DEVICES_MAX = 256;
 const SAVE_MS = 60_000;
-/** The counts are stored in these parts of one. */
+/** The counts are stored as integers, multiplied by this factor. */
 const UNIT = 1_000;
-/** Each is [device, kept, broken, the time of these counts]. */
+/** Each element of `devices` is [device, kept, broken, the time of these counts]. */
 const rowSchema = map({
   v: oneOf(1),
   devices: array(tuple(bytes(32), uint(), uint(), uint()), DEVICES_MAX),
@@ -43,7 +43,7 @@ interface Counts {
 export class Credibility {
   readonly #platform: Pick<Platform, 'clock' | 'store'>;
   readonly #writer: Pick<RowWriter, 'putUnawaited'>;
-  /** By device (hex), the one that was counted last at the end. */
+  /** The map's keys are device ids in hex. The most recently counted device comes last. */
   readonly #counts = new Map<string, Counts>();
   readonly #saving: Soon;
   #isSaved = true;
@@ -68,7 +68,7 @@ export class Credibility {
     this.#save();
   }
 
-  /** From 0 to 1, and a half for a device of which nothing is known (Laplace's rule of succession). */
+  /** Returns a device's credibility from 0 to 1, which is 0.5 for an unknown device (Laplace's rule of succession). */
   of(device: string): number {
     const { kept, broken } = this.#now(device);
     return (kept + 1) / (kept + broken + 2);
@@ -79,7 +79,7 @@ export class Credibility {
     return broken >= SILENT_FROM && broken > kept;
   }
 
-  /** Blocks that come within a few seconds count once, as failures do. */
+  /** Blocks that arrive within a few seconds of each other count as one kept promise, just as failures count once. */
   keep(device: string): void {
     const lastMs = this.#counts.get(device)?.ms ?? -Infinity;
     if (Math.abs(this.#platform.clock.nowMs() - lastMs) < STRIKE_PAUSE_MS) return;
@@ -87,7 +87,7 @@ export class Credibility {
     this.#saving.request();
   }
 
-  /** That is rare, and a page may be closed at any moment, so it is stored at once. */
+  /** A broken promise is stored at once, because it is rare and a page may be closed at any moment. */
   break(device: string): void {
     this.#add(device, 'broken');
     this.#save();

@@ -1,5 +1,6 @@
-// A WebRTC connection to one device in one pool. It counts as connected once the other device's hello has
-// signed both descriptions over the open channel. Two programs then move it to TLS if they can.
+// Implements a WebRTC connection to one device in one pool. The connection counts as established once the other
+// device's hello, sent over the open channel, has signed both session descriptions. Two programs then move the
+// connection to TLS if they can.
 
 import {
   type Bytes,
@@ -46,14 +47,14 @@ export class DeviceConnection implements Peer {
   readonly device: string;
   readonly user: string;
   roundTripMs: number | undefined;
-  /** The last known value; the path may be changing. */
+  /** This is the last known value, because the path may be changing. */
   relayed: boolean;
   bulkOpen = false;
   closed = false;
   extra: LazyExtra | undefined;
   /**
-   * Why the connection failed before the other device was authenticated; undefined if it ended in another
-   * way.
+   * Says why the connection failed before the other device was authenticated. The field is undefined if the connection
+   * ended in another way.
    */
   error: PathError | undefined;
   relayFault: RelayFault | undefined;
@@ -67,16 +68,16 @@ export class DeviceConnection implements Peer {
   readonly #bulk = new MovableChannel('bulk', this.#bulkEvents());
   readonly #probe: PathProbe;
   #handlers: PeerHandlers | undefined;
-  /** Settles once our own hello is sent. Nothing else may be sent before it. */
+  /** This promise settles once this device's hello is sent. Nothing else may be sent before the hello. */
   #helloSent: Promise<void> | undefined;
   #isHelloReceived = false;
   #earlyFrames: ChannelFrame[] = [];
   #pingsLost = 0;
-  /** The path that was reported last. Each report builds a new view, so an unchanged path is not reported again. */
+  /** Remembers the path that was reported last. Each report builds a new view, so an unchanged path is not reported again. */
   #reportedPath = '';
   readonly #timers = new Set<() => void>();
   readonly #recovery: PathRecovery;
-  /** Defined once the channels have moved to TLS. */
+  /** This function is defined once the channels have moved to TLS. */
   #measureMoved: (() => PathMeasurement) | undefined;
 
   constructor(parties: ConnectionParties, deps: DeviceConnectionDeps, paths: IcePaths) {
@@ -154,7 +155,7 @@ export class DeviceConnection implements Peer {
     this.#negotiation.onRemoteCandidate(candidate, mid);
   }
 
-  /** Restarts ICE after a network change, before the connection is lost. One that cannot change its path is closed. */
+  /** Restarts ICE after a network change, before the connection is lost. A connection that cannot change its path is closed. */
   networkChanged(): void {
     if (this.#measureMoved || !this.#deps.canRestartIce) this.close();
     else if (!this.closed && this.#handlers !== undefined) this.#connection.restartIce();
@@ -166,13 +167,13 @@ export class DeviceConnection implements Peer {
     return { ...this.#measureMoved(), ...(roundTripMs === undefined ? {} : { roundTripMs }) };
   }
 
-  /** Undefined once the connection has moved to TLS, because TCP hides its losses. */
+  /** Returns undefined once the connection has moved to TLS, because TCP hides packet loss. */
   async lossRatio(): Promise<number | undefined> {
     const ratio = this.#measureMoved ? undefined : await this.#probe.lossRatio();
     return this.#measureMoved ? undefined : ratio;
   }
 
-  /** Restarts ICE with new relay credentials before the old ones expire. False if that is not possible. */
+  /** Restarts ICE with new relay credentials before the old credentials expire. Returns false if a restart is not possible. */
   renew(): boolean {
     const paths = this.#deps.paths();
     if (this.closed || paths === undefined || !this.#deps.canRestartIce) return false;
@@ -209,7 +210,7 @@ export class DeviceConnection implements Peer {
       knowsRelay: this.#knowsRelay,
     };
     this.error = explainError(attempt);
-    // A timer that is this late shows that this device has slept.
+    // If the connect timeout fires this late, this device has been asleep, so the relay is not blamed.
     const hasSlept = this.#deps.platform.clock.nowMs() - this.createdMs > 1.5 * CONNECT_TIMEOUT_MS;
     this.relayFault = hasSlept ? undefined : relayFaultOf(attempt);
     this.close();
@@ -253,7 +254,7 @@ export class DeviceConnection implements Peer {
 
   #controlEvents(): ChannelEvents {
     return {
-      // The initiator sends its hello second, when the other side's hello has shown that it listens.
+      // The initiator sends its hello second, once the other side's hello has shown that the other side is listening.
       onOpen: () => {
         if (!this.parties.initiator) this.#helloSent = this.#sendHello();
       },
@@ -361,7 +362,7 @@ export class DeviceConnection implements Peer {
     });
   }
 
-  /** The other device is authenticated, and both channels are open. */
+  /** This runs once the other device is authenticated and both channels are open. */
   #onReady(handlers: PeerHandlers): void {
     handlers.onBulkOpen();
     if (this.#deps.isBetweenPrograms) this.extra?.move();
@@ -370,7 +371,7 @@ export class DeviceConnection implements Peer {
   #ping(): void {
     if (this.closed) return;
     if (this.#pingsLost >= PINGS_LOST_MAX) {
-      // No strike on TLS: only ICE can tell a broken path from a device that does not answer.
+      // A connection on TLS gets no strike, because only ICE can tell a broken path from a device that does not answer.
       if (this.#measureMoved === undefined) this.score.strike('neighbour');
       this.close();
       return;

@@ -45,29 +45,29 @@ export interface DirectAttemptsDeps {
   hasCircuit(): boolean;
   onAuthenticated(connection: DeviceConnection, head: Head): PeerHandlers;
   onChanged(): void;
-  /** The pause after a failure is over. */
+  /** Called when the pause after a failed attempt is over. */
   onRetry(): void;
 }
 
-/** Minimum age of a connection attempt before it may be restarted. */
+/** A connection attempt must be at least this old before it may be restarted. */
 const RESTART_AFTER_MS = 4_000;
-/** Unanswered `restart` signals before this is shown as a problem. */
+/** After this many unanswered `restart` signals, the missing answer is shown as an error. */
 const UNANSWERED_RESTARTS_MAX = 3;
 const PROGRAM_KINDS: readonly MeshDevice['kind'][] = ['desktop', 'anchor'];
 
 export class DirectAttempts {
   active: DeviceConnection | undefined;
   pending: DeviceConnection | undefined;
-  /** Why the last attempt failed. */
+  /** The reason why the last connection attempt failed. */
   error: PathError | undefined;
-  /** An attempt has failed since the last connection. */
+  /** True if an attempt has failed since the last successful connection. */
   hasFailed = false;
   readonly isInitiator: boolean;
   readonly #deps: DirectAttemptsDeps;
   readonly #suspects: Suspects;
   readonly #movedMs: number[] = [];
   #attempt = 0;
-  /** Attempts in a row without an answer, including the current one. */
+  /** The number of consecutive attempts without an answer, including the current attempt. */
   #unanswered = 0;
   /** All signals of an attempt take the same route, in order, because a candidate is useless before its description. */
   #route: { readonly way: Route; readonly sinceMs: number } | undefined;
@@ -82,19 +82,25 @@ export class DirectAttempts {
     this.isInitiator = toHex(deps.self.device) > toHex(deps.remote.device);
   }
 
-  /** Whether the current attempt's signals travel through members. */
+  /** True if the current attempt's signals travel through other members instead of the servers. */
   get isIntroducedByPeer(): boolean {
     return this.#route !== undefined && this.#route.way !== 'server';
   }
 
-  /** Begins an attempt, unless there is a connection, an attempt or a pause. True if it did. */
+  /**
+   * Begins an attempt, unless a connection exists, an attempt is running or a retry is scheduled. Returns true if an
+   * attempt was begun.
+   */
   connectIfIdle(): boolean {
     if (this.active || this.pending || this.#cancelRetry) return false;
     this.#connect();
     return true;
   }
 
-  /** Restarts ICE between two browsers, replaces a connection with a program, and retries a failed attempt at once. */
+  /**
+   * After a network change, restarts ICE between two browsers, replaces a connection that involves a native program,
+   * and retries a failed attempt at once.
+   */
   networkChanged(): void {
     const before = this.active;
     this.#route = undefined;
@@ -104,7 +110,8 @@ export class DirectAttempts {
     this.#attempt = 0;
     this.hasFailed = false;
     this.#endPause();
-    // Signal through a server: while the other device thinks the old connection is open, it ignores a relayed `restart`.
+    // The signals go through a server, because the other device ignores a `restart` from a member while it thinks that
+    // the old connection is open.
     if (before?.closed) this.#connect('server');
   }
 
@@ -120,7 +127,7 @@ export class DirectAttempts {
     this.active?.close();
   }
 
-  /** `back` is the route back to the sender of the signal. */
+  /** Decrypts and handles a signal. `back` is the route back to the signal's sender. */
   async onSignal(body: Bytes, back: Route): Promise<void> {
     const { pool, self, remote } = this.#deps;
     const plain = await self.open(body, signalInfo(pool[1], remote.device, self.device));
@@ -147,8 +154,8 @@ export class DirectAttempts {
   }
 
   /**
-   * Chooses the route of an attempt. It uses `back`, the route of a `restart`, unless the last attempt went through a member and
-   * got no answer.
+   * Chooses the route for an attempt's signals. `back`, the route on which a `restart` came, is preferred, unless the
+   * last attempt went through a member and got no answer.
    */
   #begin(back: Route | undefined): void {
     const { routes, remote } = this.#deps;
@@ -206,7 +213,8 @@ export class DirectAttempts {
         'A WebRTC connection could not be created.',
         cause,
       );
-      // Chromium allows 500 connections, and counts closed ones until it has collected them.
+      // Chromium allows 500 connections and counts closed connections until they are garbage-collected, so a later
+      // attempt may succeed.
       this.#retryLater();
       return undefined;
     }
@@ -243,7 +251,10 @@ export class DirectAttempts {
     this.#deps.onChanged();
   }
 
-  /** [ADM-5] A phone may be locked right after it has answered, but then it does not answer a second time. */
+  /**
+   * [ADM-5] Reports a relay fault only when it occurs twice in a row. A phone may be locked right after it has
+   * answered, but such a phone does not answer a second time.
+   */
   #trackFailure(fault: RelayFault | undefined): void {
     const isRepeated = fault !== undefined && fault === this.#lastRelayFault;
     this.#lastRelayFault = fault;
@@ -312,7 +323,7 @@ export class DirectAttempts {
   #onRestart(back: Route): void {
     const isNew = (current?: DeviceConnection) =>
       current !== undefined && this.#nowMs() - current.createdMs < RESTART_AFTER_MS;
-    // Nobody signs a `restart`, so the member who brought it may have made it up.
+    // A `restart` signal is not signed, so the member who forwarded it may have forged it.
     const role = relayTo(toHex(this.#deps.remote.device));
     if (back !== 'server' && (this.active !== undefined || back.first.score?.rests(role))) return;
     if (!this.isInitiator || isNew(this.active) || isNew(this.pending)) return;

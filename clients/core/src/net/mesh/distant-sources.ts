@@ -1,5 +1,6 @@
-// [MESH-8] In a large pool, it can happen that no neighbour has a file that a person has asked for. The device then sends a
-// question through the pool, first a few hops and then to all. Devices that have the file connect to it. All ids are hex.
+// [MESH-8] Finds sources for a requested file that no neighbour has, which can happen in a large pool. The device sends
+// a `locate` query through the pool, first over a few hops and then to all devices. Devices that have the file connect
+// to the asking device. All ids are in hex.
 
 import { type Bytes, type ChannelFrame, fromHex, SIGNAL_HOPS_MAX, toHex } from '@rockpool/protocol';
 import { LOCATE_RELAYS_MAX, LOCATED_FILES_MAX } from '@rockpool/protocol/limits';
@@ -23,23 +24,26 @@ export interface DistantSourcesDeps {
   readonly self: Bytes;
   peers(): readonly Peer[];
   mayRelay(peer: Peer): boolean;
-  /** The roots of requested files that no connected device sends. */
+  /** Returns the root hashes of requested files that no connected device is sending. */
   stalled(): readonly Bytes[];
   serves(root: Bytes): boolean;
-  /** `wanted` has changed. */
+  /** Called when the result of `wanted` has changed. */
   onChanged(): void;
 }
 
-/** The hops of the first questions. If many devices have the file, only the near ones should connect. */
+/**
+ * The hop limits of the first queries. The limits are low because, if many devices have the file, only the near devices
+ * should connect.
+ */
 const FIRST_HOPS = [2, 3];
 
 export class DistantSources {
   readonly #deps: DistantSourcesDeps;
   readonly #seen = new RecentIds();
   readonly #limit: MinuteLimit;
-  /** The devices that have asked for a file which is here. */
+  /** The devices that have asked for a file which this device serves, by device id. */
   readonly #askers = new Map<string, { readonly relays: readonly string[]; cancel(): void }>();
-  /** By root: the number of questions so far, and the checks until the next one. */
+  /** For each file's root hash, the map has the number of queries so far and the number of checks until the next query. */
   #asked = new Map<string, { questions: number; pause: number }>();
   #cancelCheck: (() => void) | undefined;
 
@@ -48,12 +52,12 @@ export class DistantSources {
     this.#limit = new MinuteLimit(deps.platform.clock, LOCATES_PER_MINUTE_MAX);
   }
 
-  /** The devices to connect to, and the relays through which they can be reached. */
+  /** Returns the devices to connect to: the asking devices, and the relays through which they can be reached. */
   wanted(): readonly string[] {
     return [...this.#askers].flatMap(([device, { relays }]) => [device, ...relays]);
   }
 
-  /** Only in a large pool does a device have to ask for sources. */
+  /** Starts or stops the periodic queries. A device has to ask for sources only in a large pool. */
   setAsking(isAsking: boolean): void {
     if (isAsking) {
       this.#cancelCheck ??= this.#deps.platform.clock.after(LOCATE_CHECK_MS, () => this.#check());
@@ -78,7 +82,7 @@ export class DistantSources {
       this.#send({ ...frame, roots, hops: frame.hops - 1 }, from);
   }
 
-  /** False if too many devices are asking already. */
+  /** Records the device that sent the query. Returns false if too many devices are asking already. */
   #addAsker({ from, relays }: Locate): boolean {
     const device = toHex(from);
     if (!this.#askers.has(device) && this.#askers.size >= ASKERS_MAX) return false;
@@ -99,7 +103,8 @@ export class DistantSources {
       return { root, state: this.#asked.get(toHex(root)) ?? { questions: 0, pause: 0 } };
     });
     this.#asked = new Map(stalled.map(({ root, state }) => [toHex(root), state]));
-    // When one file is due, the question names the other stalled files too, so that more files do not cause more questions.
+    // When the query for one file is due, it names the other stalled files too, so that more files do not cause more
+    // queries.
     const isDue = stalled.filter(({ state }) => state.pause-- === 0).length > 0;
     const asked = stalled
       .toSorted((a, b) => a.state.questions - b.state.questions)
@@ -115,7 +120,10 @@ export class DistantSources {
     );
   }
 
-  /** Most devices connect directly, so the first question names no relays. Each later question names different ones. */
+  /**
+   * Sends a query. Most devices can connect directly, so the first query names no relays. Each later query names
+   * different relays.
+   */
   #ask(roots: readonly Bytes[], round: number): void {
     const { platform, self, peers, mayRelay } = this.#deps;
     const all = peers().filter(mayRelay);

@@ -1,4 +1,5 @@
-// The first frame of each side. It proves which device owns the connection, and names its version.
+// Verifies the hello, the first frame that each side sends. The hello proves which device owns the connection, and
+// names the device's protocol version.
 
 import {
   type Binding,
@@ -24,7 +25,7 @@ export interface ConnectionParties {
   readonly initiator: boolean;
 }
 
-/** What the device `from` signs; undefined before both descriptions are known. */
+/** Returns the data that the device `from` signs, or undefined until both descriptions are known. */
 export function bindingOf(
   { pool, self, remote, connection }: ConnectionParties,
   { offerHash: offer, answerHash: answer }: Negotiation,
@@ -36,7 +37,10 @@ export function bindingOf(
   return { pool, from: sender, to: receiver, connection, offer, answer, poolHead };
 }
 
-/** [CLI-2] [CHN-4] The other device must have this version, and sign both descriptions over this channel. */
+/**
+ * [CLI-2] [CHN-4] Checks that the other device has the same channel version and has signed both descriptions of this
+ * connection.
+ */
 export async function isHelloValid(
   hello: Hello,
   parties: ConnectionParties,

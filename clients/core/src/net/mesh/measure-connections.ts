@@ -3,7 +3,7 @@
 import type { PathMeasurement } from '../../base/network/measurement.ts';
 import type { DeviceConnection } from './device-connection.ts';
 
-/** By device. For a device with connections in several pools, the last one is used. */
+/** Returns the path measurements by device id. For a device with connections in several pools, the last connection is used. */
 export async function measurePaths(
   connections: readonly DeviceConnection[],
 ): Promise<ReadonlyMap<string, PathMeasurement>> {
@@ -16,7 +16,7 @@ export async function measurePaths(
   return measured;
 }
 
-/** Loss ratio by device; takes about two seconds. */
+/** Returns the packet loss ratios by device id. The measurement takes about two seconds. */
 export async function measureLosses(
   connections: readonly DeviceConnection[],
 ): Promise<ReadonlyMap<string, number>> {

@@ -5,7 +5,7 @@ import type { IcePaths, Platform } from '../../base/ports.ts';
 import type { Credibility } from './credibility.ts';
 import type { Peer, PeerHandlers } from './peer.ts';
 
-/** A device of a member, from verified chains. */
+/** Describes a member's device, as the verified chains list it. */
 export interface MeshDevice {
   readonly user: Ref;
   readonly device: Bytes;
@@ -26,48 +26,55 @@ export type Need = 'inUse' | 'due';
 export interface MeshDeps {
   readonly platform: Platform;
   self(): MeshSelf | undefined;
-  /** Looks up a verified, unexpired device of a member by its id in hex. None in a pool that this device has left. */
+  /**
+   * Looks up a verified, unexpired device of a member by its id in hex. Returns undefined for a pool that this device
+   * has left.
+   */
   device(pool: Ref, device: string): MeshDevice | undefined;
   /**
-   * Devices (hex) to connect to although they are not neighbours: only they have a whispered file, or a live feature needs them.
+   * Returns the devices (hex ids) to connect to although they are not neighbours, because only they have a whispered
+   * file or a live feature needs them.
    */
   awaitedDevices(pool: Ref): readonly string[];
-  /** [MESH-10] Why this device needs a connection with a neighbour (hex), if it does. */
+  /** [MESH-10] Returns why this device needs a connection to the neighbour (hex id), or undefined if it needs no connection. */
   need(pool: Ref, device: string): Need | undefined;
-  /** Whether it wants one without a need, as far as there is room. */
+  /**
+   * Returns true if this device wants a connection to the neighbour even without a need, as far as the connection limit
+   * allows.
+   */
   keepsIdle(pool: Ref, device: string): boolean;
   /** A sleeping pool has no connections. */
   isAsleep(pool: Ref): boolean;
-  /** Has a sleeping pool opened soon. Its connections are then updated. */
+  /** Schedules a sleeping pool to be opened soon. The pool's connections are then updated. */
   wakeSoon(pool: Ref): void;
   /** Runs the work while the pool is open. */
   whileOpen(pool: Ref, work: () => Promise<void>): Promise<void>;
-  /** The roots of files that the person has asked for in a pool, and that no connected device sends. */
+  /** Returns the root hashes of files that the user has requested in the pool and that no connected device is sending. */
   stalledFiles(pool: Ref): readonly Bytes[];
-  /** Whether this device has the whole file and serves it to all devices of the pool. */
+  /** Returns true if this device has the whole file and serves it to all devices of the pool. */
   servesFile(pool: Ref, root: Bytes): boolean;
-  /** Resolves when all chain links that nodes have sent so far are read. */
+  /** Resolves when all chain entries that nodes have sent so far have been read. */
   pendingChainReads(): Promise<void>;
   /** Reads the chains again because an unknown device appeared. */
   refreshChains(pool: Ref, user: Ref): Promise<void>;
-  /** The newest link of the pool's chain that this device has verified. */
+  /** Returns the newest entry of the pool's chain that this device has verified. */
   poolHead(pool: Ref): Head;
-  /** The servers that connections may use; undefined while no connection is allowed. */
+  /** Returns the ICE servers that connections may use, or undefined while no connection is allowed. */
   paths(): IcePaths | undefined;
-  /** A relay is required and the servers have none. */
+  /** True if this device requires a TURN relay and the servers offer no relay. */
   readonly lacksRelay: boolean;
   readonly credibility?: Credibility;
   readonly relayQuota: {
     readonly mayRelay: boolean;
-    /** This device has passed on these bytes for others. */
+    /** Counts bytes that this device has relayed for other devices. */
     add(bytes: number): void;
   };
   isServerOnline(): boolean;
   /** Resolves when a node has accepted the signal or refused it. */
   sendSignal(pool: Ref, to: Bytes, body: Bytes): Promise<void>;
-  /** A device that is awake cannot be reached in any way. */
+  /** Called when a device that is awake cannot be reached by any path. */
   onUnconnected?(relay: RelayFault): void;
   onPeer(peer: Peer, head: Head): PeerHandlers;
-  /** Devices (hex) came online, went offline or have another path. */
+  /** Called when the devices (hex ids) have come online, gone offline or changed their path. */
   onChanged(pool: Ref, devices: Iterable<string>): void;
 }

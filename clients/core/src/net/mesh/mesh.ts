@@ -1,4 +1,5 @@
-// The connections of this device, in all its pools. Each pool has a mesh of its own; they share limits, scores and the relay.
+// Manages this device's connections in all its pools. Each pool has its own mesh; the meshes share limits, scores and
+// the relay.
 
 import { type Bytes, type Ref, type ServerFrame, toHex } from '@rockpool/protocol';
 import { logOf } from '../../base/log.ts';
@@ -26,7 +27,7 @@ type SignalFrame = Extract<ServerFrame, { type: 'signal' }>;
 export class Mesh {
   readonly #deps: MeshDeps;
   readonly #components: MeshComponents;
-  /** By pool id in hex. */
+  /** The map's keys are pool ids in hex. */
   readonly #pools = new Map<string, PoolMesh>();
   #isStopped = false;
 
@@ -72,18 +73,18 @@ export class Mesh {
     return this.#pools.get(pool)?.path(device) ?? { path: 'offline' };
   }
 
-  /** The list of all online devices of a pool, in one page or several. */
+  /** Handles one page of the list of a pool's online devices. `isMore` is true if further pages follow. */
   onOnlineList(pool: Ref, page: readonly OnlineDevice[], isMore = false): void {
     const change = this.#meshOf(pool)?.online.addPage(page, isMore);
     if (change !== undefined) this.onOnlineChanged(pool, change.up, change.down);
   }
 
-  /** A new socket sends its lists from the first page. */
+  /** Drops partly received lists of online devices, because a new socket sends its lists again from the first page. */
   dropUnfinishedLists(): void {
     for (const { online } of this.#pools.values()) online.dropPages();
   }
 
-  /** Devices of a pool came online or went offline. */
+  /** Handles the servers' report that devices of a pool have come online or gone offline. */
   onOnlineChanged(pool: Ref, up: readonly OnlineDevice[], down: readonly Bytes[]): void {
     const mesh = this.#meshOf(pool);
     if (mesh === undefined) return;
@@ -91,12 +92,18 @@ export class Mesh {
     for (const [id, user] of mesh.online.unidentified()) void this.#readChainsOf(pool, user, id);
   }
 
-  /** Opens and closes connections of a pool to match the verified devices. `devices` are in a chain that has grown. */
+  /**
+   * Opens and closes a pool's connections to match the verified devices. `devices` are the devices listed in a chain
+   * that has grown.
+   */
   updateConnections(pool: Ref, devices: Iterable<string> = []): void {
     this.#meshOf(pool)?.update(devices);
   }
 
-  /** To be called when the needs of a pool (hex) may have changed. It costs little if they have not. */
+  /**
+   * Must be called when the connections that a pool (hex id) needs may have changed. The call is cheap if nothing has
+   * changed.
+   */
   reconsider(pool: string): void {
     this.#pools.get(pool)?.reconsider();
   }
@@ -106,17 +113,20 @@ export class Mesh {
     return targets.flatMap(({ id, peer }) => (peer ? id : []));
   }
 
-  /** Whether either side wants or uses a connection in the pool (hex). */
+  /** Returns true if this device or a peer wants or uses a connection in the pool (hex id). */
   isInUse(pool: string): boolean {
     return this.#pools.get(pool)?.isInUse ?? false;
   }
 
-  /** Closes the connections of a pool (hex) that falls asleep. This device stays online in it. */
+  /** Closes the connections of a pool (hex id) that is going to sleep. This device stays online in the pool. */
   disconnect(pool: string): void {
     this.#pools.get(pool)?.closeAll();
   }
 
-  /** [MESH-11] Closes the connection that has been idle for longest, outside the pools in use. False if there is none. */
+  /**
+   * [MESH-11] Closes the connection that has been idle for longest, outside the pools in use. Returns false if there is
+   * no such connection.
+   */
   #makeSpace(): boolean {
     const [oldest] = [...this.#pools.values()]
       .flatMap((pool) => pool.idleTargets().map((target) => ({ pool, target })))
@@ -129,7 +139,7 @@ export class Mesh {
     for (const pool of this.#pools.values()) pool.networkChanged();
   }
 
-  /** All authenticated WebRTC connections. */
+  /** Returns all authenticated WebRTC connections. */
   connections(): readonly DeviceConnection[] {
     return this.#targets().flatMap(({ direct }) => direct.active ?? []);
   }
@@ -138,7 +148,7 @@ export class Mesh {
     return this.#components.relay.pairs();
   }
 
-  /** This device has begun or ceased to relay for others. */
+  /** Must be called when this device has begun or ceased to relay for other devices. */
   onQuotaChanged(): void {
     if (!this.#deps.relayQuota.mayRelay) this.#components.relay.endCircuits();
     for (const pool of this.#pools.values()) pool.tellNeighboursSoon();
@@ -155,7 +165,7 @@ export class Mesh {
     for (const pool of this.#pools.values()) pool.update();
   }
 
-  /** This device has other keys now: closes all connections, and waits for new lists of online devices. */
+  /** Closes all connections after this device's keys have changed, and waits for new lists of online devices. */
   restart(): void {
     for (const pool of this.#pools.values()) pool.stop();
     this.#pools.clear();

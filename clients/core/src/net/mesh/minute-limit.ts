@@ -15,7 +15,7 @@ export class MinuteLimit {
     this.#max = max;
   }
 
-  /** Counts one more time. False once the device has done it too often in this minute. */
+  /** Counts one action of the device. Returns false once the device has exceeded the limit for the current minute. */
   allows(device: string): boolean {
     const count = this.#countOf(device) + 1;
     this.#counts.set(device, count);

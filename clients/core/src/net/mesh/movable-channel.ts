@@ -1,5 +1,5 @@
-// The control or bulk channel of a connection. It begins as a data channel, and two programs may move it to a TLS socket
-// (extra/move.ts) without the rest of the engine noticing.
+// Represents the control or bulk channel of a connection. The channel begins as a WebRTC data channel, and two native
+// programs may move it to a TLS socket (extra/move.ts) without the rest of the engine noticing.
 
 import type { Bytes } from '@rockpool/protocol';
 import type { Channel, ChannelEvents } from '../../base/ports.ts';
@@ -8,11 +8,11 @@ export type ChannelWriter = Pick<Channel, 'send' | 'bufferedBytes'>;
 
 export class MovableChannel {
   readonly label: 'control' | 'bulk';
-  /** The engine's handlers. */
+  /** The engine's handlers for this channel's events. */
   readonly handlers: ChannelEvents;
-  /** Gets the events of the data channel. */
+  /** The listener receives the data channel's events. It equals `handlers` until a move to TLS replaces it. */
   listener: ChannelEvents;
-  /** Takes the frames that are sent. Undefined until the data channel exists. */
+  /** The writer to which outgoing frames go. It is undefined until the data channel exists. */
   outlet: ChannelWriter | undefined;
 
   constructor(label: MovableChannel['label'], handlers: ChannelEvents) {
@@ -29,7 +29,7 @@ export class MovableChannel {
     return this.outlet?.send(frame) === true;
   }
 
-  /** To be given to the data channel. */
+  /** Returns the event handlers to register on the data channel. */
   events(): ChannelEvents {
     return {
       onOpen: () => this.listener.onOpen(),

@@ -1,5 +1,5 @@
-// Perfect negotiation (as in WebRTC) with signed descriptions, for one connection. Steps run one after
-// another, so that none sees a half-changed connection. Only verified descriptions are applied.
+// Implements WebRTC's perfect negotiation with signed descriptions, for one connection. Steps run one after another, so
+// that no step sees a half-changed connection. Only verified descriptions are applied.
 
 import {
   type Bytes,
@@ -20,7 +20,7 @@ export interface NegotiationDeps {
     offer: Bytes | undefined,
   ): Promise<void>;
   sendCandidate(candidate: string, mid: string): void;
-  /** The connection cannot continue: the certificate changed, or the platform refused a step. */
+  /** Called when the connection cannot continue, because the certificate has changed or the platform has refused a step. */
   onBroken(reason: 'fingerprint' | 'platform'): void;
 }
 
@@ -31,7 +31,7 @@ export class Negotiation {
   offerHash: Bytes | undefined;
   answerHash: Bytes | undefined;
   remoteFingerprint: Bytes | undefined;
-  /** Recorded to explain a failure. */
+  /** The candidates of both sides are recorded to explain a failed attempt. */
   readonly localCandidates = new SeenCandidates();
   readonly remoteCandidates = new SeenCandidates();
   readonly #connection: PeerConnection;
@@ -108,7 +108,7 @@ export class Negotiation {
       this.answerHash ??= hash;
       await this.#connection.setRemoteDescription('answer', sdp);
     } else {
-      // On the polite side, applying the remote offer rolls back its own.
+      // When offers collide, only the polite side applies the remote offer, which rolls back its own offer.
       if (this.#connection.signalingState !== 'stable' && !this.#polite) return;
       this.remoteFingerprint = fingerprint;
       await this.#connection.setRemoteDescription('offer', sdp);

@@ -1,4 +1,4 @@
-// Chooses the devices of one pool with which this one wants to be connected. All ids are hex.
+// Chooses the devices of one pool to which this device wants to be connected. All ids are in hex.
 
 import { FULL_MESH_DEVICES_MAX } from '../limits.ts';
 import type { MeshDevice } from './mesh-deps.ts';
@@ -14,20 +14,20 @@ export interface NeighbourChoiceDeps {
   readonly online: OnlineDevices;
   readonly neighbourMap: NeighbourMap;
   readonly targets: ReadonlyMap<string, Target>;
-  /** A verified, unexpired device of a member. */
+  /** Returns the member's device with this id, if the device is verified and has not expired. */
   device(id: string): MeshDevice | undefined;
   rests(id: string): boolean;
-  /** Whether it has lately had to rest in this role. */
+  /** Returns true if the device has recently been suspended from this role for broken promises. */
   hasRested(id: string, role: Role): boolean;
 }
 
 export class NeighbourChoice {
   /**
-   * Chosen among the devices that the servers report or that neighbours are connected with. Without a direct path, these get a
-   * circuit.
+   * The neighbours are chosen among the devices that the servers report or that other neighbours are connected to. A
+   * neighbour without a direct path gets a circuit.
    */
   neighbours: ReadonlySet<string> = new Set();
-  /** Devices that stand in for unreachable neighbours. They count only if they are reached directly. */
+  /** Spares are devices that stand in for unreachable neighbours. A spare counts only if it is reached directly. */
   spares: ReadonlySet<string> = new Set();
   readonly #deps: NeighbourChoiceDeps;
   readonly #spares = new Spares();
@@ -45,7 +45,7 @@ export class NeighbourChoice {
     return this.neighbours.has(id) || this.spares.has(id);
   }
 
-  /** [MESH-7] A neighbour that rests is left alone, unless this device would have no other. */
+  /** [MESH-7] A suspended neighbour is avoided, unless this device would then have no other neighbour. */
   isAvoided(id: string): boolean {
     const { targets, rests } = this.#deps;
     return rests(id) && [...targets.values()].some((it) => it.direct.active && !rests(it.id));
@@ -71,7 +71,10 @@ export class NeighbourChoice {
     );
   }
 
-  /** Empty for a device without a direct connection: it is not part of a cut-off group, and already tries all others. */
+  /**
+   * Returns no devices if this device has no direct connection, because it is then not part of a cut-off group and
+   * already tries all other devices.
+   */
   #nextReachable(): readonly string[] {
     const { self, online, targets } = this.#deps;
     if (![...targets.values()].some(({ direct }) => direct.active)) return [];
@@ -82,7 +85,10 @@ export class NeighbourChoice {
     });
   }
 
-  /** [MESH-5] Devices that the servers do not report, but that this one or a neighbour is connected with. They fill the full mesh. */
+  /**
+   * [MESH-5] Returns the devices that the servers do not report, but that this device or a neighbour is connected to.
+   * These devices fill the free places of the full mesh.
+   */
   #unreported(named: number): readonly string[] {
     const { targets, neighbourMap, online } = this.#deps;
     const connected = [...targets.values()].flatMap(({ id, peer }) => (peer ? [id] : []));
@@ -99,8 +105,9 @@ export class NeighbourChoice {
   }
 
   /**
-   * First come the devices that are connected already, always-on devices, and those that a neighbour has reached. Each
-   * device then begins with the ids after its own, so that not all try the same ones.
+   * Returns the candidates for spares. Connected devices come first, then always-on devices, then devices that a
+   * neighbour has reached. The remaining ids start after this device's own id, so that different devices try different
+   * candidates.
    */
   #candidates(): readonly string[] {
     const { self, online, neighbourMap, targets, device } = this.#deps;
@@ -118,7 +125,10 @@ export class NeighbourChoice {
     return [...new Set(ranks.flat())];
   }
 
-  /** A neighbour that had to rest as a source stays connected, but does not count: it must not be the only way to the others. */
+  /**
+   * A neighbour that was suspended as a source of blocks stays connected but does not count, because it must not be the
+   * only way to the other devices.
+   */
   #counts(id: string): boolean {
     return this.#isUsable(id) && !this.#deps.hasRested(id, 'source');
   }

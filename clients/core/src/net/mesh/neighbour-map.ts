@@ -1,5 +1,5 @@
-// What the neighbours in one pool have said of their connections, and what follows from it: who can relay to a device, and
-// where a signal goes next. All ids are hex.
+// Stores what the neighbours in one pool have reported about their connections, and derives from the reports who can
+// relay to a device and where a signal goes next. All ids are in hex.
 
 import { type ChannelFrame, toHex } from '@rockpool/protocol';
 import type { MeshDevice } from './mesh-deps.ts';
@@ -13,7 +13,10 @@ interface NeighbourReport {
   readonly wants: boolean;
 }
 
-/** Added to a relay's round trip: devices that stay on, with a wire and a fixed connection, are preferred. */
+/**
+ * These costs are added to a relay's round-trip time, so that devices that stay on and have a wired, fixed connection
+ * are preferred.
+ */
 const KIND_COST_MS: Readonly<Record<MeshDevice['kind'], number>> = {
   anchor: 0,
   desktop: 30,
@@ -21,7 +24,7 @@ const KIND_COST_MS: Readonly<Record<MeshDevice['kind'], number>> = {
   phone: 300,
 };
 const STRIKE_COST_MS = 1_000;
-/** A relay that is itself reached through a TURN server uses the operator's bandwidth too. */
+/** A relay that is itself reached through a TURN server costs more, because it uses the operator's bandwidth too. */
 const TURN_COST_MS = 200;
 
 export class NeighbourMap {
@@ -40,17 +43,17 @@ export class NeighbourMap {
     this.#reports.delete(peer);
   }
 
-  /** Whether that device has chosen this one as a neighbour. */
+  /** Returns true if the peer has chosen this device as a neighbour. */
   isWantedBy(peer: Peer): boolean {
     return this.#reports.get(peer)?.wants === true;
   }
 
-  /** The devices with which some neighbour is connected. */
+  /** Returns the devices to which at least one neighbour is connected. */
   heard(): ReadonlySet<string> {
     return new Set([...this.#reports.values()].flatMap(({ devices }) => [...devices]));
   }
 
-  /** The neighbours that are connected with a device, the best first. */
+  /** Returns the neighbours that are connected to the device, with the best relay first. */
   carriersTo(device: string, kindOf: (device: string) => MeshDevice['kind']): readonly Peer[] {
     const cost = (peer: Peer) =>
       (peer.roundTripMs ?? 0) +
@@ -68,8 +71,8 @@ export class NeighbourMap {
   }
 
   /**
-   * The next hop for a signal. Looks among the neighbours and their neighbours for the id closest to the target's, and
-   * returns the neighbour that leads there. The skip graph (neighbours.ts) makes that a step towards the target.
+   * Returns the next hop for a signal: the neighbour that leads to the id closest to the target's, among the neighbours
+   * and their neighbours. In the skip graph (neighbours.ts), that hop is a step towards the target.
    */
   towards(target: string, passed: readonly string[]): Peer | undefined {
     let best: { peer: Peer; device: string } | undefined;

@@ -9,7 +9,7 @@ import { FULL_MESH_DEVICES_MAX } from '../limits.ts';
 
 const SUFFIX_DIGITS = 8;
 
-/** The ring: device ids in hex, sorted. */
+/** Keeps the device ids of the ring, in hex and sorted. */
 export class Ring {
   readonly #ids: string[] = [];
   /** The last four bytes of each id, which are compared for shared bits. The first bytes determine the order. */
@@ -33,7 +33,7 @@ export class Ring {
     this.#suffixes.splice(place, 1);
   }
 
-  /** Empty for a device that is not in the ring. */
+  /** Returns the device's neighbours, or an empty list if the device is not in the ring. */
   neighbours(id: string): readonly string[] {
     const place = this.#indexOf(id);
     if (this.#ids[place] !== id) return [];
@@ -45,7 +45,10 @@ export class Ring {
     return [...found].flatMap((at) => this.#ids[at] ?? []);
   }
 
-  /** Walks in one direction and returns the indexes of devices whose ids share more bits with the id at `from` than all ids before. */
+  /**
+   * Walks the ring in one direction, and returns the index of every id that shares more bits with the id at `from` than
+   * all ids passed before.
+   */
   #neighboursTowards(from: number, step: 1 | -1): readonly number[] {
     const suffixes = this.#suffixes;
     const last = suffixes.length - 1;
@@ -63,7 +66,7 @@ export class Ring {
     return found;
   }
 
-  /** The index of the id, or where it would be inserted. */
+  /** Returns the index of the id, or the index at which the id would be inserted. */
   #indexOf(id: string): number {
     return countBefore(this.#ids, (other) => other < id);
   }

@@ -1,10 +1,11 @@
-// Finds the way to devices that are no neighbours. In the skip graph (neighbours.ts) a device is connected to the next
-// ids on both sides, so the neighbour whose id is closest to the target's is a step towards it. All ids are hex. Pure.
+// Finds the next hop to devices that are not neighbours. In the skip graph (neighbours.ts), a device is connected to
+// the next ids on both sides, so the neighbour whose id is closest to the target's is a step towards the target. All
+// ids are in hex, and the functions are pure.
 
-/** As many hex digits as a number holds exactly. */
+/** Ids are compared by their first 13 hex digits, the most that a JavaScript number represents exactly. */
 const COMPARED_DIGITS = 13;
 
-/** One neighbour for each target. Undefined if no neighbour is closer to one of them than this device is. */
+/** Returns one neighbour for each target, or undefined if for some target no neighbour is closer than this device. */
 export function nextHops(
   self: string,
   neighbours: readonly string[],

@@ -1,5 +1,6 @@
-// [MESH-9] A few devices that reach each other can have enough neighbours and still be cut off from all others. So a device that
-// cannot reach the next id of the ring connects to the first reachable device after that id. All ids are hex.
+// [MESH-9] Keeps the mesh from splitting. A few devices that reach each other can have enough neighbours and still be
+// cut off from all other devices. So a device that cannot reach the next id of the ring connects to the first reachable
+// device after that id. All ids are in hex.
 
 import { countBefore } from '../../base/sorted-index.ts';
 import { SPARES_TRIED_QUICKLY } from '../limits.ts';
@@ -13,7 +14,10 @@ export class NextReachable {
   readonly #failed = new Set<string>();
   #failures = 0;
 
-  /** `ring` is sorted and contains `self`. `contactOf` says `trying` for a device that was not tried yet. */
+  /**
+   * Returns the devices to connect to. `ring` is sorted and contains `self`. `contactOf` must return `trying` for a
+   * device that has not been tried yet.
+   */
   choose(
     ring: readonly string[],
     self: string,
@@ -21,7 +25,8 @@ export class NextReachable {
   ): readonly string[] {
     const own = countBefore(ring, (id) => id < self);
     const idAt = (step: number) => ring[(own + step) % ring.length] ?? '';
-    // The reached device is lost, so the network may have changed. The devices that failed before it get another try.
+    // If the connection to the reached device is lost, the network may have changed, so the devices that failed earlier
+    // get another try.
     if (this.#reached !== undefined && contactOf(this.#reached, idAt(1)) !== 'connected')
       this.reset();
     const pace = this.#failures < SPARES_TRIED_QUICKLY ? ATTEMPTS_MAX : 1;

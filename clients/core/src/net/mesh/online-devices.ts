@@ -1,5 +1,5 @@
-// The online devices of one pool, as reported by the servers. Devices in verified chains form the ring from
-// which neighbours are chosen; the others are unidentified until a chain lists them.
+// Tracks the online devices of one pool, as reported by the servers. Devices in verified chains form the ring from
+// which neighbours are chosen; the other devices are unidentified until a chain lists them.
 
 import { type Bytes, fromHex, type Ref, toHex } from '@rockpool/protocol';
 import { ONLINE_DEVICES_MAX } from '../limits.ts';
@@ -18,10 +18,10 @@ interface OnlineChange {
 export class OnlineDevices {
   readonly #self: string;
   readonly #users = new Map<string, Ref>();
-  /** Always contains this device. */
+  /** The ring always contains this device. */
   readonly #ring = new Ring();
   readonly #unidentified = new Set<string>();
-  /** Pages of a list that is not complete yet. */
+  /** Collects the pages of a list of online devices until the last page arrives. */
   #pages: Map<string, OnlineDevice> | undefined;
 
   constructor(self: string) {
@@ -33,7 +33,7 @@ export class OnlineDevices {
     return this.#users.has(device);
   }
 
-  /** The number of devices in verified chains, with this one. */
+  /** Returns the number of online devices in verified chains, including this device. */
   get identifiedCount(): number {
     return this.#ring.ids.length;
   }
@@ -42,7 +42,7 @@ export class OnlineDevices {
     return this.#ring.ids;
   }
 
-  /** Returns the changes once the last page is here; undefined before. */
+  /** Adds a page of the list of online devices. Returns the changes once the last page has arrived, and undefined before. */
   addPage(page: readonly OnlineDevice[], isMore: boolean): OnlineChange | undefined {
     const list = this.#pages ?? new Map<string, OnlineDevice>();
     this.#pages = isMore ? list : undefined;
@@ -81,7 +81,7 @@ export class OnlineDevices {
     if (this.#unidentified.delete(device)) this.#ring.add(device);
   }
 
-  /** Devices to connect to. Those that `isKnown` rejects become unidentified again. */
+  /** Returns the devices to connect to. Devices that `isKnown` rejects become unidentified again. */
   neighbours(isKnown: (device: string) => boolean): readonly string[] {
     for (;;) {
       const found = this.#ring.neighbours(this.#self);

@@ -1,6 +1,5 @@
-// Measures packet loss to another device and back, with small messages on a channel without retransmission.
-// Statistics of the platforms cannot be compared: browsers expose few STUN checks, and libdatachannel counts
-// none.
+// Measures packet loss to another device and back, with small messages on a channel without retransmission. The
+// platforms' own statistics are not comparable: browsers expose few STUN checks, and libdatachannel counts no checks.
 
 import type { Bytes } from '@rockpool/protocol';
 import type { Channel, ChannelEvents, Clock } from '../../base/ports.ts';
@@ -10,9 +9,9 @@ export const PROBE_LABEL = 'probe';
 /** This many probes measure the loss in steps of 2 percent. */
 const PROBE_COUNT = 50;
 const INTERVAL_MS = 20;
-/** How long to wait for replies after the last probe: longer than any usable round trip. */
+/** Replies are awaited for this long after the last probe, which is longer than any usable round trip. */
 const ANSWER_WAIT_MS = 1_000;
-/** No probe or answer is sent while more than this is buffered. */
+/** No probe or answer is sent while more than this many bytes are buffered. */
 const BUFFERED_BYTES_MAX = 4_096;
 
 const FRAME_BYTES = 5;
@@ -27,13 +26,13 @@ export class PathProbe {
   #next = 0;
   #unanswered = new Set<number>();
 
-  /** `isAuthenticated`: whether the other device is authenticated. Probes before that are ignored. */
+  /** Probes are ignored until `isAuthenticated` reports that the other device is authenticated. */
   constructor(clock: Clock, isAuthenticated: () => boolean) {
     this.#clock = clock;
     this.#isAuthenticated = isAuthenticated;
   }
 
-  /** False if there is a channel already. */
+  /** Returns false if a channel is already attached. */
   attach(channel: Channel): boolean {
     if (this.#channel !== undefined) return false;
     this.#channel = channel;
@@ -53,7 +52,7 @@ export class PathProbe {
     };
   }
 
-  /** The share of probes without a reply, from 0 to 1; undefined if the other device does not support probes. */
+  /** Returns the share of probes without a reply, from 0 to 1, or undefined if the other device does not support probes. */
   async lossRatio(): Promise<number | undefined> {
     const awaited = new Set<number>();
     this.#unanswered = awaited;

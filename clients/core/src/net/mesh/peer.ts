@@ -1,43 +1,46 @@
-// A connected device as the rest of the engine sees it: frames in and out.
+// Defines the interface through which the rest of the engine exchanges frames with a connected device.
 
 import type { Bytes, ChannelFrame } from '@rockpool/protocol';
 import type { Score } from './scores.ts';
 
 /** A connection on which blocks are requested and sent. A request is answered on the connection on which it came. */
 export interface FileConnection {
-  /** False when the connection is closed. */
+  /** Returns false if the connection is closed. */
   send(frame: ChannelFrame): boolean;
   sendBulk(frame: Bytes): boolean;
   readonly bulkBufferedBytes: number;
   readonly bulkOpen: boolean;
 }
 
-/** Connections beside the first one, which make large transfers faster. */
+/** Controls the connections that are opened in addition to the first connection, to make large transfers faster. */
 export interface Extra {
-  /** Opens the extra connections that would help. May be called for each block. */
+  /** Opens the extra connections that would help. It is safe to call this method for every block. */
   open(): void;
-  /** Where blocks should be requested now; undefined for the first connection. */
+  /** The connections on which blocks should be requested. Undefined means the first connection. */
   readonly preferred: readonly FileConnection[] | undefined;
 }
 
 export interface Peer extends FileConnection {
-  /** Hex ids. */
+  /** The pool, device and user ids are in hex. */
   readonly pool: string;
   readonly device: string;
   readonly user: string;
   readonly controlBufferedBytes: number;
-  /** A circuit has none. */
+  /** A circuit has no extra connections. */
   readonly extra?: Extra | undefined;
-  /** Whether the data goes through a relay server. */
+  /** True if the data goes through a TURN server. */
   readonly relayed: boolean;
-  /** The device (hex) that relays, if this is a circuit. */
+  /** If this connection is a circuit, the id (hex) of the device that relays it. */
   readonly through?: string;
-  /** What this device has seen of the other, on any connection. */
+  /** The score records how reliable the other device has been, on any connection. */
   readonly score?: Score;
   readonly roundTripMs: number | undefined;
-  /** When blocks of any transfer or circuit were last on their way from the device. A new block waits behind those. */
+  /**
+   * The last time at which blocks of any transfer or circuit were arriving from the device. A newly requested block
+   * waits behind those blocks.
+   */
   bulkMovedMs?: number;
-  /** When the device last finished sending a block that this device had requested. */
+  /** The time at which the peer last finished sending a block that this device had requested. */
   blockArrivedMs?: number;
   close(): void;
 }
@@ -48,7 +51,7 @@ export interface PeerHandlers {
   onFrame(frame: ChannelFrame, via?: FileConnection): void;
   /** `frame` is valid only during the call. */
   onBulk(frame: Bytes): void;
-  /** Also called for each parallel connection. */
+  /** Called when the bulk channel opens, and again for each parallel connection. */
   onBulkOpen(): void;
   onBulkDrained(): void;
   onControlDrained(): void;

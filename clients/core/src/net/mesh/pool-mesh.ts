@@ -1,5 +1,5 @@
-// The connections of one pool: opens those that are wanted, closes the others, and handles the frames by which devices carry
-// signals and circuits for each other.
+// Manages the connections of one pool: opens the wanted connections, closes the others, and handles the frames with
+// which devices carry signals and circuits for each other.
 
 import {
   type Bytes,
@@ -35,7 +35,7 @@ import type { SignalQueues } from './signal-queues.ts';
 import { type Route, SignalRoutes } from './signal-routes.ts';
 import { type DevicePath, Target } from './target.ts';
 
-/** What the pools share. */
+/** The components that the meshes of all pools share. */
 export interface MeshComponents {
   readonly mesh: MeshDeps;
   readonly scores: Scores;
@@ -45,18 +45,18 @@ export interface MeshComponents {
   readonly offerLimit: MinuteLimit;
   readonly passedLimit: MinuteLimit;
   readonly broughtLimit: MinuteLimit;
-  /** Whether there may be one more connection. */
+  /** Returns true if the connection limit allows one more connection. */
   hasSpace(): boolean;
-  /** Closes an idle connection, if there is one. */
+  /** Closes an idle connection. Returns false if no connection is idle. */
   makeSpace(): boolean;
 }
 
-/** Frames that show that records or files are moving, in either direction. */
+/** These frame types show that records or files are moving, in either direction. */
 const TRAFFIC = new Set(['vector', 'records', 'early', 'loose']);
 
 export class PoolMesh {
   readonly online: OnlineDevices;
-  /** By device id in hex. */
+  /** The map's keys are device ids in hex. */
   readonly targets = new Map<string, Target>();
   readonly #components: MeshComponents;
   readonly #pool: Ref;
@@ -66,9 +66,12 @@ export class PoolMesh {
   readonly #routes: SignalRoutes;
   readonly #circuits: PoolCircuits;
   readonly #sources: DistantSources;
-  /** The last `links` frame that each connection got, as a text. */
+  /** Stores the last `links` frame sent on each connection, as a string, so that an unchanged frame is not sent again. */
   readonly #told = new WeakMap<Peer, string>();
-  /** By device: when a connection that it wanted had to give way. */
+  /**
+   * For each device id, the time at which a connection that the device wanted was closed to make space for another
+   * connection.
+   */
   readonly #gaveWayMs = new Map<string, number>();
   #wanted: ReadonlySet<string> = new Set();
   /** The neighbours and spares among the wanted devices. */
@@ -131,13 +134,16 @@ export class PoolMesh {
     for (const target of [...this.targets.values()]) this.#remove(target);
   }
 
-  /** Connections count too, because the servers stop reporting a device that has lost its socket even while it is connected. */
+  /**
+   * A device also counts as reachable through its connections, because the servers stop reporting a device that has
+   * lost its socket even while it is connected to peers.
+   */
   isReachable(device: string): boolean {
     const isConnected = this.targets.get(device)?.peer !== undefined;
     return isConnected || this.online.has(device) || this.#neighbourMap.heard().has(device);
   }
 
-  /** [MESH-3] A device that is no neighbour gets messages through those that are. */
+  /** [MESH-3] An online device that is not a neighbour is reached indirectly, because it gets messages through the neighbours. */
   path(device: string): DevicePath {
     const isOnline = this.online.has(device);
     const target = this.targets.get(device);
@@ -146,7 +152,10 @@ export class PoolMesh {
     return { path: isOnline ? 'indirect' : 'offline' };
   }
 
-  /** Opens and closes connections. `devices` (hex) came online, went offline or are in a chain that has grown. */
+  /**
+   * Opens and closes connections. `devices` are the ids (hex) of devices that came online, went offline or are listed
+   * in a chain that has grown.
+   */
   update(devices: Iterable<string> = []): void {
     if (this.#isStopped) return;
     const { mesh } = this.#components;
@@ -158,7 +167,8 @@ export class PoolMesh {
     choice.update();
     for (const id of [...before, ...choice.neighbours])
       if (before.has(id) !== choice.neighbours.has(id)) changed.add(id);
-    // A removed device may still be listed as online, and have a file that this one waits for.
+    // Unknown devices are filtered out, because a removed device may still be listed as online and have a file that
+    // this device waits for.
     const awaited = mesh.awaitedDevices(pool).filter((id) => this.online.has(id) && isKnown(id));
     this.#sources.setAsking(choice.isLarge);
     const chosen = this.#choose();
@@ -188,10 +198,11 @@ export class PoolMesh {
       if (target?.direct.connectIfIdle()) changed.add(id);
       target?.wantCircuit(needed.has(id) ? delayMs : undefined);
     }
-    // Unwanted connections expire, and may leave room for wanted ones.
+    // Another update follows until the connections match the wanted set, because unwanted connections expire and may
+    // free space for wanted connections.
     const isSettled =
       this.targets.size === wanted.size && [...wanted].every((id) => this.targets.has(id));
-    // Spares are given up once the neighbours are reached.
+    // Spares need a later update too, because they are dropped once the neighbours are reached.
     if (!isSettled || choice.spares.size > 0) this.#updateLater();
     this.tellNeighboursSoon();
     mesh.onChanged(pool, changed);
@@ -232,7 +243,7 @@ export class PoolMesh {
     this.#updateLater();
   }
 
-  /** After a network change, open connections look for new paths, and failed ones are retried at once. */
+  /** After a network change, open connections look for new paths, and failed attempts are retried at once. */
   networkChanged(): void {
     this.#choice.networkChanged();
     for (const target of [...this.targets.values()]) target.direct.networkChanged();
@@ -247,7 +258,10 @@ export class PoolMesh {
     this.#offerCircuits();
   }
 
-  /** `back` is the way on which the signal came; `before` runs first, in the order of this sender's signals. */
+  /**
+   * Queues a signal behind the sender's earlier signals. `back` is the route back to the sender. `before` runs in the
+   * same queue, just before the signal is handled.
+   */
   onSignal(from: string, body: Bytes, back: Route, before?: () => Promise<void>): void {
     this.#components.signals.add(`${toHex(this.#pool[1])}/${from}`, async () => {
       await before?.();
@@ -262,7 +276,10 @@ export class PoolMesh {
     });
   }
 
-  /** Every neighbour gets the list, so the delay grows with the number of connections, and more changes are sent together. */
+  /**
+   * Schedules sending the list of connections. Every neighbour gets the list, so the delay grows with the number of
+   * connections, which batches more changes.
+   */
   tellNeighboursSoon(): void {
     if (this.#isStopped || this.#cancelTelling || this.#peers().length === 0) return;
     this.#cancelTelling = this.#components.mesh.platform.clock.after(
@@ -275,8 +292,8 @@ export class PoolMesh {
   }
 
   /**
-   * [MESH-1] Lists only direct connections to neighbours. Listing a connection that fetches a whispered file would show who got
-   * the whisper.
+   * [MESH-1] Sends the `links` frame, which lists only direct connections to neighbours. Listing a connection that
+   * fetches a whispered file would reveal who got the whisper.
    */
   #tellNeighbours(): void {
     const peers = this.#peers();
@@ -302,7 +319,7 @@ export class PoolMesh {
     return [...this.targets.values()].flatMap(({ peer }) => peer ?? []);
   }
 
-  /** [MESH-6] Whether a connection or attempt stays although this device does not want it. */
+  /** [MESH-6] Returns true if a connection or attempt is kept although this device does not want it. */
   #isKept(target: Target): boolean {
     const { id, peer, direct, circuit } = target;
     const nowMs = this.#components.mesh.platform.clock.nowMs();
@@ -330,7 +347,10 @@ export class PoolMesh {
     return this.#neighbourMap.carriersTo(device, kindOf);
   }
 
-  /** A device that asks for a connection does not say why. Without a pause, those that ask would replace each other without end. */
+  /**
+   * Returns false for a while after the device's connection was closed to make space. A device that asks for a
+   * connection does not say why, so without this pause the asking devices would displace each other endlessly.
+   */
   #mayNeed(id: string): boolean {
     const nowMs = this.#components.mesh.platform.clock.nowMs();
     return nowMs >= (this.#gaveWayMs.get(id) ?? -Infinity) + GIVEN_WAY_MS;
@@ -361,7 +381,8 @@ export class PoolMesh {
   }
 
   /**
-   * Removes an unwanted target for which a signal or an offer started no attempt, so that it does not count against the limit.
+   * Removes an unwanted target if its signal or offer started no attempt, so that the target does not count against the
+   * connection limit.
    */
   #removeIfIdle(target: Target): void {
     const { id, peer, direct, circuit } = target;
@@ -403,7 +424,7 @@ export class PoolMesh {
         this.#offerCircuits();
         handlers.onBulkOpen();
       },
-      // Circuits first: this device's own uploads would fill the channel again.
+      // Circuits are served first, because this device's own uploads would fill the channel again.
       onBulkDrained: () => {
         relay.onDrained(peer);
         handlers.onBulkDrained();
@@ -421,7 +442,7 @@ export class PoolMesh {
     };
   }
 
-  /** False if the frame is not for the mesh. */
+  /** Returns false if the frame is not for the mesh. */
   #onFrame(peer: Peer, frame: ChannelFrame): boolean {
     if (frame.type === 'signal' || frame.type === 'circuitOffer') {
       const to = frame.type === 'signal' ? frame.ahead.at(-1) : frame.to;
@@ -431,7 +452,7 @@ export class PoolMesh {
     }
     if (frame.type === 'links') {
       this.#neighbourMap.set(peer, frame);
-      // In a large pool, what neighbours say changes no choice of neighbours.
+      // In a large pool, the neighbours' reports do not affect the choice of neighbours, so no update is needed.
       if (this.#choice.isLarge) this.tellNeighboursSoon();
       else this.update();
       this.#offerCircuits();

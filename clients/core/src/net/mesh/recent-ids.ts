@@ -1,4 +1,4 @@
-// The ids of connections and circuits that were used, so that a replayed offer starts nothing.
+// Remembers the ids of recently used connections and circuits, so that a replayed offer starts nothing.
 
 import { type Bytes, toHex } from '@rockpool/protocol';
 import { CONNECTIONS_REMEMBERED_MAX } from '../limits.ts';

@@ -1,5 +1,5 @@
-// [MESH-7] Counts the promises that other devices have broken. A score comes only from what this device has seen itself,
-// and is never sent.
+// [MESH-7] Counts the promises that other devices have broken (strikes). After too many strikes, a device is suspended
+// from a role for a while (a rest). A score comes only from what this device has seen itself, and is never sent.
 
 import type { Clock } from '../../base/ports.ts';
 import {
@@ -13,28 +13,31 @@ import {
 } from '../limits.ts';
 import type { Credibility } from './credibility.ts';
 
-/** A `source` sends blocks, a `neighbour` passes records on, a `forwarder` broadcasts, and a relay circuits and signals. */
+/**
+ * A `source` sends blocks, a `neighbour` passes records on, a `forwarder` passes broadcasts on, and a relay carries
+ * circuits and signals.
+ */
 export type Role = 'source' | 'neighbour' | 'forwarder' | `relay to ${string}`;
 
 /**
- * A relay has a separate score for each device (hex) behind it, because that device can cause strikes too. They must not affect
- * the relay's other pairs.
+ * A relay has a separate score for each device (hex id) behind it, because that device can cause strikes too. Such
+ * strikes must not affect the relay's other pairs of devices.
  */
 export const relayTo = (device: string): Role => `relay to ${device}`;
 
 export interface Score {
-  /** The device has broken a promise. */
+  /** Records that the device has broken a promise in this role. */
   strike(role: Role): void;
-  /** It has sent a valid block. */
+  /** Records that the device has sent a valid block. */
   onBlock?(): void;
-  /** [MESH-12] From 0 to 1. */
+  /** [MESH-12] Returns the device's credibility as a source of blocks, from 0 to 1. */
   credibility?(): number;
-  /** [MESH-12] It has broken most of its promises of blocks. */
+  /** [MESH-12] Returns true if the device has broken most of its promises to send blocks. */
   isSilent?(): boolean;
-  /** Recent strikes and rests: 0 for a device that has kept its promises. */
+  /** Returns a penalty for recent strikes and suspensions, which is 0 for a device that has kept its promises. */
   penalty(role: Role): number;
   rests(role: Role): boolean;
-  /** The person wants another try. */
+  /** Ends the device's suspension early, because the user wants another try. */
   endRest(role: Role): void;
 }
 
@@ -42,7 +45,7 @@ interface Tally {
   strikesMs: readonly number[];
   lastStrikeMs: number;
   rests: number;
-  /** Set during a rest. */
+  /** Cancels the timer that ends the suspension. The field is set only while the device is suspended. */
   cancelRest?: (() => void) | undefined;
 }
 
@@ -50,10 +53,13 @@ export class Scores {
   readonly #clock: Clock;
   readonly #onRestChanged: (device: string) => void;
   readonly #credibility: Credibility | undefined;
-  /** By `keyOf`. */
+  /** The map's keys come from `keyOf`, and combine a device id and a role. */
   readonly #tallies = new Map<string, Tally>();
 
-  /** `onRestChanged` is called with a device (hex) soon after its rest has begun, when it ends, and when `isSilent` changes. */
+  /**
+   * `onRestChanged` is called with a device id (hex) soon after the device's suspension has begun, when the suspension
+   * ends, and when `isSilent` changes.
+   */
   constructor(clock: Clock, onRestChanged: (device: string) => void, credibility?: Credibility) {
     this.#clock = clock;
     this.#credibility = credibility;
@@ -93,7 +99,7 @@ export class Scores {
     tally.strikesMs = [];
     const restMs = Math.min(REST_MAX_MS, REST_FIRST_MS * 2 ** tally.rests++);
     tally.cancelRest = this.#clock.after(restMs, () => this.#endRest(device, role));
-    // The caller may be in the middle of using the device's connection.
+    // The callback is deferred, because the caller may be in the middle of using the device's connection.
     this.#clock.after(0, () => this.#onRestChanged(device));
   }
 

@@ -1,5 +1,5 @@
-// Signals between two devices are sealed to the recipient, so that nodes cannot read them. Descriptions are
-// also signed, so that a node cannot replace the certificate.
+// Encrypts signals to their recipient, so that nodes cannot read them. Session descriptions are also signed, so that a
+// node cannot replace the certificate.
 
 import {
   type Bytes,
@@ -18,7 +18,7 @@ import {
 } from '@rockpool/protocol';
 import type { CryptoPort } from '../../base/ports.ts';
 
-/** [CLI-1] HPKE info of a signal. It binds the signal to this pool, sender and recipient. */
+/** [CLI-1] Returns the HPKE info of a signal, which binds the signal to the pool, the sender and the recipient. */
 export function signalInfo(pool: Bytes, from: Bytes, to: Bytes): Bytes {
   return concatBytes(utf8('rockpool/signal/v1'), new Uint8Array(1), pool, from, to);
 }
@@ -43,7 +43,7 @@ export interface DescriptionContext {
   readonly pool: Bytes;
   readonly from: Bytes;
   readonly to: Bytes;
-  /** Signing point of the sender, from its verified chain. */
+  /** The sender's public signing key, from its verified chain. */
   readonly point: Bytes;
   readonly nowMs: number;
 }
@@ -63,7 +63,7 @@ export function decodeSignal(plain: Bytes, pool: Bytes): Result<PeerSignal> {
     : refuse('PEER_BINDING', 'the signal belongs to another pool');
 }
 
-/** All checks that a description must pass before it is applied to the connection. */
+/** Runs all checks that a description must pass before it is applied to the connection. */
 export async function verifyDescription(
   crypto: CryptoPort,
   description: SignedDescription,

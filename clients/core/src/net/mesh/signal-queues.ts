@@ -11,7 +11,7 @@ export class SignalQueues {
     this.#log = log;
   }
 
-  /** Drops the signal if a limit is reached. The sender retries. */
+  /** Queues the handling of a signal. If a limit is reached, the signal is dropped, and the sender retries. */
   add(sender: string, handle: () => Promise<void>): void {
     const current = this.#queues.get(sender);
     if (current === undefined && this.#queues.size >= SIGNAL_SENDERS_MAX) return;

@@ -1,4 +1,5 @@
-// [MESH-4] Chooses the way of a pool's signals, through members or through the servers, and passes on those of others.
+// [MESH-4] Chooses the route of a pool's signals, through members or through the servers, and forwards the signals of
+// other devices.
 
 import { type Bytes, type ChannelFrame, SIGNAL_HOPS_MAX, toHex } from '@rockpool/protocol';
 import { RELAY_BUFFER_HIGH_BYTES } from '../limits.ts';
@@ -7,7 +8,10 @@ import type { Peer } from './peer.ts';
 
 type SignalFrame = Extract<ChannelFrame, { type: 'signal' }>;
 
-/** Through a connected device. `ahead` ends with the recipient; devices find their own way where it has gaps. */
+/**
+ * A route that starts at a connected device. `ahead` lists the hops and ends with the recipient; where the list has
+ * gaps, each device chooses the next hop itself.
+ */
 export interface PeerRoute {
   readonly first: Peer;
   readonly ahead: readonly Bytes[];
@@ -18,15 +22,15 @@ export type Route = 'server' | PeerRoute;
 export interface SignalRoutesDeps {
   readonly self: Bytes;
   readonly neighbourMap: NeighbourMap;
-  /** The connection with a device (hex). */
+  /** Returns the connection to the device (hex id), if there is a connection. */
   peerOf(device: string): Peer | undefined;
-  /** The neighbours that are connected with a device (hex), the best first. */
+  /** Returns the neighbours that are connected to the device (hex id), with the best relay first. */
   carriersTo(device: string): readonly Peer[];
-  /** Whether this device has chosen the other (hex) as a neighbour. */
+  /** Returns true if this device has chosen the given device (hex id) as a neighbour. */
   isChosen(device: string): boolean;
   isServerOnline(): boolean;
   sendThroughServer(to: Bytes, body: Bytes): Promise<void>;
-  /** `back` is the way on which the signal came, reversed. */
+  /** `back` is the reverse of the route on which the signal came. */
   onSignal(from: Bytes, body: Bytes, back: PeerRoute): void;
 }
 
@@ -37,7 +41,10 @@ export class SignalRoutes {
     this.#deps = deps;
   }
 
-  /** `unanswered` counts the consecutive attempts that got no answer. Such attempts rotate through the possible routes. */
+  /**
+   * Chooses the route to a device. `unanswered` counts the consecutive attempts that got no answer; such attempts
+   * rotate through the possible routes.
+   */
   choose(to: Bytes, unanswered: number): Route {
     const { neighbourMap, self } = this.#deps;
     const id = toHex(to);
@@ -47,12 +54,13 @@ export class SignalRoutes {
     if (isOnline && peer !== undefined && peer.through === undefined) return 'server';
     if (isOnline && unanswered % 2 === 1) return 'server';
     if (peer?.through !== undefined) return { first: peer, ahead: [to] };
-    // No member must learn who fetches a whispered file.
+    // Signals to a device that is not a neighbour go through the servers, because no member may learn who fetches a
+    // whispered file.
     if (isOnline && !this.#deps.isChosen(id)) return 'server';
     const carriers = this.#deps.carriersTo(id);
     const turn = isOnline ? Math.floor(unanswered / 2) : unanswered;
     const carrier = carriers[turn % carriers.length];
-    // If no neighbour is connected with the device, only the servers are sure to reach it.
+    // If no neighbour is connected to the device, only the servers are sure to reach the device.
     const first = carrier ?? (isOnline ? undefined : neighbourMap.towards(id, [toHex(self), id]));
     return first === undefined ? 'server' : { first, ahead: [to] };
   }

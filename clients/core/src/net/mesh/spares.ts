@@ -1,11 +1,12 @@
-// [MESH-2] In a large pool, the neighbours that the skip graph names may all be unreachable. A device with too few direct
-// connections then tries other devices, and keeps those that it reaches. All ids are hex.
+// [MESH-2] Chooses spare neighbours. In a large pool, the neighbours that the skip graph names may all be unreachable.
+// A device with too few direct connections then tries other devices, and keeps the devices that it reaches. All ids are
+// in hex.
 
 import { DIRECT_NEIGHBOURS_MIN, SPARES_TRIED_QUICKLY } from '../limits.ts';
 
 export type Reach = 'direct' | 'trying' | 'failed';
 
-/** Attempts at a time for each connection that is missing. */
+/** This many attempts run at the same time for each missing connection. */
 const ATTEMPTS_PER_MISSING = 2;
 
 export class Spares {
@@ -13,7 +14,10 @@ export class Spares {
   readonly #failed = new Set<string>();
   #failures = 0;
 
-  /** `reachOf` says `trying` for a device that was not tried yet. `candidates` are in the order in which to try them. */
+  /**
+   * Returns the spares to connect to. `reachOf` must return `trying` for a device that has not been tried yet.
+   * `candidates` are in the order in which to try them.
+   */
   choose(
     neighbours: readonly string[],
     reachOf: (device: string) => Reach,
@@ -36,7 +40,7 @@ export class Spares {
     return this.#chosen;
   }
 
-  /** On another network, every device is worth an attempt again. */
+  /** Forgets all failures, because on another network every device is worth a new attempt. */
   reset(): void {
     this.#failed.clear();
     this.#failures = 0;

@@ -1,5 +1,5 @@
-// When a request through a relay gets no answer, either the relay or the device behind it has failed. The relay gets the strike
-// only if that device soon answers on another way.
+// Decides whether a relay is to blame for an unanswered request. Either the relay or the device behind it has failed,
+// so the relay gets a strike only if that device soon answers by another route.
 
 import type { Clock } from '../../base/ports.ts';
 import type { Peer } from './peer.ts';
@@ -12,7 +12,7 @@ export class Suspects {
   readonly #device: string;
   #suspects: readonly { readonly relay: Peer; readonly sinceMs: number }[] = [];
 
-  /** `device` (hex) is the one behind the relays. */
+  /** `device` is the id (hex) of the device behind the relays. */
   constructor(clock: Clock, device: string) {
     this.#clock = clock;
     this.#device = device;
@@ -23,7 +23,7 @@ export class Suspects {
     this.#suspects = [...others, { relay, sinceMs: this.#clock.nowMs() }];
   }
 
-  /** The device has answered; `through` is the relay (hex) that has brought the answer, if any. */
+  /** Must be called when the device has answered. `through` is the id (hex) of the relay that carried the answer, if any. */
   onAnswer(through: string | undefined): void {
     for (const { relay } of this.#recent())
       if (relay.device !== through) relay.score?.strike(relayTo(this.#device));

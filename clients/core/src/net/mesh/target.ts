@@ -1,4 +1,4 @@
-// Another device in one pool, with which this one is or should be connected: directly, or else by a circuit.
+// Represents another device in one pool to which this device is or should be connected, directly or else by a circuit.
 
 import { type Head, toHex } from '@rockpool/protocol';
 import type { DeviceView } from '../../view/pool.ts';
@@ -19,13 +19,13 @@ export interface TargetDeps
 }
 
 export class Target {
-  /** In hex. */
+  /** The other device's id, in hex. */
   readonly id: string;
   readonly direct: DirectAttempts;
   readonly circuit: CircuitAttempts;
-  /** When either side last wanted the connection, or it carried a file or a circuit. */
+  /** The last time at which either side wanted the connection, or the connection carried a file or a circuit. */
   neededMs: number;
-  /** When it began, or last carried records, a file or a circuit. */
+  /** The time at which the target was created, or its connection last carried records, a file or a circuit. */
   busyMs: number;
   readonly #deps: TargetDeps;
   readonly #handlers = new WeakMap<Peer, PeerHandlers>();
@@ -59,7 +59,7 @@ export class Target {
     return this.direct.active ?? this.circuit.active;
   }
 
-  /** An attempt gets the time that it may need. */
+  /** A target that is still connecting counts as idle only after the full connection timeout. */
   get isIdle(): boolean {
     const { peer } = this;
     const sinceMs = Math.max(this.busyMs, peer?.bulkMovedMs ?? 0);
@@ -67,7 +67,7 @@ export class Target {
     return this.#deps.mesh.platform.clock.nowMs() - sinceMs >= limitMs;
   }
 
-  /** `isOnline`: the servers report the device. */
+  /** `isOnline` is true if the servers report the device as online. */
   path(isOnline: boolean): DevicePath {
     const { peer, direct } = this;
     if (peer !== undefined) {
@@ -83,13 +83,16 @@ export class Target {
     return direct.error ? { path: 'unreachable', error: direct.error } : { path: 'connecting' };
   }
 
-  /** A circuit is offered once there has been no direct connection for `delayMs`. Without it, none is. */
+  /**
+   * Offers a circuit once there has been no direct connection for `delayMs`. If `delayMs` is undefined, no circuit is
+   * offered.
+   */
   wantCircuit(delayMs: number | undefined): void {
     this.#circuitDelayMs = delayMs;
     this.circuit.want(this.direct.active === undefined ? delayMs : undefined);
   }
 
-  /** Lets downloads ask the device again. */
+  /** Lets downloads request blocks from the device again after its suspension. */
   onRestEnded(): void {
     const { peer } = this;
     if (peer?.bulkOpen) this.#handlers.get(peer)?.onBulkOpen();

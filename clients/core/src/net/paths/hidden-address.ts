@@ -1,6 +1,6 @@
-// For a device that hides its addresses: removes them from everything that it sends to others, and leaves
-// only relay candidates. The platform is already configured to produce no others; this is a second safeguard,
-// which also removes the device's address from relay candidates and descriptions (raddr, o=, c=, ports).
+// Removes this device's addresses from everything that it sends to others, and keeps only relay candidates, if the user
+// hides the address. The platform is already configured to produce no other candidates; this module is a second
+// safeguard, which also removes the address from relay candidates and descriptions (raddr, o=, c=, ports).
 
 import type {
   IcePaths,
@@ -11,17 +11,17 @@ import type {
 
 const RELAY_CANDIDATE =
   /^(candidate:\S+ \d+ \S+ \d+ \S+ \d+ typ relay)(?: raddr \S+ rport \d+)?((?: [\w-]+ [\w+/-]+)*)$/i;
-/** Browser extensions that identify a network of this device. */
+/** Matches the candidate extension fields with which browsers identify a network of this device. */
 const NETWORK_FIELDS = / network-(?:id|cost) \d+/gi;
 
-/** The candidate without the device's own address; undefined if it is no relay candidate. */
+/** Returns the candidate without the device's own address, or undefined if it is not a relay candidate. */
 export function relayCandidateOnly(candidate: string): string | undefined {
   const [, relay, extensions = ''] = RELAY_CANDIDATE.exec(candidate) ?? [];
   if (relay === undefined) return undefined;
   return `${relay} raddr 0.0.0.0 rport 0${extensions.replaceAll(NETWORK_FIELDS, '')}`;
 }
 
-/** The description without any address of this device. */
+/** Returns the session description without any address of this device. */
 export function withoutOwnAddresses(sdp: string): string {
   const kept = sdp.split('\r\n').flatMap((line) => {
     if (line.startsWith('a=candidate:')) {
@@ -39,7 +39,10 @@ export function withoutOwnAddresses(sdp: string): string {
   return kept.join('\r\n');
 }
 
-/** Opens a connection that sends relay candidates only, if `paths` requires it, whatever the platform produces. */
+/**
+ * Opens a connection. If `paths` allows only relays, the connection sends only relay candidates, whatever the platform
+ * produces.
+ */
 export function openConnection(
   port: PeerConnectionPort,
   paths: IcePaths,

@@ -1,5 +1,5 @@
-// Decides which paths connections may use: any, or relays only if the person hides this device's address.
-// That setting belongs to the device and is not sent anywhere.
+// Decides which paths connections may use: all paths, or only relays if the user hides this device's address. That
+// setting belongs to the device and is not sent anywhere.
 
 import type { IcePaths, PeerConnectionPort, StorePort } from '../../base/ports.ts';
 import { loadDeviceSettings, saveDeviceSettings } from '../../base/store/device-settings.ts';
@@ -13,9 +13,9 @@ export interface PathChoiceDeps extends Omit<RelaysDeps, 'isUsable' | 'onRelays'
   readonly store: StorePort;
   readonly writer: RowWriter;
   stunUrls(): readonly string[];
-  /** Relayed connections need the new credentials. */
+  /** Called when the TURN credentials have been renewed, because relayed connections need the new credentials. */
   onCredentialsRenewed(): void;
-  /** The allowed paths changed, so connections must be opened again. */
+  /** Called when the allowed paths have changed, so that connections must be opened again. */
   onPathsChanged(): void;
 }
 
@@ -62,19 +62,19 @@ export class PathChoice {
     await saveDeviceSettings(this.#deps.writer, { hidesAddress });
   }
 
-  /** Undefined while no connection is allowed. */
+  /** Returns the allowed paths, or undefined while no connection is allowed. */
   current(): IcePaths | undefined {
     const { turn } = this.#relays;
     if (!this.#hidesAddress) return { stun: this.#deps.stunUrls(), turn, relayOnly: false };
     return turn === undefined ? undefined : { stun: [], turn, relayOnly: true };
   }
 
-  /** The text for the person if no device can be reached. */
+  /** Returns the message for the user if no device can be reached. */
   get cannotConnect(): Text | undefined {
     return this.lacksRelay ? say('cannotConnect') : undefined;
   }
 
-  /** A relay is required and the servers have none. */
+  /** True if this device requires a TURN relay and the servers offer no relay. */
   get lacksRelay(): boolean {
     return this.#hidesAddress && this.#relays.isKnown && this.#relays.turn === undefined;
   }

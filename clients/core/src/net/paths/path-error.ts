@@ -1,5 +1,5 @@
-// Explains why an online device cannot be reached, and what helps, in texts for people. They are shown only
-// while no member relays for the pair.
+// Explains to the user why an online device cannot be reached, and what helps. The texts are shown only while no member
+// relays between the two devices.
 
 import type { RelayFault } from '@rockpool/protocol';
 import type { SeenCandidates } from '../../base/network/seen-candidates.ts';
@@ -11,11 +11,11 @@ import { say } from '../texts.ts';
 export interface FailedAttempt {
   readonly own: SeenCandidates;
   readonly other: SeenCandidates;
-  /** The other device sent a description. */
+  /** True if the other device sent a description. */
   readonly answered: boolean;
-  /** This side hides its address. */
+  /** True if this device hides its address. */
   readonly relayOnly: boolean;
-  /** The servers have named a relay. */
+  /** True if the servers have named a TURN relay. */
   readonly knowsRelay: boolean;
 }
 
@@ -27,7 +27,7 @@ export function explainError(attempt: FailedAttempt): PathError {
   };
 }
 
-/** Undefined if only the other device can tell why no relay has helped. */
+/** Returns why no TURN relay has helped, or undefined if only the other device can tell. */
 export function relayFaultOf({
   own,
   other,
@@ -46,7 +46,7 @@ export function error(code: PathErrorCode): PathError {
 
 function codeOf({ own, other, answered, relayOnly }: FailedAttempt): PathErrorCode {
   if (!own.isSeenOutside && relayOnly) return 'relaySilent';
-  // Descriptions travel by the servers, so silence says nothing about a network.
+  // Descriptions travel through the servers, so a missing answer says nothing about either device's network.
   if (!answered) return 'noAnswer';
   if (!own.isSeenOutside) return 'ownBlocked';
   if (!other.isSeenOutside) return 'otherBlocked';

@@ -1,5 +1,5 @@
-// [CIR-6] Decides whether this device relays for others: within a quota for each day, and neither on a metered network nor
-// on a low battery.
+// [CIR-6] Decides whether this device relays for other devices: only within a daily quota, and neither on a metered
+// network nor on a low battery.
 
 import { decodeCbor, encodeCbor, map, oneOf, uint } from '@rockpool/protocol';
 import { logOf } from '../../base/log.ts';
@@ -15,10 +15,13 @@ import {
 } from '../limits.ts';
 
 const DAY_MS = 24 * 60 * 60_000;
-/** How often the count is stored, and how often a pause is checked: no event tells of a charged battery. */
+/**
+ * At this interval the byte count is stored, and paused relaying is checked again. Polling is needed because no event
+ * reports a charged battery.
+ */
 const CHECK_MS = 10_000;
 const ROW_BYTES_MAX = 256;
-/** `bytesPerDay` is missing until the person sets it. */
+/** `bytesPerDay` is missing until the user sets it. */
 const rowSchema = map({ v: oneOf(1), day: uint(), usedBytes: uint() }, { bytesPerDay: uint() });
 
 const DEFAULT_BYTES_PER_DAY: Readonly<Record<Platform['deviceKind'], number>> = {
@@ -65,7 +68,7 @@ export class RelayQuota {
     this.#saveCount();
   }
 
-  /** After this has returned false, `onChanged` is called once relaying is allowed again. */
+  /** After this getter has returned false, `onChanged` is called once relaying is allowed again. */
   get mayRelay(): boolean {
     this.check();
     return this.#mayRelay;
@@ -83,7 +86,7 @@ export class RelayQuota {
     return this.#usedBytes >= bytesPerDay ? { ...counts, pause: 'usedUp' } : counts;
   }
 
-  /** False unless the number is a non-negative integer. */
+  /** Sets the daily quota. Returns false unless `bytesPerDay` is a non-negative integer. */
   async set(bytesPerDay: number): Promise<boolean> {
     if (!Number.isSafeInteger(bytesPerDay) || bytesPerDay < 0) return false;
     await this.#save(bytesPerDay);
@@ -98,7 +101,7 @@ export class RelayQuota {
     this.check();
   }
 
-  /** To be called when the network may have changed. */
+  /** Recomputes whether this device may relay. Must be called when the network may have changed. */
   check(): void {
     const { pause } = this.view();
     const before = this.#mayRelay;
@@ -107,7 +110,7 @@ export class RelayQuota {
     if (before !== this.#mayRelay) this.#onChanged();
   }
 
-  /** A count that is lost only lets the device relay a little more. */
+  /** A failed save is only logged, because a lost count merely lets the device relay a little more. */
   #saveCount(): void {
     if (!this.#isSaved)
       this.#save(this.#chosenBytes).catch(

@@ -1,21 +1,21 @@
-// The cluster's TURN servers with their credentials. Requested after each authentication, since machines come
-// and go, and renewed by a timer long before they expire.
+// Keeps the cluster's TURN servers and their credentials. They are requested after each authentication, since machines
+// come and go, and are renewed by a timer long before they expire.
 
 import type { Result, ServerFrame } from '@rockpool/protocol';
 import type { TurnServer } from '../../base/ports.ts';
 import type { Scope } from '../../base/scope.ts';
 import type { NodeRequest } from '../session/node-request.ts';
 
-/** Share of the remaining lifetime after which credentials are renewed. The rest leaves time for retries. */
+/** Credentials are renewed after this share of their remaining lifetime, which leaves time for retries. */
 const RENEW_AFTER_SHARE = 0.75;
 const RETRY_MS = 60_000;
 
 export interface RelaysDeps {
   readonly scope: Pick<Scope, 'after' | 'isClosed'>;
-  /** The servers' time. */
+  /** Returns the current time by the servers' clock. */
   nowMs(): number;
   ask(frame: NodeRequest): Promise<Result<ServerFrame> | 'offline'>;
-  /** Whether this platform can use the TURN server with this URL. */
+  /** Returns true if this platform can use the TURN server with this URL. */
   isUsable(url: string): boolean;
   onRelays(change: 'first' | 'renewed'): void;
 }
@@ -30,7 +30,7 @@ export class Relays {
     this.#deps = deps;
   }
 
-  /** False until the servers have answered. */
+  /** Returns false until the servers have answered the request for relays. */
   get isKnown(): boolean {
     return this.#answer !== undefined;
   }
@@ -39,7 +39,10 @@ export class Relays {
     return this.#answer?.turn;
   }
 
-  /** Requests the relays. If they are missing or due, it resolves only when that has succeeded or failed. */
+  /**
+   * Requests the relays. If the relays are missing or due for renewal, the promise resolves only when the request has
+   * succeeded or failed.
+   */
   refresh(): Promise<void> {
     this.#asking ??= this.#ask().finally(() => {
       this.#asking = undefined;
@@ -63,7 +66,7 @@ export class Relays {
     const turn = urls.length === 0 ? undefined : { urls, username, credential };
     const before = this.#answer;
     const now = this.#deps.nowMs();
-    // Open connections keep their credentials until those are due.
+    // Open connections keep their credentials until the credentials are due for renewal.
     const kept = this.#isDue ? undefined : before;
     const lifeMs = (expiry ?? Infinity) - now;
     const renewAtMs = Math.min(kept?.renewAtMs ?? Infinity, now + lifeMs * RENEW_AFTER_SHARE);

@@ -1,5 +1,5 @@
-// Authenticates this device on a socket. If the servers were restored from an older state and do not know the
-// device, it first sends them the links that they lost.
+// Authenticates this device on a socket. If the servers were restored from an older state and do not know the device,
+// the device first sends them the chain entries that they lost.
 
 import {
   type Bytes,
@@ -14,7 +14,7 @@ import type { NodeConnection, RequestOutcome } from './node-connection.ts';
 import type { Ask } from './node-request.ts';
 import { isLostByServers } from './refusals.ts';
 
-/** The device as which sockets are authenticated. */
+/** The identity with which sockets are authenticated. */
 export interface SessionDevice {
   readonly realm: Bytes;
   readonly user: Ref;
@@ -24,11 +24,11 @@ export interface SessionDevice {
 
 interface AuthenticationOptions {
   readonly origin: string;
-  /** The servers' time. That of the hello is too old on a socket that has waited for a person. */
+  /** Returns the current time by the servers' clock. The time in the hello is too old if the socket has waited for the user. */
   readonly nowMs: () => number;
   /**
-   * Sends the servers the links that they lost. Undefined if the caller only wants to find out whether the
-   * servers know the device.
+   * Sends the servers the chain entries that they lost. The function is undefined if the caller only wants to find out
+   * whether the servers know the device.
    */
   readonly restoreChainEntries: ((ask: Ask) => Promise<void>) | undefined;
 }
@@ -53,7 +53,7 @@ export async function authenticateDevice(
   return prove();
 }
 
-/** Asks over a socket that need not be authenticated, and over no other. */
+/** Returns a function that sends requests over this socket only. The socket need not be authenticated. */
 export function askOver(connection: NodeConnection): Ask {
   return async (asked) => {
     const response = await connection.request(asked);

@@ -1,7 +1,9 @@
+// Converts the server's hello frame into the view of the cluster that the user interface shows.
+
 import { isPasskeyOrigin, type ServerHello } from '@rockpool/protocol';
 import type { ServerView } from '../../view/client.ts';
 
-/** What the newest hello says about the cluster. */
+/** Returns what the newest hello frame says about the cluster. */
 export function helloView(
   hello: ServerHello | undefined,
   nowMs: number,
@@ -14,7 +16,7 @@ export function helloView(
     ...(register === undefined ? {} : { register }),
     ...(contact && { contact }),
     ...(hello.noPaperOffer && { hidesPaperOffer: true }),
-    // These become links, so they must be nothing but origins.
+    // These addresses are shown as links, so they are accepted only if they are plain origins.
     ...(moved !== undefined && isPasskeyOrigin(moved) ? { movedTo: moved } : {}),
     ...(noticeAt && isPasskeyOrigin(noticeAt) && { noticeAt }),
     ...(phone !== undefined && /^https:\/\/[\d.:]+$/.test(phone) ? { phoneOrigin: phone } : {}),

@@ -1,4 +1,5 @@
-// Decides whether a refused request is worth another try, and to which node a client connects next. Pure.
+// Decides whether a refused request is worth another try, and to which node a client connects next. The functions are
+// pure.
 
 import { ERRORS, type ErrorCode } from '@rockpool/protocol';
 import { fraction } from '../../base/backoff.ts';
@@ -15,12 +16,15 @@ const FINAL: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
 
 export type NextTry = 'none' | 'here' | 'elsewhere';
 
-/** Whether the same request may succeed later: there was no majority, too much load, or a rate limit. */
+/**
+ * Returns true if the error is transient, so that the same request may succeed later: there was no majority, too much
+ * load, or a rate limit.
+ */
 export function isPassing(code: ErrorCode): boolean {
   return ERRORS[code].retry !== 'never' && !FINAL.has(code);
 }
 
-/** `others`: the running nodes except the one that refused. */
+/** `others` are the running nodes except the node that refused the request. */
 export function nextTry(code: ErrorCode, others: NodeStatuses): NextTry {
   if (!isPassing(code)) return 'none';
   // A node may be cut off from the leader, while another node reaches both.
@@ -28,7 +32,7 @@ export function nextTry(code: ErrorCode, others: NodeStatuses): NextTry {
   return isCutOff || ERRORS[code].retry === 'elsewhere' ? 'elsewhere' : 'here';
 }
 
-/** The path to a random one of these running nodes. On every third attempt, the front door picks the node instead. */
+/** Returns the URL path of a random running node. On every third attempt, the reverse proxy picks the node instead. */
 export function nextPath(others: NodeStatuses, attempt: number, random: Random): string {
   const pick = others[Math.floor(fraction(random) * others.length)];
   return pick === undefined || attempt % 3 === 0 ? '/ws' : `/n/${pick.name}/ws`;

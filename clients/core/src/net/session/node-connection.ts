@@ -1,5 +1,5 @@
-// One WebSocket to one node: hello, numbered requests and their responses, heartbeat. Session reconnects to
-// other nodes.
+// Runs one WebSocket to one node: the hello, numbered requests with their responses, and the heartbeat. Reconnecting to
+// other nodes is the job of `Session`.
 
 import {
   type Bytes,
@@ -28,16 +28,22 @@ import {
 } from '../limits.ts';
 import type { NodeRequest, NodeResponse } from './node-request.ts';
 
-/** 'closed' when the socket ended first: whether the node executed the request is unknown. */
+/**
+ * The outcome is 'closed' if the socket ended before the response, in which case it is unknown whether the node
+ * executed the request.
+ */
 export type RequestOutcome = NodeResponse | 'closed';
 
 export interface NodeConnectionEvents {
   onHello(hello: ServerHello): void;
-  /** The node speaks another version, and the socket ends next. `hello` is set if this version can read it. */
+  /**
+   * Called when the node speaks another protocol version, just before the socket is closed. `hello` is set if this
+   * version can decode the frame.
+   */
   onOtherVersion?(version: number, hello: ServerHello | undefined): void;
   onPush(frame: ServerFrame): void;
   onEnd(code: number): void;
-  /** Whether nobody would mind if a dead socket were noticed later. */
+  /** Returns true if the heartbeat may slow down, because it does no harm to notice a dead socket later. */
   mayRest?(): boolean;
 }
 
@@ -52,13 +58,16 @@ export class NodeConnection {
   readonly #events: NodeConnectionEvents;
   readonly #socket: Socket;
   readonly #pending = new Map<number, Pending>();
-  /** Most signals get no answer, so they do not count against the limit of pending requests. */
+  /**
+   * Signals are tracked separately and do not count against the limit of pending requests, because most signals get no
+   * answer.
+   */
   readonly #signals = new Map<number, Pending>();
   #isCheckingSilence = false;
   #next = 1;
   #framesReceived = 0;
   #heardMs = Number.POSITIVE_INFINITY;
-  /** The next ping is more than HEARTBEAT_MS after the last frame. */
+  /** True while the heartbeat is slowed down, so that the next ping comes more than HEARTBEAT_MS after the last frame. */
   #isResting = false;
   #ended = false;
   readonly #endListeners = new Set<() => void>();
@@ -85,7 +94,10 @@ export class NodeConnection {
     return this.#ended;
   }
 
-  /** A device that had been running would have closed the socket by now. One that something depends on is only probed. */
+  /**
+   * Returns true if the device must have slept, because a running device would have closed a socket that was silent for
+   * this long. Returns false while listeners depend on the socket, which is then only probed.
+   */
   get hasSlept(): boolean {
     if (this.#endListeners.size > 0) return false;
     return this.#clock.nowMs() - this.#heardMs > this.#pauseMs + HEARTBEAT_SILENCE_MS;
@@ -95,7 +107,7 @@ export class NodeConnection {
     return this.#isResting ? RESTING_HEARTBEAT_MS : HEARTBEAT_MS;
   }
 
-  /** Sends the next ping when a socket that never rests would, which may be now. */
+  /** Returns to the normal heartbeat rate. If the next ping is overdue at that rate, it is sent at once. */
   endRest(): void {
     if (!this.#isResting || this.#ended) return;
     this.#isResting = false;
@@ -122,7 +134,8 @@ export class NodeConnection {
     const receivedBefore = this.#framesReceived;
     return new Promise((resolve) => {
       const cancelTimer = this.#clock.after(timeoutMs, () => {
-        // A node that sent nothing at all is out of reach. Another one can answer the request.
+        // A node that has sent nothing at all since the request is unreachable. The socket is closed, so that another
+        // node can answer the request.
         if (this.#framesReceived === receivedBefore) this.close();
         const detail = `the node did not answer the request ${frame.type} in time`;
         this.#settle(re, refuse('CLUSTER_TIMEOUT', detail));
@@ -133,8 +146,8 @@ export class NodeConnection {
   }
 
   /**
-   * Sends a ping now, and closes the socket if no reply arrives soon. The timeout is longer while listeners
-   * depend on this connection, so that a slow network does not end it.
+   * Sends a ping at once, and closes the socket if no reply arrives soon. The timeout is longer while listeners depend
+   * on this connection, so that a slow network does not end the connection.
    */
   async probe(): Promise<void> {
     const silenceMs =
@@ -149,7 +162,10 @@ export class NodeConnection {
     this.#end(1000);
   }
 
-  /** Nodes answer a signal only to refuse it (HUB-14). Any other frame shows that the node is there. */
+  /**
+   * Sends a signal. Nodes answer a signal only to refuse it (HUB-14), so any other frame counts as proof that the node
+   * is reachable.
+   */
   #signal(frame: NodeRequest): Promise<RequestOutcome> {
     if (this.#signals.size >= SIGNALS_PENDING_MAX)
       return Promise.resolve(refuse('LIMIT_RATE', 'too many signals were sent at once'));
@@ -246,7 +262,7 @@ function toResponse(frame: ServerFrame): NodeResponse {
   return retryAfterMs === undefined ? refused : { ...refused, retryAfterMs };
 }
 
-/** Our own close codes (4000 and up) and a normal close do not mean that the node crashed. */
+/** Rockpool's own close codes (4000 and up) and a normal close do not mean that the node crashed. */
 export function isCrash(code: number): boolean {
   return code !== 1000 && code < 4000;
 }

@@ -1,4 +1,4 @@
-// What a client asks a node, and what it gets back.
+// Defines the types of a client's requests to a node, and of the node's responses.
 
 import type { ClientFrame, Refusal, ServerFrame } from '@rockpool/protocol';
 
@@ -6,7 +6,7 @@ type WithoutNumber<T> = T extends { readonly re: number } ? Omit<T, 're'> : neve
 /** A client frame without its request number. */
 export type NodeRequest = WithoutNumber<ClientFrame>;
 export interface Refused extends Refusal {
-  /** When to retry, if the node said so. */
+  /** The delay before a retry, if the node has named a delay. */
   readonly retryAfterMs?: number;
 }
 export type NodeResponse = { readonly ok: true; readonly value: ServerFrame } | Refused;

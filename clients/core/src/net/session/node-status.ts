@@ -1,5 +1,5 @@
-// Which nodes are running, for display. The nodes detect a crash some seconds late, so a node whose socket
-// just broke counts as stopped until their list is up to date.
+// Tracks which nodes are running, for display. The nodes detect a crash some seconds late, so a node whose socket has
+// just broken counts as stopped until the cluster's node list is up to date.
 
 import type { NodeState } from '@rockpool/protocol';
 import type { NodeView } from '../../view/client.ts';
@@ -8,9 +8,9 @@ import { NODE_BACK_SHOWN_MS, NODE_SUSPECT_MS } from '../limits.ts';
 export interface NodeStatus {
   readonly name: string;
   readonly up: boolean;
-  /** When the node came back; 0 if it has not stopped in this run. */
+  /** The time at which the node came back, or 0 if the node has not stopped while this client has been running. */
   readonly restartedMs: number;
-  /** Until then, a report that the node is running is ignored. */
+  /** Until this time, a report that the node is running is ignored. */
   readonly suspectUntilMs: number;
 }
 
@@ -41,7 +41,7 @@ export function applyNodeList(
   return { statuses: next, stopped, restarted };
 }
 
-/** The socket to this node broke without a close frame. */
+/** Marks a node as stopped after its socket broke without a close frame. */
 export function markNodeStopped(
   statuses: NodeStatuses,
   name: string,
@@ -62,7 +62,10 @@ export function nodeViews(statuses: NodeStatuses, nowMs: number): readonly NodeV
   }));
 }
 
-/** A group may have just three voters, so only the loss of one node among three or more is sure to leave a majority. */
+/**
+ * A Raft group may have just three voters, so a majority is certain to remain only if at most one node out of three or
+ * more has stopped.
+ */
 export function mayLackMajority(statuses: NodeStatuses): boolean {
   const stopped = statuses.filter(({ up }) => !up).length;
   return stopped > (statuses.length >= 3 ? 1 : 0);

@@ -6,13 +6,14 @@ import { NodeConnection } from './node-connection.ts';
 
 interface Events {
   onPush?(frame: ServerFrame): void;
-  /** Called only for the connection that is returned. */
+  /** Called only for the connection that is returned, not for failed attempts. */
   onEnd?(): void;
 }
 
 /**
- * Resolves after the node's hello, or with undefined if none came. The caller closes the connection. Nodes are upgraded
- * one by one, so after a node of another version each other running node is tried once.
+ * Resolves with the connection after the node's hello, or with undefined if no hello came. The caller closes the
+ * connection. Nodes are upgraded one by one, so if a node speaks another version, every other running node is tried
+ * once.
  */
 export async function openNodeConnection(
   { sockets, clock }: Pick<Platform, 'clock' | 'sockets'>,

@@ -1,4 +1,4 @@
-// Why the servers do not accept this device, and how a person learns of it.
+// Classifies why the servers do not accept this device, and decides what the user is told.
 
 import type { Refusal, ServerHello } from '@rockpool/protocol';
 import { failed } from '../../base/result.ts';
@@ -11,7 +11,7 @@ import {
 import { say } from '../texts.ts';
 import type { RequestOutcome } from './node-connection.ts';
 
-/** Lasting refusals, as the view shows them. */
+/** Maps each lasting refusal to the flags that the view shows for it. */
 export const REFUSED_VIEWS = {
   cluster: { isOtherCluster: true },
   device: { isDeviceUnknown: true },
@@ -21,7 +21,10 @@ export const REFUSED_VIEWS = {
   deleted: { isSuspended: true, isDeleted: true },
 } as const;
 
-/** Why the servers do not know a device: it was signed out, they lack its account for good, or its links can be brought back. */
+/**
+ * Why the servers do not know a device: it was signed out (`device`), its account is gone for good (`account`), or its
+ * chain entries were lost and can be restored (`forgotten`).
+ */
 export type WhyUnknown = 'device' | 'account' | 'forgotten';
 
 export function reconnectMaxMs(refused: keyof typeof REFUSED_VIEWS | undefined): number {
@@ -31,7 +34,7 @@ export function reconnectMaxMs(refused: keyof typeof REFUSED_VIEWS | undefined):
     : RECONNECT_MAX_MS;
 }
 
-/** Undefined if the next try may succeed. */
+/** Returns the kind of a lasting refusal, or undefined if the next try may succeed. */
 export function refusedAs(
   { code }: Refusal,
   { grace }: ServerHello,
@@ -41,7 +44,7 @@ export function refusedAs(
   return code === 'AUTH_DEVICE_UNKNOWN' && grace === undefined ? 'device' : undefined;
 }
 
-/** The servers do not know the device, and are in a recovery window in which they may have lost it. */
+/** Returns true if the servers do not know the device and are in a recovery window, in which they may have lost the device. */
 export function isLostByServers(
   answer: Exclude<RequestOutcome, 'closed'>,
   { grace }: ServerHello,
@@ -49,7 +52,7 @@ export function isLostByServers(
   return grace !== undefined && !answer.ok && answer.code === 'AUTH_DEVICE_UNKNOWN';
 }
 
-/** The text for a person about why authentication failed. */
+/** Returns the message that tells the user why authentication failed. */
 export function refusalMessage(refusal: Refusal, hello: ServerHello): Text {
   return isLostByServers(refusal, hello)
     ? say('lostByServers')

@@ -1,3 +1,5 @@
+// Sends a WebRTC signal to another device through a node.
+
 import type { Ref } from '@rockpool/protocol';
 import type { NodeRequest } from './node-request.ts';
 import type { Session } from './session.ts';
@@ -5,8 +7,8 @@ import type { Session } from './session.ts';
 const TRIES_MAX = 3;
 
 /**
- * Resolves at once: nodes do not confirm signals. Sends again only what a rate limit refused. Other lost signals are
- * replaced by the next attempt to connect.
+ * Resolves at once, because nodes do not confirm signals. A signal is sent again only if a rate limit refused it; other
+ * lost signals are replaced by the next connection attempt.
  */
 export async function sendSignal(
   session: Session,

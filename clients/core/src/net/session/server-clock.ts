@@ -1,4 +1,4 @@
-// Estimates the servers' time. Each hello contains it. When this device's clock jumps, because it was set or
+// Estimates the servers' time from the time in each hello frame. When this device's clock jumps, because it was set or
 // the device slept, a node is asked again.
 
 import type { ServerHello } from '@rockpool/protocol';
@@ -6,12 +6,12 @@ import type { Platform } from '../../base/ports.ts';
 import { openNodeConnection } from './open-node-connection.ts';
 
 /**
- * A clock that is off by more than this is reported. Other devices refuse records from more than ten minutes
- * ahead.
+ * A clock that is off by more than this amount is reported to the user. Other devices refuse records that are dated
+ * more than ten minutes ahead.
  */
 const CLOCK_ERROR_MAX_MS = 5 * 60_000;
 const CHECK_MS = 10_000;
-/** Browsers delay timers of background pages by up to a minute. */
+/** The threshold is above a minute, because browsers delay the timers of background pages by up to a minute. */
 const CLOCK_JUMP_MIN_MS = 90_000;
 
 export class ServerClock {
@@ -21,7 +21,7 @@ export class ServerClock {
   #isKnown = false;
   #cancelCheck: () => void = () => {};
 
-  /** `onServerTime`: the servers' time is known for the first time, or this device's clock was set. */
+  /** `onServerTime` is called when the servers' time is first known, and again after this device's clock was set. */
   constructor(platform: Pick<Platform, 'clock' | 'sockets'>, onServerTime: () => void) {
     this.#platform = platform;
     this.#onServerTime = onServerTime;
@@ -31,7 +31,7 @@ export class ServerClock {
     return this.#platform.clock.nowMs() + this.#offsetMs;
   }
 
-  /** How far this device's clock is ahead (negative: behind); 0 where it is right. */
+  /** Returns how far this device's clock is ahead (negative if behind), or 0 if the clock is within the tolerance. */
   get aheadMs(): number {
     return Math.abs(this.#offsetMs) > CLOCK_ERROR_MAX_MS ? -this.#offsetMs : 0;
   }

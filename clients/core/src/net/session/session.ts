@@ -1,5 +1,5 @@
-// Keeps this device connected to some node of the cluster: authenticates on each connection, and changes to
-// another node when one stops. Callers need not know which node responds.
+// Keeps this device connected to some node of the cluster: authenticates on each connection, and switches to another
+// node when the current node stops. Callers need not know which node responds.
 
 import {
   equalBytes,
@@ -49,14 +49,17 @@ import { ServerClock } from './server-clock.ts';
 
 export interface SessionDeps {
   device(): SessionDevice | undefined;
-  /** The socket is authenticated. Subscriptions and presence must be requested again. */
+  /** Called when the socket is authenticated. Subscriptions and presence must then be requested again. */
   onOnline(): void;
-  /** The servers were restored from an older state without this device. Send them the stored links with `ask`. */
+  /**
+   * Called when the servers were restored from an older state without this device. The callee sends the servers the
+   * stored chain entries with `ask`.
+   */
   onDeviceUnknown(ask: Ask): Promise<void>;
-  /** Undefined if the servers did not say. */
+  /** Asks why the servers do not know this device. Resolves with undefined if the servers did not say. */
   whyUnknown(ask: Ask): Promise<WhyUnknown | undefined>;
   onPush(frame: ServerFrame): void;
-  /** This device's clock was compared with the servers' for the first time, or after it was set. */
+  /** Called when this device's clock has been compared with the servers' time for the first time, or after the clock was set. */
   onServerTime(): void;
   onNodeStopped(): void;
   onChange(): void;
@@ -69,7 +72,7 @@ interface Waiter {
   readonly settle: (connection: NodeConnection | undefined) => void;
 }
 
-/** Failed attempts before the person is informed. */
+/** The user is informed only after this many failed attempts to connect. */
 const SILENT_ATTEMPTS_MAX = 3;
 
 export class Session {
@@ -83,16 +86,19 @@ export class Session {
   #isBehind = false;
   #nodes: NodeStatuses = [];
   #lastNodeList: readonly NodeState[] = [];
-  /** Node whose socket broke. Reported as stopped once another node responds: our network may be the cause. */
+  /**
+   * The node whose socket broke. The node is reported as stopped only once another node responds, because this device's
+   * network may be the cause.
+   */
   #suspectNode: string | undefined;
   #lastHello: ServerHello | undefined;
   #attempt = 0;
   #usedMs = 0;
   #stopped = false;
   #isErrorShown = false;
-  /** Set while another cluster answers, or the servers do not accept this device. */
+  /** The reason for a lasting refusal: another cluster answers, or the servers do not accept this device. */
   #refused: keyof typeof REFUSED_VIEWS | undefined;
-  /** Set while no running node speaks this version. */
+  /** The error is set while no running node speaks this client's protocol version. */
   #versionError: ActionError | undefined;
   /** The names of the nodes that have answered in another version. */
   readonly #ofOtherVersion = new Set<string>();
@@ -142,7 +148,7 @@ export class Session {
     return { ...base, status: 'online', node: hello.name };
   }
 
-  /** Whether the servers lack links that this device has. */
+  /** Records whether the servers lack chain entries that this device has. */
   setBehind(isBehind: boolean): void {
     if (isBehind === this.#isBehind) return;
     this.#isBehind = isBehind;
@@ -157,7 +163,7 @@ export class Session {
     return this.#isAuthenticated;
   }
 
-  /** The servers' time, for expiries. Records use this device's own clock. */
+  /** Returns the servers' time, which is used for expiries. Records use this device's own clock. */
   nowMs(): number {
     return this.#serverClock.nowMs();
   }
@@ -166,7 +172,7 @@ export class Session {
     return this.#serverClock.isRight;
   }
 
-  /** The current connection once it is ready; undefined after the timeout. */
+  /** Resolves with the current connection once it is ready, or with undefined after the timeout. */
   connection(need: Readiness, timeoutMs = REQUEST_TIMEOUT_MS): Promise<NodeConnection | undefined> {
     if (this.#isReady(need)) return Promise.resolve(this.#connection);
     return new Promise((resolve) => {
@@ -221,7 +227,7 @@ export class Session {
       this.#onAuthenticated();
   }
 
-  /** Tries to authenticate the current socket as this device. False if the cluster does not know it. */
+  /** Tries to authenticate the current socket as the given device. Returns false if the cluster does not know that device. */
   async authenticateAs(device: SessionDevice): Promise<boolean> {
     const connection = await this.connection('hello');
     if (connection?.hello === undefined || !equalBytes(connection.hello.realm, device.realm))
@@ -229,7 +235,7 @@ export class Session {
     return this.#auth(connection, connection.hello, device, false);
   }
 
-  /** Replaces a socket that is authenticated, because this device has another account or other keys now. */
+  /** Replaces an authenticated socket after this device's account or keys have changed. */
   reconnect(): void {
     if (this.#isAuthenticated) this.#connection?.close();
   }
@@ -246,20 +252,23 @@ export class Session {
     await this.connection('auth');
   }
 
-  /** The person does something, and may send next. So a socket that has died during a rest must be noticed now. */
+  /**
+   * Returns to the normal heartbeat rate when the user is active. The user may send something next, so a socket that
+   * died during the slow heartbeat must be noticed at once.
+   */
   endRest(): void {
     this.#usedMs = this.#platform.clock.nowMs();
     this.#connection?.endRest();
   }
 
-  /** Agents never rest, because others count on reaching them. */
+  /** Agents never slow their heartbeat, because other devices count on reaching them. */
   get #mayRest(): boolean {
     const { clock, poolsSleep } = this.#platform;
     const isUnused = clock.nowMs() > this.#usedMs + RESTING_AFTER_MS;
     return poolsSleep === true && this.#isAuthenticated && isUnused;
   }
 
-  /** If a page that comes back was frozen, it must not take what it knew for current, or wait on a dead socket. */
+  /** A page that becomes visible again may have been frozen, so it must not trust its old state or wait on a dead socket. */
   onVisibilityChanged(): void {
     const isBack = !this.#platform.visibility?.isHidden();
     if (isBack && this.#connection?.hasSlept) this.#connection.close();
@@ -296,7 +305,7 @@ export class Session {
     this.#deps.onChange();
   }
 
-  /** Nodes are upgraded one by one, so the device counts as refused only when it has tried the others. */
+  /** Nodes are upgraded one by one, so a version error is reported only after the other nodes have been tried. */
   #onOtherVersion(version: number, hello: ServerHello | undefined): void {
     if (hello !== undefined) {
       this.#ofOtherVersion.add(hello.name);
@@ -306,7 +315,7 @@ export class Session {
     if (hasUntried && this.#attempt < SILENT_ATTEMPTS_MAX) return;
     const code = version > WIRE_VERSION ? 'CLIENT_OUTDATED' : 'SERVERS_OUTDATED';
     if (this.#versionError?.code !== code) this.#versionError = failed(code).error;
-    // Any of the nodes may be the next to be upgraded.
+    // All nodes are tried again, because any node may be the next to be upgraded.
     if (!hasUntried) this.#ofOtherVersion.clear();
     for (const waiter of [...this.#waiters]) waiter.settle(undefined);
   }
@@ -430,7 +439,7 @@ export class Session {
     this.#suspectNode = undefined;
     if (name === undefined || name === answering) return;
     this.#applyNodeChange(markNodeStopped(this.#nodes, name, clock.nowMs()));
-    // If the other nodes still list the node as running by then, only the socket had broken.
+    // If the other nodes still list the node as running after this delay, only the socket had broken.
     clock.after(NODE_SUSPECT_MS, () => this.#updateNodes(this.#lastNodeList));
   }
 
@@ -465,7 +474,8 @@ export class Session {
       if (this.#refused === 'forgotten') this.#refused = undefined;
       return this.#notifyError(refusalMessage(refusal, hello));
     }
-    // A device that counts as signed out is offered to delete its data, so in doubt the next attempt decides.
+    // On a device that counts as signed out, the user is offered to delete its data. So if the reason for the refusal
+    // is unclear, the decision waits for the next attempt.
     const mayBeLost = refused === 'device' && this.#refused !== 'device';
     const why = mayBeLost ? await this.#deps.whyUnknown(askOver(connection)) : refused;
     if (why === undefined || this.#isAuthenticated) return;
@@ -473,7 +483,7 @@ export class Session {
     this.#settleWaiters('auth');
   }
 
-  /** Shows a lasting problem once, until the next success. */
+  /** Shows a lasting error only once until the next successful authentication. */
   #notifyError(text: Text): void {
     if (this.#isErrorShown) return;
     this.#isErrorShown = true;

@@ -1,7 +1,7 @@
-// How much of each log each recipient has. Devices pass this on, so that an author learns of a delivery through whichever
-// member brought it. It is a claim of members and has no effect but words on a screen.
-// While the author is online, news goes only towards the author's devices: if every device learned of every other, the cost
-// of a message would grow with the square of the pool. The other neighbours are told once the author has left.
+// Tracks how much of each log each recipient has. Devices pass these claims on, so that an author learns of a delivery
+// through whichever member carried it. Claims are unverified and affect only the status on the screen. While the author
+// is online, updates go only towards the author's devices: if every device learned of every other, the cost of a
+// message would grow with the square of the pool's size. The other neighbours are told once the author is offline.
 
 import {
   DELIVERY_LOGS_PER_FRAME_MAX,
@@ -26,47 +26,50 @@ export interface DeliveriesDeps {
   readonly platform: Platform;
   readonly writer: RowWriter;
   readonly pool: Ref;
-  /** This device (hex). */
+  /** This device's id, in hex. */
   readonly device: string;
   readonly recipients: {
-    /** The numbers of all recipients. */
+    /** Returns the numbers that identify the recipients (see recipients.ts). */
     all(): ReadonlySet<number>;
-    /** The recipient for whom a device (hex) fetches messages. */
+    /** Returns the number of the recipient for whom a device (hex id) fetches messages. */
     ofDevice(device: string): number | undefined;
   };
-  /** The length of a log on this device, counting only the part whose delivery is shown to its author. */
+  /** Returns the length of a log on this device, counting only the part whose delivery is shown to the log's author. */
   lengthOf(logKey: string): number;
-  /** The online devices (hex) of the person who writes a log, maybe including this one. */
+  /** Returns the online devices (hex ids) of the user who writes the log, which may include this device. */
   authorDevices(logKey: string): readonly string[];
   changed(logKey: string): void;
 }
 
 interface Listener {
-  /** By log: how much of it the device had when it last said so. */
+  /** For each log key, the length of the log that the peer last reported to store. */
   readonly stored: Map<string, number>;
-  /** By log: the newest change, and what the device held, when it was last told. */
+  /** For each log key, the log's change count and the peer's stored length at the time when the peer was last updated. */
   readonly told: Map<string, { readonly change: number; readonly stored: number }>;
 }
 
 interface Claim {
   readonly length: number;
-  /** The log's change count when this claim was made. With it, a change costs nothing for neighbours that are not told. */
+  /**
+   * The log's change count when this claim was made. With the count, a change needs no bookkeeping for neighbours that
+   * are not updated.
+   */
   readonly change: number;
-  /** The device (hex) that passed it on, and need not be told. */
+  /** The device (hex id) that passed the claim on, and so need not be sent the claim. */
   readonly from?: string | undefined;
 }
 
 export class Deliveries {
   readonly #deps: DeliveriesDeps;
-  /** By log and recipient. */
+  /** The claims, by log key and then by recipient number. */
   readonly #lengths = new Map<string, Map<number, Claim>>();
   readonly #listeners = new Map<Peer, Listener>();
   readonly #unsaved = new Set<string>();
-  /** Logs that have news, or whose way to the author may have changed. */
+  /** The logs that have unsent updates, or whose route to the author may have changed. */
   readonly #due = new Set<string>();
-  /** Logs whose news goes to all neighbours, because it came from a device that found no way to the author. */
+  /** The logs whose updates go to all neighbours, because an update came from a device that found no route to the author. */
   readonly #spreading = new Set<string>();
-  /** By log: the number of changes since the start. */
+  /** For each log key, the number of changes since the pool was opened. */
   readonly #changes = new Map<string, number>();
   #cancelTimer: (() => void) | undefined;
 
@@ -89,12 +92,12 @@ export class Deliveries {
     return this.#lengths.get(logKey)?.get(recipient)?.length ?? 0;
   }
 
-  /** Grows whenever `lengthAt` does for this log. */
+  /** Returns a counter that grows whenever `lengthAt` grows for this log. */
   changesOf(logKey: string): number {
     return this.#changes.get(logKey) ?? 0;
   }
 
-  /** Whether any device has said how much of this log it has. */
+  /** Returns true if any device has reported how much of this log it has. */
   knows(logKey: string): boolean {
     return this.#lengths.has(logKey);
   }
@@ -107,13 +110,19 @@ export class Deliveries {
     if (this.#listeners.delete(peer)) this.onPathsChanged();
   }
 
-  /** Devices have come or gone, so other neighbours may need what was held back. */
+  /**
+   * Marks all logs as due after devices have come or gone, because other neighbours may need the claims that were not
+   * sent to them.
+   */
   onPathsChanged(): void {
     for (const logKey of this.#lengths.keys()) this.#due.add(logKey);
     if (this.#due.size > 0) this.#flushSoon();
   }
 
-  /** A connected device (hex) has this much of these logs. It now accepts claims up to these lengths, so they are sent to it. */
+  /**
+   * Records how much of these logs a connected device (hex id) stores. The device accepts claims up to these lengths,
+   * so such claims are sent to it.
+   */
   onStored(holder: string, lengths: readonly LogLength[]): void {
     if (this.#deps.recipients.all().size === 0) return;
     const recipient = this.#deps.recipients.ofDevice(holder);
@@ -141,14 +150,15 @@ export class Deliveries {
     return authorDevices(logKey).some((target) => isCloser(device, from.device, target));
   }
 
-  /** Takes over the lengths that have grown, and passes only those on. Returns false if none has. */
+  /** Applies the claims whose lengths have grown, and passes on only those claims. Returns false if no length has grown. */
   #raise(logKey: string, claims: DeliveredLog[2], from?: string): boolean {
     const recipients = this.#deps.recipients.all();
     const stored = this.#deps.lengthOf(logKey);
     const change = (this.#changes.get(logKey) ?? 0) + 1;
     let isRaised = false;
     for (const [recipient, claimed] of claims) {
-      // Otherwise one false claim would cover all messages that are not written yet.
+      // A claim is capped at the local length of the log, because otherwise one false claim would cover all future
+      // messages.
       const length = Math.min(claimed, stored);
       if (!recipients.has(recipient) || length <= this.lengthAt(recipient, logKey)) continue;
       const lengths = this.#lengths.get(logKey) ?? new Map<number, Claim>();
@@ -187,7 +197,7 @@ export class Deliveries {
     if (unsent.size > 0) this.#flushSoon();
   }
 
-  /** The neighbours (hex) that are told about a log now. */
+  /** Returns the neighbours (hex ids) that get the updates about a log. */
   #routeOf(logKey: string, neighbours: readonly string[]): readonly string[] {
     const { device, authorDevices } = this.#deps;
     const targets = authorDevices(logKey);
@@ -196,7 +206,7 @@ export class Deliveries {
     return nextHops(device, neighbours, others) ?? neighbours;
   }
 
-  /** Returns the logs for which the channel had no room. */
+  /** Sends the peer the claims that are new to it. Returns the logs that were not sent because the channel's buffer was full. */
   #tell(peer: Peer, { stored, told }: Listener, keys: readonly string[]): readonly string[] {
     for (let at = 0; at < keys.length; at += DELIVERY_LOGS_PER_FRAME_MAX) {
       if (peer.controlBufferedBytes > CONTROL_BUFFER_HIGH_BYTES) return keys.slice(at);
@@ -205,7 +215,8 @@ export class Deliveries {
         const now = { change: this.#changes.get(key) ?? 0, stored: stored.get(key) ?? 0 };
         if (now.change === before.change && now.stored === before.stored) return [];
         told.set(key, now);
-        // A device cuts a claim to the length of its own log, so it is told again when that log has grown.
+        // A device caps a claim at the length of its own copy of the log, so the claim is sent again when that copy has
+        // grown.
         const isUntold = ({ length, change, from }: Claim) =>
           from !== peer.device &&
           (change > before.change || Math.min(length, now.stored) > before.stored);
@@ -217,7 +228,7 @@ export class Deliveries {
     return [];
   }
 
-  /** Saves the changed claims. If the store is full, other devices send them again. */
+  /** Saves the changed claims. If the store is full, other devices send the claims again. */
   save(): void {
     const { writer, pool } = this.#deps;
     this.#cancelTimer?.();

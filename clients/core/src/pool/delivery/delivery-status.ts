@@ -1,4 +1,4 @@
-// How far a message of this person has come. It claims only what the view proves.
+// Derives the delivery status of the user's own messages. The status claims only what the pool's view proves.
 
 import { recordPlace } from '../../records/logs/entry-id.ts';
 import type { FileEntry, Id, TextEntry } from '../../view/entries.ts';
@@ -8,25 +8,31 @@ import { has } from '../unread/runs.ts';
 
 export interface DeliveryStatus {
   /**
-   * - `here`: no recipient is known to have it, and it is not in the mailbox.
-   * - `left`: it is left in the mailbox.
-   * - `delivered`: at least one recipient has all of it.
-   * - `seen`: it is delivered, and somebody has said that they have seen it.
+   * - `here`: no recipient is known to have the message, and it is not in the mailbox.
+   * - `left`: the message has been uploaded to the mailbox.
+   * - `delivered`: at least one recipient has the whole message.
+   * - `seen`: the message is delivered, and somebody has reported seeing it.
    */
   readonly state: 'here' | 'left' | 'delivered' | 'seen';
-  /** The recipients who are known to have it: members or, in "My devices", devices. */
+  /** The recipients who are known to have the message: members or, in "My devices", devices. */
   readonly reached: readonly Id[];
-  /** Those for whom it waits. Somebody of whom nothing is known is in neither list, as is everybody in a pool of over 100. */
+  /**
+   * The recipients who are known to lack the message. A recipient of whom nothing is known is in neither `reached` nor
+   * `awaited`; in a pool of over 100 that applies to everybody.
+   */
   readonly awaited: readonly Id[];
-  /** No recipient is missing from `reached`. */
+  /** True if no recipient is missing from `reached`. */
   readonly isWithAll: boolean;
-  /** All of it is in the mailbox, also if some have it already. */
+  /** True if the whole message is in the mailbox, even if some recipients have it already. */
   readonly isUploaded: boolean;
-  /** It has no recipient, and all of it is in the pool's backup. */
+  /** Set if the message has no recipient, and the whole message is in the pool backup. */
   readonly isBackedUp?: true;
-  /** Somebody would not be notified of it if this device stopped now, so the person must not take it for sent. */
+  /**
+   * Set if some recipient would not be notified of the message if this device stopped at once, so the user must not
+   * consider the message sent.
+   */
   readonly isUnpushed?: true;
-  /** The number of other devices that are known to have all of it, including the person's own. */
+  /** The number of other devices that are known to have the whole message, including the user's own devices. */
   readonly copies: number;
 }
 
@@ -41,7 +47,7 @@ type Reach = Pick<DeliveryStatus, 'reached' | 'awaited' | 'copies'> & {
   readonly all: number;
 };
 
-/** Undefined for the messages of others, and for one of which only the device that has sent it knows more. */
+/** Returns undefined for other people's messages, and for a message whose status is known only to the device that sent it. */
 export function deliveryStatus(entry: Message, pool: Pool): DeliveryStatus | undefined {
   if (!entry.mine) return undefined;
   const ofRecord = recordReach(entry, pool);
@@ -50,24 +56,32 @@ export function deliveryStatus(entry: Message, pool: Pool): DeliveryStatus | und
   const isUploaded = isInMailbox(entry, pool);
   const isKnown = entry.kind === 'text' || entry.transfer.isUnsent || !ofRecord.isDelivered;
   if (!isDelivered && !isUploaded && (!isKnown || mayBeRestored(entry, pool))) return undefined;
-  // Whoever has seen the card of a file, or a text before its edit, may still lack the message.
+  // A message counts as seen only if it is delivered, because somebody who has seen a file's card, or a text before its
+  // edit, may still lack the message.
   const isSeen = isDelivered && (entry.seenBy?.length ?? 0) > 0;
   const state = isSeen ? 'seen' : isDelivered ? 'delivered' : isUploaded ? 'left' : 'here';
   const isWithAll = all > 0 && reach.reached.length === all;
   const isUnpushed = !isWithAll && pool.unpushed?.includes(entry.id);
-  // The partner of a new chat is listed as a member, but is no recipient until they join.
+  // The member count is checked too, because the partner of a new private chat is listed as a member but is not a
+  // recipient until they join.
   const isBackedUp = all === 0 && pool.members.length === 1 && isInBackup(entry, pool);
   const flags = { ...(isUnpushed && { isUnpushed }), ...(isBackedUp && { isBackedUp }) };
   return { state, ...reach, isWithAll, isUploaded, ...flags };
 }
 
-/** The mark, if its state is `here`. It is for passes over all messages, and leaves the recipients of mailed ones uncounted. */
+/**
+ * Returns the delivery status only if its state is `here`. The function is meant for passes over all messages, so it
+ * skips counting the recipients of messages in the mailbox.
+ */
 export function statusIfHere(entry: Message, pool: Pool): DeliveryStatus | undefined {
   const status = entry.mine && !isInMailbox(entry, pool) ? deliveryStatus(entry, pool) : undefined;
   return status?.state === 'here' ? status : undefined;
 }
 
-/** Only the device that has written a message knows who has got it, and that may be lost, or may have missed the receipts. */
+/**
+ * Returns true if the message may have been restored from the pool backup. Only the device that wrote a message knows
+ * who has received it, and that device may be lost or may have missed the receipts.
+ */
 function mayBeRestored(
   { deviceId, timeMs }: Message,
   { backup, members, mailEndedMs = 0 }: Pool,
@@ -79,7 +93,7 @@ function mayBeRestored(
   );
 }
 
-/** Who has the text with its newest edit, or the card of the file. */
+/** Returns who has the message's record: the text with its newest edit, or the file's card. */
 function recordReach(entry: Message, { id, members, delivery = [] }: Pool): Reach {
   const copies = entry.heldByOthers;
   if (entry.whisperTo !== undefined) {
@@ -88,26 +102,26 @@ function recordReach(entry: Message, { id, members, delivery = [] }: Pool): Reac
     return { reached, awaited, copies, all: 1, isDelivered: copies > 0 };
   }
   const [logKey, seq] = recordPlace(entry.id);
-  // A newcomer from whom the message is hidden stores its header only, and is no recipient.
+  // A newcomer from whom the message is hidden stores only its header, and is not a recipient.
   const recipients = delivery.filter(({ hiddenBeforeMs = 0 }) => entry.timeMs >= hiddenBeforeMs);
   const [holding, lacking]: [Id[], Id[]] = [[], []];
   for (const { id, lengths } of recipients) {
     const length = lengths?.[logKey];
     if (length !== undefined) (seq < length ? holding : lacking).push(id);
   }
-  // The lengths say nothing of an edit, which is in another log.
+  // The recipients' log lengths say nothing about an edit, because the edit is in another log.
   const isEdited = entry.kind === 'text' && entry.versions !== undefined;
   const reached = isEdited ? [] : holding;
   const isOwnPool = id === entry.author.userId;
   const ownDevices = members.find(({ isMe }) => isMe)?.devices.length ?? 1;
-  // More copies than the person has other devices prove that somebody else has one.
+  // If there are more copies than the user has other devices, somebody else must have a copy.
   const isDelivered = reached.length > 0 || copies > (isOwnPool ? 0 : ownDevices - 1);
   const isSeen = !isEdited && (entry.seenBy?.length ?? 0) > 0;
   const awaited = lacking.filter((it) => !entry.seenBy?.includes(it));
   return { reached, awaited, copies, all: recipients.length, isDelivered: isDelivered || isSeen };
 }
 
-/** Who has the card and the content of the file. */
+/** Returns who has both the card and the content of the file. */
 function contentReach({ transfer }: FileEntry, { members }: Pool, card: Reach): Reach {
   const { holders = [], delivery } = transfer;
   const hasContent = (id: Id) =>
@@ -120,7 +134,7 @@ function contentReach({ transfer }: FileEntry, { members }: Pool, card: Reach): 
     isDelivered,
     all: card.all,
     reached: isDelivered ? card.reached.filter((id) => card.all === 1 || hasContent(id)) : [],
-    // After a start, a device knows that somebody has had the content, but not who.
+    // After a restart, this device knows that somebody has received the content, but not who.
     awaited: isDelivered ? card.awaited : [...card.reached, ...card.awaited],
     copies: holders.length,
   };

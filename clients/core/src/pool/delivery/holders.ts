@@ -1,6 +1,6 @@
-// Counts how many other devices store each record, from the vectors that they sent. Saved across restarts,
-// because devices keep what they have stored. A device whose keys were renewed is still the same one; devices that
-// expired, were shut out, signed out or have long been silent do not count.
+// Counts how many other devices store each record, from the vectors that they sent. The vectors are saved across
+// restarts, because devices keep what they have stored. A device whose keys were renewed counts as the same device;
+// devices that have expired, were revoked, have signed out or have long been silent do not count.
 
 import {
   array,
@@ -26,22 +26,28 @@ import { HEARD_STEP_MS, SILENT_DEVICE_MS } from '../limits.ts';
 const SAVE_DELAY_MS = 2_000;
 const ROW_BYTES_MAX = 128 * 1024;
 const rowSchema = array(vectorEntrySchema, VECTOR_ENTRIES_MAX);
-/** The first row of a device. Releases up to 0.5.0 wrote it like the others. */
+/**
+ * The first row of a device also has the time at which the device was last heard of. Releases up to 0.5.0 wrote the
+ * first row like the other rows.
+ */
 const firstRowSchema = map({ v: oneOf(1), heardMs: uint(), lengths: rowSchema });
-/** Entries per row, so that a new message rewrites one small row, whatever the number of logs. */
+/** Each row has this many log lengths, so that a new message rewrites one small row, whatever the number of logs. */
 const PAGE_ENTRIES = 16;
 
-/** The log lengths of one device. It uses no object per log, because a pool has a length for each neighbour and log. */
+/**
+ * Stores the log lengths of one device. Parallel arrays replace an object per log, because a pool has a length for each
+ * neighbour and log.
+ */
 interface Vector {
-  /** By log key: the position in the two lists, which is also that in the rows. */
+  /** Maps a log key to its index in `keys` and `lengths`, which is also its position in the stored rows. */
   readonly indexOf: Map<string, number>;
   readonly keys: string[];
   readonly lengths: number[];
 }
 
-/** How much of a log the devices in use have, except its author's and this one. */
+/** Records how much of one log each device in use stores, apart from the author's device and this device. */
 interface Copies {
-  /** The author's device (hex), if it is in use. */
+  /** The id (hex) of the author's device, if that device is in use. */
   readonly author: string | undefined;
   readonly lengthOn: Map<string, number>;
   readonly ascending: number[];
@@ -52,9 +58,9 @@ export interface RecordHoldersDeps {
   readonly writer: RowWriter;
   readonly pool: Bytes;
   readonly self: Bytes;
-  /** The device (hex) that a key belonged or belongs to, under its newest key. Undefined if it is not in use any more. */
+  /** Returns the newest id (hex) of the device that has or had this id, or undefined if the device is no longer in use. */
   deviceInUse(device: string): string | undefined;
-  /** When a device (hex) got its keys. */
+  /** Returns the time at which a device (hex id) got its keys. */
   addedMs(device: string): number;
   nowMs(): number;
 }
@@ -62,18 +68,18 @@ export interface RecordHoldersDeps {
 export class RecordHolders {
   readonly #deps: RecordHoldersDeps;
   readonly #self: string;
-  /** By device. */
+  /** The map's keys are device ids in hex. */
   readonly #vectors = new Map<string, Vector>();
-  /** By log key, for the rows. */
+  /** Caches the decoded id of each log key, for writing the rows. */
   readonly #logIds = new Map<string, ReturnType<typeof logIdOf>>();
-  /** By log key: its greatest length on any device except its author's, in use or not. */
+  /** For each log key, the log's greatest length on any device except its author's, whether or not that device is in use. */
   readonly #longest = new Map<string, number>();
   readonly #copies = new Map<string, Copies>();
-  /** By device: when it has last shown that it exists. */
+  /** For each device id, the time at which the device last showed that it exists. */
   readonly #heardMs = new Map<string, number>();
-  /** Answers of `counted` on which the counts are based. */
+  /** Caches the results of `counted` on which the current counts are based. */
   readonly #inUse = new Map<string, string | undefined>();
-  /** Changed pages of each device. */
+  /** For each device id, the numbers of the pages that have changed since the last save. */
   readonly #unsaved = new Map<string, Set<number>>();
   #checkedMs = -Infinity;
   #cancelSave: (() => void) | undefined;
@@ -96,14 +102,17 @@ export class RecordHolders {
       for (const [author, incarnation, length] of lengths) {
         this.#update(device, logKeyOf(author, incarnation), length);
       }
-      // Earlier versions stored more entries in a row. Those stay marked as unsaved, so that they are written again in
+      // Earlier versions stored more entries in a row. Such rows stay marked as unsaved, so that they are rewritten in
       // pages.
       if (isInPlace && lengths.length <= PAGE_ENTRIES)
         this.#unsaved.get(device)?.delete(Number(page));
     }
   }
 
-  /** [CLI-52] The newest id of a device (hex) whose copies count. */
+  /**
+   * [CLI-52] Returns the newest id (hex) of a device if its copies count, or undefined if the device is out of use or
+   * has long been silent.
+   */
   readonly counted = (device: string): string | undefined => {
     const id = this.#deps.deviceInUse(device);
     if (id === undefined || id === this.#self) return id;
@@ -111,7 +120,7 @@ export class RecordHolders {
     return this.#deps.nowMs() - heardMs < SILENT_DEVICE_MS ? id : undefined;
   };
 
-  /** A device (hex) has existed at this time. True if its copies count again because of that. */
+  /** Records that a device (hex id) existed at this time. Returns true if the device's copies count again as a result. */
   heardOf(device: string, claimedMs: number): boolean {
     const ms = Math.floor(Math.min(claimedMs, this.#deps.nowMs()));
     if (ms < (this.#heardMs.get(device) ?? 0) + HEARD_STEP_MS) return false;
@@ -126,7 +135,7 @@ export class RecordHolders {
     return isBack;
   }
 
-  /** Whether `devicesChanged` is due, because a device is back or may have fallen silent. */
+  /** Returns true if a call of `devicesChanged` is due, because a device is back or may have fallen silent. */
   get isOutdated(): boolean {
     return this.#deps.nowMs() >= this.#checkedMs + HEARD_STEP_MS;
   }
@@ -145,7 +154,7 @@ export class RecordHolders {
     if (this.#unsaved.size > 0) this.#saveSoon();
   }
 
-  /** Returns the previously known length of the log, if the new one is longer. */
+  /** Returns the previously known length of the log if the new length is greater, and undefined otherwise. */
   #update(device: string, logKey: string, length: number): number | undefined {
     const vector: Vector = this.#vectors.get(device) ?? {
       indexOf: new Map(),
@@ -168,37 +177,43 @@ export class RecordHolders {
     return before;
   }
 
-  /** The number of other devices in use that store the record. The author's device always counts as storing it. */
+  /**
+   * Returns the number of other devices in use that store the record. The author's device always counts as storing the
+   * record.
+   */
   count(logKey: string, seq: number): number {
     const { ascending, author } = this.#copiesOf(logKey);
     const copies = ascending.length - countUpTo(ascending, seq);
     return author === undefined || author === this.#self ? copies : copies + 1;
   }
 
-  /** Like `count`, but with the silent devices, because a record need not go to them again. */
+  /** Counts like `count`, but includes silent devices, because a record need not be sent to them again. */
   reached(logKey: string, seq: number): number {
     const devices = [deviceOf(logKey), ...this.devicesWith(logKey, seq)];
     const inUse = devices.flatMap((device) => this.#deps.deviceInUse(device) ?? []);
     return new Set(inUse.filter((device) => device !== this.#self)).size;
   }
 
-  /** Whether the device (hex) has said that it stores the record. */
+  /** Returns true if the device (hex id) has reported that it stores the record. */
   has(device: string, logKey: string, seq: number): boolean {
     return seq < this.lengthOn(device, logKey);
   }
 
-  /** How much of the log the device (hex) has said that it stores. */
+  /** Returns the length of the log that the device (hex id) has reported to store. */
   lengthOn(device: string, logKey: string): number {
     const vector = this.#vectors.get(device);
     return vector?.lengths[vector.indexOf.get(logKey) ?? -1] ?? 0;
   }
 
-  /** The devices (hex) that have said that they store the record, whether they are in use or not. */
+  /** Returns the devices (hex ids) that have reported that they store the record, whether or not they are in use. */
   devicesWith(logKey: string, seq: number): readonly string[] {
     return [...this.#vectors.keys()].filter((device) => this.has(device, logKey, seq));
   }
 
-  /** Call this when devices may have come, renewed their keys or ended. True if the counts have changed. */
+  /**
+   * Must be called when devices may have been added, renewed their keys or gone out of use. Returns true if the counts
+   * have changed.
+   */
   devicesChanged(): boolean {
     this.#checkedMs = this.#deps.nowMs();
     const isSame = ([device, before]: [string, string | undefined]) =>
@@ -208,7 +223,10 @@ export class RecordHolders {
     return true;
   }
 
-  /** [CLI-47] Forgets what a device (hex) has said. That is saved at once, because the reason for it comes only once. */
+  /**
+   * [CLI-47] Forgets what a device (hex id) has reported. The change is saved at once, because the event that causes it
+   * comes only once.
+   */
   forget(device: string): void {
     this.#dropVector(device);
     this.#countAnew();
@@ -230,8 +248,9 @@ export class RecordHolders {
   }
 
   /**
-   * Drops what a device has said under a former id, and has repeated under a later one. Otherwise each renewal of keys would add
-   * another length for each log of the pool. The lengths of the logs that `isKept` names stay under every id.
+   * Drops the lengths that a device reported under a former id and has repeated under a later id. Otherwise each
+   * renewal of keys would add another length for each log of the pool. Logs for which `isKept` is true keep their
+   * lengths under every id.
    */
   dropRepeated(
     renewedAs: (device: string) => string | undefined,
@@ -253,12 +272,12 @@ export class RecordHolders {
     }
   }
 
-  /** The greatest length of the log on any device except its author's. */
+  /** Returns the greatest length of the log on any device except its author's. */
   lengthElsewhere(logKey: string): number {
     return this.#longest.get(logKey) ?? 0;
   }
 
-  /** The greatest lengths of all logs of a device (hex) elsewhere, by log key. */
+  /** Returns, for each log that a device (hex id) has written, the log's greatest length on any other device. */
   lengthsElsewhere(device: string): readonly LogLength[] {
     return [...this.#longest].filter(([key]) => deviceOf(key) === device);
   }

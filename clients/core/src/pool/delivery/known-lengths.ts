@@ -1,5 +1,6 @@
-// Saves the lengths of logs whose newest records were shown before they were stored. Those records are lost when the program
-// ends, but the person must still be told that messages are missing. Lengths in a peer's vector would be mere claims.
+// Saves the lengths of logs whose newest records were shown before they were stored. Those records are lost when the
+// program ends, but the user must still be told that messages are missing. The lengths in peers' vectors are not used
+// for this, because they are mere claims.
 
 import { array, decodeCbor, encodeCbor, type Ref, text, tuple, uint } from '@rockpool/protocol';
 import type { Platform } from '../../base/ports.ts';
@@ -22,7 +23,7 @@ export interface KnownLengthsDeps {
 
 export class KnownLengths {
   readonly #deps: KnownLengthsDeps;
-  /** By log key. */
+  /** The map's keys are log keys. */
   #lengths = new Map<string, number>();
   #cancelSave: (() => void) | undefined;
 
@@ -42,7 +43,7 @@ export class KnownLengths {
     this.#saveSoon();
   }
 
-  /** The number of records that are known to exist, and not stored here, or without their texts. */
+  /** Returns the number of records that are known to exist, but are not stored here or lack their bodies. */
   missing(): number {
     const logs = this.#deps.logs();
     let missing = logs.missingBodies.countAwaited((logKey) => !logs.isSecond(logKey));

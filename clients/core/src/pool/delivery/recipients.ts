@@ -1,5 +1,5 @@
-// For whom messages wait: the members of a pool or, in a person's own pool, the devices. All devices give a recipient
-// the same number, which is the seq of the link with which the recipient came.
+// Lists the recipients of a pool's messages: the members or, in a user's own pool, the devices. All devices give a
+// recipient the same number, which is the seq of the chain entry that added the recipient.
 
 import { DELIVERY_RECIPIENTS_MAX, type Ref, toHex } from '@rockpool/protocol';
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
@@ -29,7 +29,7 @@ export class Recipients {
     this.#members = members;
   }
 
-  /** Empty if there are more than DELIVERY_RECIPIENTS_MAX. */
+  /** Returns the numbers of all recipients, or an empty set if there are more than DELIVERY_RECIPIENTS_MAX. */
   all(): ReadonlySet<number> {
     const { seq, ref, members } = this.#members.state;
     if (this.#numbers?.seq !== seq) {
@@ -44,7 +44,7 @@ export class Recipients {
     return this.#numbers.all;
   }
 
-  /** The recipient for whom a device (hex) fetches messages. */
+  /** Returns the number of the recipient for whom a device (hex id) fetches messages. */
   ofDevice(device: string): number | undefined {
     const user = this.#members.device(device)?.user;
     if (user === undefined) return undefined;
@@ -52,8 +52,8 @@ export class Recipients {
   }
 
   /**
-   * How many of this person's newest texts and files wait for each other recipient. Empty if there is none. Returns
-   * the same array until it changes.
+   * Returns, for each other recipient, how many of this user's newest texts and files are still undelivered. The list
+   * is empty if there are no such recipients or own messages. The same array is returned until the result changes.
    */
   delivery(
     entries: readonly Entry[],
@@ -70,7 +70,8 @@ export class Recipients {
       ([logKey]) => this.#members.newestId(deviceOf(logKey)) === self || deliveries.knows(logKey),
     );
     if (written.length === 0) return [];
-    // The result is cached. Otherwise each message of others would make each device go through all members.
+    // The result is cached, because otherwise every message from another member would make every device iterate over
+    // all members.
     const logs = written.map(([logKey, seqs]) => [logKey, deliveries.changesOf(logKey), seqs]);
     const basis = `${this.#members.state.seq} ${hiding.rule} ${logs.join(' ')}`;
     if (this.#last?.members === members && this.#last.basis === basis) return this.#last.delivery;
@@ -111,11 +112,11 @@ export class Recipients {
   }
 }
 
-/** The seqs of this person's texts and files among the newest entries, by log, the highest first. */
+/** Returns, for each log, the seqs of this user's texts and files among the newest entries, in descending order. */
 function ownMessages(entries: readonly Entry[]): ReadonlyMap<string, readonly number[]> {
   const byLog = new Map<string, number[]>();
   for (const entry of entries.slice(-DELIVERY_ENTRIES_MAX).reverse()) {
-    // A whisper waits for one member only, which its own entry says.
+    // Whispers are skipped, because a whisper has only one recipient and its own entry shows the delivery.
     if (!entry.mine || !isTextOrFile(entry) || entry.whisperTo !== undefined) continue;
     const [logKey, seq] = recordPlace(entry.id);
     const seqs = byLog.get(logKey) ?? [];

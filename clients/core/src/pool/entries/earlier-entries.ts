@@ -1,5 +1,5 @@
-// The place in a long history to which somebody has jumped. Its entries are in the timeline like the newest ones, so that
-// edits, reactions and retractions reach them. Only one place is kept.
+// Keeps the part of a long history to which the user has jumped. Its entries are in the timeline like the newest
+// entries, so that edits, reactions and retractions reach them. Only one such part is kept.
 
 import type { Timeline } from '../../records/timeline.ts';
 import type { Entry } from '../../view/entries.ts';
@@ -26,13 +26,16 @@ export class EarlierEntries {
     this.#changed = changed;
   }
 
-  /** Whether an entry must stay in memory. */
+  /** Returns true if the entry must stay in memory, because it lies in the span that is shown or being read. */
   keeps({ timeMs }: Entry): boolean {
     const has = (bounds?: Bounds) => bounds && bounds[0] < timeMs && timeMs < bounds[1];
     return has(this.#shown) || [...this.#reading].some(has);
   }
 
-  /** `read` inserts the entries of the span. It is added to the shown one if they overlap, and replaces it otherwise. */
+  /**
+   * Shows a span, whose entries `read` inserts. The span is merged with the shown span if the two overlap, and replaces
+   * the shown span otherwise.
+   */
   async show({ olderMs = -1, newerMs }: TimeSpan, read: () => Promise<void>): Promise<void> {
     // The span must have an end, or all later messages would stay in memory.
     const endMs = (this.#timeline.items(this.#timeline.length - 1)[0]?.key.ms ?? 0) + 1;
@@ -49,7 +52,10 @@ export class EarlierEntries {
     this.#changed();
   }
 
-  /** The entries before the newest `count` entries of the timeline. Returns the same object until they change. */
+  /**
+   * Returns the span's entries that lie before the newest `count` entries of the timeline. The same object is returned
+   * until the entries change.
+   */
   view(count: number, isShown: (entry: Entry) => boolean): EarlierView | undefined {
     if (this.#shown === undefined) return undefined;
     const timeline = this.#timeline;

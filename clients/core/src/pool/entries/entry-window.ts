@@ -1,5 +1,6 @@
-// The entries of a pool that are in memory: the newest ones, which the view shows, and all that are not messages. Older messages
-// are only in the store. To get more of them, the window reads backwards in the log whose next record is the newest.
+// Decides which entries of a pool are in memory: the newest entries, which the view shows, and all entries that are not
+// messages. Older messages are only in the store. To load more messages, the window reads backwards in the log whose
+// next unread record is the newest.
 
 import { RECORDS_PER_READ, RECORDS_PER_SHORT_READ } from '../../records/limits.ts';
 import type { DeviceLog, StoredRecord } from '../../records/logs/device-log.ts';
@@ -20,30 +21,30 @@ import {
 } from '../limits.ts';
 import { EarlierEntries } from './earlier-entries.ts';
 
-/** Messages are dropped once the window has grown by this part of its size, so that the total work is linear. */
+/** Messages are dropped only once the window has grown by this fraction of its size, so that the total work is linear. */
 const SLACK = 1 / 20;
 const AFTER_ALL: TimelineKey = { ms: Number.POSITIVE_INFINITY, counter: 0, device: '', seq: 0 };
 
 export interface EntryWindowDeps {
-  /** The most entries in the view at first, and the most that `showOlder` adds. */
+  /** The maximum number of entries in the view at first, and the maximum that `showOlder` adds. */
   readonly size: number;
-  /** What is needed of `size` before the person asks for older entries. */
+  /** Returns how many entries, up to `size`, are needed before the user asks for older entries. */
   unshownSize(): number;
   lengthOf(logKey: string): number;
-  /** Reads records, and inserts their entries before it resolves. */
+  /** Reads records, and inserts their entries before the promise resolves. */
   read(logKey: string, from: number, to: number): Promise<readonly StoredRecord[]>;
   /** Records from before this time need not be read. */
   startMs(): number;
-  /** Whether a message stays in memory, however old it is. */
+  /** Returns true if the message must stay in memory, however old it is. */
   isKept(entry: Entry): boolean;
-  /** A message has left the memory. */
+  /** Called when a message has been dropped from memory. */
   onDropped(entryId: string): void;
   changed(): void;
-  /** The store could not be read. */
+  /** Called when the store could not be read. */
   failed(cause: unknown): void;
 }
 
-/** The start of a log, whose messages may not be in memory. */
+/** Describes the older part of a log, whose messages may not be in memory. */
 interface OlderPart {
   readonly logKey: string;
   readonly length: number;
@@ -57,9 +58,12 @@ export class EntryWindow {
   isReading = false;
   readonly #deps: EntryWindowDeps;
   readonly #older = new Map<string, OlderPart>();
-  /** The newest part in `#older`. Entries in memory that are older than it may have gaps between them, and are not shown. */
+  /**
+   * The newest part in `#older`, which is read next. Entries in memory that are older than this part may have gaps
+   * between them, and are not shown.
+   */
   #next: OlderPart | undefined;
-  /** New since the last view. */
+  /** The entries that have arrived since the view was last published. */
   #arrived: TimelineItem[] = [];
   #shownSize: number | undefined;
   #lengthAfterDrop = 0;
@@ -73,7 +77,8 @@ export class EntryWindow {
   get #size(): number {
     const size = Math.min(this.#deps.size, this.#deps.unshownSize());
     if (this.#shownSize === undefined) return size;
-    // Entries must not vanish from the screen because they have been read.
+    // The size never shrinks while the pool is shown, because entries must not vanish from the screen when the user has
+    // read them.
     this.#shownSize = Math.max(this.#shownSize, size);
     return this.#shownSize;
   }
@@ -112,7 +117,7 @@ export class EntryWindow {
     this.#state = 'closed';
   }
 
-  /** The entries that are shown. Returns the same array until they change. */
+  /** Returns the entries that are shown. The same array is returned until the entries change. */
   newest(): readonly Entry[] {
     return this.timeline.newest(Math.min(this.#size, this.#gapless));
   }
@@ -122,9 +127,9 @@ export class EntryWindow {
     return this.#filled;
   }
 
-  /** Whether every record from this time on has been read from the store. */
+  /** Returns true if every record from this key's time on has been read from the store. */
   covers(key: TimelineKey): boolean {
-    // Before `open`, no log is known to have more, although nothing has been read.
+    // Before `open`, `#next` is undefined although nothing has been read yet.
     if (this.#next === undefined) return this.#state !== 'opening';
     return compareKeys(key, this.#next.newest) >= 0;
   }
@@ -133,7 +138,7 @@ export class EntryWindow {
     if (this.#arrived.length < LATE_ENTRIES_MAX) this.#arrived.push(item);
   }
 
-  /** The entries that have arrived since `onPublished`, and are older than all that are shown. */
+  /** Returns the entries that have arrived since `onPublished` and are older than all shown entries. */
   late(): readonly Entry[] {
     const { length } = this.timeline;
     const from = length - this.newest().length;
@@ -159,7 +164,7 @@ export class EntryWindow {
 
   showOlder(): void {
     if (!this.hasOlder || this.#lacks(this.#size)) return;
-    // A small window only doubles, because reading a whole `size` keeps a page busy for many seconds.
+    // A small window only doubles, because reading a full `size` of entries keeps the page busy for many seconds.
     this.#shownSize = this.#size + Math.min(this.#size, this.#deps.size);
     this.fill();
     this.#deps.changed();
@@ -177,7 +182,7 @@ export class EntryWindow {
     this.#deps.changed();
   }
 
-  /** Reads entries if the view has room for them. */
+  /** Starts reading older entries if the view is not full. */
   fill(): void {
     if (this.#state !== 'open' || this.isReading || !this.#lacks(this.#size)) return;
     this.isReading = true;
@@ -210,10 +215,10 @@ export class EntryWindow {
     const { logKey } = this.#next;
     const length = this.#deps.lengthOf(logKey);
     const to = Math.min(this.#next.length, length);
-    // With many authors, few records of each are among the newest, so the reads of a log start short and grow.
+    // With many authors, few records of each log are among the newest, so the reads of a log start short and grow.
     const count = Math.min(Math.max(2 * (length - to), RECORDS_PER_SHORT_READ), RECORDS_PER_READ);
     const [oldest] = await this.#deps.read(logKey, Math.max(0, to - count), to);
-    // Without records, the log has become shorter, and is read again from its new end.
+    // If the read returned no records, the log has become shorter, and is read again from its new end.
     if (oldest !== undefined) this.#setOlder(logKey, oldest);
     else if (to === 0) this.#older.delete(logKey);
     this.#findNext();
@@ -221,7 +226,7 @@ export class EntryWindow {
     this.#deps.changed();
   }
 
-  /** Notes that this record and all later ones of its log are in memory. */
+  /** Records that this record and all later records of its log are in memory. */
   #setOlder(logKey: string, record: StoredRecord): void {
     const length = record.header.seq;
     if (length === 0) this.#older.delete(logKey);
@@ -254,7 +259,7 @@ export class EntryWindow {
   }
 }
 
-/** Whether an entry is in memory only while it is among the newest, or marked. */
+/** Returns true for an entry that stays in memory only while it is among the newest entries or its aggregations keep it there. */
 export function isDroppable(entry: Entry): boolean {
   if (entry.kind === 'text') return entry.whisperTo === undefined;
   return entry.kind === 'retracted' || entry.kind === 'unreadable';

@@ -1,4 +1,5 @@
-// Applies the order of blocks/files/keepers.ts to the pools of this device, as they are at one moment.
+// Decides which files this device must keep, by applying the keeper order of blocks/files/keepers.ts to a snapshot of
+// this device's pools.
 
 import type { KeptOffer, Standing } from '../../blocks/files/keepers.ts';
 import { isKeeper, mostNeeded, standingOf } from '../../blocks/files/keepers.ts';
@@ -14,7 +15,7 @@ export class FileKeepers {
     this.#openPools = [...openPools.values()].filter(({ isMember }) => isMember);
   }
 
-  /** Of a file that is complete here. */
+  /** Returns how much this device's copy is needed, for a file that is complete on this device. */
   standing(fileId: string): Standing {
     const standings = this.#offersOf(fileId).map(({ openPool, entryId }) => {
       const holders = holdersOf(openPool, entryId, fileId).map((device) =>
@@ -25,7 +26,7 @@ export class FileKeepers {
     return mostNeeded(standings);
   }
 
-  /** Whether it is offered in a pool in which no device of another person is known to have it. */
+  /** Returns true if the file is offered in a pool in which no device of another user is known to have the file. */
   isOnlyMine(fileId: string): boolean {
     return this.#offersOf(fileId).some(({ openPool, entryId }) =>
       holdersOf(openPool, entryId, fileId).every(
@@ -34,10 +35,11 @@ export class FileKeepers {
     );
   }
 
-  /** An offer for which this device should have the file. */
+  /** Returns an offer for which this device should store the file, if there is such an offer. */
   offerToKeep(fileId: string): { openPool: OpenPool; entryId: string } | undefined {
     return this.#offersOf(fileId).find(({ openPool, entryId }) =>
-      // A silent device keeps its place in the order, on which all must agree, but another one stands in for it.
+      // A silent device keeps its place in the keeper order, on which all devices must agree, but another device stands
+      // in for it.
       isKeeper(
         this.#kept(openPool, entryId, fileId),
         (device) =>
@@ -60,7 +62,10 @@ export class FileKeepers {
   }
 }
 
-/** The other devices in use that have confirmed a copy. If keys were renewed twice, a restore may have taken that copy. */
+/**
+ * Returns the other devices in use that have confirmed a copy. A device whose keys were renewed twice is left out,
+ * because a restore may have removed its copy.
+ */
 function holdersOf(openPool: OpenPool, entryId: string, fileId: string): readonly string[] {
   const { members, authors, deps, deviceId } = openPool;
   return deps.swarm.exchange
@@ -70,12 +75,12 @@ function holdersOf(openPool: OpenPool, entryId: string, fileId: string): readonl
     .filter((device) => mayHave(openPool, entryId, device));
 }
 
-/** The full devices in use. */
+/** Returns the devices that can be keepers: the full (not temporary) devices in use. */
 function candidatesIn(openPool: OpenPool): ReadonlySet<string> {
   const { members, deps, self, deviceId } = openPool;
   const nowMs = deps.session.nowMs();
   const devices = [...members.all().values()].flatMap(({ devices }) => [...devices.keys()]);
-  // This device keeps its place after its sign-in has expired.
+  // This device keeps its place in the keeper order after its sign-in has expired.
   const isCandidate = (device: string) =>
     device === deviceId
       ? !members.isTemporary(self.device)

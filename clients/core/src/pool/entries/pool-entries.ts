@@ -45,27 +45,30 @@ import { bareEntry, retractedEntry, unreadableEntry, whisperEntry } from './reco
 import { RenameLines } from './rename-lines.ts';
 import { SettingLines } from './setting-lines.ts';
 
-/** Messages that only one other member can read. The pool shows and counts them; a feature encrypts them. */
+/**
+ * Gives access to whispers, which only one other member can read. The pool shows and counts whispers; a feature
+ * encrypts them.
+ */
 export interface PrivateMessages {
   /** Resolves once the private messages among the records so far have become entries. */
   readonly opened: Promise<void>;
-  /** Resolves with the id of the new entry. Undefined if no device of the recipient is known. */
+  /** Resolves with the id of the new entry, or with undefined if no device of the recipient is known. */
   write(
     to: Ref,
     content: Omit<WhisperContent, 'v' | 'to'>,
     rowsOf?: RecordBatch['rowsOf'],
   ): Promise<Id | undefined>;
-  /** Undefined unless the record is such a message, and this person can read it. */
+  /** Resolves with undefined unless the record is a whisper that this user can read. */
   contentOf(record: StoredRecord): Promise<WhisperContent | undefined>;
-  /** The key of such a message that this person has opened. */
+  /** Returns the key of a whisper that this user has decrypted. */
   keyOf(position: Position): Bytes | undefined;
-  /** On how many devices the recipient (hex) can read this person's message. */
+  /** Returns the number of devices on which the recipient (hex user id) can read this user's whisper. */
   copiesOf(position: Position, to: string): number;
-  /** The length of a log up to its newest record that such a message needs. */
+  /** Returns the length of a log up to the newest record that a whisper needs. */
   endOf(logKey: string): number;
-  /** Another device has reported more records of a second log. */
+  /** Called when another device has reported more records of a second log. */
   onStored(): void;
-  /** An entry of any kind has left the memory. */
+  /** Called when an entry of any kind has been dropped from memory. */
   onRemoved(entryId: Id): void;
 }
 
@@ -75,7 +78,7 @@ export interface PoolEntriesDeps {
   readonly swarm: Swarm;
   readonly pool: Ref;
   readonly self: Account;
-  /** Entries in the view, and the most that `showOlder` adds. */
+  /** The number of entries in the view, and the maximum that `showOlder` adds. */
   readonly entriesShown: number;
   entriesUnshown(): number;
   readonly members: Members;
@@ -87,14 +90,14 @@ export interface PoolEntriesDeps {
   privateMessages(): PrivateMessages | undefined;
   nowMs(): number;
   changed(): void;
-  /** A user's (hex) name has changed. */
+  /** Called when the name of a user (hex id) has changed. */
   memberChanged(user: string): void;
-  /** This device has decrypted a private message that has just arrived or been written. */
+  /** Called when this device has decrypted a whisper that has just arrived or been written. */
   onPrivateMessage(entry: Entry): void;
-  /** A private file is offered or requested, so this device must connect to its author. */
+  /** Called when a whispered file is offered or requested, so that this device must connect to the file's author. */
   onAwaited(): void;
   onRequested(entryId: Id, root: Bytes): void;
-  /** Older records could not be read from the store. */
+  /** Called when older records could not be read from the store. */
   failed(cause: unknown): void;
 }
 
@@ -103,7 +106,7 @@ export class PoolEntries {
   readonly window: EntryWindow;
   readonly aggregations: EntryAggregations;
   readonly stored: StoredMessages;
-  /** Which records the other devices store. */
+  /** Tracks which records the other devices store. */
   readonly holders: RecordHolders;
   readonly #deps: PoolEntriesDeps;
   readonly #selfUser: string;
@@ -115,7 +118,7 @@ export class PoolEntries {
   /** The file entries of the timeline. */
   readonly #fileEntries = new Timeline<FileEntry>();
   readonly #privateTexts = new Set<string>();
-  /** Users whose entries still have their former names. */
+  /** The users whose entries still show their former names. */
   readonly #renamed = new Set<string>();
   #isAddingStored = false;
   #chainEntriesRead = 0;
@@ -130,7 +133,7 @@ export class PoolEntries {
       lengthOf: (logKey) => this.#lengthOf(logKey),
       read: (logKey, from, to) => logs().reader.showOlder(logKey, from, to),
       startMs: () => deps.keeping.startMs,
-      // The window could not read a loose message again.
+      // A loose message, which lies after a gap in its log, stays in memory because the window could not read it again.
       isKept: (entry) =>
         this.aggregations.isKept(entry) || logs().looseAt(recordPlace(entry.id)) !== undefined,
       onDropped: (id) => this.#forget(id),
@@ -201,7 +204,8 @@ export class PoolEntries {
       nameOf: (user) =>
         authors.isMember(user) || this.people.tag(user) ? this.people.person(user).name : undefined,
       deviceInUse: this.holders.counted,
-      // This person's files are for the devices of others or, if nobody else is in the pool, for the person's own.
+      // This user's files are meant for other users' devices or, if nobody else is in the pool, for the user's own
+      // devices.
       isRecipient: (device) => {
         const owner = members.device(device)?.user;
         return owner !== undefined && (members.all().size === 1 || !equalRefs(owner, self.user));
@@ -216,7 +220,8 @@ export class PoolEntries {
     const notRead = logOf(platform, 'pool').warning('An older message could not be read.');
     return new EntryAggregations({
       ...authors,
-      // Of an owner's unconfirmed notes only deletions are read, and their lines must still say who has deleted.
+      // Among an owner's unconfirmed relations only deletions are read, and their lines must still say who deleted the
+      // message.
       isByOwner: (record) => authors.citesOwnership(record),
       self: this.#selfUser,
       person: this.#records.person,
@@ -239,7 +244,7 @@ export class PoolEntries {
     return this.#deps.rules.name ?? this.#names.poolNaming?.setting.value;
   }
 
-  /** The newest entries, up to the number that is shown. */
+  /** Returns the newest entries, up to the number that is shown. */
   newest(): readonly Entry[] {
     return this.window.newest();
   }
@@ -252,20 +257,20 @@ export class PoolEntries {
     return [...this.#privateTexts].map((id) => this.find(id)).filter((it) => it?.kind === 'text');
   }
 
-  /** Finds texts only while they are among the newest. */
+  /** Returns the entry with this id. A text is found only while it is among the newest entries. */
   find(id: string): Entry | undefined {
     this.aggregations.refresh();
     return this.#timeline.find(id);
   }
 
-  /** Adds a new record. Returns its entry, if its kind has one, also if that is too old to be shown. */
+  /** Adds a new record. Returns the record's entry if its kind has entries, even if the entry is too old to be shown. */
   add(record: StoredRecord, wasEarly: boolean): Entry | undefined {
     this.#addNames([record], false);
     this.#addMoved(record);
     return this.addEarly(record, !wasEarly);
   }
 
-  /** Adds a record that is not stored yet. A name or a private message in it counts only once the record is stored. */
+  /** Adds a record that is not stored yet. A name or a whisper in the record counts only once the record is stored. */
   addEarly(record: StoredRecord, isNew = true): Entry | undefined {
     this.aggregations.addRecord(record);
     const item = this.isShown(record) ? undefined : this.#publicItem(record);
@@ -274,7 +279,7 @@ export class PoolEntries {
     return item?.entry;
   }
 
-  /** Adds records from the store, unless their entries are here. */
+  /** Adds records from the store, unless their entries are already in the timeline. */
   addStored(records: readonly StoredRecord[]): void {
     this.#addNames(records, true);
     for (const record of records) this.aggregations.addRecord(record);
@@ -287,14 +292,14 @@ export class PoolEntries {
     return this.#timeline.has(entryId(logKey, header.seq));
   }
 
-  /** Undefined if the record has no entry, or is a private message. */
+  /** Returns undefined if the record has no entry or is a whisper. */
   #publicItem(record: StoredRecord): TimelineItem | undefined {
     return this.#itemOf(record, bareEntry(this.#records, record));
   }
 
   /**
-   * Adds a private message that this person can read, or could read before its body was deleted. `isNew` says that it is new to
-   * this device. Returns whether the message has an entry.
+   * Adds a whisper that this user can read, or could read before its body was deleted. `isNew` is true if the whisper
+   * is new to this device. Returns whether the whisper has an entry.
    */
   addPrivate(
     record: StoredRecord,
@@ -360,7 +365,10 @@ export class PoolEntries {
     }
   }
 
-  /** Also called without items, because a record without an entry may have changed the marks of another one. */
+  /**
+   * This method is also called without items, because a record without an entry may have changed the aggregations of
+   * another entry.
+   */
   #insert(items: readonly TimelineItem[]): void {
     this.window.insert(items);
     this.#fileEntries.insertAll(items.filter(isOffer));
@@ -374,7 +382,10 @@ export class PoolEntries {
     this.#remove([entryId(record.logKey, record.header.seq)]);
   }
 
-  /** The body of a record is being deleted. Deletes its file too, once `ready` says that all other offers are known. */
+  /**
+   * Deletes the file of a record whose body is being deleted, once `ready` reports that all other offers of the file
+   * are known.
+   */
   async deleteFileOf(
     record: StoredRecord,
     ready: (root: Bytes) => Promise<unknown>,
@@ -410,14 +421,18 @@ export class PoolEntries {
     const old = this.#timeline.items(0, this.#timeline.length - newer).map(({ entry }) => entry);
     const expired = old.filter((entry) => isTextOrFile(entry) || entry.kind === 'retracted');
     if (expired.length === 0) return [];
-    // A new rule outdates marks, and an entry that leaves with outdated marks is read again.
+    // Aggregations are refreshed first, because a new rule makes them outdated, and an entry that is removed with
+    // outdated aggregations is read again.
     this.aggregations.refresh();
     const ids = expired.map(({ id }) => id);
     this.#remove(ids);
     return ids;
   }
 
-  /** [CON-4] Removes the lines for deleted messages that are hidden here. They have no body with which they would go. */
+  /**
+   * [CON-4] Removes the placeholders of deleted messages that are hidden from this device. Other hidden entries are
+   * removed with their bodies, but these placeholders have no body.
+   */
   removeWithheldLines(): void {
     const { keeping, self } = this.#deps;
     const isWithheld = ({ kind, mine, id }: Entry) => {
@@ -437,7 +452,7 @@ export class PoolEntries {
       this.#forget(id);
       this.files.remove(id);
     }
-    // Afterwards, because an entry that is replaced comes back at once.
+    // The window is refilled later, because an entry that is being replaced comes back at once.
     void Promise.resolve().then(() => this.window.fill());
     this.#deps.changed();
   }
@@ -447,7 +462,7 @@ export class PoolEntries {
     this.#deps.privateMessages()?.onRemoved(id);
   }
 
-  /** Adds what is new in the pool's chain. */
+  /** Adds timeline entries for the chain entries that are new in the pool's chain. */
   addChainEntries(chain: PoolChain, wasStored: boolean): void {
     for (; this.#chainEntriesRead < chain.entries.length; this.#chainEntriesRead++) {
       const item = membershipItem(chain, this.#chainEntriesRead, this.people, this.#selfUser);
@@ -464,7 +479,7 @@ export class PoolEntries {
     this.holders.update(device, lengths, (logKey, from, to) => {
       const end = Math.min(to, this.#deps.logs().reachOf(logKey));
       remainingSteps -= Math.max(0, end - from);
-      // The device has got the record that opened the history, so it may now count as holding all earlier messages.
+      // The device has received the record that opened the history, so it may count as storing all earlier messages.
       if (logKey === openingLog && from <= openingSeq && openingSeq < to) remainingSteps = -1;
       for (let seq = from; seq < end && remainingSteps >= 0; seq++) {
         this.#update(entryId(logKey, seq), this.#recount);
@@ -508,7 +523,7 @@ export class PoolEntries {
     this.#fileEntries.updateAll(this.#recount);
   }
 
-  /** Counts the copies of private messages again. Called when it may have changed who has them. */
+  /** Counts the copies of whispers again. Must be called when the devices that have the whispers may have changed. */
   recountPrivate(): void {
     const files = this.fileEntries().filter(({ whisperTo }) => whisperTo !== undefined);
     for (const id of [...this.#privateTexts, ...files.map((file) => file.id)]) {
@@ -516,7 +531,7 @@ export class PoolEntries {
     }
   }
 
-  /** The entry with the current number of its copies. */
+  /** Returns the entry with the current number of its copies. */
   readonly #recount = <E extends Entry>(entry: E): E => {
     if (entry.deviceId === '') return entry;
     const heldByOthers = this.#copiesOf(entry);
@@ -528,7 +543,7 @@ export class PoolEntries {
     const to = entry.mine && isTextOrFile(entry) ? entry.whisperTo?.userId : undefined;
     if (to !== undefined) return this.#deps.privateMessages()?.copiesOf(position, to) ?? 0;
     const written = this.aggregations.writtenOf(entry.id);
-    // A device that lacks the newest edit shows another text.
+    // A copy counts only with the newest edit, because a device that lacks the edit shows a different text.
     const edit = this.aggregations.editOf(entry.id);
     const places = edit === undefined ? [position] : [position, edit];
     return Math.min(...places.map((place) => this.#copiesWithBody(place, written)));
@@ -542,7 +557,7 @@ export class PoolEntries {
     const mayHide = rules.hasHiddenHistory || authors.hasMemberWithoutHistory;
     if (written === undefined || !(mayHide || keeping.isPrivate(written))) return all;
     const { opened } = rules;
-    // A device fetches the bodies when it learns that the history is open.
+    // A device fetches the message bodies when it learns that the history is open.
     const lacksBody = (device: string) =>
       opened && holders.has(device, ...opened)
         ? keeping.isHiddenFrom(device, written)

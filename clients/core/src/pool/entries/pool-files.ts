@@ -1,4 +1,5 @@
-// The files that one pool's entries offer. Entries arrive in any order, and several may offer the same file.
+// Tracks the files that one pool's entries offer. Entries arrive in any order, and several entries may offer the same
+// file.
 
 import type { Bytes } from '@rockpool/protocol';
 import { memberAudience } from '../../blocks/files/audience.ts';
@@ -9,7 +10,7 @@ import type { FileEntry } from '../../view/entries.ts';
 import type { Written } from '../rules/rules.ts';
 import { type TransferPeople, transferView } from './transfer-view.ts';
 
-/** The two users (hex) of a whisper. */
+/** The sender and the recipient of a whisper, as user ids in hex. */
 export interface Whispered {
   readonly from: string;
   readonly to: string;
@@ -18,17 +19,20 @@ export interface Whispered {
 export interface FileOfEntry {
   readonly root: Bytes;
   readonly size: number;
-  /** The file is downloaded without a request, if it is small. */
+  /** If true, the file is downloaded without a request, provided that it is small. */
   readonly isAutomatic: boolean;
   readonly whispered?: Whispered | undefined;
   readonly timeMs?: number;
   readonly written?: Written;
 }
 
-/** Stands for the entry of a file that a feature offers without showing it. Its id names a record of a second log. */
+/** Stands in for the entry of a file that a feature offers without showing the file. The id names a record of a second log. */
 export interface UnshownEntry
   extends Pick<FileEntry, 'id' | 'deviceId' | 'timeMs' | 'mine' | 'author'> {
-  /** The devices (hex) that still need the file. `anybody` may ask for it while its author is off. */
+  /**
+   * Returns the devices (hex ids) that still need the file, or `anybody` if any device may ask for the file while its
+   * author is offline.
+   */
   recipients(): readonly string[] | 'anybody';
 }
 
@@ -37,23 +41,23 @@ export interface OfferedFile {
   readonly root: Bytes;
   readonly size: number;
   isAutomatic: boolean;
-  /** Ids of the entries that offer it. */
+  /** The ids of the entries that offer the file. */
   readonly entries: Set<string>;
 }
 
 export interface PoolFilesDeps extends TransferPeople {
   /** The pool's id in hex. */
   readonly pool: string;
-  /** This person (hex). */
+  /** This user's id, in hex. */
   readonly self: string;
   readonly swarm: Swarm;
-  /** The user (hex) of a device. */
+  /** Returns the id (hex) of the user to whom the device belongs. */
   userOf(device: string): string | undefined;
   /** Shows the changed transfer state of an entry's file. */
   show(entryId: string, transfer: FileEntry['transfer']): void;
   /** Called when `awaitedAuthors` may have grown. */
   onAwaited(): void;
-  /** The person has asked for the file of this entry. */
+  /** Called when the user has asked for the file of this entry. */
   onRequested(entryId: string, root: Bytes): void;
 }
 
@@ -61,11 +65,11 @@ export class PoolFiles {
   readonly #deps: PoolFilesDeps;
   readonly #byId = new Map<string, OfferedFile>();
   readonly #byEntry = new Map<string, OfferedFile>();
-  /** By entry. */
+  /** The sender and recipient of each whispered file, by entry id. */
   readonly #whispered = new Map<string, Whispered>();
-  /** By entry. */
+  /** When each offer was written, by entry id. */
   readonly #written = new Map<string, Written>();
-  /** By entry. */
+  /** The offers that features make without showing them, by entry id. */
   readonly #unshown = new Map<string, UnshownEntry>();
 
   constructor(deps: PoolFilesDeps) {
@@ -83,12 +87,13 @@ export class PoolFiles {
     this.#byEntry.set(entryId, file);
     if (whispered !== undefined) this.#whispered.set(entryId, whispered);
     if (offer.written !== undefined) this.#written.set(entryId, offer.written);
-    // Update again afterwards, because the swarm's events do not reach a pool that is still being opened.
+    // The transfer state is shown again after the offer is added, because the swarm's events do not reach a pool that
+    // is still being opened.
     void this.#offer(entryId, file, isAutomatic ? offer.timeMs : undefined);
     return this.#transfer(file, whispered);
   }
 
-  /** Adds a file that comes only on request. */
+  /** Adds a file that has no visible entry and is downloaded only on request. */
   addUnshown(entry: UnshownEntry, file: Pick<FileOfEntry, 'root' | 'size'>): void {
     this.#unshown.set(entry.id, entry);
     this.add(entry.id, { ...file, isAutomatic: false });
@@ -98,7 +103,7 @@ export class PoolFiles {
     return this.#unshown.values();
   }
 
-  /** [FILE-9] The devices with which a file is exchanged. */
+  /** [FILE-9] Returns the audiences (groups of devices) with which a file is exchanged. */
   audiences(whispered: Whispered | undefined): readonly string[] {
     const { pool, self } = this.#deps;
     if (whispered === undefined) return [pool];
@@ -120,7 +125,7 @@ export class PoolFiles {
     this.#onOffered(entryId, file);
   }
 
-  /** Downloads the file of an entry, even if it is large. False if the entry has none. */
+  /** Downloads the file of an entry, even if the file is large. Returns false if the entry has no file. */
   async fetch(entryId: string): Promise<boolean> {
     const file = this.#byEntry.get(entryId);
     if (file === undefined) return false;
@@ -144,13 +149,13 @@ export class PoolFiles {
   #onOffered(entryId: string, { id }: OfferedFile): void {
     const { swarm, self, onAwaited } = this.#deps;
     const whispered = this.#whispered.get(entryId);
-    // Each device of the author passes the file on, whichever of them it came from.
+    // Every device of a whisper's author serves the file, whichever of those devices sent the whisper.
     if (whispered?.from === self) for (const to of this.audiences(whispered)) swarm.serve(id, to);
     if (whispered !== undefined) onAwaited();
     this.changed(id);
   }
 
-  /** The authors (hex) of whispered files that this device waits for. Nobody else can pass those on. */
+  /** Returns the authors (hex user ids) of whispered files that this device waits for. Nobody else can serve those files. */
   awaitedAuthors(): ReadonlySet<string> {
     const isAwaited = ([entryId]: [string, Whispered]) => {
       const file = this.#deps.swarm.file(this.#byEntry.get(entryId)?.id ?? '');
@@ -159,12 +164,15 @@ export class PoolFiles {
     return new Set([...this.#whispered].filter(isAwaited).map(([, { from }]) => from));
   }
 
-  /** Whether the file is complete here, and served as its entries say. */
+  /** Returns true if the file is complete on this device, and is served to the audiences of all its entries. */
   isServed({ entries }: OfferedFile): boolean {
     return [...entries].every((entryId) => this.hasCome(entryId));
   }
 
-  /** [FILE-5] Whether the file is complete here, and served to the audience of this entry. Anybody can offer a root. */
+  /**
+   * [FILE-5] Returns true if the file is complete on this device and is served to this entry's audience. The audience
+   * is checked because anybody can offer any root hash.
+   */
   hasCome(entryId: string): boolean {
     const file = this.#deps.swarm.file(this.#byEntry.get(entryId)?.id ?? '');
     return (
@@ -172,13 +180,13 @@ export class PoolFiles {
     );
   }
 
-  /** Whether this device would download the file of an entry, if no other audience had an offer of it. */
+  /** Returns true if this device would download the entry's file even without an offer of that file to another audience. */
   wouldFetch(entryId: string): boolean {
     const file = this.#byEntry.get(entryId);
     return file !== undefined && (this.isRequested(entryId) || this.#comesByItself(file));
   }
 
-  /** Whether somebody on this device has asked for the file of an entry. */
+  /** Returns true if somebody on this device has asked for the entry's file. */
   isRequested(entryId: string): boolean {
     const requests = this.#deps.swarm.file(this.#byEntry.get(entryId)?.id ?? '')?.use.requests;
     return this.#audiencesOf(entryId).every((it) => requests?.has(requestKey(it)));
@@ -195,7 +203,7 @@ export class PoolFiles {
     if (file === undefined) return content.removeContent();
     const audiences = new Set(entries.flatMap((entryId) => this.#audiencesOf(entryId)));
     await this.#deps.swarm.shareFile([...audiences], content);
-    // A large file that nobody asked for is not known to the pool's devices yet.
+    // The offers are added again, because the pool's devices do not yet know of a large file that nobody has asked for.
     await Promise.all(entries.map((entryId) => this.#offer(entryId, file)));
   }
 
@@ -210,7 +218,7 @@ export class PoolFiles {
     }
   }
 
-  /** Decides again on the files that have not come for lack of room. */
+  /** Retries the files that were not downloaded for lack of space. */
   retryWithoutSpace(): void {
     for (const [entryId, file] of this.#byEntry) {
       if (this.#deps.swarm.transferFacts(file.id)?.marks.lacksSpace)
@@ -218,7 +226,6 @@ export class PoolFiles {
     }
   }
 
-  /** Removes a file entry. */
   remove(entryId: string): void {
     const file = this.#byEntry.get(entryId);
     this.#byEntry.delete(entryId);
@@ -229,11 +236,14 @@ export class PoolFiles {
     if (file?.entries.size === 0) this.#byId.delete(file.id);
   }
 
-  /** An entry that offered this file was deleted. Deletes the content, unless another entry or pool has it. */
+  /**
+   * Deletes a file's content after an entry that offered the file was deleted, unless another entry or pool still
+   * offers the file.
+   */
   async withdraw(id: string, whispered: Whispered | undefined): Promise<void> {
     const { swarm, pool } = this.#deps;
     const offering = swarm.runningOffer(id);
-    // Not awaited, because that offer may wait for the log that this deletion is changing.
+    // The running offer is not awaited, because it may be waiting for the log that this deletion is changing.
     if (offering) return void offering.then(() => this.withdraw(id, whispered)).catch(() => {});
     const used = new Set([...this.entriesOf(id)].flatMap((entryId) => this.#audiencesOf(entryId)));
     const unused = this.audiences(whispered).filter((audience) => !used.has(audience));
@@ -241,12 +251,12 @@ export class PoolFiles {
     await swarm.withdraw(id, unused);
   }
 
-  /** The file that an entry offers. */
+  /** Returns the file that an entry offers. */
   ofEntry(entryId: string): OfferedFile | undefined {
     return this.#byEntry.get(entryId);
   }
 
-  /** Between whom, and when, an entry was written. */
+  /** Returns when an entry was written and, for a whisper, between whom. */
   offerOf(entryId: string) {
     return { whispered: this.#whispered.get(entryId), written: this.#written.get(entryId) };
   }
@@ -255,12 +265,12 @@ export class PoolFiles {
     return this.#byId.values();
   }
 
-  /** Ids of the entries that offer the file with this id. */
+  /** Returns the ids of the entries that offer the file with this id. */
   entriesOf(id: string): Iterable<string> {
     return this.#byId.get(id)?.entries ?? [];
   }
 
-  /** When each of those entries was written. */
+  /** Returns when each entry that offers this file was written. */
   offersOf(id: string): readonly Written[] {
     return [...this.entriesOf(id)].flatMap((entryId) => this.#written.get(entryId) ?? []);
   }
@@ -279,7 +289,7 @@ export class PoolFiles {
     }
   }
 
-  /** Shows again whose devices sent the files, because names have changed. */
+  /** Refreshes the names of the files' sources after names have changed. */
   showSources(): void {
     for (const file of this.#byId.values()) {
       if (this.#transfer(file).sources.length > 0) this.changed(file.id);
@@ -292,7 +302,8 @@ export class PoolFiles {
     const isAutomatic = this.#comesByItself(file);
     const offer = { key: offerKey(pool, whispered?.to), size, isAutomatic };
     const isRecipient = (device: string) => this.#deps.userOf(device) === whispered?.to;
-    // The card of an own whisper must not say that it went to somebody else.
+    // The card of a whisper that this user sent names only its two users, because it must not say that the file went to
+    // somebody else.
     const nameOf = (user: string) =>
       whispered?.to === self || [whispered?.to, self].includes(user)
         ? this.#deps.nameOf(user)

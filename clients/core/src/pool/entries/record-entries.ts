@@ -1,4 +1,5 @@
-// The entry that shows a record, as it was written: without what later records say about it. Changes nothing.
+// Builds the entry that shows a record as it was written, without what later records say about it. The functions have
+// no side effects.
 
 import { decodeRecordBody, type FileBody, FLAG_SHOWN, toHex } from '@rockpool/protocol';
 import type { WhisperContent } from '@rockpool/protocol/conversation';
@@ -9,23 +10,23 @@ import { secondBodyOf } from '../../records/logs/second-body.ts';
 import type { Entry, FileEntry, PersonView } from '../../view/entries.ts';
 
 export interface RecordEntriesDeps {
-  /** This person (hex). */
+  /** This user's id, in hex. */
   readonly self: string;
-  /** The member (hex) who wrote the record. */
+  /** Returns the id (hex) of the member who wrote the record. */
   authorOf(record: StoredRecord): string | undefined;
   person(user: string): PersonView;
-  /** The link by which this person last joined. */
+  /** Returns the seq and time of the chain entry with which this user last joined. */
   joining(): { readonly seq: number; readonly timeMs: number } | undefined;
   heldByOthers(record: StoredRecord): number;
   isRetracted(record: StoredRecord): boolean;
 }
 
-/** The entry of a file still needs the state of its transfer. */
+/** An entry without aggregations. A file's entry still lacks the state of its transfer. */
 export type BareEntry =
   | { readonly entry: Exclude<Entry, FileEntry>; readonly file?: undefined }
   | { readonly entry: Omit<FileEntry, 'transfer'>; readonly file: FileBody };
 
-/** Undefined if the record has no entry, or its author is unknown. Not for whispers. */
+/** Returns undefined if the record has no entry or its author is unknown. Whispers go through `whisperEntry` instead. */
 export function bareEntry(deps: RecordEntriesDeps, record: StoredRecord): BareEntry | undefined {
   const { header, wire } = record;
   if (header.flags !== undefined) {
@@ -52,7 +53,7 @@ export function whisperEntry(
   return messageEntry(whispered, content);
 }
 
-/** The entry for a record that only a newer version can read. */
+/** Returns the placeholder entry for a record that only a newer version can read. */
 export function unreadableEntry(
   deps: RecordEntriesDeps,
   record: StoredRecord,
@@ -61,7 +62,7 @@ export function unreadableEntry(
   return base && { entry: { ...base, kind: 'unreadable' } };
 }
 
-/** The entry for a record whose body was deleted. */
+/** Returns the placeholder entry for a record whose body was deleted. */
 export function retractedEntry(
   deps: RecordEntriesDeps,
   record: StoredRecord,

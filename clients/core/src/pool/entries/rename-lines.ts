@@ -1,4 +1,5 @@
-// The lines that say who has changed their name. [CON-13] A silenced member gets none, because a name can be any text.
+// Maintains the timeline lines that say who has changed their name. [CON-13] A silenced member gets no such line,
+// because a name can be any text.
 
 import { markStored, type TimelineItem, type TimelineKey } from '../../records/timeline.ts';
 import type { PersonView } from '../../view/entries.ts';
@@ -6,7 +7,7 @@ import type { Rename } from '../members/renames.ts';
 import type { EntryWindow } from './entry-window.ts';
 
 interface RenameLinesDeps {
-  /** This person (hex). */
+  /** This user's id, in hex. */
   readonly self: string;
   readonly window: Pick<EntryWindow, 'timeline' | 'insert'>;
   person(user: string): PersonView;
@@ -15,7 +16,10 @@ interface RenameLinesDeps {
 
 export class RenameLines {
   readonly #deps: RenameLinesDeps;
-  /** These lines are kept by their ids, because the end of a silence may arrive after them. */
+  /**
+   * The hidden lines of silenced members are kept by entry id, because the record that ends the silencing may arrive
+   * after the rename.
+   */
   readonly #withheld = new Map<string, TimelineItem>();
 
   constructor(deps: RenameLinesDeps) {

@@ -1,4 +1,5 @@
-// [CON-15] The lines that say who has changed a rule, the pool's name or a folder. They are made again from the changes that count.
+// [CON-15] Maintains the timeline lines that say who has changed a rule, the pool's name or a folder. The lines are
+// rebuilt from the changes that count.
 
 import { entryId } from '../../records/logs/entry-id.ts';
 import { markStored, type TimelineItem } from '../../records/timeline.ts';
@@ -13,10 +14,10 @@ export type ToldChange = Pick<
 >;
 
 interface SettingLinesDeps {
-  /** This person (hex). */
+  /** This user's id, in hex. */
   readonly self: string;
   readonly window: Pick<EntryWindow, 'timeline' | 'insert'>;
-  /** The newest `pool` record. */
+  /** Returns the change in the newest `pool` record, which names the pool. */
   naming(): ToldChange | undefined;
   person(user: string): PersonView;
   wasSilenced(user: string, key: ToldChange['key']): boolean;
@@ -50,7 +51,7 @@ export class SettingLines {
       this.#ofFolders.filter(({ author, key }) => !wasSilenced(author, key)),
     ].flat();
     const { startMs } = keeping;
-    // What the founder sets before the first invite is no change for anybody.
+    // Settings that the founder makes before the first invite get no line, because they are not a change for anybody.
     const told = changes.filter(({ poolSeq, key }) => poolSeq > 0 && key.ms >= startMs);
     const ids = new Set(told.map(({ position }) => entryId(...position)));
     const gone = [...this.#ids].filter((id) => !ids.has(id));
@@ -60,7 +61,8 @@ export class SettingLines {
       const id = entryId(...position);
       const shown = window.timeline.find(id);
       if (shown?.kind === 'setting' && shown.value === setting.value) return false;
-      // The full name of a `pool` record may arrive after the shortened one.
+      // A line whose value differs is replaced, because the full name of a `pool` record may arrive after the shortened
+      // name.
       window.timeline.remove(id);
       return true;
     });

@@ -1,4 +1,5 @@
-// Reads a pool's records from the store: the newest before the pool is shown, and afterwards what else is needed of it.
+// Reads a pool's records from the store: the newest records before the pool is shown, and the other needed records
+// afterwards.
 
 import type { Bytes } from '@rockpool/protocol';
 import type { Scope } from '../../base/scope.ts';
@@ -14,26 +15,26 @@ export interface StoredHistoryDeps {
   readonly swarm: Swarm;
   /** Records from before this time need not be read. */
   startMs(): number;
-  /** Whether the messages of some period are hidden from this device. That period may lie after `startMs`. */
+  /** Returns true if the messages of some period are hidden from this device. That period may lie after `startMs`. */
   isWithholding(): boolean;
-  /** Whether the settled offers are read at once. */
+  /** Returns true if the settled file offers, which a start normally skips, must be read at once. */
   needsAllFiles(): boolean;
-  /** The store failed. */
+  /** Called when reading from the store has failed. */
   onFailed(cause: unknown): void;
   /** Called when reading has ended. */
   onEnd(): void;
 }
 
 export class StoredHistory {
-  /** Resolves once all offers of files are known, except the settled ones. */
+  /** Resolves once all file offers are known, except the settled offers that a start skips. */
   read: Promise<void> = Promise.resolve();
-  /** [FILE-26] Whether the store has settled offers, which only `readSettled` reads. */
+  /** [FILE-26] True if the store has settled file offers, which a start skips and only `readSettled` reads. */
   hasSettled = false;
   #readingSettled: Promise<void> | undefined;
   #settled: 'unread' | 'reading' | 'read' = 'unread';
   readonly #deps: StoredHistoryDeps;
   #isReading = false;
-  /** The latest start that the window has had; undefined until it is open. */
+  /** The most recent start time of the window, which is undefined until the window is open. */
   #startMs: number | undefined;
   #wasWithholding = false;
 
@@ -41,7 +42,7 @@ export class StoredHistory {
     this.#deps = deps;
   }
 
-  /** Entries or offers of files are still being read. */
+  /** Returns true while entries or file offers are still being read. */
   get isReading(): boolean {
     return this.#isReading || this.isReadingSettled || this.#deps.window.isReading;
   }
@@ -67,14 +68,14 @@ export class StoredHistory {
     if (this.hasUnreadFiles) await reader.showAt(await reader.positionsOf(tagOfRoot(root)));
   }
 
-  /** A download must go on at the next start, however old its offer is. */
+  /** Marks an offer as not settled, because its download must continue at the next start, however old the offer is. */
   unsettle(offer: PlacedOffer): void {
     const { logs, onFailed } = this.#deps;
     if (this.hasSettled && !logs.isSecond(offer.position[0]))
       logs.reader.settle([offer], false).catch(onFailed);
   }
 
-  /** [FILE-26] These offers are in memory now, and are left out at the next start. */
+  /** [FILE-26] Marks offers as settled: they stay in memory in this run, and are skipped at the next start. */
   settle(offers: readonly PlacedOffer[]): Promise<void> {
     if (!this.hasSettled) this.#settled = 'read';
     this.hasSettled = true;
@@ -107,7 +108,10 @@ export class StoredHistory {
     this.read = this.#readRest();
   }
 
-  /** Reads the logs again if this device may now have earlier messages. Reading finds the missing bodies to ask for. */
+  /**
+   * Reads the logs again if this device has become entitled to earlier messages. The read finds the missing bodies to
+   * ask for.
+   */
   onStartChanged(): void {
     const { scope, logs, window, startMs, isWithholding, onEnd, onFailed } = this.#deps;
     if (this.#startMs === undefined) return;
@@ -131,14 +135,15 @@ export class StoredHistory {
     const { scope, swarm } = this.#deps;
     try {
       for await (const _ of pages) if (scope.isClosed) break;
-      // [FILE-27] Until their rows are read, the files look as if they were not here.
+      // [FILE-27] The read waits for the files' rows, because until those rows are read the files look as if they were
+      // not on this device.
       if (swarm.stored.hasUnread) await swarm.offersProcessed();
     } catch (cause) {
       if (!scope.isClosed) this.#deps.onFailed(cause);
     }
   }
 
-  /** Resolves once nothing is read any more. */
+  /** Resolves once all reads have ended. */
   async stop(): Promise<void> {
     this.#deps.window.close();
     await this.read;

@@ -1,3 +1,5 @@
+// Builds the transfer state that a file's entry shows, from what the swarm knows about the file.
+
 import { BLOCK_BYTES } from '@rockpool/protocol';
 import type { TransferFacts } from '../../blocks/files/file-state.ts';
 import type { FileEntry } from '../../view/entries.ts';
@@ -22,11 +24,11 @@ const NO_TRANSFER: TransferFacts = {
 };
 
 export interface TransferPeople {
-  /** A person's name. Undefined for somebody with whom the same content was exchanged outside this conversation. */
+  /** Returns a user's name, or undefined for somebody with whom the same content was exchanged outside this conversation. */
   nameOf(userId: string): string | undefined;
-  /** The newest id of a device (hex), if it is still in use in this pool. */
+  /** Returns the newest id (hex) of a device, if the device is still in use in this pool. */
   deviceInUse(device: string): string | undefined;
-  /** Whether this device (hex) is a recipient of the person's files. */
+  /** Returns true if the device (hex id) is a recipient of this user's files. */
   isRecipient(device: string): boolean;
 }
 

@@ -1,4 +1,5 @@
-// [LIVE-1] Passes signed announcements on to a whole pool, and keeps the newest one of each device and topic until it ends.
+// [LIVE-1] Floods signed announcements through a whole pool, and keeps the newest announcement of each device and topic
+// until it expires.
 
 import { type Bytes, equalBytes, fromHex, toHex } from '@rockpool/protocol';
 import { announcementSignInput, type LiveAnnouncement } from '@rockpool/protocol/live';
@@ -19,7 +20,10 @@ import type { AnnounceOptions, LiveDeps, LivePeer } from './topic.ts';
 interface StoredAnnouncement {
   readonly frame: LiveAnnouncement;
   readonly heardMs: number;
-  /** Set until the announcement ends. Its frame is kept afterwards, so that a copy does not count as new. */
+  /**
+   * Cancels the expiry timer, and is set only until the announcement expires. The frame is kept afterwards, so that a
+   * copy of the frame does not count as new.
+   */
   cancelEnd?: (() => void) | undefined;
 }
 
@@ -27,7 +31,7 @@ interface Own {
   body: Bytes;
   isLasting: boolean;
   sentMs: number;
-  /** How often it was sent since it changed, or since the last new connection. */
+  /** The number of times the announcement was sent since it changed, or since the last new connection. */
   sends: number;
   cancel?: (() => void) | undefined;
 }
@@ -38,7 +42,7 @@ export class Announcements {
   readonly #deps: LiveDeps;
   readonly #peers: ReadonlyMap<string, LivePeer>;
   readonly #onChanged: (topic: string, device: string) => void;
-  /** By device and topic. */
+  /** The newest announcements, by device id and then by topic. */
   readonly #stored = new Map<string, Map<string, StoredAnnouncement>>();
   readonly #own = new Map<string, Own>();
   readonly #limit: MinuteLimit;
@@ -62,7 +66,7 @@ export class Announcements {
     return this.#all().flatMap(({ frame, cancelEnd }) => (cancelEnd ? frame.topic : []));
   }
 
-  /** The bodies of the other devices. */
+  /** Returns the bodies of the other devices' current announcements in this topic, by device id. */
   of(topic: string): ReadonlyMap<string, Bytes> {
     const bodies = new Map<string, Bytes>();
     for (const [device, topics] of this.#stored) {
@@ -94,7 +98,8 @@ export class Announcements {
         if (!hasEnded && (isThere || frame.body.length === 0)) peer.send(frame);
       }
     }
-    // This device may have slept or been cut off, so that its announcements have ended everywhere.
+    // Lasting announcements are sent again, because they may have expired everywhere while this device slept or was cut
+    // off.
     for (const [topic, own] of this.#own) {
       if (own.isLasting && own.body.length > 0)
         this.#beginAgain(topic, own, ANNOUNCEMENT_REPEAT_MS);
@@ -167,7 +172,8 @@ export class Announcements {
     const stored = topics?.get(topic)?.frame;
     if (this.#deps.scope.isClosed) return false;
     if (stored === undefined) return (topics?.size ?? 0) < TOPICS_PER_DEVICE_MAX;
-    // A time far ahead was written before a clock was put right.
+    // A stored announcement that is dated far ahead is replaced, because it was written before its sender's clock was
+    // corrected.
     return time > stored.time || stored.time > this.#deps.serverMs() + ANNOUNCEMENT_SKEW_MS;
   }
 
@@ -191,7 +197,7 @@ export class Announcements {
     }
     for (const peer of this.#peers.values()) {
       const isTold = peer === sender || peer.device === device;
-      // A repetition is not sent on a full channel, because the next one makes up for it.
+      // A repetition is not sent on a full channel, because the next repetition makes up for it.
       const isRepeated = before !== undefined && equalBytes(before.frame.body, body);
       const isFull = peer.controlBufferedBytes > (isRepeated ? 1 : 16) * CONTROL_BUFFER_HIGH_BYTES;
       if (!isTold && !isFull) peer.send(frame);

@@ -1,4 +1,5 @@
-// [LIVE-4] A phone stops a hidden page within seconds, but its connections seem open for much longer. So the page says so first.
+// [LIVE-4] Announces that this device's page is hidden, and tracks which other devices have announced the same. A phone
+// stops a hidden page within seconds, but the page's connections seem open for much longer.
 
 import { encodeCbor } from '@rockpool/protocol';
 import type { PoolPlugin } from '../pool-plugin.ts';
@@ -19,12 +20,15 @@ export class AwayDevices implements Topic {
     this.#openPool = openPool;
   }
 
-  /** Whether another device (hex) has said that it may stop at any moment. */
+  /** Returns true if another device (hex id) has announced that it may stop at any moment. */
   has(device: string): boolean {
     return this.#devices.has(device);
   }
 
-  /** Most of a phone's pools have no connection, and nothing is signed for those. */
+  /**
+   * Announces only in a pool with connections. Most of a phone's pools have no connection, so nothing is signed for
+   * those pools.
+   */
   announce(): void {
     const deps = this.#deps;
     if (!this.#openPool.isHidden) deps.announce();
@@ -40,7 +44,7 @@ export class AwayDevices implements Topic {
     for (const plugin of this.#openPool.plugins.values()) plugin.onAwayChanged?.();
   }
 
-  /** The topic has announcements only. */
+  /** This topic uses only announcements, so frames are ignored. */
   onFrame(): void {}
 
   wanted(): readonly string[] {

@@ -1,4 +1,4 @@
-// The limits and times of what happens live. Those of frames are in protocol/src/limits.ts.
+// Defines the limits and timings of live features. The limits of frames are in protocol/src/limits.ts.
 
 /** A device repeats its announcement after this time. */
 export const ANNOUNCEMENT_REPEAT_MS = 10_000;
@@ -6,13 +6,16 @@ export const ANNOUNCEMENT_REPEAT_MS = 10_000;
 export const ANNOUNCEMENT_REPEAT_MAX_MS = 120_000;
 /** Changes within this time are announced together. */
 export const ANNOUNCEMENT_PAUSE_MS = 500;
-/** An announcement whose time differs by more from this device's is ignored, so that old ones cannot be replayed. */
+/**
+ * An announcement whose time differs from this device's time by more than this amount is ignored, so that old
+ * announcements cannot be replayed.
+ */
 export const ANNOUNCEMENT_SKEW_MS = 10 * 60_000;
-/** Valid announcements of one device that count in a minute. */
+/** At most this many valid announcements of one device are accepted per minute. */
 export const ANNOUNCEMENTS_PER_MINUTE_MAX = 300;
 /** After this many invalid announcements, a neighbour's announcements are ignored for the rest of the minute. */
 export const FORGED_ANNOUNCEMENTS_MAX = 20;
-/** Announcements of one neighbour whose signatures are being checked at once. */
+/** At most this many announcements from one neighbour have their signatures checked at the same time. */
 export const ANNOUNCEMENT_CHECKS_MAX = 256;
-/** Topics of one device that are remembered. Those of newer versions are passed on too. */
+/** At most this many topics are remembered for one device. Topics that only newer versions know are passed on too. */
 export const TOPICS_PER_DEVICE_MAX = 8;

@@ -47,7 +47,7 @@ export function createTopics(openPool: PoolForTopics): Topics {
         : 'POOL_OWNERS_WRITE',
     isBlocked: (device) => ignored.isBlocked(userOf(device)),
     relayQuota: deps.relayQuota,
-    // The update runs later, because the mesh may be in the middle of one.
+    // The update is deferred, because the mesh may be in the middle of another update.
     onWantedChanged: new Soon(clock, 0, () => deps.mesh.updateConnections(ref)).request,
   });
 }

@@ -1,4 +1,5 @@
-// What happens live in a pool is divided into topics, such as broadcasts. Ids of devices are hex.
+// Defines the interfaces of topics, such as broadcasts, into which a pool's live activity is divided. Device ids are in
+// hex.
 
 import type { Bytes } from '@rockpool/protocol';
 import type { Log } from '../../base/log.ts';
@@ -12,7 +13,7 @@ export type LivePeer = Pick<
   'device' | 'send' | 'controlBufferedBytes' | 'roundTripMs' | 'relayed' | 'through' | 'score'
 >;
 
-/** What the pool gives to everything that is live. */
+/** What live features need from the pool. */
 export interface LiveDeps {
   readonly scope: Pick<Scope, 'after' | 'isClosed'>;
   readonly clock: Clock;
@@ -22,56 +23,59 @@ export interface LiveDeps {
   readonly pool: Bytes;
   readonly self: string;
   sign(message: Bytes): Promise<Bytes>;
-  /** The time as far as the servers have corrected it. */
+  /** Returns the current time, corrected by the servers' clock as far as that is known. */
   serverMs(): number;
-  /** An unexpired device of a member. */
+  /** Returns the member's device with this id, if the device has not expired. */
   device(id: string): MeshDevice | undefined;
-  /** Whether the servers report the device, or this one or a neighbour is connected with it. */
+  /** Returns true if the servers report the device as online, or if this device or a neighbour is connected to it. */
   isReachable(device: string): boolean;
   isOwner(device: string): boolean;
-  /** Whether the pool's rules let the device's person write. */
+  /** Returns true if the pool's rules let the device's user write. */
   mayWrite(device: string): boolean;
-  /** Why the rules do not let this person write, if they do not. */
+  /** Returns the error code to use if the rules do not let this user write. */
   whyUnwritable(): 'POOL_SILENCED' | 'POOL_OWNERS_WRITE';
-  /** Whether this person has blocked the device's person. */
+  /** Returns true if this user has blocked the device's user. */
   isBlocked(device: string): boolean;
   readonly relayQuota: { readonly mayRelay: boolean; add(bytes: number): void };
-  /** The result of a topic's `wanted` has changed. */
+  /** Must be called when the result of a topic's `wanted` has changed. */
   onWantedChanged(): void;
-  /** The pool's view has changed. */
+  /** Must be called when the pool's view has changed. */
   changed(): void;
 }
 
 export interface AnnounceOptions {
   /**
-   * Set for an announcement that stays the same for days. That is repeated rarely, and so may count for minutes after
-   * its device has gone.
+   * Set this option for an announcement that stays the same for days. Such an announcement is repeated rarely, so it
+   * may stay valid for minutes after its device has gone.
    */
   readonly isLasting?: boolean;
 }
 
 export interface TopicDeps extends LiveDeps {
-  /** The connections, by device. */
+  /** The open connections, by device id. */
   readonly peers: ReadonlyMap<string, LivePeer>;
-  /** Sends a frame of this topic, in CBOR. False if the connection is closed. */
+  /** Sends a frame of this topic, encoded as CBOR. Returns false if the connection is closed. */
   send(peer: LivePeer, frame: object): boolean;
-  /** Tells the whole pool, again and again, until the next call. Without `body`, it withdraws the announcement. */
+  /**
+   * Announces `body` to the whole pool, and repeats the announcement until the next call. A call without `body`
+   * withdraws the announcement.
+   */
   announce(body?: Bytes, options?: AnnounceOptions): void;
-  /** What the other devices announce now. */
+  /** Returns the other devices' current announcements, by device id. */
   announced(): ReadonlyMap<string, Bytes>;
 }
 
 export interface Topic {
   onFrame(peer: LivePeer, body: Bytes): void;
-  /** A device's announcement has begun, changed or ended. */
+  /** Called when a device's announcement has begun, changed or ended. */
   onAnnounced(device: string): void;
   onPeer?(peer: LivePeer): void;
-  /** A new connection to the same device may follow at once. */
+  /** Called when a connection has closed. A new connection to the same device may follow at once. */
   onPeerClosed?(peer: LivePeer): void;
-  /** Members, roles, rules or blocked people have changed. */
+  /** Called when members, roles, rules or blocked people have changed. */
   onMembersChanged?(): void;
-  /** The devices to be connected with, although they may be no neighbours. */
+  /** Returns the devices to which the topic needs a connection, even if they are not neighbours. */
   wanted(): readonly string[];
-  /** The pool is closed, or this person is no member any more. Ends everything that runs. */
+  /** Ends everything that the topic runs, because the pool is closed or this user is no longer a member. */
   stop(): void;
 }

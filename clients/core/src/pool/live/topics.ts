@@ -33,7 +33,7 @@ export class Topics {
     for (const topic of this.#topics.values()) topic.stop();
   }
 
-  /** The topics in which any device announces something now. */
+  /** Returns the topics in which any device has a current announcement. */
   announced(): readonly string[] {
     return this.#announcements.topics();
   }
@@ -42,7 +42,7 @@ export class Topics {
     return [...this.#topics.values()].flatMap((topic) => topic.wanted());
   }
 
-  /** Members, roles, rules or blocked people have changed. */
+  /** Must be called when members, roles, rules or blocked people have changed. */
   onMembersChanged(): void {
     const isMember = this.#deps.device(this.#deps.self) !== undefined;
     for (const topic of this.#topics.values()) {
@@ -65,7 +65,7 @@ export class Topics {
     for (const topic of this.#topics.values()) topic.onPeerClosed?.(peer);
   }
 
-  /** False if the frame is for another part of the engine. */
+  /** Returns false if the frame is neither a live frame nor an announcement. */
   onFrame(peer: LivePeer, frame: ChannelFrame): boolean {
     if (frame.type !== 'live' && frame.type !== 'announcement') return false;
     if (this.#peers.get(peer.device) !== peer) return true;

@@ -1,18 +1,19 @@
-// The names that people chose for one pool only. Each change makes an entry, so that nobody takes another name unnoticed.
+// Stores the names that people chose for one pool only. Each change creates a timeline entry, so that nobody takes
+// another name unnoticed.
 
 import { compareKeys } from '../../records/timeline.ts';
 import { ALIASES_KEPT_MAX } from '../limits.ts';
 import type { NameRecord, Rename } from './renames.ts';
 
 export class Aliases {
-  /** By user id (hex), in chronological order. An empty name removes the alias. */
+  /** The name records of each user (hex id), in chronological order. An empty name removes the alias. */
   readonly #records = new Map<string, readonly NameRecord[]>();
 
   of(user: string): string | undefined {
     return this.#records.get(user)?.at(-1)?.name || undefined;
   }
 
-  /** False if it was known. */
+  /** Returns false if the record was already known. */
   add(record: NameRecord): boolean {
     const records = this.#records.get(record.user) ?? [];
     if (records.some(({ id }) => id === record.id)) return false;
@@ -21,7 +22,7 @@ export class Aliases {
     return true;
   }
 
-  /** Returns the users (hex) that had such records. */
+  /** Removes the records that `isRemoved` selects. Returns the users (hex ids) who had such records. */
   remove(isRemoved: (entryId: string) => boolean): readonly string[] {
     const changed = [...this.#records].filter(([, all]) => all.some(({ id }) => isRemoved(id)));
     for (const [user, records] of changed) {
@@ -33,7 +34,7 @@ export class Aliases {
     return changed.map(([user]) => user);
   }
 
-  /** The changes of a user whose usual name is given. */
+  /** Returns a user's name changes. `usual` is the name that applies while the user has no alias. */
   renames(user: string, usual: string): readonly Rename[] {
     const records = this.#records.get(user) ?? [];
     return records.map((record, at) => {

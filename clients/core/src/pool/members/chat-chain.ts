@@ -1,4 +1,5 @@
-// [CHAT-1] Which pools are private chats. The chain alone says so, and therefore every device knows it before it has any record.
+// [CHAT-1] Determines which pools are private chats. The chain alone decides this, so every device knows it before
+// receiving any record.
 
 import {
   type Bytes,
@@ -17,18 +18,18 @@ export function chatSalt(random: Bytes): Bytes {
   return concatBytes(SALT_START, random);
 }
 
-/** [CHAT-7] A pool that was a private chat until a third person joined. Users are hex. */
+/** [CHAT-7] Describes a pool that was a private chat until a third person joined. User ids are in hex. */
 export interface OpenedChat {
   readonly people: readonly string[];
   readonly third: string;
-  /** The link with which that person joined. */
+  /** The seq of the chain entry with which the third person joined. */
   readonly seq: number;
   readonly timeMs: number;
 }
 
 /**
- * `people`: the first two who have been in the pool (hex), its founder first. Undefined if it did not begin as a private chat.
- * Whoever joins in place of the `partner` is a third person.
+ * Returns undefined if the pool did not begin as a private chat. `people` are the first two users (hex ids) who have
+ * been in the pool, the founder first. Anybody who joins in place of `partner` counts as a third person.
  */
 export function chatIn(
   chainEntries: readonly StoredChainEntry[],

@@ -1,4 +1,4 @@
-// Whom this person muted in a pool, or blocked anywhere. Only the person's own devices know it.
+// Tracks whom this user has muted in a pool, or blocked anywhere. Only the user's own devices have this information.
 
 import { toHex } from '@rockpool/protocol';
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
@@ -10,7 +10,7 @@ import type { People } from './people.ts';
 
 export class IgnoredPeople {
   readonly #values: Pick<PoolValues, 'ignored' | 'wasIgnoredHere'>;
-  /** By user id (hex). */
+  /** The map's keys are user ids in hex. */
   #all: ReadonlyMap<string, Ignored>;
   #view: PoolView['ignored'] = {};
 
@@ -19,7 +19,7 @@ export class IgnoredPeople {
     this.#all = values.ignored();
   }
 
-  /** Reads the shared values again. Returns the users (hex) that were blocked or unblocked since. */
+  /** Reads the shared values again. Returns the users (hex ids) who were blocked or unblocked since the last call. */
   update(): readonly string[] {
     const before = this.#all;
     this.#all = this.#values.ignored();
@@ -28,7 +28,10 @@ export class IgnoredPeople {
     );
   }
 
-  /** It lacks strangers who were blocked elsewhere. Returns the same object until somebody is added, removed or renamed. */
+  /**
+   * Returns the ignored people for the view, without strangers who were blocked in another pool. The same object is
+   * returned until somebody is added, removed or renamed.
+   */
   view(people: People, members: Members): PoolView['ignored'] {
     const wasHere = ([id]: readonly [string, Ignored]) =>
       this.#values.wasIgnoredHere(id) ||
@@ -45,7 +48,7 @@ export class IgnoredPeople {
     return this.#all.get(userId) === 'blocked';
   }
 
-  /** Whether a message counts as unread until it is seen. */
+  /** Returns true if the message counts as unread until it is seen. */
   isNew(entry: Entry): boolean {
     return !(entry.mine || 'isUnpermitted' in entry || this.#all.has(entry.author.userId));
   }

@@ -1,4 +1,4 @@
-// The members of a pool for the view. Only changed members are built again; the others keep their object
+// Builds the views of a pool's members. Only changed members are built again; the other views keep their object
 // identity.
 
 import { mayOverrule, type Ref, toHex, VERSION } from '@rockpool/protocol';
@@ -19,13 +19,13 @@ export interface MemberViewsDeps {
   readonly mesh: Pick<Mesh, 'path'>;
   readonly selfUser: string;
   readonly selfDevice: string;
-  /** The invite that the link with this seq used to join. */
+  /** Returns the id of the invite that was used by the join at this seq of the pool's chain. */
   inviteAt(seq: number): string | undefined;
-  /** What features add to the view of a member (hex). */
+  /** Returns the fields that features add to the view of a member (hex id). */
   additions(user: string): Partial<MemberView>;
   isDeleted(user: Ref): boolean;
   nowMs(): number;
-  /** Whether this device is connected to a node. */
+  /** Returns true if this device is connected to a node. */
   selfOnline(): boolean;
 }
 
@@ -33,15 +33,15 @@ export class MemberViews {
   readonly #deps: MemberViewsDeps;
   readonly #pool: string;
   readonly #views = new Map<string, MemberView>();
-  /** Members (hex) whose view must be built again. */
+  /** The members (hex ids) whose views must be built again. */
   readonly #changed = new Set<string>();
-  /** Members (hex) that are left out, because their removal was passed on. */
+  /** The members (hex ids) who are left out of the list, because another device has passed on their removal. */
   readonly #suspended = new Set<string>();
   #list: readonly MemberView[] = [];
   #wasOnline = false;
-  /** When the next displayed device expires. */
+  /** The time at which the next displayed device expires. */
   #expiryMs = 0;
-  /** By user (hex). Somebody who joins again gets another place in the list. */
+  /** The seq of each user's (hex id) last join. A user who joins again gets a new position in the list. */
   readonly #joinedSeqs = new Map<string, number>();
 
   constructor(deps: MemberViewsDeps) {
@@ -58,7 +58,7 @@ export class MemberViews {
     if (owner !== undefined) this.#changed.add(toHex(owner[1]));
   }
 
-  /** The view of this device's user, as of the last call of `list`. */
+  /** Returns the view of this device's user, as of the last call of `list`. */
   get own(): MemberView | undefined {
     return this.#views.get(this.#deps.selfUser);
   }
@@ -118,7 +118,7 @@ export class MemberViews {
       if (isActive) this.#expiryMs = Math.min(this.#expiryMs, entry.expiry);
       if (!isThis && !isActive) continue;
       const path = this.#pathOf(deviceId, isThis);
-      // Devices that have new keys by now are listed with those only.
+      // A device that has renewed its keys is listed only under its new id, unless the old id is still online.
       if (path.path === 'offline' && this.#deps.members.renewedAs(deviceId)) continue;
       const name = deviceNames.of(deviceId);
       const named = name === undefined ? {} : { name };

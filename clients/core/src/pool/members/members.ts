@@ -1,4 +1,4 @@
-// The members of a pool and their devices, from verified chains. An update reads only the changed chain,
+// Derives the members of a pool and their devices from verified chains. An update reads only the changed chain,
 // whatever the size of the pool.
 
 import {
@@ -24,15 +24,15 @@ type MemberEntry = PoolState['members'][number];
 
 export interface PoolDevice extends MeshDevice {
   readonly entry: DeviceEntry;
-  /** Set if this device id has ended, even if `entry` does not say so. */
+  /** Set if this device id has been revoked, even if `entry` does not say so. */
   readonly revocation: Revocation | undefined;
-  /** Seq of the pool link with which the owner joined. */
+  /** The seq of the pool's chain entry with which the device's user joined. */
   readonly joinedSeq: number;
 }
 
 export interface Member {
   readonly entry: MemberEntry;
-  /** By device id in hex, including expired devices. */
+  /** The member's devices by id in hex, including expired devices. */
   readonly devices: ReadonlyMap<string, PoolDevice>;
 }
 
@@ -41,25 +41,31 @@ type MemberChains = Pick<Chains, 'user' | 'isForked' | 'isNewer'>;
 export class Members {
   readonly #chains: MemberChains;
   #state: PoolState;
-  /** By user id in hex, in the order of the pool's members. */
+  /** The members by user id in hex, in the order of the pool's member list. */
   readonly #members = new Map<string, Member>();
-  /** Devices of members and former members, whose earlier records stay valid. */
+  /**
+   * The devices of members and of former members, by id in hex. Former members are included because their earlier
+   * records stay valid.
+   */
   readonly #devices = new Map<string, PoolDevice>();
-  /** By user id in hex. */
+  /** The devices of each user, by user id in hex. */
   readonly #devicesOf = new Map<string, ReadonlyMap<string, PoolDevice>>();
   readonly #unreadChains = new Set<string>();
   readonly #forked = new Set<string>();
   readonly #newer = new Set<string>();
-  /** The invites with uses left. Cached per state, because a pool may have a used invite for each member. */
+  /** Caches the invites with remaining uses for the current state, because a pool may have a used invite for each member. */
   #unused: PoolState['invites'] | undefined;
   #invites: readonly OpenInviteView[] = [];
   #inviteeId = '';
-  /** A list with only the invitee, so that their devices are judged like a member's without getting any right here. */
+  /**
+   * A member list that contains only the invitee, so that the invitee's devices are judged like a member's without
+   * getting any rights in this pool.
+   */
   #ifJoined: Members | undefined;
 
   readonly #isSuspended: (user: Ref, device: string) => boolean;
 
-  /** `isSuspended`: whether another device has shown a removal that the chains here lack. */
+  /** `isSuspended` returns true if another device has presented a removal that the locally stored chains lack. */
   constructor(
     chains: MemberChains,
     state: PoolState,
@@ -76,32 +82,35 @@ export class Members {
     return this.#state;
   }
 
-  /** Whether this is a person's own pool. */
+  /** Returns true if the pool is a user's own pool ("My devices"). */
   get isOwn(): boolean {
     return this.has(this.#state.ref);
   }
 
-  /** Whether a member's chain is missing, so that their devices are unknown. */
+  /** Returns true if a member's chain is missing, so that the member's devices are unknown. */
   get hasUnreadChain(): boolean {
     return this.#unreadChains.size > 0;
   }
 
-  /** Whether a member's chain has a link that this version does not know. */
+  /** Returns true if a member's chain has an entry that this version does not know. */
   get isNewer(): boolean {
     return this.#newer.size > 0;
   }
 
-  /** Whether a member's chain has two conflicting histories. */
+  /** Returns true if a member's chain has two conflicting histories. */
   get hasFork(): boolean {
     return this.#forked.size > 0;
   }
 
-  /** All members by user id in hex. */
+  /** Returns all members by user id in hex. */
   all(): ReadonlyMap<string, Member> {
     return this.#members;
   }
 
-  /** [CHAT-10] The one person for whom the pool is meant, while they are no member. They count once their chain is here. */
+  /**
+   * [CHAT-10] Returns the one person for whom the pool is meant, while that person is not a member. The invitee counts
+   * only once their chain is stored on this device.
+   */
   get invitee(): Member | undefined {
     return this.#members.has(this.#inviteeId)
       ? undefined
@@ -111,7 +120,7 @@ export class Members {
   setInvitee(userId = ''): void {
     this.#inviteeId = userId;
     const id = fromHex(userId);
-    // A held chain is found by its id alone, and has the slot.
+    // A stored chain is found by its id alone, so the slot passed here is a dummy; the chain has the real slot.
     const state = id && this.#chains.user([0, id])?.states.at(-1);
     const entry: MemberEntry | undefined = state && {
       user: state.ref,
@@ -128,7 +137,7 @@ export class Members {
       );
   }
 
-  /** The invitee's devices (hex) that are in use or awaited. */
+  /** Returns the invitee's devices (hex ids) that are in use or for which mail waits. */
   inviteeDevices(nowMs: number): readonly string[] {
     const [invitee, list] = [this.invitee, this.#ifJoined];
     if (invitee === undefined || list === undefined) return [];
@@ -136,7 +145,7 @@ export class Members {
     return [...inUse, ...list.awaitedDevices(invitee, nowMs)];
   }
 
-  /** Whether the invitee may have removed a device although their chain here does not say so. */
+  /** Returns true if the invitee may have removed a device although the locally stored chain does not say so. */
   get doubtsInvitee(): boolean {
     const [invitee, list] = [this.invitee, this.#ifJoined];
     if (invitee === undefined || list === undefined) return false;
@@ -150,17 +159,20 @@ export class Members {
     return this.#members.has(idOf(user));
   }
 
-  /** Whether another device has shown that this membership has ended, and no node has yet. */
+  /** Returns true if another device has shown that this membership has ended, and no node has confirmed that yet. */
   isSuspended({ entry }: Member): boolean {
     return this.#isSuspended(entry.user, '');
   }
 
-  /** A device of any member or former member, expired or not, by its id in hex. */
+  /** Returns a device of any member or former member, expired or not, by its id in hex. */
   device(id: string): PoolDevice | undefined {
     return this.#devices.get(id);
   }
 
-  /** A member's device that has neither expired nor ended, by its id in hex. Only these get anything new. */
+  /**
+   * Returns a member's device by its id in hex, if the device has neither expired nor been revoked. Only such devices
+   * are sent anything new.
+   */
   activeDevice(id: string, nowMs: number): MeshDevice | undefined {
     const found = this.#devices.get(id);
     if (found === undefined || found.revocation !== undefined || !this.has(found.user))
@@ -169,19 +181,19 @@ export class Members {
     return isActive ? found : undefined;
   }
 
-  /** Whether the device may change no pool, because it is signed in for a limited time. */
+  /** Returns true if the device is signed in for a limited time, and so may not change any pool. */
   isTemporary(device: Uint8Array): boolean {
     return this.#devices.get(toHex(device))?.entry.capability === 'temporary';
   }
 
-  /** The next id (hex) of a device that goes on with new keys. */
+  /** Returns the next id (hex) of a device that has renewed its keys. */
   renewedAs(id: string): string | undefined {
     const device = this.#devices.get(id);
     const chain = device && this.#chains.user(device.user);
     return chain && accountHistory(chain).renewed.get(id);
   }
 
-  /** The id (hex) that a device has after all its renewals. */
+  /** Returns the id (hex) that a device has after all its key renewals. */
   newestId(id: string): string {
     const device = this.#devices.get(id);
     const chain = device && this.#chains.user(device.user);
@@ -193,12 +205,12 @@ export class Members {
     return newest(id);
   }
 
-  /** The id (hex) that a device had before it renewed its keys. */
+  /** Returns the id (hex) that a device had before it renewed its keys. */
   formerOf(id: string): string | undefined {
     return this.#renewalsOf(id)?.get(id);
   }
 
-  /** Whether the keys of this id (hex) were renewed again, as a restored backup does. */
+  /** Returns true if the keys of this id (hex) were renewed more than once, as happens when a backup is restored. */
   isRenewedTwice(id: string): boolean {
     return [...(this.#renewalsOf(id)?.values() ?? [])].filter((it) => it === id).length > 1;
   }
@@ -210,30 +222,37 @@ export class Members {
   }
 
   /**
-   * The newest id (hex) of a device, whatever its keys were; undefined if it is not in use any more, or forgets everything
-   * soon because it is borrowed.
+   * Returns the newest id (hex) of a device, across key renewals. Returns undefined if the device is no longer in use,
+   * or is a borrowed device that will soon forget everything.
    */
   deviceInUse(id: string, nowMs: number): string | undefined {
     const newest = this.newestId(id);
     const found = this.#devices.get(newest);
     if (found?.entry.capability !== 'full') return undefined;
-    // With a clock that is behind, a device that has signed in again would count beside its expired keys.
+    // The time of the newest chain entry is a lower bound for the current time. Otherwise, with a clock that is behind,
+    // a device that has signed in again would also count under its expired keys.
     const entryMs = this.#chains.user(found.user)?.entries.at(-1)?.time ?? 0;
     return this.activeDevice(newest, Math.max(nowMs, entryMs)) === undefined ? undefined : newest;
   }
 
-  /** The log time of the link that added a device id (hex). */
+  /** Returns the log time of the chain entry that added a device id (hex). */
   addedMs(id: string): number {
     const found = this.#devices.get(id);
     return (found && this.#chains.user(found.user)?.entries[found.entry.addedSeq]?.time) ?? 0;
   }
 
-  /** Whether `deviceInUse` returns this very id. After some years nearly all ids have expired, and those need no look at a chain. */
+  /**
+   * Returns true if `deviceInUse` returns this very id. The active check comes first, because after some years nearly
+   * all ids have expired, and expired ids need no chain lookup.
+   */
   isInUse(id: string, nowMs: number): boolean {
     return this.activeDevice(id, nowMs) !== undefined && this.deviceInUse(id, nowMs) === id;
   }
 
-  /** [PER-11] If no device of this member is in use, the expired ones (hex) that were in use last. Mail waits for these. */
+  /**
+   * [PER-11] If no device of this member is in use, returns the expired devices (hex ids) that were in use last. Mail
+   * waits for those devices.
+   */
   awaitedDevices({ devices }: Pick<Member, 'devices'>, nowMs: number): readonly string[] {
     const ids = [...devices.keys()];
     if (ids.findLast((id) => this.isInUse(id, nowMs))) return [];
@@ -246,26 +265,33 @@ export class Members {
     return full.map(([id]) => id).filter((id) => this.activeDevice(id, lastMs));
   }
 
-  /** The number of devices for which `deviceInUse` returns their own id. */
+  /** Returns the number of devices for which `deviceInUse` returns their own id. */
   devicesInUse(nowMs: number): number {
     return [...this.#devices.keys()].filter((id) => this.isInUse(id, nowMs)).length;
   }
 
-  /** Whether new records of this device (hex) count. One that signed itself out may have written some that are still on their way. */
+  /**
+   * Returns true if new records of this device (hex id) count. A device that signed itself out still qualifies, because
+   * some of its records may still be on their way.
+   */
   mayWrite(id: string): boolean {
     const found = this.#devices.get(id);
     return found !== undefined && this.has(found.user) && found.revocation?.isShutOut !== true;
   }
 
-  /** Whether the device (hex) is unknown or removed. Also true if only another device, and no node, has shown the removal. */
+  /**
+   * Returns true if the device (hex id) is unknown or removed, even if only another device, and no node, has shown the
+   * removal.
+   */
   isRemoved(id: string): boolean {
     const found = this.#devices.get(id);
     return found === undefined || !this.mayWrite(id) || this.#isSuspended(found.user, id);
   }
 
   /**
-   * Whether `timeMs` is no later than the time at which a device (hex) was shut out. People who were away still get such messages
-   * from others. Until the pool's chain ends the device's logs, a thief who sets the clock back could add more of them.
+   * Returns true if `timeMs` is no later than the time at which the device (hex id) was revoked. People who were away
+   * still get such messages from other members. Until the pool's chain ends the device's logs, a thief who sets the
+   * clock back could add more such messages.
    */
   wroteInTime(id: string, timeMs: number): boolean {
     const found = this.#devices.get(id);
@@ -274,7 +300,7 @@ export class Members {
     return chainEntry !== undefined && timeMs <= chainEntry.time;
   }
 
-  /** The same array until the pool's chain grows or an invite expires. */
+  /** Returns the open invites. The same array is returned until the pool's chain grows or an invite expires. */
   openInvites(nowMs: number): readonly OpenInviteView[] {
     this.#unused ??= this.#state.invites.filter(({ usesLeft }) => usesLeft > 0);
     const open = this.#unused.filter(({ expiry }) => expiry > nowMs);
@@ -314,7 +340,7 @@ export class Members {
   #read(entry: MemberEntry): string {
     const { user } = entry;
     const id = toHex(user[1]);
-    // Somebody who has left and joined again since the last state belongs at the end.
+    // A user who has left and joined again since the last state belongs at the end of the list.
     if (this.#members.get(id)?.entry.joinedSeq !== entry.joinedSeq) this.#members.delete(id);
     this.#members.set(id, { entry, devices: this.#readDevices(user, entry.joinedSeq) });
     setMarked(this.#unreadChains, id, this.#chains.user(user) === undefined);
@@ -323,7 +349,7 @@ export class Members {
     return id;
   }
 
-  /** The devices of a member or former member. */
+  /** Reads the devices of a member or former member from the user's chain. */
   #readDevices(user: Ref, joinedLastSeq = Infinity): ReadonlyMap<string, PoolDevice> {
     const before = this.#state.former?.filter((member) => equalRefs(member.user, user)) ?? [];
     // The earliest join counts, because a member who has joined again may have written during an earlier membership.

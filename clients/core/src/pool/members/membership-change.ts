@@ -1,4 +1,4 @@
-// What a link of a pool's chain tells people about a membership.
+// Turns the entries of a pool's chain into the membership changes that users are shown.
 
 import { type Bytes, findMember, peekPoolStatement, toHex } from '@rockpool/protocol';
 import type { PoolChain } from '../../identity/chains/stored-chain.ts';
@@ -8,7 +8,10 @@ import type { People } from './people.ts';
 
 type Change = Pick<JoinEntry, 'kind' | 'inviteId'> | Pick<MembershipEntry, 'kind' | 'change'>;
 
-/** `user` is whom the link is about, `author` who made it. Undefined if it changes no membership. */
+/**
+ * Returns undefined if the chain entry changes no membership. In the result, `user` is the person whom the entry is
+ * about, and `author` is the person who made the entry.
+ */
 export function membershipChange(
   { entries: chainEntries, states }: PoolChain,
   seq: number,
@@ -22,7 +25,7 @@ export function membershipChange(
     case 'pool.join':
       return { kind: 'joined', inviteId: toHex(statement.invite), seq, user: author, author };
     case 'pool.end':
-      // For a former member, it only corrects where the logs end.
+      // A `pool.end` about a former member only corrects where the logs end, so it is not a membership change.
       return statement.device === undefined && findMember(before, statement.user)
         ? { kind: 'membership', change: 'ended', seq, user: statement.user[1], author }
         : undefined;
@@ -33,7 +36,7 @@ export function membershipChange(
   }
 }
 
-/** The entry for a link, if it has one. `self` is this person's user id. */
+/** Returns the timeline item for a chain entry, if the entry has such an item. `self` is this user's id. */
 export function membershipItem(
   chain: PoolChain,
   at: number,

@@ -1,5 +1,5 @@
-// Names and colours of a pool's people: chosen in records, or generated from their ids. Returns the same
-// object for a person until something changes.
+// Provides the names and colours of a pool's people, which are chosen in records or generated from their ids. The same
+// object is returned for a person until something changes.
 
 import { friendlyName, fromHex, isFriendlyName } from '@rockpool/protocol';
 import { compareKeys, type TimelineKey } from '../../records/timeline.ts';
@@ -16,7 +16,7 @@ export class People {
   readonly aliases = new Aliases();
   readonly #tags = new Map<string, { readonly key: TimelineKey; readonly tag: NameTag }>();
   readonly #views = new Map<string, PersonView>();
-  /** The `nameKey` of each person whose name has arrived, and the same the other way round. */
+  /** `#keys` maps each user whose name has arrived to the name's `nameKey`, and `#usersByKey` is the reverse map. */
   readonly #keys = new Map<string, string>();
   readonly #usersByKey = new Map<string, Set<string>>();
   readonly #isMember: (userId: string) => boolean;
@@ -43,7 +43,7 @@ export class People {
     return view;
   }
 
-  /** The name that the person has in other pools too. */
+  /** Returns the name that the person has in other pools too. */
   usual(userId: string): NameTag {
     return this.tag(userId) ?? friendlyName(fromHex(userId) ?? new Uint8Array(0));
   }
@@ -63,7 +63,7 @@ export class People {
     return this.#outdate([...before, ...this.#calledLike(userId)]);
   }
 
-  /** Somebody has joined or left. Returns the people who have got or lost a distinct name by that. */
+  /** Must be called when a user has joined or left. Returns the people who have gained or lost a distinct name as a result. */
   onMemberChanged(userId: string): readonly string[] {
     return this.#outdate([...this.#calledLike(userId)]);
   }
@@ -73,7 +73,10 @@ export class People {
     return (key === undefined ? undefined : this.#usersByKey.get(key)) ?? new Set();
   }
 
-  /** Former members do not count, or whoever returns with a new account would be their own namesake for ever. */
+  /**
+   * Former members do not count, because otherwise anybody who returns with a new account would be their own namesake
+   * for ever.
+   */
   #hasNamesake(userId: string): boolean {
     for (const other of this.#calledLike(userId))
       if (other !== userId && this.#isMember(other)) return true;
@@ -91,7 +94,7 @@ export class People {
     return this.#tags.get(userId)?.tag;
   }
 
-  /** Sets a person's name and colour. False if a newer record has set them, or nothing changes. */
+  /** Sets a person's name and colour. Returns false if a newer record has set them, or if nothing changes. */
   setTag(userId: string, key: TimelineKey, tag: NameTag): boolean {
     const before = this.#tags.get(userId);
     if (before !== undefined && compareKeys(before.key, key) > 0) return false;
@@ -107,7 +110,7 @@ export class People {
   }
 }
 
-/** The entry with the current names of these users (hex). The entry itself if it names none of them. */
+/** Returns the entry with the current names of these users (hex ids), or the entry itself if it names none of the users. */
 export function withNames<E extends Entry>(
   entry: E,
   users: ReadonlySet<string>,

@@ -13,7 +13,7 @@ export class PoolAlarm {
   readonly #members: Members;
   readonly #changed: () => void;
   #peerSeq = 0;
-  /** Devices (hex) that report another history of the pool's chain. */
+  /** The devices (hex ids) that report a different history of the pool's chain. */
   readonly #differingDevices = new Set<string>();
   #last: Alarm | undefined;
 
@@ -29,7 +29,7 @@ export class PoolAlarm {
     this.#changed = changed;
   }
 
-  /** A peer knows a newer link of the pool's chain. */
+  /** Records that a peer knows a newer entry of the pool's chain. */
   onPeerSeq(seq: number): void {
     this.#peerSeq = Math.max(this.#peerSeq, seq);
     this.#changed();

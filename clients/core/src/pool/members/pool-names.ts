@@ -1,4 +1,5 @@
-// The names of a pool and of its people, from the records that set them. Those come in any order, and more than once.
+// Derives the names of a pool and of its people from the records that set them. Those records arrive in any order, and
+// more than once.
 
 import { type Bytes, decodeRecordBody, equalBytes, toHex } from '@rockpool/protocol';
 import { positionOf, type StoredRecord } from '../../records/logs/device-log.ts';
@@ -10,12 +11,15 @@ import { People } from './people.ts';
 import { type Rename, Renames } from './renames.ts';
 
 export interface PoolNamesDeps {
-  /** The member (hex) who owns the device. */
+  /** Returns the member (hex id) who owns the device. */
   userOf(device: Bytes): string | undefined;
   isMember(user: string): boolean;
-  /** A user's (hex) current name has changed. */
+  /** Called when the current name of a user (hex id) has changed. */
   onRenamed(user: string): void;
-  /** Adds the entry for a change of name. Removes that entry if the name is the first, or equals the one before. */
+  /**
+   * Adds the timeline entry for a change of name. Removes that entry if the name is the user's first, or equals the
+   * previous name.
+   */
   show(rename: Rename): void;
 }
 
@@ -23,9 +27,9 @@ export class PoolNames {
   readonly people = new People((user) => this.#deps.isMember(user));
   readonly #deps: PoolNamesDeps;
   readonly #renames = new Renames();
-  /** By id (hex). */
+  /** The records that set a name, by record id in hex. */
   readonly #records = new Map<string, StoredRecord>();
-  /** By the id of the record that has the shortened name. */
+  /** The full names, by the id of the record that has the shortened name. */
   readonly #fullNames = new Map<string, { readonly device: Bytes; readonly name: string }>();
   #pool: ToldChange | undefined;
 
@@ -33,7 +37,7 @@ export class PoolNames {
     this.#deps = deps;
   }
 
-  /** The newest `pool` record. */
+  /** Returns the change in the newest `pool` record, which names the pool. */
   get poolNaming(): ToldChange | undefined {
     return this.#pool;
   }
@@ -64,7 +68,7 @@ export class PoolNames {
     for (const rename of this.#renames.add({ id, user, key, name })) this.#deps.show(rename);
   }
 
-  /** The current names stay until newer records replace them. */
+  /** Forgets a record. The current names stay until newer records replace them. */
   remove(record: StoredRecord): void {
     const id = entryId(record.logKey, record.header.seq);
     if (record.header.kind === 'alias') this.#removeAliases((other) => other === id);
@@ -84,7 +88,7 @@ export class PoolNames {
     this.#removeAliases((id) => recordPlace(id)[0] === logKey && recordPlace(id)[1] >= length);
   }
 
-  /** These users (hex) may have joined or left. */
+  /** Must be called when these users (hex ids) may have joined or left. */
   onMembersChanged(users: readonly string[]): void {
     for (const user of users)
       for (const it of this.people.onMemberChanged(user)) this.#deps.onRenamed(it);
@@ -119,7 +123,7 @@ export class PoolNames {
     this.add(shortened, wasStored);
   }
 
-  /** The full name, if the device that wrote the short one has written it. */
+  /** Returns the full name if the device that wrote the short name has also written a full name, and the short name otherwise. */
   #inFull({ id, header }: StoredRecord, short: string): string {
     const full = this.#fullNames.get(toHex(id));
     return full !== undefined && equalBytes(full.device, header.device) ? full.name : short;
@@ -130,7 +134,7 @@ function isName({ header: { flags, kind } }: StoredRecord): boolean {
   return flags === undefined && (kind === 'profile' || kind === 'pool');
 }
 
-/** The name that a device (hex) gives itself with this record. */
+/** Returns the device's id (hex) and the name that the device gives itself in this record, if the record is of that kind. */
 export function deviceNameIn(
   record: StoredRecord,
 ): readonly [device: string, name: string] | undefined {

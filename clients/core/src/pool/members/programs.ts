@@ -1,5 +1,5 @@
-// [REC-17] Which version the devices of a pool run, and whether they join chats by themselves. Each names that in a record, so
-// it is known while the device is away.
+// [REC-17] Tracks which version the devices of a pool run, and whether they join chats automatically. Each device
+// states both in a record, so they are known while the device is offline.
 
 import { type Bytes, equalBytes, toHex, VERSION } from '@rockpool/protocol';
 import type { Platform } from '../../base/ports.ts';
@@ -14,24 +14,27 @@ interface Program {
 }
 
 interface Named extends Program {
-  /** The log that has the record. */
+  /** The incarnation of the log that contains the record. */
   readonly incarnation: Bytes;
 }
 
-/** The body of this device's record. */
+/** Returns the body of this device's `program` record. */
 export function ownProgram({ joinsOnRequest }: Pick<Platform, 'joinsOnRequest'>) {
   return { v: 1, version: VERSION, abilities: joinsOnRequest ? [] : ['chats'] } as const;
 }
 
-/** Devices are hex throughout. */
+/** All device ids in this interface are in hex. */
 export interface ProgramsDeps {
   newestRecords<Value>(rule: NewestRule<Value>): NewestRecords<Value>;
-  /** The device's id, followed by the one that it had before its last renewal. */
+  /** Returns the device's id, followed by the id that it had before its last key renewal. */
   idsOf(device: string): readonly string[];
   changed(device: string): void;
-  /** [CLI-47] The copies that the device has confirmed before this time count no more. */
+  /** [CLI-47] Called when the file copies that the device confirmed before this time no longer count. */
   onWithdrawn(device: string, beforeMs: number): void;
-  /** [CLI-47] The same for its records. What it has said of them has no time, so this is called only when the withdrawal arrives. */
+  /**
+   * [CLI-47] Called when the device's reports of stored records no longer count. Those reports have no time, so this is
+   * called only when the withdrawal first arrives.
+   */
   onNewWithdrawal(device: string): void;
 }
 
@@ -52,24 +55,27 @@ export class Programs {
     });
   }
 
-  /** [CLI-47] Whether the device has named its program last in another log than this one. */
+  /** [CLI-47] Returns true if the device's newest `program` record is in a log with a different incarnation. */
   isNamedElsewhere(device: string, incarnation: Bytes): boolean {
     const [named] = this.#deps.idsOf(device).flatMap((id) => this.#named.of(id) ?? []);
     return named !== undefined && !equalBytes(named.incarnation, incarnation);
   }
 
-  /** [CLI-47] Whether the device has withdrawn what it said at this time. */
+  /** [CLI-47] Returns true if the device has withdrawn what it reported at this time. */
   hasWithdrawn(device: string, ms: number): boolean {
     return ms < (this.#withdrawn.of(device) ?? 0);
   }
 
-  /** Whether the device's newest record names this program. */
+  /** Returns true if the device's newest record names this program. */
   isNamedAs(device: string, program: Program): boolean {
     const { version, abilities = [] } = this.#named.of(device) ?? {};
     return version === program.version && abilities.join() === program.abilities.join();
   }
 
-  /** Empty for a device that has named no program. Renewed keys run the program of the former ones until they name their own. */
+  /**
+   * Returns an empty object for a device that has named no program. A device with renewed keys is shown with the
+   * program of its former keys until it writes a new record.
+   */
   view(device: string): Pick<DeviceView, 'version' | 'lacks'> {
     const [program] = this.#deps.idsOf(device).flatMap((id) => this.#named.of(id) ?? []);
     if (program === undefined) return {};

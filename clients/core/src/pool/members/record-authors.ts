@@ -1,4 +1,4 @@
-// Who wrote a record, and what the pool's chain says about them at that point.
+// Answers who wrote a record, and what the pool's chain says about the author at that point.
 
 import { findMember, type PoolState, type Ref, toHex } from '@rockpool/protocol';
 import { countBefore } from '../../base/sorted-index.ts';
@@ -14,14 +14,14 @@ import { joinsWithoutHistory } from '../rules/hiding-invite.ts';
 import { chatIn, type OpenedChat } from './chat-chain.ts';
 import type { Members } from './members.ts';
 
-/** A link of the pool's chain. */
+/** Identifies an entry of the pool's chain by its seq and time. */
 interface Moment {
   readonly seq: number;
   readonly timeMs: number;
 }
 
 export interface Absence {
-  /** Undefined before a person's first join. */
+  /** The chain entry with which the person left, or undefined for the period before their first join. */
   readonly left: Moment | undefined;
   readonly joined: Moment;
 }
@@ -30,10 +30,10 @@ export class RecordAuthors {
   readonly #chains: Pick<Chains, 'pool' | 'user'>;
   readonly #pool: Ref;
   readonly #members: Members;
-  /** The key is the chain's state after a join, because another branch of the chain would not share that object. */
+  /** These caches are keyed by the chain's state object, because another branch of the chain would not share that object. */
   readonly #hidingJoins = new WeakMap<object, boolean>();
   readonly #hidingStates = new WeakMap<object, boolean>();
-  /** By the state after a person's last join. */
+  /** Caches a person's absences, keyed by the chain's state after their last join. */
   readonly #absences = new WeakMap<object, readonly Absence[]>();
   #lastChat: { readonly state: object; readonly chat: ReturnType<typeof chatIn> } | undefined;
   #partner: string | undefined;
@@ -52,7 +52,7 @@ export class RecordAuthors {
     this.#members = members;
   }
 
-  /** The member or former member (hex) who owns the device (hex). */
+  /** Returns the member or former member (hex id) who owns the device (hex id). */
   readonly userOf = (device: string): string | undefined => {
     const user = this.#members.device(device)?.user;
     return user && toHex(user[1]);
@@ -61,29 +61,32 @@ export class RecordAuthors {
   readonly authorOf = ({ logKey }: StoredRecord): string | undefined =>
     this.userOf(deviceOf(logKey));
 
-  /** Whether the record has an owner's rights. */
+  /** Returns true if the record carries an owner's rights. */
   readonly isByOwner = (record: StoredRecord): boolean =>
     this.citesOwnership(record) && !this.isUnconfirmed(positionOf(record));
 
-  /** Whether its author was an owner at the link that it cites. Only records of second logs cite the newest link. */
+  /**
+   * Returns true if the record's author was an owner at the chain entry that the record cites. Only records of second
+   * logs cite the newest chain entry.
+   */
   citesOwnership({ logKey, header }: Pick<StoredRecord, 'logKey' | 'header'>): boolean {
     const user = this.#members.device(deviceOf(logKey))?.user;
     const state = this.#states[header.poolSeq];
     return user !== undefined && state !== undefined && findMember(state, user)?.role === 'owner';
   }
 
-  /** The chain of a member (hex). */
+  /** Returns the chain of a member (hex id). */
   chainOf(user: string): UserChain | undefined {
     const member = this.#members.all().get(user);
     return member && this.#chains.user(member.entry.user);
   }
 
-  /** Any device (hex) of a member (hex). */
+  /** Returns the id (hex) of any one device of a member (hex id). */
   deviceOf(user: string): string | undefined {
     return this.#members.all().get(user)?.devices.keys().next().value;
   }
 
-  /** Whether a device (hex) may have newer keys. */
+  /** Returns true if a device (hex id) may have newer keys. */
   isReplaced(device: string): boolean {
     const former = this.#members.formerOf(device);
     // A restored backup renews the former keys again, and so replaces the first renewal too.
@@ -95,7 +98,7 @@ export class RecordAuthors {
     return this.#members.all().has(user);
   }
 
-  /** Whether a user (hex) is an owner now, or was one at this time. */
+  /** Returns true if a user (hex id) is currently an owner, or was an owner at this time. */
   isOrWasOwner(user: string, timeMs: number): boolean {
     if (this.#members.all().get(user)?.entry.role === 'owner') return true;
     const states = this.#states;
@@ -103,7 +106,7 @@ export class RecordAuthors {
     return members.some((member) => member.role === 'owner' && toHex(member.user[1]) === user);
   }
 
-  /** Whether the chain continues this state, and no later link has changed who the owners are. */
+  /** Returns true if the chain continues this state, and no later chain entry has changed who the owners are. */
   hasSameOwnersSince(state: PoolState): boolean {
     const ownersIn = ({ members }: PoolState) =>
       members.flatMap(({ role, user }) => (role === 'owner' ? toHex(user[1]) : [])).join();
@@ -111,7 +114,7 @@ export class RecordAuthors {
     return since[0] === state && since.every((it) => ownersIn(it) === owners);
   }
 
-  /** The link by which a member (hex) last joined. */
+  /** Returns the seq and time of the chain entry with which a member (hex id) last joined. */
   joiningOf(user: string): { readonly seq: number; readonly timeMs: number } | undefined {
     const seq = this.#members.all().get(user)?.entry.joinedSeq;
     return seq === undefined ? undefined : { seq, timeMs: this.#states[seq]?.timeMs ?? 0 };
@@ -121,7 +124,7 @@ export class RecordAuthors {
     return this.#members.state.members.filter(({ role }) => role === 'owner').length;
   }
 
-  /** The periods in which the owner of a device (hex) was not a member, each ending with a join. The oldest comes first. */
+  /** Returns the periods in which the user of a device (hex id) was not a member, oldest first. Each period ends with a join. */
   absencesOf(device: string): readonly Absence[] {
     const { user, joinedSeq: first } = this.#members.device(device) ?? {};
     if (user === undefined || first === undefined) return [];
@@ -133,7 +136,7 @@ export class RecordAuthors {
     return absences;
   }
 
-  /** Whether the invite of the join with this seq says that the pool hides its history. */
+  /** Returns true if the invite of the join with this seq says that the pool hides its history. */
   wasInvitedWithoutHistory(seq: number): boolean {
     const [chain, state] = [this.#chains.pool(this.#pool), this.#states[seq]];
     if (chain === undefined || state === undefined) return false;
@@ -142,7 +145,10 @@ export class RecordAuthors {
     return hides;
   }
 
-  /** Whether a present member has joined with such an invite. The setting behind it may not be here yet. */
+  /**
+   * Returns true if a current member has joined with an invite that hides the history. The setting behind that invite
+   * may not have reached this device yet.
+   */
   get hasMemberWithoutHistory(): boolean {
     const { state } = this.#members;
     const hides =
@@ -152,12 +158,12 @@ export class RecordAuthors {
     return hides;
   }
 
-  /** [CHAT-1] All who have ever been in the pool (hex), if it is a private chat. */
+  /** [CHAT-1] If the pool is a private chat, returns all users (hex ids) who have ever been in it. */
   get chatPeople(): readonly string[] | undefined {
     return this.openedChat ? undefined : this.#chat?.people;
   }
 
-  /** [CHAT-7] The user (hex) for whom this person has made the chat. */
+  /** [CHAT-7] Sets the user (hex id) for whom this device's user has created the chat. */
   setChatPartner(user: string | undefined): void {
     this.#partner = user;
     this.#lastChat = undefined;

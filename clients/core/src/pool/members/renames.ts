@@ -1,4 +1,4 @@
-// The names of each person in chronological order. Each change makes an entry. Records arrive in any order,
+// Keeps each person's names in chronological order; each change creates a timeline entry. Records arrive in any order,
 // usually newest first, so the previous name may arrive last.
 
 import { countBefore } from '../../base/sorted-index.ts';
@@ -6,24 +6,24 @@ import { compareKeys, type TimelineKey } from '../../records/timeline.ts';
 
 /** A record that sets a person's name. */
 export interface NameRecord {
-  /** Id of the entry that is shown if this record changes the name. */
+  /** The id of the timeline entry that is shown if this record changes the name. */
   readonly id: string;
   readonly user: string;
   readonly key: TimelineKey;
   readonly name: string;
 }
 
-/** A name and the one before it. `nameBefore` is undefined if the name is the same or the first one. */
+/** Pairs a name with the previous name. `nameBefore` is undefined if the name is unchanged or is the person's first. */
 export interface Rename {
   readonly record: NameRecord;
   readonly nameBefore: string | undefined;
 }
 
 export class Renames {
-  /** By user id (hex), in chronological order. */
+  /** The name records of each user (hex id), in chronological order. */
   readonly #records = new Map<string, NameRecord[]>();
 
-  /** Adds a name. Returns the changes for it and for the next one. */
+  /** Adds a name. Returns the renames for the added name and for the name that follows it. */
   add(record: NameRecord): readonly Rename[] {
     const records = this.#records.get(record.user) ?? [];
     this.#records.set(record.user, records);
@@ -32,7 +32,7 @@ export class Renames {
     return renamesBetween(records, at, at + 2);
   }
 
-  /** Removes a name. Returns the change for the next one. */
+  /** Removes a name. Returns the rename for the name that followed it. */
   remove(user: string, key: TimelineKey): readonly Rename[] {
     const records = this.#records.get(user) ?? [];
     const at = countBefore(records, (stored) => compareKeys(stored.key, key) <= 0) - 1;

@@ -1,5 +1,5 @@
-// Chains and the list of logs never shrink, and each new device adds to them. So the years fill a pool, and
-// whoever can act must hear of that while they still can.
+// Warns owners when a pool approaches its lifetime limits. Chains and the list of logs never shrink, and each new
+// device adds to them, so a pool fills up over the years. Owners must be warned while they can still act.
 
 import {
   CHAIN_BYTES_MAX,

@@ -1,4 +1,4 @@
-// Puts into an entry what later records and the pool's rules say about its message. Pure.
+// Adds to an entry what later records and the pool's rules say about its message. The functions are pure.
 
 import { toHex } from '@rockpool/protocol';
 import type { Preview } from '@rockpool/protocol/conversation';
@@ -22,49 +22,52 @@ import { relationKind } from './relations.ts';
 
 export type Message = TextEntry | FileEntry;
 
-/** What is needed of a message's record to mark its entry again. */
+/** The data from a message's record that is needed to aggregate its entry again. */
 export interface Origin {
-  /** Hex. */
+  /** The record's id, in hex. */
   readonly id: string;
-  /** The id (hex) that its author says it had before it was moved. */
+  /** The id (hex) that the record had before it was moved, according to its author. */
   readonly formerId: string | undefined;
   readonly key: TimelineKey;
   readonly written: Written;
-  /** The text as it was written. */
+  /** The text as it was first written, before any edit. */
   readonly text: string | undefined;
-  /** The record id (hex) that a whisper answers. Other messages have a note for that. */
+  /** The id (hex) of the record that a whisper answers. Other messages use a `reply` relation instead. */
   readonly answers: string | undefined;
-  /** The preview in a whisper, without its image. Other files have a note for that. */
+  /** The preview inside a whisper, without its image. Other files get their preview from a relation. */
   readonly preview?: Preview;
 }
 
-/** A message as a marker sees it. */
+/** A message as an aggregator sees it. */
 export interface MessageWithRelations {
   readonly entry: Message;
   readonly origin: Origin;
-  /** The notes of all kinds about the entry, the oldest first. A whisper has none. */
+  /** The relations of all kinds about the entry, oldest first. A whisper has no relations. */
   readonly relations: readonly Relation[];
-  /** The newest edit by its author. */
+  /** The newest edit by the message's author. */
   readonly lastEdit: Relation<string> | undefined;
-  /** The marks that the message has so far, including those from earlier markers. */
+  /** The aggregations that the message has so far, including those from earlier aggregators. */
   readonly aggregations: Aggregations;
-  /** Whether the rules let the writer of a note write at its time. */
+  /** Returns true if the rules let the relation's author write at the relation's time. */
   mayWrite(relation: Relation): boolean;
 }
 
-/** A feature's part in each text and file: the notes that it reads, and the marks that it makes of them. */
+/**
+ * Defines what a feature adds to each text and file: the relations that it reads, and the aggregations that it computes
+ * from them.
+ */
 export interface Aggregator {
   readonly relations: readonly RelationKind[];
-  /** The fields that `mark` may return. */
+  /** The fields that `aggregate` may return. */
   readonly fields: readonly (keyof Aggregations)[];
   /**
-   * Must not depend on the order in which the notes have arrived. It runs again when they change, and for a message with notes
-   * also when the rules change.
+   * Computes a message's aggregations. The result must not depend on the order in which the relations arrived. The
+   * method runs again when the relations change and, for a message with relations, when the rules change.
    */
   aggregate(message: MessageWithRelations): Aggregations;
-  /** Its marks have names or roles of members, so they are made again when those change. */
+  /** Set if the aggregations contain names or roles of members, and so must be computed again when those change. */
   readonly followsMembers?: true;
-  /** Whether a message with these marks stays in memory, however old it is. */
+  /** Returns true if a message with these aggregations must stay in memory, however old it is. */
   keeps?(aggregations: Aggregations): boolean;
 }
 
@@ -80,20 +83,20 @@ const MENTION = relationKind('mention', {
 });
 export const RETRACT = relationKind('retract', { read: () => true, countsUnconfirmed: true });
 
-/** The notes that decide what a message says. Quotes, deliveries and deletion depend on them. */
+/** These relations decide what a message says. Quotes, deliveries and deletion depend on them. */
 export const MESSAGE_RELATIONS: readonly RelationKind[] = [REPLY, EDIT, MENTION, RETRACT];
 
 export interface AggregationContext {
   readonly aggregators: readonly Aggregator[];
-  /** This person (hex). */
+  /** This user's id, in hex. */
   readonly self: string;
   relationsAbout(id: string): readonly Relation[];
-  /** The message with this record id (hex), which the entry answers. */
+  /** Returns a quote of the message with this record id (hex), which the entry `entryId` answers. */
   quote(id: string, entryId: string): Quote;
-  /** Whether the rules let this user (hex) write at that time. */
+  /** Returns true if the rules let this user (hex id) write at that time. */
   mayWrite(user: string, key: TimelineKey): boolean;
   person(user: string): PersonView;
-  /** The number of other devices that are not known to store this record. */
+  /** Returns the number of other devices that are not known to store this record. */
   unreached(position: Position): number;
   /** [REC-15] */
   isUnconfirmed(position: Position): boolean;
@@ -138,7 +141,10 @@ export function isTextOrFile(entry: Entry | undefined): entry is Message {
   return entry?.kind === 'text' || entry?.kind === 'file';
 }
 
-/** [CON-1] By claiming a former id, a member must not get what others said about that message. */
+/**
+ * [CON-1] Under a former id, only the author's own relations and retractions count, so that a member who claims a
+ * former id does not get what others said about that message.
+ */
 function relationsOf(
   { id, formerId }: Origin,
   author: string,
@@ -150,7 +156,7 @@ function relationsOf(
   return all.sort((a, b) => compareKeys(a.key, b.key));
 }
 
-/** The newest edit of a message, which is the text that is shown. */
+/** Returns the newest edit of a message, which has the text that is shown. */
 export function editOf({ author }: Entry, origin: Origin, context: AggregationContext) {
   return newestEdit(relationsOf(origin, author.userId, context), author.userId);
 }
@@ -163,7 +169,8 @@ function newestEdit(relations: readonly Relation[], author: string): Relation | 
 function messageAggregations(entry: Message, origin: Origin, context: AggregationContext) {
   const { id, author, whisperTo, timeMs } = entry;
   const { key, text } = origin;
-  // [CON-6] A note by the recipient would tell everybody whom the whisper is for.
+  // [CON-6] A whisper has no relations, because a relation by the recipient would tell everybody whom the whisper is
+  // for.
   const relations = whisperTo === undefined ? relationsOf(origin, author.userId, context) : [];
   const own = relations.filter(({ user }) => user === author.userId);
   const edits = text === undefined ? [] : own.filter(EDIT.has).slice(-EDITS_KEPT_MAX);
@@ -209,7 +216,7 @@ function retractionAggregations(
   };
 }
 
-/** Has no fields for an entry that cannot be answered. */
+/** Returns an empty quote for an entry that cannot be answered. */
 export function quoteOf(entry: Entry): Quote {
   const { id: entryId, author, kind } = entry;
   if (kind === 'retracted') return { entryId, author, kind };

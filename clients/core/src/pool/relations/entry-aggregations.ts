@@ -1,6 +1,6 @@
-// Keeps the marks of the entries in memory up to date. Notes are later than their messages, and history is read from the newest
-// record backwards, so the notes of every shown entry have been read. An older message is fetched only if a reply quotes it, or
-// if a marker keeps it, as with a pinned message.
+// Keeps the aggregations of the entries in memory up to date. Relations are newer than their messages, and history is
+// read from the newest record backwards, so the relations of every shown entry have been read. An older message is
+// fetched only if a reply quotes it, or if an aggregator keeps it, as with a pinned message.
 
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
 import type { Position, StoredRecord } from '../../records/logs/device-log.ts';
@@ -30,18 +30,18 @@ export interface EntryAggregationsDeps
     /** Resolves once no history is being read. */
     readonly filled: Promise<void>;
     readonly isClosed: boolean;
-    /** Whether every record from this time on has been read from the store. */
+    /** Returns true if every record from this key's time on has been read from the store. */
     covers(key: TimelineKey): boolean;
   };
   update(entryId: string, change: (entry: Entry) => Entry): void;
   /** Reads the message with this record id (hex) and its edits from the store, and adds them. Never rejects. */
   fetch(id: string): Promise<Entry | undefined>;
-  /** The entry with the current number of its copies. */
+  /** Returns the entry with the current number of its copies. */
   recount<E extends Entry>(entry: E): E;
   changed(): void;
 }
 
-/** A message that entries in memory answer. */
+/** Describes a message that entries in memory reply to. `by` has the ids of those entries. */
 interface Answered {
   quote: Quote;
   readonly by: Set<string>;
@@ -52,24 +52,24 @@ export class EntryAggregations {
   readonly #relations: Relations;
   readonly #aggregators: Aggregator[] = [];
   readonly #context: AggregationContext;
-  /** By entry id. */
+  /** The map's keys are entry ids. */
   readonly #origins = new Map<string, Origin>();
-  /** Entry ids by record id (hex). */
+  /** Maps record ids (hex) to entry ids. */
   readonly #entryIds = new Map<string, string>();
-  /** The entries by the id that their record had before it was moved. Any member can claim such an id. */
+  /** Maps the id that a record had before it was moved to the record's entry id. Any member can claim such a former id. */
   readonly #copies = new Map<string, string>();
-  /** By record id (hex). */
+  /** The map's keys are record ids in hex. */
   readonly #answered = new Map<string, Answered>();
-  /** By entry id: the record id (hex) that it answers. */
+  /** Maps an entry id to the id (hex) of the record that the entry answers. */
   readonly #answers = new Map<string, string>();
-  /** Record ids (hex) to fetch. */
+  /** The ids (hex) of the records that are still to be fetched from the store. */
   readonly #wanted = new Set<string>();
-  // The following sets hold entry ids.
+  // The following four sets contain entry ids.
   readonly #outdated = new Set<string>();
   readonly #kept = new Set<string>();
   readonly #followingMembers = new Set<string>();
   readonly #unreached = new Set<string>();
-  /** By entry id of an edited text of this person: where its newest edit is. */
+  /** Maps the entry id of each text that this user has edited to the position of its newest edit. */
   readonly #edits = new Map<string, Position>();
   readonly #keptEntries = new Map<Aggregator['keeps'], readonly Message[]>();
 
@@ -85,13 +85,13 @@ export class EntryAggregations {
     };
   }
 
-  /** Must be called before the first record is read. */
+  /** Adds an aggregator. Must be called before the first record is read. */
   addAggregator(aggregator: Aggregator): void {
     this.#aggregators.push(aggregator);
     for (const kind of aggregator.relations) this.#relations.addKind(kind);
   }
 
-  /** Reads a record of any kind. */
+  /** Accepts a record of any kind, and applies it if it is a relation. */
   addRecord(record: StoredRecord): void {
     const added = record.header.flags === undefined ? undefined : this.#relations.add(record);
     if (added === undefined) return;
@@ -108,19 +108,22 @@ export class EntryAggregations {
     this.#setQuote(id, {});
   }
 
-  /** The records of a log from seq `length` on do not count any more. */
+  /** Removes the relations of a log from seq `length` on, because those records no longer count. */
   cut(logKey: string, length: number): void {
     for (const id of this.#relations.cut(logKey, length)) this.#onRelation(id);
   }
 
-  /** False if the message is not in memory. */
+  /** Marks the message's entry as outdated. Returns false if the message is not in memory. */
   #onRelation(id: string): boolean {
     const shown = this.#entryIds.get(id);
     for (const it of [shown, this.#copies.get(id)]) if (it !== undefined) this.#outdated.add(it);
     return shown !== undefined;
   }
 
-  /** Outdates the marks of the records [from, to) of a log: of all of them, or only of those that a marker keeps in memory. */
+  /**
+   * Marks the aggregations of a log's records [from, to) as outdated: either for all those records, or only for the
+   * records that an aggregator keeps in memory.
+   */
   outdateRange(logKey: string, [from, to]: readonly [number, number], which: 'all' | 'kept'): void {
     const isInRange = (id: string) => {
       const [key, seq] = recordPlace(id);
@@ -133,7 +136,7 @@ export class EntryAggregations {
     for (const id of ids) this.#outdated.add(id);
   }
 
-  /** Marks an entry that is about to be kept in memory. */
+  /** Computes the aggregations of an entry that is about to be kept in memory. */
   add<E extends Entry>(entry: E, origin: Origin): E {
     this.#origins.set(entry.id, origin);
     this.#entryIds.set(origin.id, entry.id);
@@ -141,33 +144,39 @@ export class EntryAggregations {
     return this.#aggregate(entry, origin);
   }
 
-  /** Marks an entry that is not kept. Reading the message that it answers is left to the caller. */
+  /**
+   * Computes the aggregations of an entry that is not kept in memory. The caller must read the message that the entry
+   * answers.
+   */
   aggregateOnce<E extends Entry>(entry: E, origin: Origin, quote: (id: string) => Quote): E {
     return aggregateEntry(entry, origin, { ...this.#context, quote });
   }
 
-  /** The record ids (hex) of an entry in memory, if it is so old that not all notes about it may have been read. */
+  /**
+   * Returns the record ids (hex) of an entry in memory, if the entry is so old that some of its relations may not have
+   * been read.
+   */
   idsWithUnreadRelations(entryId: string): readonly string[] {
     const origin = this.#origins.get(entryId);
     if (origin === undefined || this.#deps.window.covers(origin.key)) return [];
     return origin.formerId === undefined ? [origin.id] : [origin.id, origin.formerId];
   }
 
-  /** The link and time of an entry's record. Undefined if the entry is not in memory. */
+  /** Returns the cited chain seq and the time of an entry's record, or undefined if the entry is not in memory. */
   writtenOf(entryId: string): Written | undefined {
     return this.#origins.get(entryId)?.written;
   }
 
-  /** Undefined unless the entry is in memory, this person's, and edited. */
+  /** Returns the position of the newest edit, or undefined unless the entry is in memory, is this user's and has been edited. */
   editOf(entryId: string): Position | undefined {
     return this.#edits.get(entryId);
   }
 
-  /** The entry has left the memory. */
+  /** Forgets an entry that has been dropped from memory. */
   remove(id: string): void {
     const origin = this.#origins.get(id);
     if (origin === undefined) return;
-    // An entry with outdated marks is fetched again, because it may have been pinned a moment ago.
+    // An entry with outdated aggregations is fetched again, because it may have been pinned a moment ago.
     if (this.#outdated.delete(id)) this.#want(origin.id);
     this.#entryIds.delete(origin.id);
     this.#copies.delete(origin.formerId ?? '');
@@ -178,7 +187,7 @@ export class EntryAggregations {
     for (const ids of [this.#kept, this.#followingMembers, this.#unreached]) ids.delete(id);
   }
 
-  /** The record of entry `id` was moved. `formerId` (hex) is the id that the record had before. */
+  /** Handles the move of the record of entry `id`. `formerId` (hex) is the id that the record had before. */
   onMoved(id: string, formerId: string): void {
     const origin = this.#origins.get(id);
     if (origin === undefined) return;
@@ -188,12 +197,12 @@ export class EntryAggregations {
     this.#outdated.add(id);
   }
 
-  /** Roles have changed, or what a device stores. */
+  /** Marks all entries as outdated, after a change of roles or of what a device stores. */
   outdateAll(): void {
     for (const id of this.#origins.keys()) this.#outdated.add(id);
   }
 
-  /** The marks of a message without notes depend only on the rules of its own time. */
+  /** An older message without relations is skipped, because its aggregations depend only on the rules of its own time. */
   onRulesChanged(sinceMs: number): void {
     for (const [entry, { id, formerId, key }] of this.#origins) {
       const mayHaveRelations = formerId !== undefined || this.#relations.about(id).length > 0;
@@ -201,7 +210,7 @@ export class EntryAggregations {
     }
   }
 
-  /** Devices have reported what they store, or have come or gone. */
+  /** Must be called when devices have reported what they store, or have come or gone. */
   outdateUnreached(): void {
     for (const id of [...this.#unreached, ...this.#edits.keys()]) this.#outdated.add(id);
   }
@@ -218,7 +227,7 @@ export class EntryAggregations {
     }
   }
 
-  /** Marks the outdated entries again. Many notes about one message cost one pass that way. */
+  /** Aggregates the outdated entries again. With this batching, many relations about one message cost only one pass. */
   refresh(): void {
     for (const id of this.#outdated) {
       this.#outdated.delete(id);
@@ -227,17 +236,20 @@ export class EntryAggregations {
     }
   }
 
-  /** Whether an entry stays in memory, however old it is. */
+  /** Returns true if the entry must stay in memory, however old it is. */
   isKept(entry: Entry): boolean {
     return isTextOrFile(entry) && this.#aggregators.some((aggregator) => aggregator.keeps?.(entry));
   }
 
-  /** The notes in memory about a record id (hex), oldest first. */
+  /** Returns the relations in memory about a record id (hex), oldest first. */
   relationsAbout(id: string): readonly Relation[] {
     return this.#relations.about(id);
   }
 
-  /** The entries that are kept in memory, all or those of one marker, oldest first. Returns the same array until they change. */
+  /**
+   * Returns the entries that are kept in memory by any aggregator, or by the given `keeps` function, oldest first. The
+   * same array is returned until the entries change.
+   */
   kept(keeps?: Aggregator['keeps']): readonly Message[] {
     const entries = [...this.#kept]
       .map((id) => this.#deps.window.timeline.find(id))
@@ -292,8 +304,8 @@ export class EntryAggregations {
   }
 
   /**
-   * Fetches the wanted messages. Most arrive with the history that is being read. An older one in memory may still lack its
-   * edits.
+   * Fetches the wanted messages. Most of them arrive with the history that is being read. An older message in memory is
+   * fetched too, because it may still lack its edits.
    */
   async #fetchWanted(): Promise<void> {
     const { window, fetch } = this.#deps;

@@ -1,5 +1,6 @@
-// Notes are the records of second logs that say something about one message: a reply, an edit, a reaction and so on. They
-// come in any order, more than once, and often before their message, so who may write which is judged when a message is marked.
+// Stores relations, the records of second logs that say something about one message: a reply, an edit, a reaction and
+// so on. Relations arrive in any order, more than once, and often before their message, so who may write which relation
+// is judged when the message is aggregated.
 
 import type { Bytes, SecondBodies, SecondKind } from '@rockpool/protocol';
 import { toHex } from '@rockpool/protocol';
@@ -8,10 +9,10 @@ import { secondBodyOf } from '../../records/logs/second-body.ts';
 import { compareKeys, keyOf, type TimelineKey } from '../../records/timeline.ts';
 import { RELATIONS_PER_PERSON_MAX } from '../limits.ts';
 
-/** A note keeps no bytes of its record, because they would keep a whole frame in memory. */
+/** A relation keeps no bytes of its record, because those bytes would keep a whole frame in memory. */
 export interface Relation<Value = unknown> {
   readonly kind: string;
-  /** The author (hex). */
+  /** The author's user id, in hex. */
   readonly user: string;
   readonly isByOwner: boolean;
   readonly key: TimelineKey;
@@ -20,15 +21,18 @@ export interface Relation<Value = unknown> {
 }
 
 interface RelationRules<Body, Value> {
-  /** What the note says. Undefined if it does not count. */
+  /** Returns the value that the relation carries, or undefined if the relation does not count. */
   read(body: Body): Value | undefined;
-  /** How many of the newest notes of one person about one message are kept. One by default. */
+  /** How many of one person's newest relations about one message are kept. The default is one. */
   readonly kept?: number;
-  /** A note replaces the earlier ones of its person with the same subject. */
+  /** A relation replaces the same person's earlier relations with the same subject. */
   subjectOf?(value: Value): string;
-  /** [REC-15] What an author says about an own message counts also while it is unconfirmed. */
+  /**
+   * [REC-15] Set for a kind with which authors say something about their own messages. Such a relation counts even
+   * while it is unconfirmed.
+   */
   readonly countsUnconfirmed?: true;
-  /** Whether the message must be fetched from the store for this note, however old it is. */
+  /** Returns true if this relation requires its message to be fetched from the store, however old the message is. */
   fetchesMessage?(relation: Relation<Value>): boolean;
 }
 
@@ -41,7 +45,7 @@ type KindOfRelation = {
   [K in SecondKind]: SecondBodies[K] extends { of: Bytes } ? K : never;
 }[SecondKind];
 
-/** Declares how the records of a kind are read as notes. */
+/** Declares how the records of a kind are read as relations. */
 export function relationKind<Kind extends KindOfRelation, Value>(
   kind: Kind,
   rules: RelationRules<SecondBodies[Kind], Value>,
@@ -50,7 +54,7 @@ export function relationKind<Kind extends KindOfRelation, Value>(
 }
 
 export interface RelationsDeps {
-  /** The member (hex) who wrote the record. */
+  /** Returns the member (hex id) who wrote the record. */
   authorOf(record: StoredRecord): string | undefined;
   isByOwner(record: StoredRecord): boolean;
   isUnconfirmed(position: Position): boolean;
@@ -59,7 +63,7 @@ export interface RelationsDeps {
 export class Relations {
   readonly #deps: RelationsDeps;
   readonly #kinds = new Map<string, RelationKind>();
-  /** By the record id of the message (hex), then by author. */
+  /** The relations, by the message's record id (hex) and then by author. */
   readonly #relations = new Map<string, Map<string, readonly Relation[]>>();
   readonly #countOf = new Map<string, number>();
 
@@ -72,14 +76,17 @@ export class Relations {
     this.#kinds.set(kind.kind, kind);
   }
 
-  /** The notes about a record id (hex), oldest first. */
+  /** Returns the relations about a record id (hex), oldest first. */
   about(id: string): readonly Relation[] {
     const kept = this.#relations.get(id);
     if (kept === undefined) return [];
     return [...kept.values()].flat().sort((a, b) => compareKeys(a.key, b.key));
   }
 
-  /** Reads a record of any kind. If it changes the notes, returns the new one, its kind, and the id of its message. */
+  /**
+   * Reads a record of any kind. If the record changes the relations, returns the id of its message, the new relation
+   * and the relation's kind.
+   */
   add(
     record: StoredRecord,
   ): readonly [id: string, relation: Relation, kind: RelationKind] | undefined {
@@ -104,7 +111,7 @@ export class Relations {
     return [id, relation, kind];
   }
 
-  /** `id` is that of the message (hex). */
+  /** The returned `id` is the record id (hex) of the message that the relation is about. */
   #parse(record: StoredRecord) {
     const kind = this.#kinds.get(record.header.kind);
     const body = kind && secondBodyOf(record);
@@ -112,20 +119,20 @@ export class Relations {
     return kind && of instanceof Uint8Array ? { kind, body, id: toHex(of) } : undefined;
   }
 
-  /** Returns the id of the message whose note the record was. */
+  /** Removes the record's relation, and returns the id of the message that the relation was about. */
   remove(record: StoredRecord): string | undefined {
     const id = this.#parse(record)?.id;
     const isOther = ([key, seq]: Position) => key !== record.logKey || seq !== record.header.seq;
     return id !== undefined && this.#keep(id, isOther) ? id : undefined;
   }
 
-  /** Removes the notes of a log from seq `length` on. Returns the ids of their messages. */
+  /** Removes the relations of a log from seq `length` on. Returns the ids of their messages. */
   cut(logKey: string, length: number): readonly string[] {
     const counts = ([key, seq]: Position) => key !== logKey || seq < length;
     return [...this.#relations.keys()].filter((id) => this.#keep(id, counts));
   }
 
-  /** False if all notes of the message stay. */
+  /** Keeps only the message's relations for which `stays` is true. Returns false if no relation was removed. */
   #keep(id: string, stays: (position: Position) => boolean): boolean {
     let isChanged = false;
     for (const [user, relations] of this.#relations.get(id) ?? []) {
@@ -148,8 +155,8 @@ export class Relations {
 }
 
 /**
- * Adds a note to those of one person about one message, and drops the ones that it replaces. Ignores duplicates. The
- * result does not depend on the order in which notes arrive.
+ * Adds a relation to one person's relations about one message, and drops the relations that it replaces. Duplicates are
+ * ignored. The result does not depend on the order in which relations arrive.
  */
 function withRelation(
   relations: readonly Relation[],

@@ -1,4 +1,4 @@
-// Reads single messages with their marks, however old, without keeping them in memory.
+// Reads single messages of any age with their aggregations, without keeping the messages in memory.
 
 import { fromHex, toHex } from '@rockpool/protocol';
 import { positionOf, type StoredRecord } from '../../records/logs/device-log.ts';
@@ -9,9 +9,12 @@ import { quoteOf } from './aggregate-entry.ts';
 
 export interface StoredMessagesDeps {
   logs(): PoolLogs;
-  /** The entry, if it is in memory. */
+  /** Returns the entry if it is in memory. */
   find(entryId: string): Entry | undefined;
-  /** The entry of a record that is no file and no whisper. `quote` gets the record id (hex) that it answers. */
+  /**
+   * Builds the entry of a record that is neither a file nor a whisper. `quote` is called with the id (hex) of the
+   * record that the message answers.
+   */
   entryOf(record: StoredRecord, quote: (id: string) => Quote): Entry | undefined;
   idsWithUnreadRelations(entryId: string): readonly string[];
   addRelations(records: readonly StoredRecord[]): void;
@@ -24,7 +27,10 @@ export class StoredMessages {
     this.#deps = deps;
   }
 
-  /** Returns the messages that exist, in any order. `readRelations` adds the notes about record ids (hex) to those in memory. */
+  /**
+   * Returns the messages that exist, in any order. `readRelations` must load the relations about the given record ids
+   * (hex) into memory.
+   */
   async at(
     entryIds: readonly string[],
     readRelations: (ids: readonly string[]) => Promise<void>,
@@ -45,25 +51,28 @@ export class StoredMessages {
     return [...shown, ...read.flatMap((entry) => entry ?? [])];
   }
 
-  /** The message with this record id (hex), with its edits. It may lack its other notes, of which there can be many. */
+  /**
+   * Resolves with the message that has this record id (hex), including its edits. The message may lack its other
+   * relations, of which there can be many.
+   */
   async withId(id: string): Promise<Entry | undefined> {
     const record = await this.#find(id);
     return record && (this.#shown(record) ?? this.of(record));
   }
 
-  /** Like `withId`, but reads all notes of the message first. */
+  /** Works like `withId`, but reads all relations of the message first. */
   async withRelations(id: string): Promise<Entry | undefined> {
     await this.readRelations([id]);
     return this.withId(id);
   }
 
-  /** Adds the notes about these record ids (hex) to those in memory. */
+  /** Loads the relations about these record ids (hex) into memory. */
   readonly readRelations = async (ids: readonly string[]): Promise<void> => {
     const { logs, addRelations } = this.#deps;
     for (const id of ids) addRelations(await logs().relationsTo(fromHex(id) ?? new Uint8Array(0)));
   };
 
-  /** Adds the message and all its notes to those in memory. It stays there if a marker keeps it. */
+  /** Loads the message and all its relations into memory. The message stays in memory if an aggregator keeps it. */
   async show(id: string): Promise<Entry | undefined> {
     await this.readRelations([id]);
     const record = await this.#find(id);
@@ -79,7 +88,10 @@ export class StoredMessages {
     return record;
   }
 
-  /** [FILE-26] A file has an entry only in memory, and a settled offer is not there until somebody needs it. */
+  /**
+   * [FILE-26] Loads a file's offer into memory. A file has an entry only while it is in memory, and a settled offer is
+   * not loaded until it is needed.
+   */
   async #showOffer(record: StoredRecord): Promise<void> {
     const isUnread = record.header.kind === 'file' && record.wire.body && !this.#shown(record);
     if (isUnread) await this.#deps.logs().reader.showAt([positionOf(record)]);
@@ -94,8 +106,8 @@ export class StoredMessages {
   }
 
   /**
-   * Undefined for a file or whisper, which have entries only in memory. `known` has messages by their record ids (hex), which
-   * need not be read to be quoted.
+   * Builds a record's entry. Resolves with undefined for a file or a whisper, which have entries only in memory.
+   * `known` has messages by record id (hex), which can be quoted without being read.
    */
   async of(record: StoredRecord, known?: ReadonlyMap<string, Entry>): Promise<Entry | undefined> {
     let answers: string | undefined;

@@ -1,6 +1,6 @@
-// Reads the `pool.end` statements that all releases have signed. They end the logs of former members and of devices that were
-// shut out, and tell who has the say on what lies beyond. Whoever holds such a device's key could go on writing with old dates,
-// so they say which records count.
+// Reads the `pool.end` statements of all releases. The statements end the logs of former members and of revoked
+// devices, and name who decides on records beyond those ends. Whoever has such a device's key could go on writing with
+// old dates, so the statements say which records count.
 
 import {
   type Bytes,
@@ -17,44 +17,50 @@ import { type End, NOTHING, type Removal } from '../../records/logs/log-ends.ts'
 import { endsByName, mixedName } from './end-names.ts';
 
 export interface ChainEndsDeps {
-  /** The member or former member (hex) who owns the device (hex). */
+  /** Returns the member or former member (hex id) who owns the device (hex id). */
   userOf(device: string): string | undefined;
   isMember(user: string): boolean;
-  /** Whether a device (hex) may have newer keys. */
+  /** Returns true if a device (hex id) may have newer keys. */
   isReplaced(device: string): boolean;
 }
 
-/** By the key of a log, or by a name (hex) of version 1. Statements of 0.2.0 give several ends one name. */
+/**
+ * The map's keys are log keys, or log names (hex) from version 1 of `pool.end`. Statements of release 0.2.0 give
+ * several ends the same name.
+ */
 type Ends = Map<string, readonly End[]>;
 
-/** What the statements about one device, or about a whole user, say. */
+/** Collects what the `pool.end` statements say about one device, or about a whole user. */
 interface Ended {
   readonly firstSeq: number;
   newest: PoolEnd;
-  /** Each end is from the newest statement that has it. */
+  /** Each log's end comes from the newest statement that names the log. */
   readonly logs: Ends;
-  /** The names in `logs` whose ends come from the member. An owner's correction after they have left may only repeat those. */
+  /**
+   * The names in `logs` whose ends the member set. After the member has left, an owner's correction may only repeat
+   * those ends.
+   */
   readonly ownNames: Set<string>;
-  /** The ends that removals have taken out of `logs`. */
+  /** The ends that removals have deleted from `logs`. */
   readonly replaced: Ends;
-  /** Seq of a removal in version 2: the newest of a user, and the first after the end of a device. */
+  /** The seq of a version 2 removal: for a user the newest removal, and for a device the first removal after the device's end. */
   removedSeq?: number;
-  /** The ids (hex) of the rulings that they name. */
+  /** The ids (hex) of the rulings that the statements name. */
   readonly rulings: Set<string>;
 }
 
-/** Whose logs a removal has ended. */
+/** Identifies the device or user whose logs a removal has ended. */
 export interface Subject {
   /** The device or the user (hex) that the statements name. */
   readonly id: string;
   readonly user: string;
-  /** Only its own person rules on a lost device. Owners rule on a member. */
+  /** True for a lost device, on whose records only its own user rules. Owners rule on a removed member's records. */
   readonly isDevice: boolean;
-  /** Seq of the first such statement. */
+  /** The seq of the first `pool.end` statement about this device or user. */
   readonly sinceSeq: number;
 }
 
-/** Version 1 names a ruling by an entry with a count of 0. */
+/** Returns the log ends and rulings that a statement names. Version 1 encodes a ruling as a log end with a count of 0. */
 function namedBy(statement: PoolEnd) {
   if (statement.v === 1) {
     const rulings = statement.logs.flatMap(([, count, last]) => (count === 0 ? [last] : []));
@@ -69,19 +75,19 @@ function namedBy(statement: PoolEnd) {
 export class ChainEnds {
   readonly #deps: ChainEndsDeps;
   readonly #headOf: (logKey: string) => Bytes | undefined;
-  /** By the id of a device or user, in hex. */
+  /** The map's keys are device ids or user ids, in hex. */
   readonly #ended = new Map<string, Ended>();
-  /** By former member (hex): whether they have left by their own signature. */
+  /** For each former member (hex id), whether the member signed their own leaving, instead of being removed. */
   readonly #hasLeft = new Map<string, boolean>();
   #chainEntriesRead = 0;
 
-  /** `headOf`: the id of the last record that this device holds of a log. */
+  /** `headOf` returns the id of a log's last record that this device stores. */
   constructor(deps: ChainEndsDeps, headOf: (logKey: string) => Bytes | undefined) {
     this.#deps = deps;
     this.#headOf = headOf;
   }
 
-  /** Reads the links that are new. Returns whether one ends logs, or lets a former member write again. */
+  /** Reads the new chain entries. Returns true if any of them ends logs, or lets a former member write again. */
   read(chainEntries: readonly StoredChainEntry[]): boolean {
     let isChanged = false;
     for (const { envelope } of chainEntries.slice(this.#chainEntriesRead)) {
@@ -103,7 +109,8 @@ export class ChainEnds {
       ...{ firstSeq: statement.seq, newest: statement, logs: new Map(), replaced: new Map() },
       ...{ ownNames: new Set(), rulings: new Set() },
     };
-    // The logs of such a device stay with the owners, also if its person has joined again.
+    // Once a device's user has been removed, only owners decide on the device's logs, even if the user has joined
+    // again.
     if (id !== user && ended.removedSeq !== undefined) return;
     ended.newest = statement;
     this.#ended.set(id, ended);
@@ -120,7 +127,10 @@ export class ChainEnds {
     for (const ruling of rulings) ended.rulings.add(toHex(ruling));
   }
 
-  /** [POOL-20] An end beyond the last record of a log would let the removed member write on. */
+  /**
+   * [POOL-20] Discards the ends that a removed member set, because an end beyond the last record of a log would let the
+   * member go on writing.
+   */
   #replaceOwnEnds(user: string, seq: number): void {
     for (const [id, ended] of this.#ended) {
       if (toHex(ended.newest.user[1]) !== user) continue;
@@ -133,7 +143,7 @@ export class ChainEnds {
     }
   }
 
-  /** Undefined unless an owner has removed the log's author in version 2. */
+  /** Returns undefined unless an owner has removed the log's author with a version 2 statement. */
   removalOf(logKey: string): Removal | undefined {
     const [ofDevice, ofUser] = this.#about(logKey);
     if (ofUser?.removedSeq === undefined) return undefined;
@@ -141,14 +151,14 @@ export class ChainEnds {
     return { seq: ofUser.removedSeq, replaced: end ?? NOTHING };
   }
 
-  /** How many records of a log would count after a removal that does not name it. */
+  /** Returns how many records of a log would count after a removal that does not name the log. */
   lastingCount(logKey: string): number {
     const [, ofUser] = this.#about(logKey);
     const lasting = [...(ofUser?.logs ?? [])].filter(([name]) => !ofUser?.ownNames.has(name));
     return this.#endIn(new Map(lasting), logKey)?.count ?? 0;
   }
 
-  /** Whether the newest statement about a device or user (hex) had no room for another log. */
+  /** Returns true if the newest statement about a device or user (hex id) had no space for another log. */
   isFull(subject: string): boolean {
     const it = this.newest(subject);
     if (it?.v !== 2) return it?.logs.length === EARLY_LOG_ENDS_MAX;
@@ -160,26 +170,30 @@ export class ChainEnds {
     return [this.#ended.get(device), this.#ended.get(this.#deps.userOf(device) ?? '')];
   }
 
-  /** Whether a statement ends the logs of this device (hex). */
+  /** Returns true if a statement ends the logs of this device (hex id). */
   names(device: string): boolean {
     return this.#ended.has(device);
   }
 
   /**
-   * [POOL-15] Whether a statement leaves the end of this log to the ruling with this id. That gives the ruling no more say than
-   * an entry would have had, so it yields to any statement that gives the log records, or that is about its device.
+   * [POOL-15] Returns true if a statement delegates the end of this log to the ruling with this id. The ruling gets no
+   * more authority than an end listed in the statement would have, so it yields to any statement that gives the log
+   * records or that is about the log's device.
    */
   leavesTo(ruling: Bytes, logKey: string): boolean {
     const { rulings } = this.#ended.get(this.subjectOf(logKey)?.id ?? '') ?? {};
     return rulings?.has(toHex(ruling)) === true && this.endOf(logKey)?.count === 0;
   }
 
-  /** The newest statement about a device or user (hex). */
+  /** Returns the newest statement about a device or user (hex id). */
   newest(subject: string): PoolEnd | undefined {
     return this.#ended.get(subject)?.newest;
   }
 
-  /** [POOL-15] Where a log ends. A statement about a person's lost device takes priority over a statement about the person. */
+  /**
+   * [POOL-15] Returns where a log ends. A statement about a person's lost device takes priority over a statement about
+   * the person.
+   */
   endOf(logKey: string): End | undefined {
     if (this.#ended.size === 0) return undefined;
     const user = this.#deps.userOf(deviceOf(logKey)) ?? '';
@@ -190,8 +204,9 @@ export class ChainEnds {
   }
 
   /**
-   * Reads the statements of 0.2.0 too: if several ends share a name, takes the one that matches the last record held here. Until
-   * then, the newest keys have the first, and a log of replaced keys may reach the longest.
+   * Also supports statements of release 0.2.0, in which several ends may share a name. The end that matches the last
+   * record stored here is chosen. Until an end matches, a log of the newest keys gets the first end, and a log of
+   * replaced keys may grow to the longest end.
    */
   #endIn(logs: Ends | undefined, logKey: string): End | undefined {
     if (logs === undefined || logs.size === 0) return undefined;
@@ -206,7 +221,10 @@ export class ChainEnds {
     return { ...ends.reduce((a, b) => (b.count > a.count ? b : a)), among };
   }
 
-  /** Undefined unless a statement is about the log's device or its user. From a member's removal on, it is always the user. */
+  /**
+   * Returns undefined unless a statement is about the log's device or its user. From a member's removal on, the subject
+   * is always the user.
+   */
   subjectOf(logKey: string, atSeq = Number.MAX_SAFE_INTEGER): Subject | undefined {
     const device = deviceOf(logKey);
     const user = this.#deps.userOf(device);

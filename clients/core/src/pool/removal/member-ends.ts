@@ -1,5 +1,6 @@
-// [POOL-15] The entries of the `pool.end` about a member. Each device and each renewal of keys adds two logs, so they may not
-// all fit. Owners name the rest afterwards. Whoever leaves can add nothing later, and so lists them in rulings beforehand.
+// [POOL-15] Builds the list of log ends for the `pool.end` statement about a member. Each device and each renewal of
+// keys adds two logs, so not all ends may fit. Owners name the remaining ends afterwards. A member who leaves can add
+// nothing later, and so lists the ends in rulings beforehand.
 
 import { type Bytes, type DeviceLogEnd, LOG_ENDS_MAX } from '@rockpool/protocol';
 import { RULING_LOGS_MAX } from '@rockpool/protocol/conversation';
@@ -7,8 +8,8 @@ import { logKeyOf } from '../../records/logs/device-log.ts';
 import type { OpenPool } from '../open-pool.ts';
 
 /**
- * This device's logs come first, because its rulings count only for those who accept the log that has them. Those of the newest
- * keys follow.
+ * This device's logs come first, because its rulings count only for devices that accept the log that contains them. The
+ * logs of the newest keys follow.
  */
 function endsOf(openPool: OpenPool, user: string): readonly DeviceLogEnd[] {
   const isOwn = (device: string) => Number(device === openPool.deviceId);
@@ -20,7 +21,10 @@ function endsOf(openPool: OpenPool, user: string): readonly DeviceLogEnd[] {
     );
 }
 
-/** The member may have named an end beyond a log's last record, so their remover repeats only as much of it as is held here. */
+/**
+ * The member may have named an end beyond a log's last record, so the owner who removes the member repeats the end only
+ * as far as the log is stored on this device.
+ */
 function storedPart(openPool: OpenPool, end: DeviceLogEnd): readonly DeviceLogEnd[] {
   const [device, incarnation, count] = end;
   const log = openPool.logs.log(logKeyOf(device, incarnation));
@@ -28,7 +32,7 @@ function storedPart(openPool: OpenPool, end: DeviceLogEnd): readonly DeviceLogEn
   return [log.length < count ? [device, incarnation, log.length, log.head] : end];
 }
 
-/** Lists the ends of this person's logs in rulings, unless a statement has room for them. Resolves with the rulings' ids. */
+/** Lists the ends of this user's logs in rulings, unless they all fit into one statement. Resolves with the rulings' ids. */
 export async function ruleOnOwnLogs(openPool: OpenPool): Promise<readonly Bytes[]> {
   const all = endsOf(openPool, openPool.userId);
   const rulings: Bytes[] = [];
@@ -42,7 +46,7 @@ export async function ruleOnOwnLogs(openPool: OpenPool): Promise<readonly Bytes[
   return rulings;
 }
 
-/** `user` is hex. */
+/** Returns the log ends and rulings for the `pool.end` statement about a user (hex id). */
 export function entriesOfMember(openPool: OpenPool, user: string, rulings: readonly Bytes[]) {
   const ends = endsOf(openPool, user).flatMap((end) =>
     user === openPool.userId ? [end] : storedPart(openPool, end),

@@ -1,5 +1,5 @@
-// Reads and verifies what a witness holds of a log beyond its end. Nothing of it is stored: it may be a thief's, and a stored
-// retraction would delete at once.
+// Reads and verifies the records that a witness has beyond a log's end. None of the records is stored: they may be a
+// thief's, and a stored retraction would delete its message at once.
 
 import {
   type Bytes,
@@ -24,11 +24,11 @@ import {
   UNCONFIRMED_SHOWN_MAX,
 } from './limits.ts';
 
-/** What holds records beyond an end: a connected device, this one, or the mailbox. */
+/** A witness is a source of records beyond a log's end: a connected device, this device, or the mailbox. */
 export interface Witness {
-  /** Its person (hex). The mailbox has none. */
+  /** The id (hex) of the witness's user, or undefined for the mailbox. */
   readonly user: string | undefined;
-  /** A page of a log, from this seq on. Empty if it sends none. */
+  /** Resolves with a page of a log, from this seq on. The page is empty if the witness sends no records. */
   read(logKey: string, from: number): Promise<readonly WireRecord[]>;
 }
 
@@ -36,19 +36,19 @@ export interface Witness {
 export interface Tail extends End {
   readonly from: number;
   readonly witness: string | undefined;
-  /** False if a program has written all of it by itself. */
+  /** False if a program wrote all of the tail's records automatically. */
   readonly hasContent: boolean;
-  /** The first of its texts, files, edits and deletions. */
+  /** The first of the tail's texts, files, edits and deletions. */
   readonly messages: readonly (readonly [StoredRecord, UnconfirmedMessage])[];
-  /** The number of its other records that a person has caused, such as further messages, whispers and reactions. */
+  /** The number of the tail's other records that a person has caused, such as further messages, whispers and reactions. */
   readonly more: number;
-  /** The number of its votes and pins, and of its messages that came without their words. */
+  /** The number of the tail's votes and pins, and of its messages that came without their bodies. */
   readonly unlisted: number;
-  /** The name that it gives the pool. */
+  /** The name that the tail gives the pool. */
   readonly poolName?: string;
-  /** What its settings by an owner say. */
+  /** The rules that an owner's settings in the tail would set. */
   readonly rules: Partial<PoolRules>;
-  /** How they leave the mailbox, if they switch it. */
+  /** Whether the mailbox is on after the tail's settings. The field is set only if the tail switches the mailbox. */
   readonly hasMailbox?: boolean;
 }
 
@@ -56,15 +56,18 @@ export interface TailDeps {
   readonly platform: Platform;
   signingPoint(device: Bytes): Bytes | undefined;
   citesOwnership(record: StoredRecord): boolean;
-  /** Whether the record is deleted for everybody, or has expired. */
+  /** Returns true if the record is deleted for everybody, or has expired. */
   isGone(record: StoredRecord): boolean;
-  /** Who wrote the message with this record id, and when. Undefined unless this device has it. */
+  /**
+   * Resolves with the author and time of the message with this record id, or with undefined unless this device has the
+   * message.
+   */
   messageWithId(
     id: Bytes,
   ): Promise<{ readonly author: string; readonly timeMs: number } | undefined>;
 }
 
-/** Stops before the first record that is not valid. `onRecord` gets those before it. */
+/** Reads a log's tail, and stops before the first invalid record. `onRecord` is called for each valid record. */
 export async function readTail(
   deps: TailDeps,
   witness: Witness,
@@ -154,8 +157,8 @@ async function messageOf(
   if (header.flags !== undefined) {
     const body = secondBodyOf(record);
     if (body?.kind === 'edit') return shown('edit', body.text);
-    // The deleted message's text is left out: it must not stay here if the message is deleted or expires before the person
-    // answers.
+    // The deleted message's text is left out, because the text must not stay here if the message is deleted or expires
+    // before the user answers.
     const deleted = body?.kind === 'retract' ? await deps.messageWithId(body.of) : undefined;
     return deleted && { ...shown('deletion', deleted.author), writtenMs: deleted.timeMs };
   }

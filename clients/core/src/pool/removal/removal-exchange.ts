@@ -1,5 +1,6 @@
-// [CLI-20] Tells the connected devices of one pool of its removals before anything else, and holds back a device's frames while a
-// removal that it has sent is verified. So what is written after a removal reaches only devices that know of the removal.
+// [CLI-20] Sends a pool's removals to each connected device before anything else, and delays a device's frames while a
+// removal that it has sent is verified. So what is written after a removal reaches only devices that know of the
+// removal.
 
 import { type Bytes, equalRefs, findMember, type Ref, toHex } from '@rockpool/protocol';
 import { newestState } from '../../identity/chains/stored-chain.ts';
@@ -16,15 +17,15 @@ export interface RemovalExchangeDeps {
 }
 
 interface Connection {
-  /** The link's hash (hex). */
+  /** The hash (hex) of the chain entry. */
   readonly id: string;
   readonly envelope: Bytes;
-  /** Its seq, if it is in the stored chain of the pool. */
+  /** The chain entry's seq, if the entry is in the pool's stored chain. */
   readonly poolSeq?: number;
 }
 
 interface Listener {
-  /** The newest link of the pool's chain that the device named when it connected. */
+  /** The seq of the newest entry of the pool's chain that the device named when it connected. */
   readonly poolSeq: number;
   readonly told: Set<string>;
 }
@@ -38,13 +39,13 @@ export class RemovalExchange {
     this.#deps = deps;
   }
 
-  /** To be called when members, their devices or the suspensions have changed. */
+  /** Must be called when members, their devices or the suspensions have changed. */
   onMembersChanged(): void {
     this.#connections = undefined;
     for (const [peer, listener] of this.#listeners) this.#tell(peer, listener);
   }
 
-  /** `connect` adds the device to everything else, and returns the handlers for its frames. */
+  /** `connect` registers the peer with the rest of the pool, and returns the handlers for the peer's frames. */
   addPeer(peer: Peer, poolSeq: number, connect: () => PeerHandlers): PeerHandlers {
     const listener = { poolSeq, told: new Set<string>() };
     this.#listeners.set(peer, listener);
@@ -103,7 +104,7 @@ export class RemovalExchange {
     return [...newest, ...ofMembers, ...shown];
   }
 
-  /** The links that end devices of a user which would not have expired yet. */
+  /** Returns the chain entries that revoke those devices of a user that would not have expired yet. */
   #deviceRemovals(user: Ref): readonly (Connection & { readonly time: number })[] {
     const chain = this.#deps.chains.user(user);
     if (chain === undefined) return [];

@@ -1,6 +1,7 @@
-// [REC-16] Shows unconfirmed records to the person who may rule on them. A witness names its logs to that person's devices, which
-// fetch and verify the records and ask the person. A witness could be lying together with whoever was removed, so a device
-// decides by itself only about what provably was there before.
+// [REC-16] Shows unconfirmed records, which lie beyond the end of a removed author's log, to the user who may rule on
+// them. A witness that has such records names their logs to that user's devices, which fetch and verify the records and
+// ask the user. A witness could be colluding with whoever was removed, so a device decides by itself only about records
+// that provably existed before the removal.
 
 import {
   type ChannelFrame,
@@ -35,33 +36,39 @@ export interface ReviewDeps extends TailDeps {
   readonly scope: Scope;
   readonly logs: PoolLogs;
   readonly chainEnds: ChainEnds;
-  /** This device and its person (hex). */
+  /** The ids (hex) of this device and of its user. */
   readonly device: string;
   readonly user: string;
-  /** Whether a device (hex) may rule on a log now. */
+  /** Returns true if a device (hex id) may currently rule on the log. */
   hasSay(device: string, logKey: string): boolean;
-  /** Whether its own person has removed a device (hex). */
+  /** Returns true if the device (hex id) has been revoked by its own user. */
   isShutOut(device: string): boolean;
-  /** The records as a device (hex) gets them. */
+  /** Returns the records as they are sent to a device (hex id), without the bodies that are withheld from it. */
   sentTo(device: string, records: readonly StoredRecord[]): Promise<readonly StoredRecord[]>;
-  /** The unconfirmed settings that this device applies. */
+  /** Returns the positions of the unconfirmed settings that this device applies. */
   unconfirmedRules(): readonly Position[];
-  /** Messages from before this time have expired. */
+  /** Returns the time before which messages have expired. */
   expiredBeforeMs(): number;
   person(user: string): PersonView;
   writeRuling(body: SecondBodies['ruling']): Promise<unknown>;
   changed(): void;
-  /** The store could not be read or written. */
+  /** Called when the store could not be read or written. */
   failed(cause: unknown): void;
 }
 
 type Kept = Pick<Tail, 'from' | 'count' | 'id' | 'hasContent'>;
 
 interface Neighbour extends Witness {
-  /** The logs that the neighbour last said it holds. `told` has the logs that this device last named to it. */
+  /**
+   * `claims` are the unconfirmed logs that the neighbour last reported to have. `told` lists the logs that this device
+   * last reported to the neighbour.
+   */
   claims: readonly LogLength[];
   told: string;
-  /** The same for unconfirmed settings. They are kept, because this device may learn of the removal later. */
+  /**
+   * `rules` are the unconfirmed settings that the neighbour last sent, and `toldRules` lists the settings last sent to
+   * it. The received settings are kept, because this device may learn of the removal later.
+   */
   rules: readonly WireRecord[];
   toldRules: string;
   onPage: ((records: readonly WireRecord[]) => void) | undefined;
@@ -70,7 +77,7 @@ interface Neighbour extends Witness {
 export class Review {
   readonly #deps: ReviewDeps;
   readonly #neighbours = new Map<Peer, Neighbour>();
-  /** By log. They stay when their witness leaves, so that the person can answer later. */
+  /** The verified tails, by log key. A tail stays when its witness disconnects, so that the user can answer later. */
   readonly #tails = new Map<string, Tail>();
   readonly #reads: SerialQueue;
   #isReadingDue = false;
@@ -105,7 +112,7 @@ export class Review {
     for (const peer of [...this.#neighbours.keys()]) this.removePeer(peer);
   }
 
-  /** To be called once the pool is loaded, and when ends or roles have changed. */
+  /** Must be called once the pool is loaded, and whenever log ends or roles have changed. */
   update(): void {
     for (const [peer, neighbour] of this.#neighbours) this.#tell(peer, neighbour);
     for (const [logKey, tail] of this.#tails) {
@@ -115,7 +122,7 @@ export class Review {
     this.#readSoon();
   }
 
-  /** False if the frame has nothing to do with unconfirmed records. */
+  /** Returns false if the frame has nothing to do with unconfirmed records. */
   onFrame(peer: Peer, frame: ChannelFrame): boolean {
     const neighbour = this.#neighbours.get(peer);
     if (frame.type === 'unconfirmed') {
@@ -133,7 +140,10 @@ export class Review {
     return true;
   }
 
-  /** Those of these devices (hex) that this one must meet, because they may rule on what it holds. */
+  /**
+   * Returns those of the given devices (hex ids) to which this device must connect, because they may rule on
+   * unconfirmed records that it stores.
+   */
   wantedAmong(devices: () => Iterable<string>): readonly string[] {
     const stored = this.#deps.logs.unconfirmed.awaitingRuling();
     if (stored.length === 0) return [];
@@ -187,7 +197,7 @@ export class Review {
     });
   }
 
-  /** The end of a log beyond which this person may still rule. */
+  /** Returns the end of a log, if this user may still rule on the records beyond that end. */
   openEndOf(logKey: string): End | undefined {
     const { logs, hasSay, device } = this.#deps;
     const isOpen = hasSay(device, logKey) && !logs.ends.isDisowned(logKey);
@@ -216,7 +226,10 @@ export class Review {
     }
   }
 
-  /** All logs of a witness become a question together, so that the person is asked once. */
+  /**
+   * Reads a witness's tails. All logs of the witness are added to the questions together, so that the user is asked
+   * only once.
+   */
   async readFrom(witness: Witness, claims: readonly LogLength[]): Promise<void> {
     const found = new Map<string, Tail>();
     for (const [logKey, claimed] of claims) {
@@ -234,7 +247,7 @@ export class Review {
     if (found.size > 0) this.#deps.changed();
   }
 
-  /** Of two witnesses with the same records, the person trusts their own devices most, and the mailbox least. */
+  /** Of two witnesses with the same records, the user's own devices are trusted most, and the mailbox least. */
   #isBetter({ user }: Witness, logKey: string, length: number): boolean {
     const before = this.#tails.get(logKey);
     const trustIn = (it: string | undefined) => (it === this.#deps.user ? 2 : it ? 1 : 0);
@@ -243,8 +256,8 @@ export class Review {
   }
 
   /**
-   * Keeps, without asking, the messages that provably existed before their author's membership ended: those for which `isProof`
-   * holds, and those before them, because each record names the one before.
+   * Keeps, without asking the user, the messages that provably existed before their author's membership ended. These
+   * are the records for which `isProof` is true and all earlier records, because each record names its predecessor.
    */
   async keepProven(
     witness: Witness,
@@ -254,7 +267,7 @@ export class Review {
     const kept: [logKey: string, Kept][] = [];
     for (const [logKey, length] of claims) {
       const end = this.openEndOf(logKey);
-      // A thief may have had such a device long before the membership ended.
+      // A revoked device is skipped, because a thief may have had the device long before the membership ended.
       if (end === undefined || this.#deps.isShutOut(deviceOf(logKey))) continue;
       let keepable: Kept = { ...end, from: end.count, hasContent: false };
       let proven = keepable;
@@ -272,13 +285,17 @@ export class Review {
     if (!this.#deps.scope.isClosed) await this.#rule(kept.filter(isOpen), true);
   }
 
-  /** A statement has room for only so many logs. If this device holds further logs itself, it rules to keep them without asking. */
+  /**
+   * A `pool.end` statement has space for only a limited number of logs. If this device stores further logs itself, it
+   * writes a ruling that keeps them, without asking the user.
+   */
   async #keepUnnamed(): Promise<void> {
     const { logs, chainEnds } = this.#deps;
     const unnamed = [...logs.logs()].filter(({ key, length }) => {
       const subject = logs.unconfirmed.from(key) === 0 ? chainEnds.subjectOf(key) : undefined;
       if (subject === undefined || !chainEnds.isFull(subject.id)) return false;
-      // Of a lost device, only what its own person had named is free of a thief's records.
+      // In a lost device's log, only the part that the device's own user had named is certain to be free of a thief's
+      // records.
       const mayBeStolen =
         chainEnds.names(deviceOf(key)) && length > (chainEnds.removalOf(key)?.replaced.count ?? 0);
       return !mayBeStolen && this.openEndOf(key)?.count === 0;
@@ -297,7 +314,10 @@ export class Review {
     }
   }
 
-  /** One for each removed member, and one for each person's lost devices. A person's own name or picture is worth none. */
+  /**
+   * Returns one question for each removed member, and one for each person's lost devices. Records that only change a
+   * person's own name or picture cause no question.
+   */
   questions(): readonly UnconfirmedQuestion[] {
     return [...this.#byQuestion()].flatMap(([id, tails]) => {
       const { person, chainEnds } = this.#deps;
@@ -332,7 +352,10 @@ export class Review {
     });
   }
 
-  /** False if the question is not open any more, or has grown since the person saw it. */
+  /**
+   * Writes the user's answer as a ruling. Returns false if the question is no longer open, or has grown since the user
+   * saw it.
+   */
   async decide(questionId: string, keeps: boolean): Promise<boolean> {
     const tails = this.#byQuestion().get(questionId);
     if (tails === undefined) return false;
@@ -341,7 +364,10 @@ export class Review {
     return true;
   }
 
-  /** Owners rule on a removed member's lost devices too, and must be able to discard a thief's records alone. */
+  /**
+   * A lost device's logs form a separate question, because owners also rule on a removed member's lost devices and must
+   * be able to discard only the thief's records.
+   */
   #isOfLostDevice(logKey: string): boolean {
     return this.#deps.chainEnds.names(deviceOf(logKey)) || this.#deps.isShutOut(deviceOf(logKey));
   }
@@ -357,7 +383,10 @@ export class Review {
     return new Map([...groups.values()].map((tails) => [idOf(tails), tails]));
   }
 
-  /** By device or user (hex), then by log: the ends that rulings have moved beyond those of the chain, where this device has the say. */
+  /**
+   * Returns the ends that rulings have moved beyond the chain's ends, for the logs on which this device may rule. The
+   * keys are the device or user id (hex), and then the log key.
+   */
   keptEnds(): ReadonlyMap<string, ReadonlyMap<string, End>> {
     const { logs, chainEnds, hasSay, device } = this.#deps;
     const kept = new Map<string, Map<string, End>>();

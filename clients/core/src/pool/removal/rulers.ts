@@ -1,4 +1,4 @@
-// Who has the say on the unconfirmed records of a pool, and the review in which they are asked.
+// Decides who may rule on the unconfirmed records of a pool, and creates the review in which those users are asked.
 
 import { toHex } from '@rockpool/protocol';
 import type { Scope } from '../../base/scope.ts';
@@ -21,8 +21,8 @@ interface OpenPool {
 }
 
 /**
- * [REC-16] A ruling must cite the removal or a later link, and lie within the end that the chain gives its own log. So no
- * removed device can rule on itself, or on another one that rules on it.
+ * [REC-16] A ruling must cite the removal or a later chain entry, and must lie within the end that the chain gives the
+ * ruling's own log. So a removed device can rule neither on itself nor on another device that rules on it.
  */
 export function mayRule(
   { chainEnds, members, authors }: OpenPool,
@@ -34,7 +34,8 @@ export function mayRule(
   const subject = chainEnds.subjectOf(logKey, header.poolSeq);
   if (subject === undefined || header.poolSeq < subject.sinceSeq) return false;
   const ownEnd = chainEnds.endOf(ruling.logKey);
-  // The logs of a lost device end only once its remover has caught up. Until then, what it decided before must hold.
+  // The logs of a lost device end only once the device that removed it has caught up. Until then, the lost device's
+  // earlier rulings must stay valid.
   const isInTime = members.mayWrite(device) || members.wroteInTime(device, header.ms);
   const counts = ownEnd === undefined ? isInTime : header.seq < ownEnd.count;
   if (!counts || members.isTemporary(header.device)) return false;
@@ -43,7 +44,7 @@ export function mayRule(
     : authors.citesOwnership(ruling);
 }
 
-/** Whether a device (hex) may rule on a log now. */
+/** Returns true if a device (hex id) may currently rule on the log. */
 function hasSay({ chainEnds, members }: OpenPool, device: string, logKey: string): boolean {
   const [subject, found] = [chainEnds.subjectOf(logKey), members.device(device)];
   if (!subject || found?.entry.capability !== 'full' || !members.mayWrite(device)) return false;

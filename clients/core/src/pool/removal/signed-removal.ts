@@ -1,5 +1,6 @@
-// A link that ends a membership or a device, as another device has passed it on. Links before it may be missing here, so it
-// is judged as if it were the next one of the stored chain. Pure; the caller verifies the signatures.
+// Judges a chain entry that ends a membership or revokes a device, as another device has passed it on. Earlier chain
+// entries may be missing here, so the entry is judged as if it were the next entry of the stored chain. The functions
+// are pure; the caller verifies the signatures.
 
 import {
   type Bytes,
@@ -20,23 +21,23 @@ import { newestState } from '../../identity/chains/stored-chain.ts';
 
 export interface SignedRemoval {
   readonly envelope: Bytes;
-  /** The link's hash (hex). */
+  /** The hash (hex) of the chain entry. */
   readonly id: string;
   readonly seq: number;
-  /** The pool whose chain has the link. Undefined if it is the chain of `user`. */
+  /** The pool whose chain has the entry, or undefined if the entry is in the chain of `user`. */
   readonly pool: Ref | undefined;
   readonly user: Ref;
-  /** The ended devices (hex). Undefined if the membership ends. */
+  /** The revoked devices (hex ids), or undefined if the entry ends a membership. */
   readonly devices: readonly string[] | undefined;
-  /** A device has ended itself. */
+  /** True if a device has signed itself out. */
   readonly isSignOut?: boolean;
-  /** The member and device (hex) that signed a pool's link. */
+  /** The member and device (hex id) that signed the entry, if it is in a pool's chain. */
   readonly author?: { readonly user: Ref; readonly device: string };
 }
 
 export type StoredChains = Pick<Chains, 'pool' | 'user'>;
 
-/** Undefined if the link is no removal. */
+/** Returns undefined if the chain entry is not a removal. */
 export function readRemoval(chains: StoredChains, envelope: Bytes): SignedRemoval | undefined {
   const ofPool = peekPoolStatement(envelope);
   if (ofPool.ok) {
@@ -58,13 +59,16 @@ export function readRemoval(chains: StoredChains, envelope: Bytes): SignedRemova
   return { envelope, id: toHex(hash), seq, pool: undefined, user, devices, isSignOut };
 }
 
-/** Whether a node has sent the link at the removal's seq. That link then counts instead of the removal, whatever it says. */
+/**
+ * Returns true if a node has sent the chain entry at the removal's seq. That entry then counts instead of the removal,
+ * whatever it says.
+ */
 export function isSettled(chains: StoredChains, { pool, user, seq }: SignedRemoval): boolean {
   const chain = pool === undefined ? chains.user(user) : chains.pool(pool);
   return chain !== undefined && seq < chain.entries.length;
 }
 
-/** The devices (hex) that the removal ends, and that the chains here still take for active. */
+/** Returns the devices (hex ids) that the removal ends, and that the stored chains still show as active. */
 export function devicesEndedBy(
   chains: StoredChains,
   { pool, user, devices }: SignedRemoval,
@@ -77,7 +81,7 @@ export function devicesEndedBy(
   return active.map(({ id }) => toHex(id)).filter((id) => devices?.includes(id) ?? true);
 }
 
-/** The signatures to verify. Undefined if, by the chains here, the signer has no right to it. */
+/** Returns the signatures to verify, or undefined if the stored chains give the signer no right to sign the removal. */
 export function checksOf(
   chains: StoredChains,
   { envelope, pool }: SignedRemoval,
@@ -92,7 +96,8 @@ export function checksOf(
     const state = chain && newestState(chain);
     const [any] = state?.devices ?? [];
     if (state === undefined || any === undefined) return undefined;
-    // An id that is unknown here gets an expired entry, so that it can be named and cannot sign.
+    // A device id that is unknown here gets an expired placeholder, so that the statement can name the device but the
+    // device cannot sign.
     const unknown = (statement.devices ?? []).filter((id) => !findDevice(state, id));
     const { ended: _, ...open } = any;
     const devices = [...state.devices, ...unknown.map((id) => ({ ...open, id, expiry: 0 }))];

@@ -1,5 +1,6 @@
-// [CLI-20] The removals that other devices have shown and no node has. Such a link has no proof that it was committed, so it
-// never enters the stored chain and proves no fork. It only suspends whom it names, until a node sends the link with that seq.
+// [CLI-20] Stores the removals that other devices have presented and no node has confirmed. Such a chain entry has no
+// proof that it was committed, so it never enters the stored chain and proves no fork. The entry only suspends the
+// member or devices that it names, until a node sends the chain entry with that seq.
 
 import {
   type Bytes,
@@ -45,7 +46,7 @@ export class Suspensions {
     this.#onChanged = onChanged;
   }
 
-  /** The signatures were verified before the rows were written. */
+  /** Loads the stored removals without verifying them, because the signatures were verified before the rows were written. */
   async load(): Promise<void> {
     const { platform, chains } = this.#deps;
     for (const [, row] of await platform.store.list(rowKeys.suspensions)) {
@@ -60,14 +61,15 @@ export class Suspensions {
     return [...this.#stored.values()];
   }
 
-  /** Whether a device (hex) of this user is suspended. Without a pool, only the removals of devices count. */
+  /** Returns true if a device (hex id) of this user is suspended. Without a pool, only the removals of devices count. */
   has(pool: Ref | undefined, user: Ref, device: string): boolean {
     return isSuspended(this.#stored.values(), pool, user, device);
   }
 
   /**
-   * Reads a link that a device has passed on. Undefined if it suspends nobody new. Otherwise resolves to false if it can be
-   * neither verified nor read from a node, so that this device does not know whom it must keep out.
+   * Reads a chain entry that a device has passed on. Returns undefined if the entry suspends nobody new. Otherwise the
+   * promise resolves to false if the entry can be neither verified nor read from a node, so that this device does not
+   * know whom it must keep out.
    */
   add(envelope: Bytes): Promise<boolean> | undefined {
     const { chains, session } = this.#deps;
@@ -94,14 +96,15 @@ export class Suspensions {
     this.#stored.set(id, removal);
     this.#onChanged();
     this.#save(id, encodeCbor({ v: 1, envelope }));
-    // The suspension holds whether or not the chain can be read, and the next authentication reads it again.
+    // A failure is ignored, because the suspension applies whether or not the chain can be read, and the next
+    // authentication reads the chain again.
     readChain().catch(() => {});
     return true;
   }
 
   /**
-   * Drops the removals whose seq the stored chain has reached, and those whose signers have lost their right to sign. A device
-   * that signs itself out takes nothing back.
+   * Drops the removals whose seq the stored chain has reached, and the removals whose signers have lost their right to
+   * sign. A device that signs itself out does not invalidate the removals that it has signed.
    */
   onChainChanged(): void {
     const { chains } = this.#deps;
@@ -117,14 +120,17 @@ export class Suspensions {
   #checksOf(removal: SignedRemoval, others = this.all()) {
     const { chains, session } = this.#deps;
     const { pool, author, user } = removal;
-    // A member who leaves is suspended by this very link, so that suspension must not make the link invalid.
+    // A member who leaves is suspended by this very chain entry, so that suspension must not make the entry invalid.
     const isOwn = author !== undefined && equalRefs(author.user, user);
     if (author && isSuspended(others, isOwn ? undefined : pool, author.user, author.device))
       return undefined;
     return checksOf(chains, removal, session.nowMs());
   }
 
-  /** If the store fails, neighbours pass the link on again at the next start, and a row that stays is dropped again. */
+  /**
+   * A failed write is harmless: neighbours pass the chain entry on again at the next start, and a row that was not
+   * deleted is dropped again.
+   */
   #save(id: string, row: Bytes | undefined): void {
     this.#deps.writer.putUnawaited(rowKeys.suspensions + id, row);
   }

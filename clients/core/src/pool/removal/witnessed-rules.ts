@@ -1,5 +1,6 @@
-// [REC-18] A device that knows of a removal refuses the rules that the remover lacked. It would then pass on what those hide, and
-// delete what they keep. So it takes such rules from a witness, as unconfirmed.
+// [REC-18] Accepts cautious rules from a witness, as unconfirmed records. A device that knows of a removal refuses the
+// settings that the remover lacked. Without this module, the device would pass on messages that those settings hide,
+// and delete messages that they keep.
 
 import { decodeAnyRecord, type WireRecord } from '@rockpool/protocol';
 import { logKeyOf, type StoredRecord } from '../../records/logs/device-log.ts';
@@ -7,7 +8,7 @@ import type { PoolLogs } from '../../records/logs/pool-logs.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import { parseRule } from '../rules/rules.ts';
 
-/** Ignores all other records. */
+/** Applies the cautious settings among these records, and ignores all other records. */
 export async function applyWitnessedRules(
   logs: Pick<PoolLogs, 'addFromPeer' | 'ends'>,
   wires: readonly WireRecord[],
@@ -23,7 +24,7 @@ export async function applyWitnessedRules(
   if (rules.length > 0) await logs.addFromPeer(rules, 'witness');
 }
 
-/** Whether a time limit is longer than the one before, only `Rules` can tell. */
+/** Any time limit passes this check, because only `Rules` can tell whether the limit is longer than the previous limit. */
 function mayBeCautious(record: Pick<StoredRecord, 'header' | 'wire'>): boolean {
   const body = secondBodyOf(record);
   const rule = body?.kind === 'setting' ? parseRule(body.key, body.value) : undefined;

@@ -1,10 +1,10 @@
-// [CON-4] Reads the invites that tell that the pool hid its history. Every device has read the invite before it meets the
-// newcomer, while the `setting` record comes only from other members.
+// [CON-4] Reads from an invite whether the pool hid its history. Every device has read the invite before it meets the
+// newcomer, whereas the `setting` record comes only from other members.
 
 import { equalBytes, type PoolInvite, peekPoolStatement } from '@rockpool/protocol';
 import type { PoolChain } from '../../identity/chains/stored-chain.ts';
 
-/** Releases up to 0.5.0 had no `hides`, and signed exactly this lifetime instead. */
+/** Releases up to 0.5.0 had no `hides` field, and marked such an invite by signing exactly this lifetime. */
 const HIDING_LIFE_MS = 604_679_999;
 
 export function hidesHistory({
@@ -15,7 +15,7 @@ export function hidesHistory({
   return hides === 1 || expiry - time === HIDING_LIFE_MS;
 }
 
-/** Whether the link with this seq is a join with such an invite. */
+/** Returns true if the chain entry with this seq is a join with an invite that hides the history. */
 export function joinsWithoutHistory(
   { entries: chainEntries, states }: PoolChain,
   seq: number,

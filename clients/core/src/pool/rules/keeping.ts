@@ -1,5 +1,5 @@
-// Which messages this device keeps and passes on: it deletes those that are too old, and sends newcomers no earlier ones
-// if the rules say so. Headers always stay, because they hold the logs together.
+// Decides which messages this device keeps and passes on: it deletes messages that are too old, and sends newcomers no
+// earlier messages if the rules say so. Headers always stay, because they form the hash chain of each log.
 
 import {
   array,
@@ -32,7 +32,7 @@ import type { OpenedChat } from '../members/chat-chain.ts';
 import type { Absence, RecordAuthors } from '../members/record-authors.ts';
 import { DAY_MS, type Rules, type Written } from './rules.ts';
 
-/** `done`: by log, the number of records at its start whose bodies are deleted. */
+/** For each log, `done` has the number of records at the log's start whose bodies are deleted. */
 const rowSchema = map({
   v: oneOf(1),
   days: uint(),
@@ -40,9 +40,12 @@ const rowSchema = map({
   deletedBeforeMs: uint(),
   done: array(tuple(text(128), uint()), 2 * RECORD_LOGS_MAX),
 });
-/** The prefix of the keys in `done`. 0.2.0 stored keys without it and did not delete notes, so those logs are processed again. */
+/**
+ * The prefix of the keys in `done`. Release 0.2.0 stored keys without the prefix and did not delete relations, so those
+ * logs are processed again.
+ */
 const DONE_VERSION = '2:';
-/** This key is in `done` once this device has deleted the messages that it got from before its person joined. */
+/** This key is in `done` once this device has deleted the messages that it had received from the time before its user joined. */
 const DONE_WITHHELD = `${DONE_VERSION}withheld`;
 const ROW_BYTES_MAX = 4 * 1024 * 1024;
 
@@ -51,26 +54,32 @@ export interface KeepingDeps {
   readonly writer: RowWriter;
   readonly session: Pick<Session, 'nowMs' | 'isClockRight'>;
   readonly pool: Ref;
-  /** This device (hex). */
+  /** This device's id, in hex. */
   readonly device: string;
   readonly rules: Rules;
   readonly authors: RecordAuthors;
   logs(): PoolLogs;
-  /** Whether a connected device has records that are not here yet. */
+  /** Returns true if a connected device has records that this device does not have yet. */
   isBehind(): boolean;
-  /** Messages from before this time are being deleted. */
+  /** Called when the messages from before this time are being deleted. */
   onExpired(beforeMs: number): void;
-  /** The messages that are hidden from this device are being deleted. */
+  /** Called when the messages that are hidden from this device are being deleted. */
   onWithheld(): void;
 }
 
 export class Keeping {
-  /** How long this device keeps the pool's messages; 0: as long as the pool does. */
+  /** The number of days for which this device keeps the pool's messages. With 0, it keeps them as long as the pool does. */
   daysHere = 0;
-  /** Whether records may wait on a server that this device has yet to read. The mailbox sets it. */
+  /**
+   * Returns true if records may be waiting on a server that this device has yet to read. The mailbox feature sets this
+   * function.
+   */
   hasUnreadNamespace = () => false;
   readonly #deps: KeepingDeps;
-  /** The time before which this device's own limit deletes. It never goes back, so that what was deleted is not fetched again. */
+  /**
+   * The time before which this device's own limit deletes messages. The time never goes back, so that deleted messages
+   * are not fetched again.
+   */
   #hereBeforeMs = 0;
   /** Entries older than this time are deleted, by the time limit of the pool or of this device. */
   #deletedBeforeMs = 0;
@@ -95,7 +104,7 @@ export class Keeping {
     this.#done = new Map(decoded.value.done.filter(([key]) => key.startsWith(DONE_VERSION)));
   }
 
-  /** Begins to delete once `ready` resolves. */
+  /** Starts deleting expired messages once `ready` resolves. */
   start(ready: Promise<unknown>): void {
     this.#running = ready;
     this.check();
@@ -111,7 +120,7 @@ export class Keeping {
     this.check();
   }
 
-  /** This device has no messages from before this time, and need not look for any. */
+  /** Returns the time before which this device has no messages, and need not look for any. */
   get startMs(): number {
     const first = this.#hiddenAbsences(this.#deps.device).find(({ left }) => left === undefined);
     return Math.max(this.#deletedBeforeMs, first?.joined.timeMs ?? 0);
@@ -122,18 +131,19 @@ export class Keeping {
   }
 
   /**
-   * [CON-5] Judges by the record's own time. A note is later than its message, and is deleted with the message if that is here.
+   * [CON-5] Expiry is judged by the record's own time. A relation is newer than its message, so it is also deleted
+   * together with the message if that message is stored here.
    */
   isExpired(record: StoredRecord): boolean {
     if (shownTime(record).ms >= this.#deletedBeforeMs) return false;
     return hasContent(record) || isExpiringRelation(record);
   }
 
-  /** [CON-4] Whether a device (hex) is not sent the body of this record. */
+  /** [CON-4] Returns true if the body of this record is not sent to the device (hex id). */
   isWithheld(record: StoredRecord, device = this.#deps.device): boolean {
     const { authorOf, userOf } = this.#deps.authors;
     const isHidden = this.isHiddenFrom(device, record.header) && hasContent(record);
-    // A person may have written before they heard that they were out.
+    // A user's own records are never withheld, because the user may have written them before learning of their removal.
     return isHidden && authorOf(record) !== userOf(device);
   }
 
@@ -144,7 +154,10 @@ export class Keeping {
     );
   }
 
-  /** Whether it was written while the device's person was no member. The first messages of a chat are meant for its partner. */
+  /**
+   * Returns true if the record was written while the device's user was not a member. The first messages of a private
+   * chat are exempt, because they are meant for the partner.
+   */
   isHistoryFor(device: string, written: Written): boolean {
     const { authors } = this.#deps;
     if (!authors.absencesOf(device).some((it) => isDuring(it, written))) return false;
@@ -152,7 +165,10 @@ export class Keeping {
     return !pair.includes(authors.userOf(device) ?? '');
   }
 
-  /** [CHAT-7] Whether it was written for the two people of a chat, by a device that knew of no third one. */
+  /**
+   * [CHAT-7] Returns true if the record was written for the two people of a private chat, by a device that knew of no
+   * third person.
+   */
   isPrivate({ poolSeq }: Written): boolean {
     const opened = this.#deps.authors.openedChat;
     return opened !== undefined && poolSeq < opened.seq;
@@ -165,8 +181,8 @@ export class Keeping {
   }
 
   /**
-   * [CHAT-7] The former chat, if this device keeps it from a user (hex). Only the devices of its two people do, so that a
-   * third person loses nothing that they already have.
+   * [CHAT-7] Returns the former private chat, if this device withholds its messages from the user (hex id). Only the
+   * devices of the chat's two people withhold them, so that a third person loses nothing that they already have.
    */
   chatClosedTo(user: string | undefined): OpenedChat | undefined {
     const { authors, device } = this.#deps;
@@ -175,7 +191,10 @@ export class Keeping {
     return opened && wasIn(authors.userOf(device)) && !wasIn(user) ? opened : undefined;
   }
 
-  /** Whether the rule hid it from the device when its person joined. The history may have been opened since. */
+  /**
+   * Returns true if the history rule hid the record from the device when the device's user joined. The history may have
+   * been opened since.
+   */
   wasHiddenFrom(device: string, written: Written): boolean {
     return (
       this.isPrivateFrom(device, written) ||
@@ -183,13 +202,13 @@ export class Keeping {
     );
   }
 
-  /** The time of the last join before which messages were hidden from a member (hex), if there is one. */
+  /** Returns the time of the last join before which messages were hidden from a member (hex id), if there is such a join. */
   hiddenBeforeMs(user: string): number | undefined {
     const absence = this.#onceHiddenAbsences(this.#deps.authors.deviceOf(user) ?? '').at(-1);
     return (absence?.joined ?? this.chatClosedTo(user))?.timeMs;
   }
 
-  /** The records as a device (hex) gets them. */
+  /** Returns the records as they are sent to a device (hex id), without the bodies that are withheld from it. */
   async sentTo(device: string, records: readonly StoredRecord[]): Promise<readonly StoredRecord[]> {
     if (this.#hiddenAbsences(device).length === 0 && !this.#deps.authors.openedChat) return records;
     const sent = records.map(async (record) => {
@@ -217,21 +236,21 @@ export class Keeping {
     return authors.absencesOf(device).filter(hid);
   }
 
-  /** Deletes what has become too old. To be called when the rules change, and when the servers' time is known. */
+  /** Deletes the messages that have become too old. Must be called when the rules change, and when the servers' time is known. */
   check(): void {
     if (this.#running === undefined || this.#deps.scope.isClosed) return;
     this.#cancelCheck?.();
     const { rules, scope, session, isBehind } = this.#deps;
-    // The record that lifts a limit may be among those that are on their way.
+    // A deletion that is due waits for records that are on their way, because one of those records may lift the limit.
     const isWithholdingDue = this.isWithholding !== this.#done.has(DONE_WITHHELD);
     const isDue = rules.current.keptDays > 0 || isWithholdingDue;
-    // Nothing expires without the servers' time, so a start without them must not use up the pauses.
+    // Nothing expires without the servers' time, so a start without the servers must not use up the allowed pauses.
     const mayExpire = rules.current.keptDays > 0 && session.isClockRight;
     const waitsForNamespace =
       mayExpire && this.#pauses < EXPIRY_NAMESPACE_PAUSES_MAX && this.hasUnreadNamespace();
     const isPaused = isDue && this.#pauses < EXPIRY_PAUSES_MAX && (waitsForNamespace || isBehind());
     this.#pauses = isPaused ? this.#pauses + 1 : 0;
-    // Afterwards, because the records that are being read may have further rules.
+    // The expiry is deferred, because the records that are being read may contain further rules.
     if (!isPaused) void Promise.resolve().then(() => this.#expire());
     if (!isPaused && isWithholdingDue) this.#run(() => this.#deleteWithheld());
     if (this.daysHere === 0 && !isDue) return;
@@ -239,7 +258,10 @@ export class Keeping {
     this.#cancelCheck = scope.after(delayMs, () => this.check());
   }
 
-  /** Ends a pause early if its reason is gone, so that expired messages are shown no longer than they must be. */
+  /**
+   * Ends a pause of the expiry check early if its reason is gone, so that expired messages are shown no longer than
+   * necessary.
+   */
   resume(): void {
     if (this.#pauses > 0 && !this.hasUnreadNamespace() && !this.#deps.isBehind()) this.check();
   }
@@ -255,7 +277,8 @@ export class Keeping {
     }
     const beforeMs = Math.max(this.#hereBeforeMs, rules.expiredBeforeMs(nowMs));
     if (beforeMs === 0 && this.#deletedBeforeMs === 0) return;
-    // Bodies that were deleted too early come back from other devices.
+    // If the cut-off has moved back, all logs are processed again, because bodies that were deleted too early come back
+    // from other devices.
     if (beforeMs < this.#deletedBeforeMs) this.#done = new Map();
     this.#deletedBeforeMs = beforeMs;
     onExpired(beforeMs);
@@ -264,19 +287,22 @@ export class Keeping {
 
   #run(deletion: () => Promise<void>): void {
     this.#deletions += 1;
-    // If the store fails, the next check goes on at the same place.
+    // If the store fails, the next check resumes at the same position.
     this.#running = this.#running
       ?.then(deletion)
       .catch(logOf(this.#deps.scope.platform, 'pool').warning('Expired messages were not deleted.'))
       .finally(() => this.#deletions--);
   }
 
-  /** Whether some messages are hidden from this device. */
+  /** Returns true if some messages are hidden from this device. */
   get isWithholding(): boolean {
     return this.#hiddenAbsences(this.#deps.device).length > 0;
   }
 
-  /** [CON-4] Deletes messages that should be hidden here. A member who did not know the rule yet may have sent them. */
+  /**
+   * [CON-4] Deletes messages that should be hidden from this device. A member who did not know the rule yet may have
+   * sent them.
+   */
   async #deleteWithheld(): Promise<void> {
     const { logs, device } = this.#deps;
     const join = this.#hiddenAbsences(device).at(-1)?.joined;
@@ -317,13 +343,14 @@ export class Keeping {
   }
 }
 
-/** Whether the body has a person's words, as opposed to names, rules and notes. */
+/** Returns true if the body has a person's words, as opposed to names, rules and relations. */
 export function hasContent({ header }: StoredRecord): boolean {
   return meaningOf(header).isContent === true;
 }
 
 function isDuring({ left, joined }: Absence, { poolSeq, ms }: Written): boolean {
-  // Neither suffices alone: first logs may cite an old link, and a clock may be behind.
+  // Both the cited seq and the time are compared, because first logs may cite an old chain entry, and a clock may be
+  // behind.
   const isBefore = (chainEntry: Absence['left']) =>
     chainEntry !== undefined && poolSeq < chainEntry.seq && ms < chainEntry.timeMs;
   return isBefore(joined) && !isBefore(left);

@@ -1,4 +1,4 @@
-// What a pool allows, now and at earlier times, from the `setting` records of its owners.
+// Derives what a pool allows, currently and at earlier times, from the `setting` records of its owners.
 
 import { POOL_NAME_BYTES_MAX, toCleanLine } from '@rockpool/protocol';
 import { nameFailure } from '../../base/text/name-failure.ts';
@@ -11,14 +11,14 @@ import type { PoolRules } from '../../view/pool.ts';
 import { CONFIRMATIONS_MAX, KEPT_DAYS_MAX } from '../limits.ts';
 
 export const DAY_MS = 24 * 3600 * 1000;
-/** [BOX-5] The key of the setting that switches the mailbox. It is no part of `PoolRules`. */
+/** [BOX-5] The key of the setting that turns the mailbox on or off. This setting is not part of `PoolRules`. */
 export const MAILBOX_SETTING = 'mailbox';
-/** [BKP-7] The same for the backup. */
+/** [BKP-7] The key of the setting that turns the pool backup on or off. This setting is not part of `PoolRules` either. */
 export const BACKUP_SETTING = 'backup';
 
-/** What a `setting` says, if it is one of those that `Rules` reads. */
+/** The content of a `setting` record whose key `Rules` reads. */
 export interface Setting extends Pick<SettingEntry, 'key' | 'value' | 'folder'> {
-  /** The member (hex) whom `silence` is about. */
+  /** The member (hex id) whom a `silence` setting is about. */
   readonly whom?: string;
 }
 
@@ -35,7 +35,7 @@ export interface Change {
   readonly after: PoolRules;
 }
 
-/** Undefined if this version does not know the rule or the value. */
+/** Returns undefined if this version does not know the rule or the value. */
 export function parseRule(name: string, value: string): Partial<PoolRules> | undefined {
   const number = /^\d{1,5}$/.test(value) ? Number(value) : Number.NaN;
   if (name === 'writers' && (value === 'everybody' || value === 'owners')) return { [name]: value };
@@ -46,13 +46,13 @@ export function parseRule(name: string, value: string): Partial<PoolRules> | und
   return name === 'keptDays' && number <= KEPT_DAYS_MAX ? { [name]: number } : undefined;
 }
 
-/** What a record of any kind sets, whoever has written it. */
+/** Returns the rule that a record sets, if any, without checking who wrote the record. */
 export function ruleIn(record: StoredRecord): Partial<PoolRules> | undefined {
   const body = record.header.kind === 'setting' ? secondBodyOf(record) : undefined;
   return body?.kind === 'setting' ? parseRule(body.key, body.value) : undefined;
 }
 
-/** Undefined for a record of another kind, and if this version does not know the key or the value. */
+/** Returns undefined if the record is not a setting, or if this version does not know the key or the value. */
 export function settingOf(record: StoredRecord): Setting | undefined {
   const body = record.header.kind === 'setting' ? secondBodyOf(record) : undefined;
   if (body?.kind !== 'setting') return undefined;
@@ -73,50 +73,56 @@ export interface RulesDeps {
   authorOf(record: StoredRecord): string | undefined;
   citesOwnership(record: StoredRecord): boolean;
   isUnconfirmed(position: Position): boolean;
-  /** `at` gives the same rules as before for all times before `sinceMs`. */
+  /** Called when the rules have changed. For all times before `sinceMs`, `at` still returns the same rules. */
   changed(sinceMs: number): void;
 }
 
-/** The link that a record cites, and its time. They tell whether it was written before somebody joined. */
+/**
+ * The chain seq that a record cites, and the record's time. Together they tell whether the record was written before
+ * somebody joined.
+ */
 export type Written = Pick<StoredRecord['header'], 'poolSeq' | 'ms'>;
 
 export class Rules {
   readonly #deps: RulesDeps;
-  /** Sorted by the cited link first, so that a former owner, who must cite an old link, cannot overrule a later change. */
+  /**
+   * The changes are sorted by the cited chain entry first, so that a former owner, who must cite an old entry, cannot
+   * overrule a later change.
+   */
   #all: readonly Change[] = [];
-  /** Those that count. */
+  /** The changes in `#all` that take effect: the confirmed changes, and the unconfirmed changes that are cautious. */
   #changes: readonly Change[] = [];
 
   constructor(deps: RulesDeps) {
     this.#deps = deps;
   }
 
-  /** DEFAULT_RULES itself until an owner changes something. */
+  /** Returns the current rules. The result is the DEFAULT_RULES object itself until an owner changes something. */
   get current(): PoolRules {
     return this.#changes.at(-1)?.after ?? DEFAULT_RULES;
   }
 
-  /** The changes that count, the oldest first. */
+  /** Returns the changes that take effect, oldest first. */
   get changes(): readonly Change[] {
     return this.#changes;
   }
 
-  /** [CON-14] The name that an owner has given the pool. */
+  /** [CON-14] Returns the name that an owner has given the pool. */
   get name(): string | undefined {
     return this.#changes.findLast(({ setting }) => setting.key === 'name')?.setting.value;
   }
 
-  /** Whether newcomers get no earlier messages, or got none for some time. */
+  /** Returns true if newcomers get no earlier messages, or got none during some period. */
   get hasHiddenHistory(): boolean {
     return this.#changes.some(({ rule }) => rule.history === 'sinceJoining');
   }
 
-  /** The record that has last opened the history to newcomers. */
+  /** Returns the position of the record that last opened the history to newcomers. */
   get opened(): Position | undefined {
     return this.#changes.findLast(({ rule }) => rule.history === 'all')?.position;
   }
 
-  /** The unconfirmed settings that count. */
+  /** Returns the positions of the unconfirmed settings that take effect. */
   get unconfirmed(): readonly Position[] {
     return this.#changes.flatMap(({ isUnconfirmed, position }) =>
       isUnconfirmed ? [position] : [],
@@ -128,8 +134,8 @@ export class Rules {
   }
 
   /**
-   * The time before which messages have expired by now. A limit that was lifted still counts up to the time of the change, so a
-   * device that learns of the change late computes the same time as the others.
+   * Returns the time before which messages have expired at `nowMs`. A limit that was lifted still counts up to the time
+   * of the change, so a device that learns of the change late computes the same time as the others.
    */
   expiredBeforeMs(nowMs: number): number {
     return this.#changes.reduce((beforeMs, { after: { keptDays } }, at) => {
@@ -138,29 +144,38 @@ export class Rules {
     }, 0);
   }
 
-  /** Whether the member who joined with this link gets no earlier messages. Undefined if no setting is about that. */
+  /**
+   * Returns true if the member who joined at this chain seq gets no earlier messages, or undefined if no setting is
+   * about the history.
+   */
   hidesHistoryFrom(joinedSeq: number): boolean | undefined {
     return hidesHistory(this.#changes, joinedSeq);
   }
 
-  /** [REC-15] The same for this device's own person, who must not delete what an unconfirmed change has opened to them. */
+  /**
+   * [REC-15] Works like `hidesHistoryFrom`, but for this device's own user, whose device must not delete messages that
+   * an unconfirmed change has opened to them.
+   */
   hidesHistoryHere(joinedSeq: number): boolean | undefined {
     return hidesHistory(this.#all, joinedSeq);
   }
 
-  /** Whether the history was hidden from that member when they joined, whatever was set later. */
+  /**
+   * Returns true if the history was hidden from the member who joined at this chain seq when they joined, whatever was
+   * set later.
+   */
   hidHistoryFrom(joinedSeq: number): boolean | undefined {
     const before = this.#changes.filter(({ poolSeq }) => poolSeq < joinedSeq);
     if (!before.some(({ rule }) => rule.history !== undefined)) return undefined;
     return before.at(-1)?.after.history === 'sinceJoining';
   }
 
-  /** Whether an owner has opened the history, knowing of the link with this seq. */
+  /** Returns true if an owner has opened the history with a record that cites this chain seq or a later seq. */
   wasOpenedSince(seq: number): boolean {
     return this.#changes.some(({ rule, poolSeq }) => rule.history === 'all' && poolSeq >= seq);
   }
 
-  /** Reads a record of any kind. */
+  /** Accepts a record of any kind, and applies it if it is an owner's setting. */
   add(record: StoredRecord, isNew = false): void {
     const setting = settingOf(record);
     if (setting === undefined || this.#all.some((it) => isOf(it, record))) return;
@@ -176,12 +191,12 @@ export class Rules {
     if (record.header.kind === 'setting') this.#use(this.#all.filter((it) => !isOf(it, record)));
   }
 
-  /** The records of a log from seq `length` on do not count any more. */
+  /** Removes the settings of a log from seq `length` on, because those records no longer count. */
   cut(logKey: string, length: number): void {
     this.#use(this.#all.filter(({ position: [key, seq] }) => key !== logKey || seq < length));
   }
 
-  /** To be called when records have become unconfirmed or confirmed. */
+  /** Must be called when records have become unconfirmed or confirmed. */
   update(): void {
     this.#use(this.#all);
   }
@@ -199,7 +214,7 @@ export class Rules {
   }
 }
 
-/** The earliest time among the changes after the common beginning of both lists. */
+/** Returns the earliest time among the changes that follow the common prefix of both lists. */
 function firstDifferenceMs(a: readonly Change[], b: readonly Change[]): number {
   const index = a.findIndex(({ position }, at) => position !== b[at]?.position);
   const common = index < 0 ? a.length : index;
@@ -222,7 +237,10 @@ function rulesAfter({ rule, setting: { key, value, whom } }: Change, before: Poo
   return { ...before, silenced: value === 'on' ? [...others, whom] : others };
 }
 
-/** [REC-15] Whether a change keeps messages for longer, or hides them. Unlike deleting and revealing, a ruling can undo that. */
+/**
+ * [REC-15] Returns true if a change keeps messages for longer, or hides them. A ruling can undo such a change, but
+ * cannot undo deleting or revealing messages.
+ */
 function isCautious({ keptDays, history }: Partial<PoolRules>, before: PoolRules): boolean {
   if (keptDays === undefined) return history === 'sinceJoining';
   return (keptDays || Infinity) > (before.keptDays || Infinity);

@@ -1,10 +1,12 @@
-// [MESH-10] Whether this device has something for another one in a pool, or may get something from it.
+// [MESH-10] Determines whether this device has something for another device in a pool, or may get something from that
+// device.
 
 import type { PoolInstance } from '../pool-instance.ts';
 
 /**
- * Only the device's (hex) own word counts, because a connection seems open long after a phone has stopped the page. That holds
- * for its own logs too, since it may have lost what it wrote.
+ * Returns true if the device (hex id) has reported all records that this device has. Only such a report counts, because
+ * a connection seems open long after a phone has stopped the page. That applies to the device's own logs too, since it
+ * may have lost what it wrote.
  */
 export function hasAllRecords({ logs, entries }: PoolInstance, device: string): boolean {
   for (const { key } of logs.logs()) {
@@ -13,7 +15,7 @@ export function hasAllRecords({ logs, entries }: PoolInstance, device: string): 
   return true;
 }
 
-/** Whether something is open that no lengths of logs show: a gap, a missing body, a ruling or a file. */
+/** Returns true if something is outstanding that the lengths of logs do not show: a gap, a missing body, a ruling or a file. */
 export function isLacking({ logs, files, plugins, deps }: PoolInstance): boolean {
   const isWanted = ({ id }: { readonly id: string }) => {
     const file = deps.swarm.file(id);

@@ -1,4 +1,4 @@
-// A pool whose room is closed. It shows its summary, and who is online.
+// Represents a pool that is not open. The sleeping pool shows its summary, and who is online.
 
 import { type Ref, toHex } from '@rockpool/protocol';
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
@@ -16,17 +16,17 @@ import type { Summary } from './summary.ts';
 /** What is known of a pool, whether it is open or asleep. */
 export interface KnownPool {
   readonly ref: Ref;
-  /** In hex. */
+  /** The pool's id, in hex. */
   readonly id: string;
   readonly isMember: boolean;
   readonly isOwn: boolean;
   readonly name: string | undefined;
   readonly values: PoolValues;
-  /** Only while it sleeps, and until its room has loaded. */
+  /** The summary is set only while the pool sleeps, and until the opened pool has loaded. */
   readonly summary?: Summary;
   view(): PoolView;
   publishView(): PoolView;
-  /** An unexpired device of a member, by its id in hex. */
+  /** Returns an unexpired device of a member, by its id in hex. */
   device(device: string): MeshDevice | undefined;
   pathsChanged(devices?: Iterable<string>): void;
 }
@@ -66,7 +66,7 @@ export class SleepingPool implements KnownPool {
     return this.#view.hasInventedName ? undefined : this.#view.name;
   }
 
-  /** Something has happened that only the room can handle. */
+  /** Marks the pool as due to open, after an event that only the open pool can handle. */
   outdate(): void {
     this.summary = { ...this.summary, dueMs: 0 };
     this.#members = undefined;

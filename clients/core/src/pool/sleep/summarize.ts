@@ -1,4 +1,4 @@
-// Makes the summary of an open pool.
+// Builds the summary that stands in for a pool while it sleeps.
 
 import { expiryOf } from '../../identity/stored-account.ts';
 import type { Entry } from '../../view/entries.ts';
@@ -35,23 +35,30 @@ export function summarize(openPool: PoolInstance, isLacking: boolean): Summary {
   };
 }
 
-/** Without an engine, nothing would remove a message when its time is up. */
+/**
+ * A pool with a time limit gets no first screen, because without a running engine nothing would remove a message when
+ * it expires.
+ */
 function screenOf({ deps, isMember, self }: PoolInstance, view: PoolView): Summary['screen'] {
   if (!isMember || keptMsOf(view) < Infinity) return undefined;
   const data = deps.platform.firstScreen?.screenOf?.(view);
   return data === undefined ? undefined : { data, untilMs: expiryOf(deps.chains, self) };
 }
 
-/** The shorter of the pool's time limit and this device's. Infinite without any. */
+/** Returns the shorter of the pool's time limit and this device's time limit, or Infinity if there is no limit. */
 function keptMsOf({ rules, keptDaysHere }: PoolView): number {
   return Math.min(rules?.keptDays || Infinity, keptDaysHere || Infinity) * DAY_MS;
 }
 
-/** The next time at which an invite ends or a message expires. `listedMs`: when one in the summary does. */
+/**
+ * Returns the next time at which an invite or a message expires. `listedMs` is the time at which the first message in
+ * the summary expires.
+ */
 function dueMsOf(view: PoolView, nowMs: number, listedMs: number): number {
   const keptMs = keptMsOf(view);
   const readMs = (view.entries.find(isTextOrFile)?.timeMs ?? Infinity) + keptMs;
-  // Older messages are not read, and drawings and other people's whispers have no entries.
+  // The pool also opens periodically, because older messages have not been read, and drawings and other people's
+  // whispers have no entries.
   const otherMs = Math.max((view.createdMs ?? 0) + keptMs, nowMs + EXPIRY_ASLEEP_MS);
   return Math.min(
     nowMs + SLEEP_MAX_MS,
@@ -60,11 +67,15 @@ function dueMsOf(view: PoolView, nowMs: number, listedMs: number): number {
   );
 }
 
-/** What a list of pools needs: the newest entry, message and unread one, and whole albums, because each counts as one message. */
+/**
+ * Returns the entries that a list of pools needs: the newest entry, the newest message and the newest unread message.
+ * Albums are included whole, because an album counts as one message.
+ */
 function listedEntries(view: PoolView): readonly Entry[] {
   const told = view.entries.filter((it) => !isMinorChange(it));
   const shown = told.filter(({ author }) => view.ignored[author.userId]?.how !== 'blocked');
-  // Another pool may show a whisper, and its deletion.
+  // The newest entry other than a whisper or a deletion is kept too, because another pool may show a whisper and its
+  // deletion.
   const ofPool = shown.filter((it) => !('whisperTo' in it) && it.kind !== 'retracted');
   const newest = [told, shown, ofPool].flatMap((entries) => [
     ...entries.slice(-1),

@@ -1,5 +1,5 @@
-// What stands for a pool while its room is closed (docs/internals/sleeping-pools.md). It follows from the pool's other rows, so one
-// that cannot be read is simply made again.
+// Defines the summary that stands in for a pool while it sleeps (docs/internals/sleeping-pools.md). A summary is
+// derived from the pool's other rows, so an unreadable summary is simply built again.
 
 import {
   type Bytes,
@@ -18,17 +18,20 @@ import type { PoolView } from '../../view/pool.ts';
 
 declare module '../../base/ports.ts' {
   interface Platform {
-    /** For a page whose pools sleep, and which opens at one of them. */
+    /** Set by a page whose pools sleep, and which opens showing one of those pools. */
     readonly firstScreen?: {
       /** This pool opens before any other. */
       readonly poolId: Id | undefined;
-      /** What the page draws of a pool before the engine has loaded. It must show nothing of any other pool. */
+      /** Returns what the page draws of a pool before the engine has loaded. The result must show nothing of any other pool. */
       readonly screenOf?: (pool: PoolView) => string | undefined;
     };
   }
 }
 
-/** What features remember of a sleeping pool. Each adds a field with its name, whose value must survive JSON. */
+/**
+ * What features remember of a sleeping pool. Each feature adds a field with its name, whose value must survive a round
+ * trip through JSON.
+ */
 export interface Memos {
   readonly [feature: string]: object;
 }
@@ -36,39 +39,39 @@ export interface Memos {
 /** What one feature adds to a summary. */
 export interface PluginSummary {
   readonly memos?: Partial<Memos>;
-  /** They stay in the view, beside those that the list of pools shows. */
+  /** These entries stay in the summary's view, beside the entries that the list of pools shows. */
   readonly entries?: readonly Entry[];
-  /** The entries in its memo, whose expiry ends the summary. */
+  /** The entries that the feature keeps in its memo. The summary expires when one of them does. */
   readonly hidden?: readonly Entry[];
-  /** Leaves out the feature's fields that are large, or true only while the room is open. */
+  /** Removes the feature's fields that are large, or valid only while the pool is open. */
   shorten?(view: PoolView): PoolView;
 }
 
 export interface Summary {
-  /** The chains and keys from which it was made. */
+  /** Identifies the chains and keys from which the summary was built. */
   readonly basis: string;
-  /** When the room must open again, by the servers' time. 0: at once. */
+  /** The time, by the servers' clock, at which the pool must open again. 0 means at once. */
   readonly dueMs: number;
-  /** When the first of its messages expires, if any does. */
+  /** The time at which the first of the summary's messages expires, if any message does. */
   readonly expiryMs?: number;
   readonly isMember: boolean;
-  /** The other devices that have said that they have all records of this one. */
+  /** The other devices that have reported that they have all of this device's records. */
   readonly inStep: readonly Id[];
-  /** This device lacks something that any other may have. */
+  /** True if this device lacks something that any other device may have. */
   readonly isLacking: boolean;
-  /** The pool waits for its first room. Its view says nothing, so clients do not get it. */
+  /** Set if the pool has never been opened on this device. Its view is empty, so clients do not get the view. */
   readonly isUnopened?: true;
   readonly view: PoolView;
   readonly memos: Partial<Memos>;
-  /** The answer of the platform's `screenOf`, and the time at which this device's sign-in ends. */
+  /** The result of the platform's `screenOf`, and the time at which this device's sign-in ends. */
   readonly screen?: { readonly data: string; readonly untilMs: number } | undefined;
 }
 
-/** The view's form changes with the program, so only the version that has written a summary reads it. */
+/** The view's format changes with the program, so only the version that has written a summary reads it. */
 const FORMAT = `2 ${VERSION}\n`;
 const BYTES = '$bytes';
 
-/** Chains only grow, so the number of their links tells whether any has changed. */
+/** Chains only grow, so the total number of their entries tells whether any chain has changed. */
 export function basisOf(chains: Chains, pool: Ref, device: Bytes): string {
   const chain = chains.pool(pool);
   const { members = [], former = [] } = chain ? newestState(chain) : {};
@@ -78,7 +81,7 @@ export function basisOf(chains: Chains, pool: Ref, device: Bytes): string {
   return `${toHex(device)} ${count}`;
 }
 
-/** Stands for a pool of the person of which this device has only the chain. */
+/** Returns a placeholder summary for one of the user's pools of which this device has only the chain. */
 export function unopenedSummary(
   chains: Chains,
   pool: Ref,
@@ -97,7 +100,10 @@ export function unopenedSummary(
   };
 }
 
-/** JSON, because a view has fractions and booleans, and browsers read 500 of these in a few milliseconds. */
+/**
+ * Summaries are encoded as JSON, because a view has fractions and booleans, and browsers parse 500 summaries in a few
+ * milliseconds.
+ */
 export function encodeSummary(summary: Summary): Bytes {
   function replace(this: Record<string, unknown>, key: string, value: unknown) {
     const stored = this[key];
@@ -118,7 +124,7 @@ export function decodeSummary(row: Bytes): Summary | undefined {
   }
 }
 
-/** What `screenOf` has said, from the row of a summary. */
+/** Returns the result of `screenOf` from a summary's row, unless the device's sign-in has ended. */
 export function screenInSummary(row: Bytes, nowMs: number): string | undefined {
   const screen = decodeSummary(row)?.screen;
   return screen && nowMs < screen.untilMs ? screen.data : undefined;

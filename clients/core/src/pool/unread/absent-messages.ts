@@ -1,9 +1,13 @@
-// Records that nobody has seen here because they cannot be shown: deleted, expired or hidden messages, and whispers without a key.
-// Each may still become a message, after a ruling, a lifted time limit or a grant. So read marks must leave them out.
+// Tracks the records that nobody has seen on this device because they cannot be shown: deleted, expired or hidden
+// messages, and whispers without a key. Each record may still become a message, after a ruling, a lifted time limit or
+// the arrival of a wrapped key. So read markers must leave these records out.
 
 import { type Run, type Runs, withoutRun, withRun } from './runs.ts';
 
-/** Each run splits what a person's devices share as read. Most never become messages, so the oldest are given up. */
+/**
+ * The number of runs is limited, because each run splits the ranges that a user's devices share as read. Most absent
+ * records never become messages, so the oldest runs are dropped.
+ */
 const RUNS_MAX = 32;
 
 export class AbsentMessages {
@@ -21,7 +25,7 @@ export class AbsentMessages {
     if (oldest !== undefined) this.remove(key, oldest);
   }
 
-  /** Returns whether any of it was absent. */
+  /** Removes a run. Returns true if any position in the run was absent. */
   remove(logKey: string, run: Run): boolean {
     const before = this.byLog.get(logKey);
     if (before === undefined) return false;

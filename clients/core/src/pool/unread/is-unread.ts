@@ -1,9 +1,11 @@
+// Tests whether an entry is unread, from a pool's view.
+
 import { recordPlace } from '../../records/logs/entry-id.ts';
 import type { Id } from '../../view/entries.ts';
 import type { PoolView } from '../../view/pool.ts';
 import { has } from './runs.ts';
 
-/** Whether an entry is one of those that `unread` counts. */
+/** Returns true if the entry is among the messages that the view's `unread` counts. */
 export function isUnread({ unreadRuns }: Pick<PoolView, 'unreadRuns'>, entryId: Id): boolean {
   if (unreadRuns === undefined) return false;
   const [logKey, seq] = recordPlace(entryId);

@@ -1,5 +1,6 @@
-// What a person has had on the screen of any device. A mark says how much of a log was read without a gap, and runs say what
-// was read beyond it (docs/internals/adr/0047-unread-by-message.md). Both are shared values.
+// Tracks what a user has had on the screen of any device. A read marker says how much of a log was read without a gap,
+// and runs say what was read beyond the marker (docs/internals/adr/0047-unread-by-message.md). Markers and runs are
+// shared between the user's devices.
 
 import type { PoolValues } from '../pool-values.ts';
 import { has, type Run, type Runs, within, withoutRun, withRun } from './runs.ts';
@@ -7,8 +8,9 @@ import { has, type Run, type Runs, within, withoutRun, withRun } from './runs.ts
 const RUNS_HERE_MAX = 16;
 
 /**
- * [REC-11] After a restore, a position may have had two records, and a mark does not say which was read. So the runs of a log
- * under these prefixes are positions that the marks do not count for, and those of them whose present record was read.
+ * [REC-11] After a restore, a position may have had two records, and a read marker does not say which record was read.
+ * So the runs under the prefix VACATED are the positions for which the markers do not count, and the runs under
+ * READ_AGAIN are those of these positions whose present record was read.
  */
 const [VACATED, READ_AGAIN] = ['!', '*'];
 
@@ -18,27 +20,33 @@ export type MarkerValues = Pick<PoolValues, 'readLength' | 'markRead' | 'readRun
 
 export class ReadMarkers {
   readonly #values: MarkerValues;
-  /** By log key: positions that were read. Those below the log's read mark may be missing here. */
+  /** For each log key, the positions that were read. Positions below the log's read marker may be missing from this map. */
   readonly #runs = new Map<string, Runs>();
-  /** Those of them that the shared values had at the last update. */
+  /** The runs that the shared values contained at the last update. */
   #sharedRuns = new Map<string, Runs>();
-  /** The logs of which something was read here, and is not shared yet. */
+  /** The logs with positions that were read on this device and have not been shared yet. */
   readonly #unshared = new Set<string>();
   #hasUnsharedRuns = false;
-  /** By log key: the newest positions that were read on this device. After a restore, others may hold other records there. */
+  /**
+   * For each log key, the newest positions that were read on this device. After a restore, other devices may have
+   * different records at those positions.
+   */
   readonly readHere = new Map<string, Runs>();
 
   constructor(values: MarkerValues) {
     this.#values = values;
   }
 
-  /** The positions whose records were read. */
+  /** Returns the positions of a log whose records were read. */
   of(logKey: string): Runs {
     const readAgain = this.#runs.get(READ_AGAIN + logKey) ?? [];
     return this.vacated(logKey).reduce(withoutRun, readAgain.reduce(withRun, this.#marked(logKey)));
   }
 
-  /** The positions whose record was read and then moved away. The marks cover them, but the record now there is unread. */
+  /**
+   * Returns the positions whose record was read and then moved away. The read markers cover these positions, but the
+   * records that are there at present are unread.
+   */
   vacated(logKey: string): Runs {
     const readAgain = this.#runs.get(READ_AGAIN + logKey) ?? [];
     return readAgain.reduce(withoutRun, this.#runs.get(VACATED + logKey) ?? []);
@@ -52,7 +60,7 @@ export class ReadMarkers {
     this.#addRun(VACATED + logKey, run);
   }
 
-  /** The records that are now at these vacated positions were read. */
+  /** Records that the present records at these vacated positions were read. */
   addReadAgain(logKey: string, run: Run): void {
     this.#addRun(READ_AGAIN + logKey, run);
   }
@@ -66,7 +74,7 @@ export class ReadMarkers {
     return withRun(this.#runs.get(logKey) ?? [], [0, this.#values.readLength(logKey)]);
   }
 
-  /** Returns whether any of it is new. */
+  /** Marks a run as read. Returns true if any position in the run was not read before. */
   add(logKey: string, run: Run): boolean {
     const read = this.of(logKey);
     if (run[1] === 0 || read.some(([from, to]) => from <= run[0] && run[1] <= to)) return false;
@@ -77,7 +85,7 @@ export class ReadMarkers {
     return true;
   }
 
-  /** The record at this position was moved away. Returns whether it was read on this device. */
+  /** Handles a record that was moved away from this position. Returns true if the record was read on this device. */
   vacate(logKey: string, seq: number): boolean {
     const here = this.readHere.get(logKey) ?? [];
     if (!has(here, seq)) return false;
@@ -87,8 +95,8 @@ export class ReadMarkers {
   }
 
   /**
-   * Takes over the runs that the person's devices have shared. Returns true if some must be shared again, because a restored
-   * device has replaced them with its older ones.
+   * Merges the runs that the user's devices have shared. Returns true if some runs must be shared again, because a
+   * restored device has replaced them with its older runs.
    */
   update(): boolean {
     const before = this.#sharedRuns;
@@ -105,9 +113,10 @@ export class ReadMarkers {
   }
 
   /**
-   * Shares what was read here, and returns up to where the logs have nothing left to read. `withoutUnread` returns the length up
-   * to which a log has no unread message. With it, a mark can skip the records that are not messages, which nobody reads.
-   * `absentIn` returns those that it must not skip, because they may still become messages.
+   * Shares what was read on this device, and returns the lengths up to which the logs have nothing unread.
+   * `withoutUnread` returns the length up to which a log has no unread message, so that a read marker can skip the
+   * records that are not messages, which nobody reads. `absentIn` returns the records that a marker must not skip,
+   * because they may still become messages.
    */
   share(withoutUnread: (logKey: string) => number, absentIn: (logKey: string) => Runs): Lengths {
     if (this.#unshared.size === 0 && !this.#hasUnsharedRuns) return [];
@@ -118,7 +127,8 @@ export class ReadMarkers {
       return [logKey, first?.[0] === 0 ? first[1] : 0] as const;
     });
     this.#unshared.clear();
-    // Values count at once. If the store is full, they come back from the other devices.
+    // Shared values take effect before they are stored. If the store is full, the values come back from the other
+    // devices.
     const marked = marks.filter(([logKey, length]) => length > this.#values.readLength(logKey));
     const writes = marked.map(([logKey, length]) => {
       const passed = absentIn(logKey).reduce(withoutRun, [[0, length]]);
@@ -133,7 +143,7 @@ export class ReadMarkers {
         (run) => [logKey, ...run] as const,
       ),
     );
-    // The store logs its failure, and the next change writes the marks again.
+    // The store logs its own failure, and the next change writes the read markers again.
     void Promise.allSettled([...writes, this.#values.setReadRuns(beyond)]);
     return marked;
   }

@@ -1,9 +1,10 @@
-// Sets of positions in one log. Messages mostly follow each other, so even a large set is a few runs.
+// Represents sets of positions in one log as runs (ranges). Messages mostly follow each other, so even a large set
+// consists of a few runs.
 
-/** `to` is not part of it. */
+/** A run includes `from` and excludes `to`. */
 export type Run = readonly [from: number, to: number];
 
-/** Runs in ascending order, with a gap between any two. */
+/** The runs are in ascending order, with a gap between any two runs. */
 export type Runs = readonly Run[];
 
 export function has(runs: Runs, seq: number): boolean {
@@ -24,7 +25,7 @@ export function withRun(runs: Runs, [from, to]: Run): Runs {
   ];
 }
 
-/** Removes the positions of a run. Returns the same array if it had none of them. */
+/** Removes the positions of a run. Returns the same array if it contains none of those positions. */
 export function withoutRun(runs: Runs, [from, to]: Run): Runs {
   if (from >= to || !runs.some((run) => run[0] < to && from < run[1])) return runs;
   return runs
@@ -37,7 +38,7 @@ export function withoutRun(runs: Runs, [from, to]: Run): Runs {
     .filter((run) => run[0] < run[1]);
 }
 
-/** The positions that are in both. */
+/** Returns the positions that are in both sets. */
 export function within(runs: Runs, others: Runs): Runs {
   return others.reduce(withoutRun, runs).reduce(withoutRun, runs);
 }

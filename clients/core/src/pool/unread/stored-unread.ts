@@ -1,4 +1,4 @@
-// Reads the row of the unread messages of a pool, and the counts that releases up to 0.2.0 stored instead.
+// Reads the row of a pool's unread messages, and the counts that releases up to 0.2.0 stored instead.
 
 import {
   array,
@@ -18,7 +18,7 @@ import { RECORD_LOGS_MAX } from '../../records/limits.ts';
 import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
 import { type Runs, withRun } from './runs.ts';
 
-/** Each whisper is a run of its own. If a log has more runs than this, the oldest count as read after a restart. */
+/** If a log has more runs than this, the oldest runs count as read after a restart. Each whisper is a separate run. */
 const RUNS_MAX = 10_000;
 const ROW_BYTES_MAX = 16 * 1024 * 1024;
 const runsSchema = array(tuple(uint(), uint()), RUNS_MAX);
@@ -29,12 +29,12 @@ const rowSchema = map(
 );
 const absentSchema = map({ v: oneOf(1), logs: logsSchema });
 const totalSchema = map({ v: oneOf(1), unread: uint() });
-/** Log key, count, and the seq after the newest unread entry. */
+/** Each tuple has a log key, the log's unread count, and the seq after its newest unread entry. */
 const countsSchema = array(tuple(text(128), uint(), uint()), RECORD_LOGS_MAX);
 
 type RunsByLog = readonly (readonly [logKey: string, runs: Runs])[];
 
-/** What releases up to 0.2.0 have counted. 0.1.0 stored only the total. */
+/** The unread counts that releases up to 0.2.0 stored. Release 0.1.0 stored only the total. */
 export interface FormerCounts {
   readonly total: number;
   readonly byLog: readonly (readonly [logKey: string, count: number, end: number])[];
@@ -64,21 +64,24 @@ export async function loadUnread(store: StorePort, pool: Bytes) {
   };
 }
 
-/** `logs`: the unread positions. `readHere`: those read on this device. Only 0.3.0 wrote `reused`, the vacated ones. */
+/**
+ * Encodes the row. `logs` are the unread positions, and `readHere` the positions read on this device. Only release
+ * 0.3.0 wrote `reused`, the vacated positions.
+ */
 export function unreadRow(logs: RunsByLog, readHere: RunsByLog): Bytes {
   const limited = (all: RunsByLog) =>
     all.filter(([, runs]) => runs.length > 0).map(([key, runs]) => [key, runs.slice(-RUNS_MAX)]);
   return encodeCbor({ v: 1, logs: limited(logs), readHere: limited(readHere) });
 }
 
-/** Undefined if there is nothing to store. */
+/** Returns undefined if there is nothing to store. */
 export function absentRow(logs: RunsByLog): Bytes | undefined {
   return logs.length === 0 ? undefined : encodeCbor({ v: 1, logs });
 }
 
 /**
- * The entries that a release up to 0.2.0 counted as unread: the newest of each log for that log's count, and the newest of the
- * others for the rest of the total. `news` is sorted, oldest first.
+ * Returns the entries that a release up to 0.2.0 counted as unread: the newest entries of each log up to that log's
+ * count, and the newest of the other entries for the rest of the total. `updates` is sorted, oldest first.
  */
 export function countedEntries(
   { total, byLog }: FormerCounts,

@@ -1,5 +1,5 @@
-// The messages of others in a pool that the person has not seen on any device. They are identified by their positions in the
-// logs, not by times, because an old message may arrive after newer ones were read.
+// Tracks the messages from other people in a pool that the user has not seen on any device. Messages are identified by
+// their positions in the logs, not by times, because an old message may arrive after newer messages were read.
 
 import type { Ref } from '@rockpool/protocol';
 import type { Platform } from '../../base/ports.ts';
@@ -30,11 +30,11 @@ export interface UnreadMessagesDeps {
   readonly pool: Ref;
   readonly values: MarkerValues;
   logs(): PoolLogs;
-  /** Whether an entry counts as unread until it is shown. */
+  /** Returns true if the entry counts as unread until it is shown. */
   isNew(entry: Entry | undefined): entry is Entry;
   isBlocked(logKey: string): boolean;
   changed(): void;
-  /** The person has read these logs up to these lengths on this device. */
+  /** Called when the user has read these logs up to these lengths on this device. */
   onRead(lengths: Lengths): void;
 }
 
@@ -44,10 +44,10 @@ export class UnreadMessages {
   readonly #deps: UnreadMessagesDeps;
   readonly #markers: ReadMarkers;
   readonly #byLog = new Map<string, Runs>();
-  /** By log key: the messages that have come to count as read since the start, by the marks of other devices. */
+  /** For each log key, the messages that other devices' read markers have marked as read since the pool was opened. */
   readonly #readElsewhere = new Map<string, Runs>();
   readonly #absent = new AbsentMessages();
-  /** A stored message counts as read unless the row names it, so new ones do not wait for the usual delay. */
+  /** New unread messages are saved without the usual delay, because a stored message counts as read unless the row names it. */
   readonly #saveUnread: Soon;
   #isAbsentSaved = true;
   /** The counts that a release up to 0.2.0 stored, until `migrate` has found their messages. */
@@ -90,7 +90,10 @@ export class UnreadMessages {
     return this.#former !== undefined;
   }
 
-  /** Turns the counts of a release up to 0.2.0 into messages. `entries`: those that it has stored, oldest first. */
+  /**
+   * Converts the unread counts of a release up to 0.2.0 into positions of messages. `entries` are the entries that the
+   * release has stored, oldest first.
+   */
   migrate(entries: readonly Entry[]): void {
     const former = this.#former;
     if (former === undefined) return;
@@ -99,26 +102,29 @@ export class UnreadMessages {
     for (const id of countedEntries(former, updates)) this.#add(id);
   }
 
-  /** A record has arrived, or a whisper was opened. `isHistory`: it was written before the person joined. */
+  /**
+   * Must be called when a record has arrived or a whisper has been decrypted. `isHistory` is true if the message was
+   * written before the user joined.
+   */
   add(entry: Entry | undefined, isHistory = false): void {
     if (entry === undefined || entry.kind === 'retracted') return;
     const [logKey, seq] = recordPlace(entry.id);
     if (this.#absent.remove(logKey, [seq, seq + 1])) this.#onAbsentChanged();
     if (!this.#deps.isNew(entry)) return;
-    // It is marked, so that the person's other devices count it as read too.
+    // A message from before the join is marked as read, so that the user's other devices count it as read too.
     if (isHistory) this.#read(logKey, [seq, seq + 1]);
     else this.#add(entry.id);
     if (!isHistory && !this.#onScreen) this.#saveUnread.request();
   }
 
-  /** A record of somebody else has arrived that is a message, but cannot be shown, or not yet. */
+  /** Tracks another person's message that has arrived but cannot be shown, or cannot be shown yet. */
   addAbsent([logKey, seq]: Position): void {
     if (has(this.#markers.of(logKey), seq)) return;
     this.#absent.add(logKey, [seq, seq + 1]);
     this.#onAbsentChanged();
   }
 
-  /** A message was deleted, has expired or does not count any more. If it comes back, it is as unread as it was. */
+  /** Handles a message that was deleted, has expired or no longer counts. If an unread message comes back, it is still unread. */
   onRemoved(position: Position): void {
     const [logKey, seq] = position;
     if (has(this.#byLog.get(logKey) ?? [], seq)) this.addAbsent(position);
@@ -149,7 +155,10 @@ export class UnreadMessages {
     if (runs !== undefined) this.#set(logKey, withoutRun(runs, run));
   }
 
-  /** A restored device has moved a record. If it was read here, so are its copies, but not the record that takes its place. */
+  /**
+   * Handles a record that a restored device has moved. If the record was read on this device, its copies count as read
+   * too, but the record that takes its place does not.
+   */
   onReplaced([logKey, seq]: Position, copies: readonly Position[]): void {
     if (!this.#markers.vacate(logKey, seq)) return;
     for (const [key, at] of copies) this.#read(key, [at, at + 1]);
@@ -157,14 +166,16 @@ export class UnreadMessages {
   }
 
   /**
-   * [REC-11] Judges the positions that another device has vacated. A mark that has come with the repair may be meant for the
-   * moved record, so the message there is unread again. One that had been read before was really read.
+   * [REC-11] Decides whether the messages at positions that another device has vacated are read. A read marker that
+   * arrived with the repair may be meant for the moved record, so the message at that position is unread again. A
+   * message that had been read before the repair was really read.
    */
   judgeVacated(): void {
     const logs = this.#deps.logs();
     for (const logKey of this.#markers.logsWithVacated) {
       const { newest, length = 0 } = logs.log(logKey) ?? {};
-      // Until then, this device may have the moved records there.
+      // A log is skipped until its repair has arrived, because this device may still have the moved records at those
+      // positions.
       if (newest === undefined || !logs.hasMoved(logKey) || logs.isMoved(logKey, newest.id))
         continue;
       const vacated = within(this.#markers.vacated(logKey), [[0, length]]);
@@ -184,7 +195,7 @@ export class UnreadMessages {
     }
   }
 
-  /** The ids of the unread messages, without the whispers. */
+  /** Returns the ids of the unread messages, without the whispers. */
   idsInFirstLogs(): string[] {
     const logs = this.#deps.logs();
     return [...this.#byLog].flatMap(([logKey, runs]) =>
@@ -194,7 +205,10 @@ export class UnreadMessages {
     );
   }
 
-  /** In "My devices", what a device has written is news on the others until it is shown there, or the pool is opened here again. */
+  /**
+   * Marks whole logs as read. In "My devices", what a device has written is unread on the other devices until it is
+   * shown there, or until the pool is opened on the writing device again.
+   */
   markLogs(logKeys: readonly string[]): void {
     for (const logKey of logKeys) this.#read(logKey, [0, this.#lengthOf(logKey)]);
   }
@@ -208,28 +222,38 @@ export class UnreadMessages {
     const logs = this.#deps.logs();
     for (const { key, length } of logs.logs())
       if (!logs.isSecond(key)) this.#read(key, [0, length]);
-    // Whispers are in second logs, and the newest messages may be here before they are stored.
+    // The remaining unread runs are marked too, because whispers are in second logs, and the newest messages may be
+    // shown before they are stored.
     for (const [logKey, runs] of this.#byLog) for (const run of runs) this.#readUpTo(logKey, run);
   }
 
-  /** Also reads all earlier messages, except those in the gap before a loose record: they are news when they come. */
+  /**
+   * Marks a run and all earlier messages as read, except the messages in the gap before a loose record, which must be
+   * unread when they arrive.
+   */
   #readUpTo(logKey: string, [from, to]: Run): void {
     this.#read(logKey, [this.#deps.logs().looseAt([logKey, to - 1]) ? from : 0, to]);
   }
 
-  /** For programs that do not say which entries they show: while the pool is on their screen, all of it is read. */
+  /**
+   * While the pool is on the screen, all its messages count as read. This mode is for programs that do not report which
+   * entries they show.
+   */
   setOnScreen(onScreen: boolean): void {
     this.#onScreen = onScreen;
     if (onScreen) this.markAll();
   }
 
-  /** The messages of somebody who is blocked are hidden, so the person could never read those that had come before. */
+  /**
+   * Drops the unread messages of blocked people. Those messages are hidden, so the user could never read the messages
+   * that arrived before the block.
+   */
   dropBlocked(): void {
     for (const logKey of [...this.#byLog.keys()])
       if (this.#deps.isBlocked(logKey)) this.#set(logKey, []);
   }
 
-  /** Subtracts what the person has read on other devices. */
+  /** Removes from the unread messages what the user has read on other devices. */
   onReadMarkersChanged(): void {
     if (this.#markers.update()) this.#saveSoon();
     for (const [logKey, runs] of this.#byLog) {
@@ -244,7 +268,10 @@ export class UnreadMessages {
     }
   }
 
-  /** The oldest unread message. Drops older ones that no longer count as unread, such as those of somebody muted since. */
+  /**
+   * Resolves with the oldest unread message. Drops older messages that no longer count as unread, such as those of
+   * somebody who has since been muted.
+   */
   async first(entryAt: (id: string) => Promise<Entry | undefined>): Promise<Entry | undefined> {
     const firsts = await Promise.all([...this.#byLog.keys()].map((it) => this.#first(it, entryAt)));
     return firsts.filter((it) => it !== undefined).sort((a, b) => a.timeMs - b.timeMs)[0];
@@ -288,13 +315,13 @@ export class UnreadMessages {
     this.#cancelSave ??= this.#deps.platform.clock.after(SAVE_DELAY_MS, () => this.save());
   }
 
-  /** If the store is full, the next change tries again. */
+  /** Saves the unread positions. If the store is full, the next change tries again. */
   save(): void {
     const { writer, logs, onRead } = this.#deps;
     const [, pool] = this.#deps.pool;
     this.#cancelSave?.();
     this.#cancelSave = undefined;
-    // What is not stored yet arrives again after a restart.
+    // Records that are not stored yet are left out, because they arrive again after a restart.
     const stored = [...this.#byLog].map(
       ([key, runs]) => [key, withoutRun(runs, [logs().reachOf(key), Infinity])] as const,
     );
@@ -315,13 +342,14 @@ export class UnreadMessages {
         writes.push(writer.put(key, undefined));
       }
     }
-    // The store logs its failure, and the next change writes these rows again.
+    // The store logs its own failure, and the next change writes these rows again.
     void Promise.allSettled(writes);
     const withoutUnread = (key: string) =>
       this.needsMigration
         ? 0
         : Math.min(this.#lengthOf(key), this.#byLog.get(key)?.[0]?.[0] ?? Infinity);
-    // Missing bodies that came before an update are not among the absent messages.
+    // Records whose bodies were already missing before an update of the program are not among the absent messages, so
+    // they are added here.
     const absentIn = (key: string) => {
       const [absent, first] = [this.#absent.of(key), logs().missingBodies.first(key)];
       return has(absent, first) ? absent : withRun(absent, [first, Infinity]);

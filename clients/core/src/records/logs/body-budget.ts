@@ -7,7 +7,10 @@ const DAY_MS = 24 * 3600 * 1000;
 export class BodyBudget {
   readonly #used = new Map<string, number>();
 
-  /** Whether a body fits into what its author may write on the day of the record. If so, its size is charged to that budget. */
+  /**
+   * Returns true if a body fits into its author's budget for the record's day, and then charges the body's size to that
+   * budget.
+   */
   consume(author: string, ms: number, bytes: number): boolean {
     const day = `${author}/${Math.floor(ms / DAY_MS)}`;
     const used = (this.#used.get(day) ?? 0) + bytes;

@@ -1,4 +1,4 @@
-// Creates records of this device. Each refers to the previous one; they are signed in parallel.
+// Creates this device's records. Each record refers to the previous record; the signatures are made in parallel.
 
 import {
   type AnyHeader,
@@ -15,7 +15,7 @@ import {
 import type { DeviceLog, StoredRecord } from './device-log.ts';
 import type { PoolLogDeps } from './pool-log-deps.ts';
 
-/** Kind and body; `flags` only in a second log. */
+/** The kind and body of a new record. Only a record of a second log has `flags`. */
 export type RecordContent = (
   | { readonly kind: RecordKind; readonly flags?: undefined }
   | { readonly kind: string; readonly flags: number }
@@ -59,7 +59,7 @@ export function composeRecords(
   return Promise.all(records);
 }
 
-/** A record must not cite an older link than the one before it. */
+/** A record must not cite an older chain entry than the previous record of its log does. */
 function citedHead(deps: ComposingDeps, log: DeviceLog): Head {
   const cited = deps.citedHead();
   const before = cited[0] < log.poolSeq && deps.recordContext().headAt(log.poolSeq);

@@ -1,4 +1,5 @@
-// The log of one device incarnation in one pool. Only its end is in memory; the records are in the store.
+// Describes the log of one device incarnation in one pool. Only the log's end is in memory; the records are in the
+// store.
 
 import {
   type AnyHeader,
@@ -17,17 +18,20 @@ export interface StoredRecord {
   /** The record as it is sent and stored. */
   readonly wire: WireRecord;
   readonly logKey: string;
-  /** When it arrived here, if its own time was too far ahead. It is shown at this time. */
+  /**
+   * The time at which the record arrived here, set only if the record's own time was too far ahead. The record is then
+   * shown at this time.
+   */
   readonly arrivedMs?: number | undefined;
 }
 
-/** Where a record is. */
+/** Identifies a record by its log and seq. */
 export type Position = readonly [logKey: string, seq: number];
 
-/** How many records of a log a device has. */
+/** States how many records of a log a device has. */
 export type LogLength = readonly [logKey: string, length: number];
 
-/** The time at which a record is shown. */
+/** Returns the time at which a record is shown. */
 export function shownTime({ header, arrivedMs }: StoredRecord): HybridTime {
   return arrivedMs === undefined ? header : { ms: arrivedMs, counter: 0 };
 }
@@ -36,13 +40,13 @@ export interface DeviceLog {
   readonly key: string;
   readonly device: Bytes;
   readonly incarnation: Bytes;
-  /** Number of stored records that count. */
+  /** The number of stored records that count. */
   length: number;
-  /** Undefined if the log is empty, or its row is damaged. */
+  /** The newest record, which is undefined if the log is empty or the record's row is damaged. */
   newest: StoredRecord | undefined;
-  /** Id of the newest record, which the next one has as `previous`. */
+  /** The id of the newest record, which the next record has as `previous`. */
   head: Bytes;
-  /** Pool seq of the newest record. The next one must not have a lower one. */
+  /** The seq of the pool's chain that the newest record cites. The next record must not cite a lower seq. */
   poolSeq: number;
 }
 
@@ -55,7 +59,7 @@ export function logIdOf(logKey: string): [device: Bytes, incarnation: Bytes] {
   return [device, incarnation];
 }
 
-/** The device (hex) that writes a log. */
+/** Returns the id (hex) of the device that writes a log. */
 export function deviceOf(logKey: string): string {
   return logKey.slice(0, logKey.indexOf('/'));
 }
@@ -77,7 +81,7 @@ export function positionOf({ logKey, header }: StoredRecord): Position {
   return [logKey, header.seq];
 }
 
-/** The positions from seq `from` up to, but without, seq `to`. */
+/** Returns the positions from seq `from` up to, but excluding, seq `to`. */
 export function positionsIn(logKey: string, from: number, to: number): readonly Position[] {
   return Array.from({ length: to - from }, (_, at) => [logKey, from + at]);
 }

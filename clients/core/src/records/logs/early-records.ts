@@ -1,5 +1,5 @@
-// The newest records of long logs, received before the older ones. They are verified backwards from the newest, shown at
-// once, and kept only in memory until the stored log has grown up to them.
+// Manages early records: the newest records of long logs, received before the older records. Early records are verified
+// backwards from the newest, shown at once, and kept only in memory until the stored log has grown up to them.
 
 import {
   type AnyHeader,
@@ -25,10 +25,10 @@ export interface EarlyRecordsDeps
     PoolLogDeps,
     'platform' | 'self' | 'recordContext' | 'signingPoint' | 'isClockRight'
   > {
-  /** The stored log. */
+  /** Returns the stored log with this key. */
   log(key: string): DeviceLog | undefined;
   onEarly(record: StoredRecord): void;
-  /** An early record was replaced by the stored one, or does not count. */
+  /** Called when an early record has been replaced by the stored record, or does not count. */
   onEarlyRemoved(record: StoredRecord): void;
 }
 
@@ -39,7 +39,7 @@ interface PageRecord {
 
 export class EarlyRecords {
   readonly #deps: EarlyRecordsDeps;
-  /** By log: consecutive records, none of which is stored. */
+  /** For each log key, a run of consecutive records, none of which is stored. */
   readonly #byLog = new Map<string, readonly StoredRecord[]>();
   readonly #byId = new Map<string, StoredRecord>();
   #bytes = 0;
@@ -49,18 +49,18 @@ export class EarlyRecords {
     this.#deps = deps;
   }
 
-  /** Whether further pages must wait until stored records have replaced others. */
+  /** Returns true if further pages must wait until stored records have replaced some early records. */
   get isFull(): boolean {
     return this.#bytes >= EARLY_BYTES_MAX;
   }
 
   /**
-   * The page to request from a device that stores `length` records of this log: the newest page, or the page before a seq.
-   * Undefined if no page is missing.
+   * Returns the page to request from a device that stores `length` records of this log: the newest page, or the page
+   * before a seq. Returns undefined if no page is missing.
    */
   missingPage(logKey: string, length: number): { readonly before?: number } | undefined {
     const stored = this.#deps.log(logKey)?.length ?? 0;
-    // What this device has lost of its own logs is recovered in another way.
+    // This device's own logs are skipped, because their lost records are recovered in another way.
     const isOwn = logKey.startsWith(toHex(this.#deps.self));
     if (isOwn || length - stored <= RECORDS_PER_FRAME_MAX) return undefined;
     const early = this.#byLog.get(logKey) ?? [];
@@ -86,7 +86,7 @@ export class EarlyRecords {
   /** Verifies a page of a log and shows its new records. A page without new records is refused. */
   add(wires: readonly WireRecord[]): Promise<'added' | 'refused' | 'needsChains'> {
     const result = this.#queue.then(() => this.#add(wires));
-    // The caller gets the failure.
+    // The queue ignores the failure, because the caller gets it through `result`.
     this.#queue = result.catch(() => {});
     return result;
   }
@@ -114,7 +114,7 @@ export class EarlyRecords {
     return this.#join(records) ? 'added' : 'refused';
   }
 
-  /** Adds a valid page before or after the early records of its log. False if it has nothing new. */
+  /** Adds a valid page before or after the early records of its log. Returns false if the page has nothing new. */
   #join(page: readonly StoredRecord[]): boolean {
     const logKey = page[0]?.logKey ?? '';
     const log = this.#deps.log(logKey);
@@ -128,7 +128,8 @@ export class EarlyRecords {
     if (first === undefined) return false;
     const { seq, previous } = first.header;
     if (seq === stored && !equalBytes(previous, log?.head ?? NO_RECORD)) return false;
-    // If a gap separates this page from the older early records, those are dropped. They are shown again once they are stored.
+    // If a gap separates this page from the older early records, the older records are dropped. They are shown again
+    // once they are stored.
     if (!isBefore && !continues(newest, first)) this.#drop(logKey);
     const kept = this.#byLog.get(logKey) ?? [];
     this.#byLog.set(logKey, isBefore ? [...added, ...kept] : [...kept, ...added]);
@@ -140,7 +141,10 @@ export class EarlyRecords {
     return true;
   }
 
-  /** To be called when a record was stored, which replaces the early one. Returns whether there was one. */
+  /**
+   * Must be called when a record has been stored, so that it replaces its early copy. Returns true if there was an
+   * early copy.
+   */
   onStored(record: StoredRecord): boolean {
     const early = this.#byLog.get(record.logKey);
     const [first] = early ?? [];
@@ -151,14 +155,14 @@ export class EarlyRecords {
       this.#remove(first);
       return true;
     }
-    // After a fork, the stored part of the log counts.
+    // If the early records do not continue the stored record, the log has forked, and the stored part counts.
     if (record.header.seq + 1 >= first.header.seq && !continues(record, first)) {
       this.#drop(record.logKey);
     }
     return false;
   }
 
-  /** Removes the early records of logs that end before them. */
+  /** Removes a log's early records if they reach beyond the log's end. */
   removeBeyondEnds(): void {
     const { endOf } = this.#deps.recordContext();
     for (const [logKey, early] of [...this.#byLog]) {
@@ -195,7 +199,7 @@ function readPage(wires: readonly WireRecord[], pool: Bytes): readonly PageRecor
   return page;
 }
 
-/** Whether `next` is the record after `record` in its log. */
+/** Returns true if `next` directly follows `record` in the same log. */
 function continues(record: StoredRecord | undefined, next: StoredRecord | undefined): boolean {
   if (record === undefined || next === undefined || record.logKey !== next.logKey) return false;
   return (

@@ -1,4 +1,4 @@
-// The id of the entry that shows a record.
+// Converts between a record's position and the id of the entry that shows the record.
 
 import type { Position } from './device-log.ts';
 
@@ -10,7 +10,7 @@ export function entryPrefix(logKey: string): string {
   return `${logKey.replace('/', '-')}-`;
 }
 
-/** The record that an entry shows. Entries of the pool's chain have none. */
+/** Returns the position of the record that an entry shows. Entries that come from the pool's chain have no record. */
 export function recordPlace(entry: string): Position {
   const [device, incarnation, digits] = entry.split('-');
   return [`${device}/${incarnation}`, Number(digits)];

@@ -1,4 +1,4 @@
-// Deletes the bodies of messages that have expired or are withheld, and of the notes on them (CON-4, CON-5).
+// Deletes the bodies of messages that have expired or are withheld, and the bodies of their relations (CON-4, CON-5).
 
 import { decodeAnyRecord, equalBytes, toHex, type WireRecord } from '@rockpool/protocol';
 import { RECORDS_PER_READ } from '../limits.ts';
@@ -8,7 +8,10 @@ import type { KeptBodies, KeptBodiesDeps } from './kept-bodies.ts';
 import type { PoolLog } from './pool-log.ts';
 
 export interface ExpiryRules extends Pick<KeptBodiesDeps, 'isExpired' | 'isWithheld'> {
-  /** Whether this device deletes old messages, because of a time limit or because the pool hides its history from it. */
+  /**
+   * Returns true if this device deletes old messages, because of a time limit or because the pool hides its history
+   * from this device.
+   */
   hasStart(): boolean;
 }
 
@@ -46,8 +49,8 @@ export class ExpiredBodies {
   }
 
   /**
-   * When a message is withheld, only its edits and previews are withheld with it. Other devices cannot tell that a newcomer does not
-   * want its other notes.
+   * Returns true if a relation is deleted with its message. With a withheld message, only its edits and previews are
+   * withheld, because other devices cannot tell that a newcomer does not want the message's other relations.
    */
   #goesWith(message: StoredRecord | undefined, relationKind: string): boolean {
     if (message === undefined) return false;
@@ -57,7 +60,7 @@ export class ExpiredBodies {
     );
   }
 
-  /** Deletes the notes on those of these messages that have expired or are withheld. */
+  /** Deletes the relations to those of the given messages that have expired or are withheld. */
   async deleteRelationsTo(records: readonly StoredRecord[]): Promise<void> {
     const gone = records.filter((record) => this.#goesWith(record, 'edit'));
     if (gone.length === 0) return;
@@ -72,7 +75,7 @@ export class ExpiredBodies {
     });
   }
 
-  /** These records, without the bodies of notes whose messages have expired here or are withheld. */
+  /** Returns the records without the bodies of relations whose messages have expired on this device or are withheld. */
   async withoutOrphans(wires: readonly WireRecord[]): Promise<readonly WireRecord[]> {
     if (!this.#rules.hasStart()) return wires;
     const relations = await Promise.all(

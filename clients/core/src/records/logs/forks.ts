@@ -1,5 +1,6 @@
-// [REC-15] Finds where a removed device's log, as it is held here, leaves the branch that its end names. The records before that
-// place are in both branches. The other branch is never stored, so the place is.
+// [REC-15] Finds the point at which a removed device's log, as stored here, forks from the branch that the log's end
+// names. The records before that point are in both branches. The other branch is never stored, so the fork point is
+// saved instead.
 
 import {
   bytes,
@@ -29,20 +30,20 @@ export interface ForksDeps extends Pick<PoolLogDeps, 'platform' | 'writer' | 'po
 
 interface Search {
   readonly end: End;
-  /** The records that both branches have, and how far the other branch has come. */
+  /** `shared` is the part that both branches have, and `reached` is how far the other branch has been followed. */
   branch?: { readonly shared: End; readonly reached: End };
 }
 
 export class Forks {
   readonly #deps: ForksDeps;
-  /** By log. */
+  /** The running searches, by log key. */
   readonly #searches = new Map<string, Search>();
 
   constructor(deps: ForksDeps) {
     this.#deps = deps;
   }
 
-  /** Whether the other branch of this log is needed, from its first record on. */
+  /** Returns true if the other branch of this log is needed, from its first record on. */
   isSought(logKey: string): boolean {
     return this.#searches.has(logKey);
   }
@@ -51,7 +52,10 @@ export class Forks {
     this.#searches.delete(logKey);
   }
 
-  /** How many records of a forked log are known to lead to its end. Until that is known, it is 0 and the other branch is sought. */
+  /**
+   * Returns how many records of a forked log are known to lead to its end. Until that is known, returns 0 and starts a
+   * search for the other branch.
+   */
   async sharedCount(logKey: string, end: End): Promise<number> {
     const row = await this.#deps.platform.store.get(this.#keyOf(logKey));
     const known = row && decodeCbor(row, rowSchema, ROW_BYTES_MAX);
@@ -61,7 +65,10 @@ export class Forks {
     return 0;
   }
 
-  /** Follows the other branches through these records. Their hashes prove them. Returns the logs whose forks it has found. */
+  /**
+   * Follows the other branches through these records, which their hashes prove. Returns the logs whose fork points were
+   * found.
+   */
   async follow(wires: readonly WireRecord[]): Promise<readonly string[]> {
     const found: string[] = [];
     for (const { record } of this.#searches.size > 0 ? wires : []) {

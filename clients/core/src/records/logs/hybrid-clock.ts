@@ -1,5 +1,5 @@
-// Hybrid logical clock: the wall time, or a counter where the wall time has not advanced, and always later
-// than every record seen. So a record sorts after those that its author had read.
+// Implements a hybrid logical clock: the wall time, plus a counter where the wall time has not advanced, and always
+// later than every record seen. So a record sorts after the records that its author had read.
 
 import { LOGICAL_COUNTER_MAX, RECORD_FUTURE_MAX_MS } from '@rockpool/protocol';
 
@@ -19,28 +19,31 @@ export function laterTime(a: HybridTime, b: HybridTime): HybridTime {
   return b.ms > a.ms || (b.ms === a.ms && b.counter > a.counter) ? b : a;
 }
 
-/** The clock of one pool, for both logs of this device. */
+/** The clock of one pool, which both logs of this device share. */
 export class HybridClock {
   #last: HybridTime = { ms: 0, counter: 0 };
 
-  /** The time of the next record. */
+  /** Returns the time for the next record. */
   tick(nowMs: number): HybridTime {
     this.#last = tickClock(this.#last, nowMs);
     return this.#last;
   }
 
-  /** Makes all later records later than this time. */
+  /** Ensures that all future records get a time later than this time. */
   advance(time: HybridTime): void {
     this.#last = laterTime(this.#last, time);
   }
 
-  /** To be called once a wrong device clock is right, because later records may be earlier than those before. */
+  /**
+   * Must be called once a wrong device clock has been corrected, because new records may then need earlier times than
+   * the previous records.
+   */
   reset(): void {
     this.#last = { ms: 0, counter: 0 };
   }
 }
 
-/** Whether a record was written with a wrong clock. */
+/** Returns true if a record's time is so far in the future that it was written with a wrong clock. */
 export function isFarAhead({ ms }: Pick<HybridTime, 'ms'>, nowMs: number): boolean {
   return ms > nowMs + RECORD_FUTURE_MAX_MS;
 }

@@ -1,5 +1,6 @@
-// Which bodies of records this device keeps, and which it lacks. A retraction deletes the body of a record, of its edits and
-// previews, and of what its author wrote again in another log. Expired and withheld bodies are deleted in the same way.
+// Tracks which record bodies this device keeps, and which it lacks. A retraction deletes the body of a record, of its
+// edits and previews, and of any copy that its author wrote in another log. Expired and withheld bodies are deleted in
+// the same way.
 
 import { type Bytes, type SecondBodies, type SecondBody, toHex } from '@rockpool/protocol';
 import { meaningOf } from '@rockpool/protocol/conversation';
@@ -13,20 +14,23 @@ import type { MovedRecords } from './moved-records.ts';
 import { Retractions } from './retractions.ts';
 import { secondBodyOf } from './second-body.ts';
 
-/** Other bodies are not decoded here, because an opening reads thousands of them. */
+/** Only these kinds of bodies are decoded here, because opening a pool reads thousands of bodies. */
 const APPLIED_KINDS = ['retract', 'moved'];
 
 export interface KeptBodiesDeps extends MissingBodiesDeps {
   readonly moved: MovedRecords;
-  /** The member who owns the device (hex). */
+  /** Returns the member (hex id) who owns the device. */
   userOf(device: Bytes): string | undefined;
   isByOwner(record: StoredRecord): boolean;
-  /** The loose record in the place of this one. */
+  /** Returns the loose record that is stored at this record's position, if any. */
   looseAt(record: StoredRecord): StoredRecord | undefined;
   lengthOf(logKey: string): number;
-  /** The record is older than this device keeps bodies. */
+  /** Returns true if the record is older than the time for which this device keeps bodies. */
   isExpired(record: StoredRecord): boolean;
-  /** Others do not send its body here, because it is from before this person joined. */
+  /**
+   * Returns true if other devices do not send the record's body to this device, because the record is from before this
+   * user joined.
+   */
   isWithheld(record: StoredRecord): boolean;
   /** Deletes the retracted or expired bodies at these positions, and those of the record with this id and of its edits. */
   deleteBodies(positions: readonly Position[], id?: Bytes): void;
@@ -49,12 +53,12 @@ export class KeptBodies {
     await Promise.all([this.#retractions.load(store), this.missing.load(store)]);
   }
 
-  /** Whether to store the body of a record that a peer sent. */
+  /** Returns true if the body of a record that a peer sent should be stored. */
   keeps(record: StoredRecord): boolean {
     const { header, wire } = record;
     if (isLasting(record)) return true;
     if (this.isDeleted(record)) return false;
-    // Its body was charged to the budget when it became loose.
+    // A loose record's body was already charged to the budget when the record was stored as loose.
     if (this.#deps.looseAt(record) === record) return true;
     const author = this.#deps.userOf(header.device) ?? toHex(header.device);
     const isKept = this.#budget.consume(author, header.ms, wire.body?.length ?? 0);
@@ -62,7 +66,10 @@ export class KeptBodies {
     return isKept;
   }
 
-  /** A record was stored or read, maybe not for the first time. False if it must not have a body. */
+  /**
+   * Must be called whenever a record is stored or read, and may be repeated. Returns false if the record must not have
+   * a body.
+   */
   add(record: StoredRecord, isNew = false): boolean {
     const body = APPLIED_KINDS.includes(record.header.kind) ? secondBodyOf(record) : undefined;
     if (body !== undefined) this.#apply(record, body);
@@ -73,7 +80,7 @@ export class KeptBodies {
       // Expired and withheld bodies are not deleted here, but a page at a time by `deleteBefore`.
       if (isDeleted && this.isRetracted(record)) this.#deps.deleteBodies([position]);
     } else if (this.isMissing(record) && !this.#refused.has(toHex(record.id))) {
-      // The body of a loose record comes with the rest of its log.
+      // A loose record's body is not tracked as missing, because it comes with the rest of its log.
       if (record.header.seq < this.#deps.lengthOf(record.logKey)) this.missing.add(record, isNew);
     }
     return !isDeleted;
@@ -92,8 +99,8 @@ export class KeptBodies {
   }
 
   /**
-   * Reduces a retraction to one by a plain member, or with `isWhole` cancels it. Returns its message's id if that changes
-   * anything.
+   * Reduces a retraction to a plain member's retraction, or cancels it if `isWhole` is true. Returns the id of the
+   * retracted message if anything changed.
    */
   async undoRetraction(record: StoredRecord, isWhole: boolean): Promise<Bytes | undefined> {
     const body = record.header.kind === 'retract' ? secondBodyOf(record) : undefined;
@@ -102,7 +109,7 @@ export class KeptBodies {
     return (await this.#retractions.undo(body.of, user, isWhole)) ? body.of : undefined;
   }
 
-  /** Notes a `moved` record. Retractions of the former ids also apply to the copies. */
+  /** Applies a `moved` record. Retractions of the former ids also apply to the copies. */
   addMoved(device: Bytes, body: SecondBodies['moved']): void {
     const author = this.#deps.userOf(device);
     for (const [id, copy] of this.#deps.moved.add(device, body)) {
@@ -115,21 +122,21 @@ export class KeptBodies {
     this.#deps.deleteBodies(this.#deps.moved.claimedCopies(id), id);
   }
 
-  /** Like `isDeleted`, and also stops counting the body of a deleted record as missing. */
+  /** Works like `isDeleted`, and also stops counting the body of a deleted record as missing. */
   dropIfDeleted(record: StoredRecord): boolean {
     const isDeleted = this.isDeleted(record);
     if (isDeleted) this.missing.delete(record.id);
     return isDeleted;
   }
 
-  /** Whether a record is retracted, has expired or is withheld. */
+  /** Returns true if a record is retracted, has expired or is withheld. */
   isDeleted(record: StoredRecord): boolean {
     return (
       this.isRetracted(record) || this.#deps.isExpired(record) || this.#deps.isWithheld(record)
     );
   }
 
-  /** Whether a record lacks a body that others may send. */
+  /** Returns true if a record lacks a body that other devices may send. */
   isMissing(record: StoredRecord): boolean {
     return record.wire.body === undefined && !this.isDeleted(record);
   }

@@ -1,5 +1,6 @@
-// Where logs end. A device that gets new keys closes the logs of its old keys. A removal ends logs in the pool's chain, at the
-// lengths that the remover held. A ruling then decides about the records that other devices held beyond those lengths.
+// Determines where logs end. A device that gets new keys closes the logs of its old keys. A removal ends logs in the
+// pool's chain, at the lengths that the remover stored. A ruling then decides about the records that other devices
+// stored beyond those lengths.
 
 import { type Bytes, type DeviceLogEnd, NO_RECORD, toHex } from '@rockpool/protocol';
 import { deviceOf, logIdOf, logKeyOf, type StoredRecord } from './device-log.ts';
@@ -9,22 +10,28 @@ import { secondBodyOf } from './second-body.ts';
 export interface End {
   readonly count: number;
   readonly id: Bytes;
-  /** [POOL-15] Set if this is only the longest of several ends. The log ends at the first record that has one of these ids. */
+  /**
+   * [POOL-15] Set if this end is only the longest of several candidate ends. The log ends at the first record that has
+   * one of these ids.
+   */
   readonly among?: readonly Bytes[];
 }
 
 /** The end of a log whose author's logs have ended, but which neither the chain nor a `closed` record names. */
 export const NOTHING: End = { count: 0, id: NO_RECORD };
 
-/** An empty end that is permanent, unlike NOTHING, so the author begins a new log. */
+/** An empty end that, unlike NOTHING, is permanent, so the author begins a new log. */
 const EMPTIED: End = { ...NOTHING };
 
-/** An end as statements and rulings name it. */
+/** Converts an end into the form in which statements and rulings name it. */
 export function entryOf([logKey, { count, id }]: readonly [string, End]): DeviceLogEnd {
   return [...logIdOf(logKey), count, id];
 }
 
-/** [POOL-20] The newest link by which an owner has removed a log's author, and the end that it has replaced. */
+/**
+ * [POOL-20] Describes the newest chain entry with which an owner has removed a log's author, and the end that this
+ * removal has replaced.
+ */
 export interface Removal {
   readonly seq: number;
   readonly replaced: End;
@@ -33,15 +40,18 @@ export interface Removal {
 export interface LogEndsDeps {
   userOf(device: Bytes): string | undefined;
   removalOf(logKey: string): Removal | undefined;
-  /** Where the pool's chain ends a log; NOTHING for a log of a removed device or member that it does not name. */
+  /**
+   * Returns where the pool's chain ends a log. Returns NOTHING for a removed device's or member's log that the chain
+   * does not name.
+   */
   chainEndOf(logKey: string): End | undefined;
-  /** Whether the author of a ruling may decide about this log. */
+  /** Returns true if the author of a ruling may decide about this log. */
   mayRule(ruling: Pick<StoredRecord, 'header' | 'logKey'>, logKey: string): boolean;
-  /** Whether the chain had no room for the log's end, and names the ruling with this id instead. */
+  /** Returns true if the chain had no space for the log's end, and names the ruling with this id instead. */
   chainLeavesTo(ruling: Bytes, logKey: string): boolean;
-  /** The id (hex) that a device had before it renewed its keys. */
+  /** Returns the id (hex) that a device had before it renewed its keys. */
   formerOf(device: string): string | undefined;
-  /** Whether the keys of this id (hex) were renewed again by a backup. */
+  /** Returns true if the keys of this id (hex) were renewed a second time, by a restored backup. */
   isRenewedTwice(device: string): boolean;
 }
 
@@ -62,18 +72,24 @@ function furthest(end: End, rulings: readonly Ruling[]): End {
 
 export class LogEnds {
   readonly #deps: LogEndsDeps;
-  /** By the start of the keys of a closed device's logs. */
+  /** The map's keys are the ids (hex) of the devices that have closed their logs. */
   readonly #closed = new Map<string, Closing>();
-  /** `DEVICE/ID` of the records that a device has moved after it renewed its keys. */
+  /** The records that a device has moved after it renewed its keys, as `DEVICE/ID` strings. */
   readonly #movedLater = new Set<string>();
-  /** By the log that a ruling is about, then by the log that contains it. Of each verdict, only the furthest ruling matters. */
+  /**
+   * The rulings, by the log that a ruling is about and then by the log that contains the ruling. For each verdict, only
+   * the ruling that reaches furthest matters.
+   */
   readonly #rulings = new Map<string, Map<string, Ruling>>();
 
   constructor(deps: LogEndsDeps) {
     this.#deps = deps;
   }
 
-  /** Reads a record of any kind. Returns whether it is a new `closed` or `ruling`, or takes a `closed` back. */
+  /**
+   * Accepts a record of any kind. Returns true if the record is a new `closed` or `ruling` record, or cancels a
+   * `closed` record.
+   */
   add(record: StoredRecord): boolean {
     const { id, header, logKey } = record;
     const isAboutEnds = ['closed', 'ruling', 'moved'].includes(header.kind);
@@ -105,14 +121,17 @@ export class LogEnds {
     return this.closingOf(former) !== before;
   }
 
-  /** [REC-10] How a device (hex) has closed its logs. Undefined if it has not, or if its store turned out to be rolled back. */
+  /**
+   * [REC-10] Returns how a device (hex id) has closed its logs, or undefined if it has not closed them or its store
+   * turned out to be rolled back.
+   */
   closingOf(device: string): Closing | undefined {
     const closing = this.#closed.get(device);
     if (closing === undefined || this.#deps.isRenewedTwice(device)) return undefined;
     return this.#movedLater.has(`${device}/${toHex(closing.record.id)}`) ? undefined : closing;
   }
 
-  /** Whether a log was closed, and may grow again. */
+  /** Returns true if a log was closed, but may grow again. */
   isReopened(logKey: string): boolean {
     return this.#closed.has(deviceOf(logKey)) && this.closingOf(deviceOf(logKey)) === undefined;
   }
@@ -121,7 +140,8 @@ export class LogEnds {
     const rulings = this.#rulings.get(logKey) ?? new Map<string, Ruling>();
     const name = `${ruling.record.logKey}/${ruling.keeps}`;
     const { count = -1, record } = rulings.get(name) ?? {};
-    // Somebody who tries again to leave repeats the ends, and the chain names only the later ruling.
+    // A repeated ruling replaces the earlier ruling, because a member who tries again to leave repeats the ends, and
+    // the chain names only the later ruling.
     const isRepeated =
       ruling.count === count && ruling.record.header.seq > (record?.header.seq ?? 0);
     if (ruling.count <= count && !isRepeated) return false;
@@ -129,42 +149,49 @@ export class LogEnds {
     return true;
   }
 
-  /** How far a log counts for everybody. Undefined while it may grow. */
+  /** Returns how far a log counts for everybody, or undefined while the log may grow. */
   endOf(logKey: string): End | undefined {
     return this.removalEndOf(logKey) ?? this.#closedEndOf(logKey);
   }
 
-  /** [REC-16] The chain's end, or the furthest that a ruling keeps. Undefined unless the log's author was removed. */
+  /**
+   * [REC-16] Returns the chain's end for the log, or the furthest end that a ruling keeps. Returns undefined unless the
+   * log's author was removed.
+   */
   removalEndOf(logKey: string): End | undefined {
-    // A log that no statement names may grow again when its author has joined again, unless it is disowned.
+    // A log that no statement names may grow again when its author has joined again, unless a ruling has disowned the
+    // log.
     const inChain =
       this.#deps.chainEndOf(logKey) ?? (this.isDisowned(logKey) ? EMPTIED : undefined);
     return inChain && furthest(inChain, this.#rulingsOn(logKey));
   }
 
-  /** Whether a ruling has said that all beyond the end is a thief's. */
+  /** Returns true if a ruling has disowned the log, declaring all records beyond its end to be a thief's. */
   isDisowned(logKey: string): boolean {
     return this.#rulingsOn(logKey).some(({ keeps }) => !keeps);
   }
 
-  /** Whether a ruling has said so of this record, which no end vouches for. */
+  /** Returns true if a ruling has declared this record, which no end vouches for, to be a thief's. */
   disowns({ logKey, header }: Pick<StoredRecord, 'logKey' | 'header'>): boolean {
     return this.isDisowned(logKey) || header.seq >= (this.shownEndOf(logKey)?.count ?? Infinity);
   }
 
-  /** The end beyond which this device hides records. Only a disowned log has one; other logs are shown beyond their end too. */
+  /**
+   * Returns the end beyond which this device hides records. Only a disowned log has such an end; other logs are shown
+   * beyond their end too.
+   */
   shownEndOf(logKey: string): End | undefined {
     return this.isDisowned(logKey) ? this.removalEndOf(logKey) : this.#disownedEndOf(logKey);
   }
 
-  /** [POOL-20] The end that a disowned log had before its author's removal. What lies beyond it stays disowned. */
+  /** [POOL-20] Returns the end that a disowned log had before its author's removal. The records beyond that end stay disowned. */
   #disownedEndOf(logKey: string): End | undefined {
     const rulings = this.#validRulingsOn(logKey);
     const removal = rulings.some(({ keeps }) => !keeps) && this.#deps.removalOf(logKey);
     return removal ? furthest(removal.replaced, rulings) : undefined;
   }
 
-  /** The logs that some ruling is about, held here or not. */
+  /** Returns the logs that some ruling is about, whether or not they are stored here. */
   ruledLogs(): Iterable<string> {
     return this.#rulings.keys();
   }
@@ -178,8 +205,9 @@ export class LogEnds {
   }
 
   /**
-   * [POOL-20] What a removed member had kept no longer counts. If the log is shorter for that, an earlier disowning does not begin
-   * at the new end, where it would delete records that are no thief's.
+   * [POOL-20] A removed member's earlier rulings that kept their own records no longer count. If the log becomes
+   * shorter as a result, earlier disowning rulings are dropped too, because from the new end on they would delete
+   * records that are not a thief's.
    */
   #rulingsOn(logKey: string): readonly Ruling[] {
     const { userOf, chainEndOf, removalOf } = this.#deps;

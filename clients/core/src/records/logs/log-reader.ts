@@ -1,5 +1,5 @@
-// Reads the stored records of both kinds of logs in one pool. Each record is checked against the retractions first, in case its
-// body could not be deleted before.
+// Reads the stored records of both kinds of logs in one pool. Each record is first checked against the retractions, in
+// case its body could not be deleted earlier.
 
 import { type Bytes, equalBytes } from '@rockpool/protocol';
 import { RECORDS_PER_READ } from '../limits.ts';
@@ -14,13 +14,13 @@ export interface LogReaderDeps {
   /** The second logs come first, because they say how to read the first logs. */
   readonly logs: readonly PoolLog[];
   readonly bodies: KeptBodies;
-  /** Shows records that were read, maybe not for the first time. */
+  /** Shows records that were read. The same record may be passed more than once. */
   onRead(records: readonly StoredRecord[]): void;
 }
 
 export class LogReader {
   readonly #deps: LogReaderDeps;
-  /** The logs in which a record of the whiteboard was met. In others, looking for its marks would only cost time. */
+  /** The logs in which a whiteboard record has been seen. In other logs, looking up the whiteboard tags would only cost time. */
   readonly #withBoard = new Set<string>();
 
   constructor(deps: LogReaderDeps) {
@@ -28,43 +28,47 @@ export class LogReader {
   }
 
   /**
-   * The records of a log from seq `from` up to, but without, seq `to`; fewer if it is shorter. [CLI-40] Only this read verifies
-   * the signatures that are unverified, so other authors' records must leave the device through it.
+   * Reads the records of a log from seq `from` up to, but excluding, seq `to`, or fewer if the log is shorter. [CLI-40]
+   * Only this method checks signatures that are still unverified, so other authors' records must be read through it
+   * before they leave the device.
    */
   async read(logKey: string, from: number, to: number): Promise<readonly StoredRecord[]> {
     const records = (await this.#logOf(logKey)?.readVerified(logKey, from, to)) ?? [];
     return records.map((record) => this.#withoutDeletedBody(record));
   }
 
-  /** Like `read`, and shows them. */
+  /** Reads records like `read`, and also shows them. */
   async readAndShow(logKey: string, from: number, to: number): Promise<readonly StoredRecord[]> {
     return (await this.#logOf(logKey)?.read(logKey, from, to, this.show)) ?? [];
   }
 
-  /** Like `readAndShow`, but skips whiteboard records. The first record of the result shows how far back it has read. */
+  /**
+   * Works like `readAndShow`, but skips whiteboard records. The first record of the result shows how far back the log
+   * has been read.
+   */
   async showOlder(logKey: string, from: number, to: number): Promise<readonly StoredRecord[]> {
     if (!this.#withBoard.has(logKey)) return this.readAndShow(logKey, from, to);
     return (await this.#logOf(logKey)?.readWithout('board', logKey, from, to, this.show)) ?? [];
   }
 
-  /** Like `PoolLog.summarize`. The result may contain a text that was retracted a moment ago. */
+  /** Delegates to `PoolLog.summarize`. The result may contain a text that was retracted a moment ago. */
   async summarize(logKey: string, from: number, to: number): Promise<Summaries> {
     const read = await this.#logOf(logKey)?.summarize(logKey, from, to);
     return read ?? { from, items: [], recordsRead: 0 };
   }
 
-  /** Returns the records at these positions that are held, in any order. */
+  /** Returns the stored records at these positions, in any order. */
   async readAt(positions: readonly Position[]): Promise<readonly StoredRecord[]> {
     const found = await Promise.all(this.#deps.logs.map((log) => log.readAt(positions)));
     return found.flat().map((record) => this.#withoutDeletedBody(record));
   }
 
-  /** Like `readAt`, and shows them. */
+  /** Reads records like `readAt`, and also shows them. */
   async showAt(positions: readonly Position[]): Promise<void> {
     for (const log of this.#deps.logs) await log.readAt(positions, this.show);
   }
 
-  /** The record with this id and its edits, in any order. An outdated index may yield other records. */
+  /** Returns the record with this id and its edits, in any order. An outdated index may yield other records too. */
   async findAll(id: Bytes): Promise<readonly StoredRecord[]> {
     const found = await Promise.all(this.#deps.logs.map((log) => log.find(id)));
     return found.flat().map((record) => this.#withoutDeletedBody(record));
@@ -74,25 +78,25 @@ export class LogReader {
     return (await this.findAll(id)).find((record) => equalBytes(record.id, id));
   }
 
-  /** The records that have a name or a picture, or say how to read others. */
+  /** Returns the records that set a name or a picture, or say how to read other records. */
   async readState(): Promise<readonly StoredRecord[]> {
     const pages: (readonly StoredRecord[])[] = [];
     for await (const [log, page] of this.#tagged('state')) pages.push(await log.readAt(page));
     return pages.flat();
   }
 
-  /** The newest record of each log. */
+  /** Returns the newest record of each log. */
   newest(): readonly StoredRecord[] {
     const logs = this.#deps.logs.flatMap((log) => [...log.logs()]);
     return logs.flatMap(({ newest }) => newest ?? []);
   }
 
-  /** The positions of the records with a mark, log by log, in the order of their seq. */
+  /** Returns the positions of the records with a tag, log by log, in the order of their seq. */
   async positionsOf(tag: Tag): Promise<readonly Position[]> {
     return (await Promise.all(this.#deps.logs.map((log) => log.tagged(tag)))).flat();
   }
 
-  /** The positions of the records with a mark, a page at a time. */
+  /** Yields the positions of the records with a tag, a page at a time. */
   async *#tagged(tag: Tag): AsyncIterable<readonly [PoolLog, readonly Position[]]> {
     for (const log of this.#deps.logs) {
       const positions = await log.tagged(tag);
@@ -102,7 +106,7 @@ export class LogReader {
     }
   }
 
-  /** Shows the records with a mark, and pauses after each page. */
+  /** Shows the records with a tag, and yields after each page. */
   async *showTagged(tag: Tag): AsyncIterable<void> {
     for await (const [log, page] of this.#tagged(tag)) {
       await log.readAt(page, this.show);
@@ -110,19 +114,19 @@ export class LogReader {
     }
   }
 
-  /** [FILE-26] Deleting or moving an offer removes this mark. */
+  /** [FILE-26] Returns true if the offer has the `settled` tag. Deleting or moving an offer removes the tag. */
   async isSettled(position: Position): Promise<boolean> {
     return (await this.#logOf(position[0])?.isTagged('settled', position)) === true;
   }
 
-  /** Like `PoolLog.settle`. */
+  /** Calls `PoolLog.settle` for both kinds of logs. */
   async settle(offers: readonly PlacedOffer[], isSettled: boolean): Promise<void> {
     await Promise.all(this.#deps.logs.map((log) => log.settle(offers, isSettled)));
   }
 
   /**
-   * Does what need not be done before a pool is shown, and pauses after each page: shows whispers and unsettled offers, finds
-   * missing bodies, carries out retractions, and adds what is missing to the index.
+   * Does the work that can wait until after a pool is shown, and yields after each page: shows whispers and unsettled
+   * offers, finds missing bodies, carries out retractions, and adds missing records to the index.
    */
   async *readRest(): AsyncIterable<void> {
     const { logs, bodies } = this.#deps;
@@ -134,7 +138,7 @@ export class LogReader {
       }
       await Promise.all(logs.map((each) => each.settled()));
       const done = records.filter((record) => !bodies.isMissing(record));
-      // The store logs its failure, and the marks are removed at the next start.
+      // The store logs its own failure, and the tags are removed at the next start.
       await log.removeTags('open', done).catch(() => {});
       yield;
     }

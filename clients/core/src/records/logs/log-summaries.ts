@@ -1,6 +1,6 @@
-// What the search and the jump to a date need to know of a log, with one row for each full page of its records. A browser
-// reads such a row about as fast as three records. Whoever changes or removes a record removes the row of its page in the
-// same batch, so a deleted text leaves no copy; the next search writes the row again.
+// Stores what the search and the jump to a date need to know of a log, in one row for each full page of records. A
+// browser reads such a row about as fast as three records. Whoever changes or removes a record removes the row of its
+// page in the same batch, so that no copy of a deleted text remains; the next search writes the row again.
 
 import {
   decodeCbor,
@@ -25,24 +25,24 @@ export interface Summary {
   readonly logKey: string;
   readonly seq: number;
   readonly timeMs: number;
-  /** The record id (hex) of the message that it is about; empty if it is a message itself. */
+  /** The record id (hex) of the message that this record is about, or an empty string if the record is itself a message. */
   readonly about: string;
-  /** The folded text of a message or an edit, in one line; empty for others. */
+  /** The text of a message or an edit, folded for searching and on one line. The text is empty for other records. */
   readonly folded: string;
 }
 
 export interface Summaries {
   /** The seq at which the summaries begin. */
   readonly from: number;
-  /** Oldest first. */
+  /** The summaries, oldest first. */
   readonly items: readonly Summary[];
-  /** The number of records that were read because they had no row. */
+  /** The number of records that had to be read because their page had no summary row. */
   readonly recordsRead: number;
 }
 
-/** A page of very long texts gets no row. */
+/** A page whose summary would exceed this size, because of very long texts, gets no row. */
 const ROW_BYTES_MAX = 512 * 1024;
-/** The rows of one read: those whose keys differ in the last two digits. */
+/** One read lists this many rows: the rows whose keys differ only in the last two digits. */
 const ROWS_PER_READ = 100;
 const anyText: Schema<string> = (value) =>
   typeof value === 'string' ? undefined : 'must be a text';
@@ -50,7 +50,7 @@ const anyText: Schema<string> = (value) =>
 const VERSIONS = { first: 2, second: 2 + KINDS_VERSION } as const;
 const LINE = /(\d+) (\d+) ([0-9a-f]*) (.*)\n/g;
 
-/** The first seq of the page that contains `seq`. */
+/** Returns the first seq of the page that contains `seq`. */
 export function pageStart(seq: number): number {
   return seq - (seq % RECORDS_PER_SUMMARY);
 }
@@ -59,7 +59,7 @@ export function summariesOf(records: readonly StoredRecord[]): readonly Summary[
   return records.flatMap((record) => {
     const { about = '', text = '', isOmitted } = contentOf(record);
     if (isOmitted) return [];
-    // A text of accents alone folds to nothing.
+    // A text that consists only of accents folds to an empty string, so a space stands in for it.
     const folded = text && (foldText(text).replace(/[^\S ]/g, ' ') || ' ');
     const { logKey, header } = record;
     return [{ logKey, seq: header.seq, timeMs: shownTime(record).ms, about, folded }];
@@ -92,14 +92,15 @@ export class LogSummaries {
     this.#keys = keys;
   }
 
-  /** The row for all records of one page. */
+  /** Returns the summary row for all records of one page. */
   rowOf(page: readonly StoredRecord[]): Row {
     const [first] = page;
     if (first === undefined) throw new Error('a page has records');
     const lines = summariesOf(page).map(
       (it) => `${it.seq} ${it.timeMs} ${it.about} ${it.folded}\n`,
     );
-    // One text, because decoding a CBOR item for each field would take most of the time of a first search.
+    // The summaries are joined into one string, because decoding a CBOR item for each field would take most of the time
+    // of a first search.
     const row = encodeCbor({ v: this.#version, lines: lines.join('') });
     return [
       this.#keyOf([first.logKey, first.header.seq]),
@@ -112,8 +113,8 @@ export class LogSummaries {
   }
 
   /**
-   * Reads whole pages backwards from seq `to`. Stops at seq `from`, at a missing row, or after one read. Undefined if it finds
-   * none.
+   * Reads whole pages backwards from seq `to`. Stops at seq `from`, at a missing row, or after one read of the store.
+   * Returns undefined if no row is found.
    */
   async read(logKey: string, from: number, to: number): Promise<Summaries | undefined> {
     if (to !== pageStart(to) || to - from < RECORDS_PER_SUMMARY) return undefined;

@@ -1,5 +1,6 @@
-// [CLI-22] Verified records that lie beyond a gap in their log. A push or the mailbox brings them, and nobody may be online to
-// send what is missing. They have rows of their own, and are all in memory. Calls that change them must not overlap.
+// [CLI-22] Stores loose records: verified records that lie beyond a gap in their log. A push or the mailbox delivers
+// them, and nobody may be online to send the missing records. Loose records have their own rows, and are all kept in
+// memory. Calls that change them must not overlap.
 
 import {
   type AnyHeader,
@@ -30,7 +31,7 @@ import { validateInPool } from './validate-record.ts';
 const rowSchema = map({ v: oneOf(1), wire: wireRecordSchema }, { arrivedMs: uint() });
 const ROW_BYTES_MAX = 64 * 1024;
 
-/** A record beyond a gap, whose signature is valid if its author is known. */
+/** Describes a record beyond a gap. `isSigned` is true if the record's author is known and its signature is valid. */
 export interface BeyondGap {
   readonly signed: SignedRecord<AnyHeader>;
   readonly record: StoredRecord;
@@ -45,9 +46,9 @@ export interface LooseResult {
 
 interface Loose {
   readonly record: StoredRecord;
-  /** The user (hex) whose share it takes. */
+  /** The user (hex id) whose share of the byte limit the record counts against. */
   readonly author: string;
-  /** The id of the message, if the record is a note. */
+  /** The id of the message that the record is about, if the record is a relation. */
   readonly about: Bytes | undefined;
 }
 
@@ -55,10 +56,10 @@ export class LooseRecords {
   readonly #deps: PoolLogDeps;
   readonly #keys: LogKeys;
   readonly #lengthOf: (logKey: string) => number;
-  /** By log, then by seq. */
+  /** The loose records, by log key and then by seq. */
   readonly #byLog = new Map<string, Map<number, Loose>>();
   readonly #bytesOf = new Map<string, number>();
-  /** By position. */
+  /** The positions of the unconfirmed loose records, joined into strings. */
   readonly #unconfirmed = new Set<string>();
   #bytes = 0;
 
@@ -68,14 +69,17 @@ export class LooseRecords {
     this.#lengthOf = lengthOf;
   }
 
-  /** Needs the stored logs. They may have grown past a row, because an earlier release has run, or this one was interrupted. */
+  /**
+   * Must be called after the stored logs are loaded. A log may have grown past a loose record's row, because an earlier
+   * release has run or this release was interrupted.
+   */
   async load(): Promise<void> {
     const stale: string[] = [];
     for (const [key, row] of await this.#deps.platform.store.list(this.#keys.looseRecords)) {
       const decoded = decodeCbor(row, rowSchema, ROW_BYTES_MAX);
       const record = decoded.ok ? recordIn(decoded.value) : undefined;
       if (record && record.header.seq >= this.#lengthOf(record.logKey)) this.#keep(record);
-      // A row of a newer version is left to that version.
+      // A row that a newer version has written is kept for that version.
       else if (decoded.ok || !decoded.isNewer) stale.push(key);
     }
     await this.#erase(stale);
@@ -93,18 +97,18 @@ export class LooseRecords {
     return this.#byLog.keys();
   }
 
-  /** The records of one log, in its order. */
+  /** Returns the loose records of one log, in the order of their seq. */
   of(logKey: string): readonly StoredRecord[] {
     const records = [...(this.#byLog.get(logKey)?.values() ?? [])].map(({ record }) => record);
     return records.sort((a, b) => a.header.seq - b.header.seq);
   }
 
-  /** All records that may be read. */
+  /** Returns all loose records that may be read before their gap has closed. */
   shown(): readonly StoredRecord[] {
     return [...this.logKeys()].flatMap((logKey) => this.of(logKey).filter(isShownLoose));
   }
 
-  /** The positions of the record with this id, and of its edits. */
+  /** Returns the positions of the record with this id, and of its edits. */
   find(id: Bytes): readonly Position[] {
     return this.#where(({ record, about }) =>
       isPartOfMessage(record.header.kind) && about !== undefined && equalBytes(about, id)
@@ -123,8 +127,8 @@ export class LooseRecords {
   }
 
   /**
-   * Stores and shows those that are valid and new, or bring a missing body. They must be in the order of their logs.
-   * [REC-18] With `isWitnessed` they lie beyond the ends of their logs, and are unconfirmed.
+   * Stores and shows the records that are valid and new, or that bring a missing body. The records must be in the order
+   * of their logs. [REC-18] With `isWitnessed`, the records lie beyond the ends of their logs, and are unconfirmed.
    */
   async add(beyond: readonly BeyondGap[], isWitnessed = false): Promise<LooseResult> {
     const withoutEnds = { endOf: () => undefined, mayGrow: () => true };
@@ -132,7 +136,7 @@ export class LooseRecords {
     const refused: ErrorCode[] = [];
     const added: { record: StoredRecord; before: StoredRecord | undefined }[] = [];
     let needsChains = false;
-    // The newest come first, because in a log that has ended each record vouches for the one before it.
+    // The newest records are checked first, because in a log that has ended each record vouches for its predecessor.
     for (const { signed, record: whole, isSigned } of beyond.toReversed()) {
       const valid = validateInPool(signed, whole.wire, whole.logKey, context);
       needsChains ||= !valid.ok && valid.code === 'RECORD_CHAIN';
@@ -180,7 +184,10 @@ export class LooseRecords {
     return fits ? undefined : 'LIMIT_RATE';
   }
 
-  /** A removed device can still sign a record for any place in its log, so only the chain from the end shows what it wrote before. */
+  /**
+   * A removed device can still sign a record for any position in its log, so only the hash chain back from the log's
+   * end shows what the device wrote before its removal.
+   */
   #isWithinEnd({ id, logKey, header }: StoredRecord): boolean {
     const { endOf, mayGrow, joinedSeq } = this.#deps.recordContext();
     const end = endOf(logKey);
@@ -192,7 +199,7 @@ export class LooseRecords {
     return equalBytes(next.header.previous, id);
   }
 
-  /** The records whose gap has closed, in the order of their logs. */
+  /** Returns the records whose gap has closed, in the order of their logs. */
   due(): readonly StoredRecord[] {
     const due: StoredRecord[] = [];
     for (const logKey of this.logKeys()) {
@@ -210,7 +217,10 @@ export class LooseRecords {
     this.#show(record, before);
   }
 
-  /** To be called for each record that its log has stored. Returns whether the same has been shown as a loose record. */
+  /**
+   * Must be called for each record that its log has stored. Returns true if the same record has already been shown as a
+   * loose record.
+   */
   onStored(record: StoredRecord): boolean {
     const loose = this.at(positionOf(record));
     if (loose === undefined || !isShownLoose(loose)) return false;
@@ -220,7 +230,7 @@ export class LooseRecords {
     return false;
   }
 
-  /** Forgets the records in whose places these are stored now. */
+  /** Forgets the loose records at the positions of these newly stored records. */
   release(stored: readonly StoredRecord[]): Promise<void> {
     const replaced = stored.flatMap((record) => this.at(positionOf(record)) ?? []);
     const wasUnconfirmed = replaced.some((record) => this.isUnconfirmed(positionOf(record)));
@@ -230,8 +240,9 @@ export class LooseRecords {
   }
 
   /**
-   * Removes the records for which `isDropped` holds, and those that were moved. Of those that the end of their log does not vouch
-   * for, some kinds stay as unconfirmed (REC-15) unless they are disowned, because the person may have read them.
+   * Removes the records for which `isDropped` is true, and the records that were moved. Among the records that their
+   * log's end does not vouch for, some kinds stay as unconfirmed (REC-15) unless they are disowned, because the user
+   * may have read them.
    */
   async judge(isDropped = (_: StoredRecord) => false): Promise<void> {
     const { moved, disowns } = this.#deps;
@@ -304,7 +315,7 @@ export class LooseRecords {
     return this.#deps.writer[isDeletion ? 'erase' : 'put'](this.#keyOf(record), row);
   }
 
-  /** The rows must leave the store's files, because a later retraction would not reach them there. */
+  /** The rows must be erased from the store's files, because a later retraction would not reach them there. */
   async #erase(keys: readonly string[]): Promise<void> {
     await Promise.all(keys.map((key) => this.#deps.writer.erase(key))).catch(
       logOf(this.#deps.platform, 'records').warning('Loose records stay until the next start.'),
@@ -316,7 +327,7 @@ function isShownLoose({ header }: StoredRecord): boolean {
   return meaningOf(header).beyondGap !== 'waits';
 }
 
-/** It verifies nothing. */
+/** Decodes a row into a record, without verifying anything. */
 export function recordIn(row: {
   readonly wire: WireRecord;
   readonly arrivedMs?: number;

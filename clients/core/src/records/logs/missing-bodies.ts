@@ -1,6 +1,6 @@
-// The records that are stored without a body which other devices may have. A log's length does not show them, so a device tells
-// its peers which bodies it still awaits (CLI-21). The awaited ones are saved, so that they do not count as delivered after a
-// restart.
+// Tracks the records that are stored without a body which other devices may have. A log's length does not show such
+// records, so a device tells its peers which bodies it still awaits (CLI-21). The awaited records are saved, so that
+// they do not count as delivered after a restart.
 
 import {
   type Bytes,
@@ -23,7 +23,10 @@ const rowSchema = tuple(text(128), uint());
 const ROW_BYTES_MAX = 256;
 
 export interface MissingBodiesDeps extends Pick<PoolLogDeps, 'writer' | 'pool'> {
-  /** [CHAT-7] It was written for the two people of a chat, and this person is neither. No device sends its body. */
+  /**
+   * [CHAT-7] Returns true if the record was written for the two people of a private chat, and this user is neither of
+   * them. No device sends such a record's body.
+   */
   isPrivate(record: StoredRecord): boolean;
   onAwaitedChanged(): void;
   onWriteFailed(cause: unknown): void;
@@ -31,9 +34,9 @@ export interface MissingBodiesDeps extends Pick<PoolLogDeps, 'writer' | 'pool'> 
 
 export class MissingBodies {
   readonly #deps: MissingBodiesDeps;
-  /** By record id (hex). */
+  /** The map's keys are record ids in hex. */
   readonly #all = new Map<string, { readonly id: Bytes; readonly position: Position }>();
-  /** A part of `#all`. */
+  /** The subset of `#all` that peers are told this device awaits. */
   readonly #awaited = new Map<string, Position>();
   #first: ReadonlyMap<string, number> | undefined;
   #firstAwaited: ReadonlyMap<string, number> | undefined;
@@ -59,7 +62,7 @@ export class MissingBodies {
     return [...this.#all.values()].map(({ id }) => id);
   }
 
-  /** The seq of a log's first record whose body is missing; infinite if there is none. */
+  /** Returns the seq of a log's first record whose body is missing, or Infinity if no body is missing. */
   first(logKey: string): number {
     this.#first ??= new Map(
       [...this.#all.values()].map(({ position }) => position).sort(([, a], [, b]) => b - a),
@@ -67,7 +70,10 @@ export class MissingBodies {
     return this.#first.get(logKey) ?? Number.POSITIVE_INFINITY;
   }
 
-  /** By log key: the seq of the first record whose body is awaited. Returns the same map until that may have changed. */
+  /**
+   * Returns, for each log key, the seq of the first record whose body is awaited. The same map is returned until its
+   * content may have changed.
+   */
   firstAwaited(): ReadonlyMap<string, number> {
     this.#firstAwaited ??= new Map([...this.#awaited.values()].sort(([, a], [, b]) => b - a));
     return this.#firstAwaited;
@@ -77,14 +83,14 @@ export class MissingBodies {
     return [...this.#awaited.values()].filter(([logKey]) => isCounted(logKey)).length;
   }
 
-  /** Only a new record becomes awaited. For one that is read again, its author may already have been asked in vain. */
+  /** Only a new record becomes awaited, because the author of a record that is read again may already have been asked in vain. */
   add(record: StoredRecord, isNew: boolean): void {
     if (this.#all.size >= MISSING_BODIES_MAX) return;
     const [id, position] = [toHex(record.id), positionOf(record)];
     this.#all.set(id, { id: record.id, position });
     this.#first = undefined;
     const isPrivate = this.#deps.isPrivate(record);
-    // Release 0.3.0 has saved these as awaited too.
+    // Release 0.3.0 also saved private records as awaited, so such a wait is ended here.
     if (isPrivate) this.#endWait(id);
     if (!isNew || !meaningOf(record.header).hasReceipts || isPrivate) return;
     this.#awaited.set(id, position);
@@ -97,7 +103,7 @@ export class MissingBodies {
     this.#endWait(toHex(id));
   }
 
-  /** The records of a log from seq `length` on do not count any more. */
+  /** Forgets the missing bodies of a log from seq `length` on, because those records no longer count. */
   cut(logKey: string, length: number): void {
     for (const { id, position } of this.#all.values()) {
       if (position[0] === logKey && position[1] >= length) this.delete(id);
@@ -105,8 +111,8 @@ export class MissingBodies {
   }
 
   /**
-   * A device did not send these bodies. Stops awaiting those that it wrote itself, or they would hold up its later messages for
-   * ever.
+   * Handles bodies that a device did not send. The bodies that the device wrote itself are no longer awaited, because
+   * they would otherwise block its later messages for ever.
    */
   giveUp(ids: readonly Bytes[], isItsLog: (logKey: string) => boolean): void {
     for (const id of ids.map(toHex)) {

@@ -1,29 +1,32 @@
-// The records that their devices wrote again in another log, and where the copies are.
+// Tracks the records that their devices wrote again in another log, and where the copies are.
 
 import { type Bytes, type SecondBodies, toHex } from '@rockpool/protocol';
 import { deviceOf, logKeyOf, type Position, type StoredRecord } from './device-log.ts';
 
-/** [REC-11] In place of an incarnation: the records have no copies, because their bodies were deleted. */
+/**
+ * [REC-11] This value replaces the incarnation in a `moved` record if the records have no copies, because their bodies
+ * were deleted.
+ */
 export const NO_LOG: Bytes = new Uint8Array(16);
 
 export class MovedRecords {
-  /** By the position of the copy: the former id (hex). */
+  /** Maps the position of each copy to the record's former id (hex). */
   readonly #formerIds = new Map<string, string>();
-  /** By former id (hex). */
+  /** Maps each former id (hex) to the positions of its copies. */
   readonly #copies = new Map<string, readonly Position[]>();
-  /** The devices (hex) that have moved records, also by their former ids. */
+  /** The ids (hex) of the devices that have moved records, including those devices' former ids. */
   readonly #devices = new Set<string>();
   /** The former ids (hex) that have several copies. */
   readonly #doubled = new Set<string>();
   readonly #newIds: Bytes[] = [];
   readonly #idsOf: (device: string) => readonly string[];
 
-  /** `idsOf`: the ids (hex) whose records a device may move. */
+  /** `idsOf` returns the device ids (hex) whose records a device may move. */
   constructor(idsOf = (device: string): readonly string[] => [device]) {
     this.#idsOf = idsOf;
   }
 
-  /** Reads a `moved` of this device. Returns what is new in it. */
+  /** Reads a `moved` record of the given device. Returns the moves that were not known yet. */
   add(
     device: Bytes,
     { from, to: [incarnation, first] }: SecondBodies['moved'],
@@ -42,32 +45,32 @@ export class MovedRecords {
     });
   }
 
-  /** The places of the copies, for each record that has several. */
+  /** Returns the positions of the copies, for each record that has several copies. */
   get doubled(): readonly (readonly Position[])[] {
     return [...this.#doubled].map((id) => this.#copies.get(id) ?? []);
   }
 
-  /** The former ids that were added since the last call. */
+  /** Returns the former ids that were added since the last call. */
   takeNewIds(): readonly Bytes[] {
     return this.#newIds.splice(0);
   }
 
-  /** The id that a record had in an earlier log of its device. */
+  /** Returns the id that a record had in an earlier log of its device. */
   formerId({ logKey, header }: StoredRecord): string | undefined {
     return this.#formerIds.get(`${logKey}/${header.seq}`);
   }
 
-  /** Where anybody claims to have written this record again. */
+  /** Returns the positions at which anybody claims to have written this record again. */
   claimedCopies(id: Bytes): readonly Position[] {
     return this.#copies.get(toHex(id)) ?? [];
   }
 
-  /** Whether the device of this log has moved any record. */
+  /** Returns true if the device of this log has moved any record. */
   hasMoved(logKey: string): boolean {
     return this.#devices.has(deviceOf(logKey));
   }
 
-  /** Where the device of this log wrote one of its records again. */
+  /** Returns the positions at which the device of this log wrote the record with this id again. */
   copiesOf(logKey: string, id: Bytes): readonly Position[] {
     const isOther = (key: string) =>
       key !== logKey && this.#idsOf(deviceOf(key)).includes(deviceOf(logKey));

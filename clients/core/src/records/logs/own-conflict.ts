@@ -1,5 +1,5 @@
-// Compares a record of this device that a peer sent back with this device's log. Only the signature of this
-// device is evidence; a claim of a peer has no effect.
+// Compares this device's log with one of its own records that a peer has sent back. Only this device's signature is
+// evidence; a peer's claim has no effect.
 
 import { type Bytes, equalBytes } from '@rockpool/protocol';
 import type { DeviceLog, StoredRecord } from './device-log.ts';
@@ -7,15 +7,15 @@ import type { ReceivedRecord } from './pool-log-deps.ts';
 
 const SIGNATURE_BYTES = 64;
 
-/** Whether this is the stored record, except for its signature. */
+/** Returns true if the header bytes are those of the stored record. The signatures may differ. */
 export function isStored(stored: StoredRecord, headerBytes: Bytes): boolean {
   const { record } = stored.wire;
   return equalBytes(record.subarray(0, record.length - SIGNATURE_BYTES), headerBytes);
 }
 
 /**
- * The first seq at which this device's log differs from that of the others, or the log's length if they only
- * have more records. Undefined if there is no conflict.
+ * Returns the first seq at which this device's log differs from the other devices' copies, or the log's length if those
+ * copies merely have more records. Returns undefined if there is no conflict.
  */
 export function conflictAt(log: DeviceLog, { signed, stored }: ReceivedRecord): number | undefined {
   const { seq, previous } = signed.header;

@@ -1,5 +1,5 @@
-// The log that this device writes. It begins a new incarnation when others hold what this device has lost, or when its
-// clock was wrong.
+// Writes this device's own log. A new incarnation begins when other devices have records that this device has lost, or
+// when its clock was wrong.
 
 import { type Bytes, equalBytes } from '@rockpool/protocol';
 import { RECORDS_PER_READ } from '../limits.ts';
@@ -52,17 +52,18 @@ export class OwnLog {
     const log =
       this.#stored.byKey.get(this.#stored.ownKey) ?? emptyLog(this.#deps.self, this.#incarnation);
     const records = await composeRecords(this.#deps, log, contents);
-    // Store the records before using them. If the store refuses them, they must not be sent or referred to.
+    // The records are stored before they are used, because they must not be sent or referred to if the store refuses
+    // them.
     await this.#stored.append(records, [], store);
     for (const record of records) this.#deps.onStored(record);
     return records;
   }
 
   /**
-   * [CLI-3] A record that this device signed but does not have proves that the store was rolled back. From
-   * then on this device writes to a new incarnation of its log. Records that conflict with the copies on
-   * other devices are written again there, also those of its earlier logs and of its former keys. Once
-   * those keys have expired, their signature proves nothing: a thief may have found them.
+   * [CLI-3] A record that this device signed but does not have proves that the store was rolled back. From then on this
+   * device writes to a new incarnation of its log. Records that conflict with the copies on other devices are written
+   * again in that incarnation, including records of earlier logs and of former keys. Once the former keys have expired,
+   * their signature proves nothing, because a thief may have found them.
    */
   async recoverFromRollback(received: readonly ReceivedRecord[]): Promise<DeviceLog | undefined> {
     for (const record of received) {
@@ -88,8 +89,9 @@ export class OwnLog {
   }
 
   /**
-   * [REC-11] A backup may bring back records that this device has moved since. Others accept those no more, and so nothing that
-   * follows them in their log. Moves what follows, and returns that log.
+   * [REC-11] A backup may bring back records that this device has since moved. Other devices no longer accept those
+   * records, nor anything that follows them in their log. This method therefore moves the following records too, and
+   * returns the shortened logs.
    */
   async moveAllAfter(records: readonly StoredRecord[]): Promise<readonly DeviceLog[]> {
     const { self, moved, isFormerSelf } = this.#deps;
@@ -109,7 +111,7 @@ export class OwnLog {
     return shortened;
   }
 
-  /** [REC-10] Takes this `closed` of the former keys out of its log. Returns that log. */
+  /** [REC-10] Removes this `closed` record of the former keys from its log. Returns that log. */
   async reopen({
     logKey,
     header,
@@ -120,9 +122,10 @@ export class OwnLog {
   }
 
   /**
-   * The times in a log never go back, so after a record from a clock that was far ahead, all later ones are as far ahead. So
-   * once the clock is correct, a new log is started, and records that no other device has are written again there. The records
-   * that other devices already have stay, and are shown with the current time.
+   * The times in a log never go back, so after a record from a clock that was far ahead, all later records are just as
+   * far ahead. Once the clock is correct, this method therefore starts a new log, and writes the records that no other
+   * device has again in that log. The records that other devices already have stay, and are shown with the current
+   * time.
    */
   async replaceLogFromFuture(): Promise<boolean> {
     const nowMs = this.#deps.platform.clock.nowMs();
@@ -137,7 +140,7 @@ export class OwnLog {
       firstAhead = page.find(isAhead)?.header.seq ?? firstAhead;
     }
     const from = Math.max(firstAhead, this.#deps.lengthElsewhere(log.key));
-    // New records may be earlier than those written with the wrong clock.
+    // The clock is reset, so that new records may be earlier than the records written with the wrong clock.
     this.#deps.clock.reset();
     this.#deps.clock.advance({ ms: nowMs, counter: 0 });
     for (const record of await this.#stored.read(log, firstAhead, from)) {
@@ -148,8 +151,8 @@ export class OwnLog {
   }
 
   /**
-   * Moves the records of a log from seq `from` on to this device's log with the given incarnation, which is
-   * used from then on. All rows are one batch, so an interrupted run changes nothing.
+   * Moves the records of a log from seq `from` on to this device's log with the given incarnation, which is used from
+   * then on. All rows are written in one batch, so an interrupted run changes nothing.
    */
   async #moveRecords(log: DeviceLog, from: number, incarnation: Bytes): Promise<void> {
     const { self } = this.#deps;
@@ -167,7 +170,8 @@ export class OwnLog {
     if (first !== undefined) this.#deps.onMoved(moved, first);
     const dropped = removed.filter((record) => !isCopied(record));
     if (dropped.length > 0) this.#deps.onDropped(dropped);
-    // The former rows are erased from the store's files now, because a later deletion of the copies would not reach them.
+    // The former rows are erased from the store's files at once, because a later deletion of the copies would not reach
+    // them.
     await this.#stored.erase(removal);
   }
 
@@ -176,7 +180,7 @@ export class OwnLog {
   }
 }
 
-/** A copy of `closed` would end the logs of the present keys. */
+/** A `closed` record is not copied, because its copy would end the logs of the present keys. */
 function isCopied({ header, wire }: StoredRecord): boolean {
   return wire.body !== undefined && header.kind !== 'closed';
 }

@@ -17,12 +17,12 @@ import type { Proof } from './proofs.ts';
 import type { RecordContext } from './validate-record.ts';
 
 /**
- * Where records come from. `unconnected` is the mailbox or a push; only their records may become loose. So may those of a `witness`,
- * which lie beyond the end of their log (REC-18).
+ * Names where records come from. `unconnected` means the mailbox or a push. Only `unconnected` records may become
+ * loose, and the records of a `witness`, which lie beyond the end of their log (REC-18).
  */
 export type RecordSource = 'peer' | 'export' | 'unconnected' | 'witness';
 
-/** Whether whoever has handed over the records speaks for the author of this log. */
+/** Returns true if the sender of the records speaks for the author of this log. */
 export type IsFromAuthor = (logKey: string) => boolean;
 
 export interface PoolLogDeps {
@@ -30,55 +30,56 @@ export interface PoolLogDeps {
   readonly writer: RowWriter;
   readonly pool: Bytes;
   readonly self: Bytes;
-  /** Whether this PoolLog holds the first or the second logs of the devices. */
+  /** Says whether this PoolLog has the devices' first logs or their second logs. */
   readonly which: 'first' | 'second';
   /** Both logs of this device use the same clock. */
   readonly clock: HybridClock;
   readonly moved: MovedRecords;
   sign(message: Bytes): Promise<Bytes>;
-  /** The link of the pool's chain that new records cite. */
+  /** Returns the entry of the pool's chain that new records cite. */
   citedHead(): Head;
   recordContext(): RecordContext;
-  /** Signing key of a member's device, expired or not, because earlier records stay valid. */
+  /** Returns the signing key of a member's device, expired or not, because earlier records stay valid. */
   signingPoint(device: Bytes): Bytes | undefined;
-  /** The member (hex) who owns the device. */
+  /** Returns the member (hex id) who owns the device. */
   userOf(device: Bytes): string | undefined;
   /**
-   * A new record was verified and stored: in the order of its log, unless it is `loose`. It is not new to the person if it is from
-   * an export, or has `joined` its log after it was shown as a loose record.
+   * Called when a new record has been verified and stored, in the order of its log unless the record is `loose`. The
+   * record is not new to the user if it comes from an export, or has `joined` its log after it was shown as a loose
+   * record.
    */
   onStored(record: StoredRecord, how?: RecordSource | 'loose' | 'joined'): void;
-  /** Whether a ruling has said that what lies beyond the end of the log is a thief's. */
+  /** Returns true if a ruling has declared the record, which lies beyond the end of its log, to be a thief's. */
   disowns(record: StoredRecord): boolean;
-  /** Loose records have become unconfirmed, or confirmed. */
+  /** Called when loose records have become unconfirmed or confirmed. */
   onLooseJudged(): void;
-  /** A loose record does not count any more. */
+  /** Called when a loose record no longer counts. */
   onLooseDropped(record: StoredRecord): void;
-  /** A record is replaced, because its body or its time has changed. `onStored` follows. */
+  /** Called when a record is replaced because its body or its time has changed. A call of `onStored` follows. */
   onRemoved(record: StoredRecord): void;
   /**
-   * The records of a log from seq `length` on do not count any more: they were written again in a new incarnation, lie
-   * beyond its end, or follow a gap in a damaged store.
+   * Called when the records of a log from seq `length` on no longer count: they were written again in a new
+   * incarnation, lie beyond the log's end, or follow a gap in a damaged store.
    */
   onCut(logKey: string, length: number): void;
-  /** Whether this device's clock agrees with the servers'. False while that is unknown. */
+  /** Returns true if this device's clock agrees with the servers' time, and false while that is unknown. */
   isClockRight(): boolean;
-  /** The greatest length of this device's log on another device. */
+  /** Returns the greatest length that this device's log has on any other device. */
   lengthElsewhere(logKey: string): number;
-  /** Whether this is the id that this device had before it renewed its keys, and those keys are still valid. */
+  /** Returns true if the id is the one that this device had before it renewed its keys, and those keys are still valid. */
   isFormerSelf(device: Bytes): boolean;
-  /** Whether a `closed` record ends the log. */
+  /** Returns true if a `closed` record ends the log. */
   isClosed(logKey: string): boolean;
-  /** Whether to store the body of a record that a peer sent. */
+  /** Returns true if the body of a record that a peer sent should be stored. */
   keepsBody(record: StoredRecord): boolean;
-  /** These records of this device were written again: consecutively, from `first` on. */
+  /** Called when these records of this device have been written again. The copies are consecutive, and start with `first`. */
   onMoved(records: readonly StoredRecord[], first: StoredRecord): void;
   /**
-   * This device has removed records from its log without writing them again: their bodies are deleted, or they are `closed`
-   * records.
+   * Called when this device has removed records from its log without writing them again, because their bodies are
+   * deleted or they are `closed` records.
    */
   onDropped(records: readonly StoredRecord[]): void;
-  /** The log is shorter than previously reported to peers. */
+  /** Called when the log has become shorter than was reported to peers. */
   onShortened(log: DeviceLog): void;
 }
 
@@ -86,27 +87,27 @@ export interface ReceivedRecord {
   readonly signed: SignedRecord<AnyHeader>;
   readonly wire: WireRecord;
   readonly logKey: string;
-  /** Another record that is stored in its place. */
+  /** A different record that is already stored at the received record's position. */
   readonly stored: StoredRecord | undefined;
   readonly isSignatureValid: Promise<boolean>;
 }
 
 export interface RecordsResult {
   readonly stored: readonly StoredRecord[];
-  /** Records that have become loose, or were loose and have got their bodies. */
+  /** The records that have become loose, or were loose and have received their bodies. */
   readonly loose: readonly StoredRecord[];
-  /** A record can only be validated after the chains are read again. */
+  /** True if some record can be validated only after the chains are read again. */
   readonly needsChains: boolean;
   readonly refused: readonly ErrorCode[];
-  /** Stored records that conflict with what the peer sent. Their author must receive them. */
+  /** The stored records that conflict with what the peer sent. Their author must be sent these records. */
   readonly contradicting: readonly StoredRecord[];
-  /** Each such conflict, as a proof whose signatures are not checked yet. */
+  /** Each conflict between a stored and a received record, as a proof whose signatures are not checked yet. */
   readonly conflicts: readonly Proof[];
-  /** Records whose signature is not that of the device that they name. */
+  /** The records whose signature is not that of the device that they name. */
   readonly missigned: readonly Bytes[];
   /**
-   * Logs of this device, if a peer's records prove that the store was rolled back. Their lengths must be sent to
-   * all peers again.
+   * The logs of this device for which a peer's records prove that the store was rolled back. Their lengths must be sent
+   * to all peers again.
    */
   readonly rolledBack: readonly DeviceLog[];
 }

@@ -1,5 +1,5 @@
-// The first or the second logs of all devices in one pool. Runs all reads and changes one after another, and reports what
-// it has read before the next change.
+// Manages either the first or the second logs of all devices in one pool. All reads and changes run one after another,
+// and the result of a read is reported before the next change.
 
 import type { Bytes, WireRecord } from '@rockpool/protocol';
 import type { RecordContent } from './compose-records.ts';
@@ -32,7 +32,7 @@ export class PoolLog {
   readonly #received: ReceivedRecords;
   readonly #vouched: VouchedRecords;
   #queue: Promise<unknown> = Promise.resolve();
-  /** Further appends join the queue once this resolves. */
+  /** Further appends join the queue once this promise resolves. */
   #queued: Promise<unknown> = Promise.resolve();
   #appends = 0;
 
@@ -64,12 +64,12 @@ export class PoolLog {
     return this.#stored.byKey.get(key);
   }
 
-  /** Key of the log that this device currently writes. */
+  /** Returns the key of the log that this device currently writes. */
   get ownKey(): string {
     return this.#stored.ownKey;
   }
 
-  /** The records of a log from seq `from` up to, but without, seq `to`; fewer if it is shorter. */
+  /** Reads the records of a log from seq `from` up to, but excluding, seq `to`, or fewer if the log is shorter. */
   read(logKey: string, from: number, to: number, use?: Use): Promise<readonly StoredRecord[]> {
     return this.#reading(async () => {
       const log = this.log(logKey);
@@ -77,7 +77,7 @@ export class PoolLog {
     }, use);
   }
 
-  /** [CLI-40] Like `read`, and the signature of each record is verified. */
+  /** [CLI-40] Works like `read`, and also makes sure that the signature of each record is verified. */
   readVerified(logKey: string, from: number, to: number): Promise<readonly StoredRecord[]> {
     return this.#reading(async () => {
       const log = this.log(logKey);
@@ -89,8 +89,8 @@ export class PoolLog {
   }
 
   /**
-   * Like `read`, but skips records with the mark, and may reach further back to return as many unmarked ones. The first record of
-   * the result shows how far back it has read, and may have the mark.
+   * Works like `read`, but skips records with the tag, and may reach further back to return as many untagged records.
+   * The first record of the result shows how far back the log has been read, and may have the tag.
    */
   readWithout(tag: Tag, logKey: string, from: number, to: number, use: Use) {
     return this.#reading(async () => {
@@ -102,7 +102,7 @@ export class PoolLog {
         .filter(([, seq]) => seq === start || !tagged.has(seq))
         .slice(from - to);
       const records = await this.#at(wanted);
-      // `read` mends a log whose rows are damaged.
+      // If rows are missing, the range is read with `read`, which repairs a log whose rows are damaged.
       return records.length === wanted.length ? records : this.#stored.read(log, from, to);
     }, use);
   }
@@ -115,12 +115,12 @@ export class PoolLog {
     });
   }
 
-  /** Returns the records at these positions that are held, in their logs or loose. */
+  /** Returns the stored records at these positions, whether they are in their logs or loose. */
   readAt(positions: readonly Position[], use?: Use): Promise<readonly StoredRecord[]> {
     return this.#reading(() => this.#at(positions), use);
   }
 
-  /** The record with this id and its edits. An outdated index may yield other records. */
+  /** Returns the record with this id and its edits. An outdated index may yield other records too. */
   find(id: Bytes): Promise<readonly StoredRecord[]> {
     return this.#reading(async () => this.#at(await this.#find(id)));
   }
@@ -129,7 +129,7 @@ export class PoolLog {
     return [...(await this.#stored.index.find(id)), ...this.loose.find(id)];
   }
 
-  /** The positions of the notes on these messages. An outdated index may yield other positions. */
+  /** Returns the positions of the relations to these messages. An outdated index may yield other positions too. */
   relationsTo(ids: readonly Bytes[], month?: string): Promise<readonly Position[]> {
     const { index } = this.#stored;
     return this.#enqueue(async () => [
@@ -153,7 +153,7 @@ export class PoolLog {
     });
   }
 
-  /** These records need not be read at the next start. */
+  /** Removes a tag from these records, so that they need not be read at the next start. */
   removeTags(tag: Tag, records: readonly StoredRecord[]): Promise<void> {
     const rows = records.map((record) => this.#stored.index.removalOfTag(tag, positionOf(record)));
     return this.#enqueue(() => this.#stored.write(rows));
@@ -163,7 +163,7 @@ export class PoolLog {
     return this.#enqueue(() => this.#stored.index.isTagged(tag, position));
   }
 
-  /** [FILE-26] Says whether these offers are left out at the next start. */
+  /** [FILE-26] Sets whether these offers are settled, and so skipped at the next start. */
   settle(offers: readonly PlacedOffer[], isSettled: boolean): Promise<void> {
     const stored = offers.filter(({ position: [key, seq] }) => seq < (this.log(key)?.length ?? 0));
     const rows = stored.flatMap((offer) => this.#stored.index.settling(offer, isSettled));
@@ -174,7 +174,7 @@ export class PoolLog {
     return this.#stored.unindexed() === undefined;
   }
 
-  /** Adds one page of records to the index, if it lacks some. */
+  /** Adds one page of records to the index, if the index lacks any records. */
   async indexPage(use: Use): Promise<void> {
     await this.#reading(async () => {
       const log = this.#stored.unindexed();
@@ -182,7 +182,10 @@ export class PoolLog {
     }, use);
   }
 
-  /** Appends are queued in groups, with other work in between, so that the first records are sent while the last are written. */
+  /**
+   * Appends are queued in groups, with other work in between, so that the first records are sent while the last are
+   * still being written.
+   */
   append(content: RecordContent, store?: StoreRows): Promise<StoredRecord> {
     const write = async () => {
       const [record] = await this.#own.write([content], store);
@@ -199,7 +202,10 @@ export class PoolLog {
     return this.#queued.then(() => this.#enqueue(() => this.#own.write(contents, store)));
   }
 
-  /** Appends these records in one write with all others that wait in this way. Resolves with all records of that write. */
+  /**
+   * Appends these records in one write, together with the records of all other waiting calls of this function. Resolves
+   * with all records of that write.
+   */
   readonly appendTogether = this.#inBatches((all: readonly (readonly RecordContent[])[]) =>
     this.#own.write(all.flat()),
   );
@@ -213,7 +219,10 @@ export class PoolLog {
     return this.#enqueue(() => this.#received.add(wires, from, isFromAuthor));
   }
 
-  /** Takes back a `closed` of this device's former keys, unless it is moved already. Returns its log. */
+  /**
+   * Cancels a `closed` record of this device's former keys, unless the record has already been moved. Returns the
+   * record's log.
+   */
   reopen(closed: Pick<StoredRecord, 'id' | 'logKey' | 'header'>): Promise<DeviceLog | undefined> {
     return this.#enqueue(async () => {
       const isMoved = this.#deps.moved.copiesOf(closed.logKey, closed.id).length > 0;
@@ -221,7 +230,7 @@ export class PoolLog {
     });
   }
 
-  /** Like `OwnLog.moveAllAfter`, for the records with these ids. */
+  /** Runs `OwnLog.moveAllAfter` for the records with these ids. */
   moveAllAfter(ids: readonly Bytes[]): Promise<readonly DeviceLog[]> {
     return this.#enqueue(async () => {
       const found = await Promise.all(ids.map((id) => this.#stored.index.find(id)));
@@ -229,12 +238,18 @@ export class PoolLog {
     });
   }
 
-  /** To be called when this device's clock may be correct again. True if a new log was started for that reason. */
+  /**
+   * Must be called when this device's clock may be correct again. Resolves with true if a new log was started for that
+   * reason.
+   */
   onClockSet(): Promise<boolean> {
     return this.#enqueue(() => this.#own.replaceLogFromFuture());
   }
 
-  /** Looks at these positions, and at the record with this id and its edits. Deletes the bodies of those that `isDeleted` names. */
+  /**
+   * Checks the records at these positions, and the record with this id and its edits. Deletes the bodies of the records
+   * for which `isDeleted` is true.
+   */
   deleteBodies(
     positions: readonly Position[],
     id: Bytes | undefined,
@@ -262,7 +277,7 @@ export class PoolLog {
     },
   );
 
-  /** The record with this id and its edits are retracted no more. Notes which of them lack their bodies. */
+  /** Handles a cancelled retraction of the record with this id and its edits, by tagging the records that lack their bodies. */
   restoreBodies(id: Bytes, isMissing: (record: StoredRecord) => boolean): Promise<void> {
     return this.#enqueue(async () => {
       const { index } = this.#stored;
@@ -274,8 +289,8 @@ export class PoolLog {
   }
 
   /**
-   * Removes the newest record of each log as long as it fulfils the condition, and asks for what others have there. Returns the
-   * removed records.
+   * Removes the newest record of each log as long as that record fulfils the condition, and asks other devices for
+   * their records at those positions. Returns the removed records.
    */
   dropNewest(isDropped: (record: StoredRecord) => boolean): Promise<readonly StoredRecord[]> {
     return this.#enqueue(async () => {
@@ -296,7 +311,7 @@ export class PoolLog {
     });
   }
 
-  /** Hides what lies beyond the ends of logs. To be called after they have changed. */
+  /** Hides the records beyond the ends of logs. Must be called after the ends have changed. */
   hideBeyond(endOf: (logKey: string) => End | undefined): Promise<void> {
     return this.#enqueue(async () => {
       for (const log of [...this.logs()]) await this.#stored.hideBeyond(log, endOf(log.key));
@@ -304,7 +319,7 @@ export class PoolLog {
     });
   }
 
-  /** Resolves once everything that was begun before is done. */
+  /** Resolves once all work that was started before the call is done. */
   settled(): Promise<unknown> {
     return this.#queued.then(() => this.#queue);
   }
@@ -325,7 +340,10 @@ export class PoolLog {
     });
   }
 
-  /** Returns a function that queues an item. One call of `run` gets all items that have come before its turn. */
+  /**
+   * Returns a function that queues an item. One call of `run` gets all items that have arrived by the time the queue
+   * reaches that call.
+   */
   #inBatches<Item, T>(run: (items: readonly Item[]) => Promise<T>): (item: Item) => Promise<T> {
     let waiting: { readonly items: Item[]; readonly done: Promise<T> } | undefined;
     return (item) => {

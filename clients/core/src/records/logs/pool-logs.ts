@@ -1,5 +1,5 @@
-// Both logs of all devices in one pool. The first log has texts, files and names, in the form that 0.1.0 signed. The second log
-// has all other kinds of records.
+// Manages both logs of all devices in one pool. A device's first log has texts, files and names, in the form that
+// release 0.1.0 signed. Its second log has all other kinds of records.
 
 import {
   type Bytes,
@@ -68,29 +68,38 @@ export interface PoolLogsDeps
     Pick<EarlyRecordsDeps, 'onEarly' | 'onEarlyRemoved'>,
     Pick<KeptBodiesDeps, 'isByOwner' | 'isPrivate' | 'onAwaitedChanged'>,
     ExpiryRules {
-  /** A record that no action waits for could not be stored. */
+  /** Called when a record that no action waits for could not be stored. */
   onWriteFailed(cause: unknown): void;
-  /** Like `PoolLogDeps.onStored`. `wasEarly` tells whether the record was shown before. */
+  /**
+   * Called in the same cases as `PoolLogDeps.onStored`. `wasEarly` is true if the record has already been shown as an
+   * early record.
+   */
   onStored(record: StoredRecord, wasEarly: boolean): void;
-  /** Records were read from the store, maybe not for the first time, or come from an export. */
+  /** Called with records that were read from the store, possibly more than once, or that come from an export. */
   onRead(records: readonly StoredRecord[]): void;
-  /** [REC-11] A record was removed because its author has written it again elsewhere. Another record may take its place. */
+  /**
+   * [REC-11] Called when a record was removed because its author has written it again elsewhere. Another record may
+   * take its position.
+   */
   onReplaced(place: Position, copies: readonly Position[]): void;
-  /** The link of the pool's chain that new records of a log cite. */
+  /** Returns the entry of the pool's chain that new records of a log cite. */
   citedHead(which: PoolLogDeps['which']): Head;
   recordContext(): Omit<RecordContext, 'endOf'>;
-  /** Reads new links of the pool's chain. Returns whether one of them may change where logs end. */
+  /** Reads the new entries of the pool's chain. Returns true if any of those entries may change where logs end. */
   readChainEnds(): boolean;
-  /** The ends of logs have changed. `isShownChanged`: records held here have become unconfirmed, confirmed or disowned. */
+  /**
+   * Called when the ends of logs have changed. `isShownChanged` is true if records stored here have become unconfirmed,
+   * confirmed or disowned.
+   */
   onEndsChanged(isShownChanged: boolean): void;
-  /** Records could not be read or hidden after an end had changed. */
+  /** Called when records could not be read or hidden after a log's end had changed. */
   onEndsFailed(cause: unknown): void;
-  /** Called when PoolLogs itself writes a note, or a `closed` or `moved` record. The listener sends it to peers. */
+  /** Called when PoolLogs itself writes a relation, or a `closed` or `moved` record. The listener sends the record to peers. */
   onWritten(logKey: string): void;
 }
 
 export class PoolLogs {
-  /** Grows when a stored record gets the body that it lacked. */
+  /** This counter grows whenever a stored record gets the body that it lacked. */
   filledBodies = 0;
   readonly early: EarlyRecords;
   readonly reader: LogReader;
@@ -203,13 +212,13 @@ export class PoolLogs {
     });
   }
 
-  /** Readers forget all that follows in a log, so its loose records are shown again. */
+  /** Readers forget everything after the cut in a log, so the log's loose records are shown again. */
   #cut(logKey: string, length: number): void {
     this.#deps.onCut(logKey, length);
     this.reader.show(this.#shownLoose().filter((record) => record.logKey === logKey));
   }
 
-  /** Whether 0.3.0 was the last to open this pool. */
+  /** Returns true if release 0.3.0 was the last release to open this pool. */
   get wasOf030(): boolean {
     return this.#second.wasOf030;
   }
@@ -222,7 +231,7 @@ export class PoolLogs {
     return this.looseAt(positionOf(record))?.wire.body !== undefined;
   }
 
-  /** A loose record is shown instead of the early one in its place. Returns whether there is one. */
+  /** A loose record is shown instead of an early record at the same position. Returns true if there is such an early record. */
   #hideEarly(loose: StoredRecord): boolean {
     const early = this.early.at(...positionOf(loose));
     if (early !== undefined && loose.wire.body !== undefined) this.#deps.onEarlyRemoved(early);
@@ -239,27 +248,27 @@ export class PoolLogs {
     return isLoose || position[1] >= this.unconfirmed.from(position[0]);
   }
 
-  /** The loose records of a log, in its order. */
+  /** Returns the loose records of a log, in the order of their seq. */
   looseOf(logKey: string): readonly StoredRecord[] {
     return [...this.#first.loose.of(logKey), ...this.#second.loose.of(logKey)];
   }
 
-  /** Those of them that this device passes on. */
+  /** Returns the loose records of a log that this device passes on: all but the unconfirmed records. */
   confirmedLooseOf(logKey: string): readonly StoredRecord[] {
     return this.looseOf(logKey).filter((record) => !this.isUnconfirmed(positionOf(record)));
   }
 
-  /** The keys of the first logs that have loose records. */
+  /** Returns the keys of the first logs that have loose records. */
   logsWithGaps(): Iterable<string> {
     return this.#first.loose.logKeys();
   }
 
-  /** The same for both kinds of logs. */
+  /** Returns the keys of all first and second logs that have loose records. */
   logsWithLoose(): readonly string[] {
     return [...this.#first.loose.logKeys(), ...this.#second.loose.logKeys()];
   }
 
-  /** The length of a log up to its newest record here, which may be a loose one. */
+  /** Returns the length of a log up to its newest record on this device, which may be a loose record. */
   reachOf(logKey: string): number {
     return (this.looseOf(logKey).at(-1)?.header.seq ?? (this.log(logKey)?.length ?? 0) - 1) + 1;
   }
@@ -272,7 +281,7 @@ export class PoolLogs {
     return this.isSecond(logKey) ? this.#second : this.#first;
   }
 
-  /** Shows the names and the newest record of each log. Everything else is left to `reader`. */
+  /** Shows the names and the newest record of each log. All other records are read later through `reader`. */
   async load(): Promise<void> {
     await this.#bodies.load(this.#deps.platform.store);
     await Promise.all([this.#first.load(), this.#second.load()]);
@@ -286,7 +295,7 @@ export class PoolLogs {
     // The rules come first, because they say which messages are hidden.
     this.reader.show(state.filter(counts));
     this.reader.show([...this.reader.newest(), ...this.#shownLoose()]);
-    // An earlier release may have closed a gap.
+    // Adding an empty list moves loose records into their logs if an earlier release has closed their gap.
     await this.addFromPeer([]).catch(this.#deps.onWriteFailed);
   }
 
@@ -298,7 +307,7 @@ export class PoolLogs {
     const early = id && this.early.find(toHex(id));
     if (early !== undefined && this.#bodies.isRetracted(early)) this.#deps.onEarlyRemoved(early);
     for (const log of [this.#first, this.#second]) {
-      // If this fails, the body is deleted when the record is read again.
+      // If the deletion fails, the body is deleted when the record is read again.
       log
         .deleteBodies(positions, id, (record) => this.#bodies.dropIfDeleted(record))
         .catch(
@@ -309,7 +318,7 @@ export class PoolLogs {
     }
   }
 
-  /** Whether to show a line for a retracted record. Expired and withheld records get none. */
+  /** Returns true if a line should be shown for a retracted record. Expired and withheld records get no line. */
   showsRetraction(record: StoredRecord): boolean {
     const { isExpired, isWithheld } = this.#deps;
     return this.#bodies.isRetracted(record) && !isExpired(record) && !isWithheld(record);
@@ -319,33 +328,36 @@ export class PoolLogs {
     return this.#bodies.isRetracted(record);
   }
 
-  /** Whether a record is retracted, has expired or is withheld. */
+  /** Returns true if a record is retracted, has expired or is withheld. */
   isDeleted(record: StoredRecord): boolean {
     return this.#bodies.isDeleted(record);
   }
 
-  /** The id (hex) that a record had in an earlier log of its device. */
+  /** Returns the id (hex) that a record had in an earlier log of its device. */
   formerId(record: StoredRecord): string | undefined {
     return this.#moved.formerId(record);
   }
 
-  /** The ids (hex) whose logs a device may repair: its present id, and the id before its last renewal. */
+  /** Returns the device ids (hex) whose logs a device may repair: its present id, and the id before its last key renewal. */
   idsOf(device: string): readonly string[] {
     const former = this.#deps.formerOf(device);
     return former === undefined ? [device] : [device, former];
   }
 
-  /** Whether the device of this log has moved any record. */
+  /** Returns true if the device of this log has moved any record. */
   hasMoved(logKey: string): boolean {
     return this.#moved.hasMoved(logKey);
   }
 
-  /** Whether the device of this log has written the record with this id again in another log. */
+  /** Returns true if the device of this log has written the record with this id again in another log. */
   isMoved(logKey: string, id: Bytes): boolean {
     return this.#moved.copiesOf(logKey, id).length > 0;
   }
 
-  /** The record with this id, or its copy if it was moved, followed by its edits. Empty if it is not stored. */
+  /**
+   * Returns the record with this id, or its copy if it was moved, followed by its edits. The result is empty if the
+   * record is not stored.
+   */
   async findWithEdits(id: Bytes): Promise<readonly StoredRecord[]> {
     const found = await this.reader.findAll(id);
     const edits = found.filter((record) => !equalBytes(record.id, id));
@@ -356,39 +368,42 @@ export class PoolLogs {
     return record === undefined ? [] : [record, ...edits];
   }
 
-  /** The edits or previews of the message with this record id, as far as they have their bodies. */
+  /** Returns the edits and previews of the message with this record id, as far as they still have their bodies. */
   async partsOf(id: Bytes): Promise<readonly StoredRecord[]> {
     const found = await this.reader.findAll(id);
     return found.filter((record) => equalBytes(wholeOf(record) ?? new Uint8Array(0), id));
   }
 
-  /** The stored notes about the message with this record id: those without a date, or those of a month. */
+  /**
+   * Returns the stored relations to the message with this record id: the relations without a date, or those of the
+   * given month.
+   */
   async relationsTo(id: Bytes, month?: string): Promise<readonly StoredRecord[]> {
     return this.reader.readAt(await this.#second.relationsTo([id], month));
   }
 
-  /** To be called when the pool's chain has grown. */
+  /** Must be called when the pool's chain has grown. */
   chainChanged(): void {
     if (this.#deps.readChainEnds()) this.#applyEnds();
   }
 
-  /** To be called when a member's chain has grown that shuts out a device, or renews keys again. */
+  /** Must be called when a member's chain has grown, if that chain revokes a device or renews the same keys a second time. */
   onDevicesEnded(): void {
     this.#applyEnds();
   }
 
-  /** Undefined while the log may grow. */
+  /** Returns the end of a log, or undefined while the log may grow. */
   endOf(logKey: string): End | undefined {
     return this.ends.endOf(logKey);
   }
 
-  /** How much of a log this device passes on. */
+  /** Returns how many records of a log this device passes on. */
   confirmedLength(logKey: string): number {
     const length = Math.min(this.log(logKey)?.length ?? 0, this.unconfirmed.from(logKey));
     return Math.min(length, this.endOf(logKey)?.count ?? length);
   }
 
-  /** The logs of a device (hex), as far as they count now. */
+  /** Returns the ends of all logs of a device (hex id), as far as the logs currently count. */
   endsOf(device: string): readonly LogEnd[] {
     return [...this.logs()].flatMap(({ key, incarnation, length, head }): LogEnd[] => {
       if (deviceOf(key) !== device) return [];
@@ -416,8 +431,9 @@ export class PoolLogs {
   }
 
   /**
-   * The records of these logs from these seqs on have become unconfirmed, confirmed or disowned. Readers keep only the newest of a
-   * person's pictures, pins or reactions, so the records that these had replaced are read again too.
+   * Shows records again after they have become unconfirmed, confirmed or disowned. `changed` maps each log key to the
+   * first affected seq. Readers keep only the newest of a person's pictures, pins or reactions, so the records that the
+   * affected records had replaced are read again too.
    */
   async #showAgain(changed: ReadonlyMap<string, number>): Promise<void> {
     const author = (key: string) => this.#deps.userOf(logIdOf(key)[0]);
@@ -436,7 +452,7 @@ export class PoolLogs {
     this.reader.show(await this.reader.readState());
   }
 
-  /** Takes a retraction back. The body of its message then counts as missing, and other devices are asked for it. */
+  /** Undoes a retraction. The body of the retracted message then counts as missing, and other devices are asked for it. */
   async #undoRetraction(record: StoredRecord, isDisowned: boolean): Promise<void> {
     const id = await this.#bodies.undoRetraction(record, isDisowned);
     if (id === undefined) return;
@@ -466,12 +482,12 @@ export class PoolLogs {
     return this.#second.log(key) !== undefined || this.#second.loose.has(key);
   }
 
-  /** Keys of the logs that this device currently writes. */
+  /** Returns the keys of the logs that this device currently writes. */
   get ownKeys(): readonly string[] {
     return [this.#first.ownKey, this.#second.ownKey];
   }
 
-  /** Names that are too long for the first log are shortened there, and follow in full in the second. */
+  /** A name that is too long for the first log is shortened there, and follows in full in the second log. */
   write<K extends RecordKind>(kind: K, body: RecordBodies[K], batch: RecordBatch = {}) {
     const name = 'name' in body && kind !== 'file' ? body.name : '';
     const short = truncate(name, kind === 'profile' ? DISPLAY_NAME_BYTES_MAX : POOL_NAME_BYTES_MAX);
@@ -492,11 +508,14 @@ export class PoolLogs {
     return this.#second.append({ kind, flags, body: encodeCbor(body) }, store);
   }
 
-  /** Deletes the body of a record on every device. Others ignore it unless this person wrote it or is an owner. */
+  /**
+   * Deletes the body of a record on every device. Other devices ignore the retraction unless this user wrote the record
+   * or is an owner.
+   */
   async retract(record: StoredRecord): Promise<readonly StoredRecord[]> {
     const former = this.#moved.formerId(record);
     const ids = [record.id, ...(former === undefined ? [] : [fromHex(former) ?? record.id])];
-    // [CON-10] Previews are records of their own, which go with their file.
+    // [CON-10] Previews are separate records, which are retracted together with their file.
     if (record.header.kind === 'file')
       ids.push(...(await this.partsOf(record.id)).map(({ id }) => id));
     const { kind } = record.header;
@@ -507,11 +526,11 @@ export class PoolLogs {
     );
   }
 
-  /** Resolves once everything that was begun before is stored. */
+  /** Resolves once all work that was started before the call is stored. */
   async settled(): Promise<void> {
     await Promise.all([this.#first.settled(), this.#second.settled(), this.early.settled()]);
     await this.#applyingEnds;
-    // Records of one kind of log may have caused changes in the other.
+    // The logs are awaited again, because records of one kind of log may have caused changes in the other kind.
     await Promise.all([this.#first.settled(), this.#second.settled()]);
   }
 
@@ -519,7 +538,10 @@ export class PoolLogs {
     return this.#bodies.missing;
   }
 
-  /** To be called when this device's clock may be correct again. True if a new log was started for that reason. */
+  /**
+   * Must be called when this device's clock may be correct again. Resolves with true if a new log was started for that
+   * reason.
+   */
   async onClockSet(): Promise<boolean> {
     const hasNewFirst = await this.#first.onClockSet();
     return (await this.#second.onClockSet()) || hasNewFirst;
@@ -539,16 +561,17 @@ export class PoolLogs {
       from,
     );
     if (await this.unconfirmed.followBranches(wires)) this.#applyEnds();
-    // Notes may have come before their messages.
+    // Relations may have arrived before their expired or withheld messages, so they are checked here.
     await this.expired.deleteRelationsTo([...first.stored, ...first.loose]);
     const rolledBack = [...first.rolledBack, ...second.rolledBack];
-    // The former keys have closed their logs without knowing all of them.
+    // After a rollback, the former keys may have closed their logs without knowing all of their records, so the closing
+    // is cancelled.
     const closing = rolledBack.map(({ key }) => this.ends.closingOf(deviceOf(key))).find(Boolean);
     const isFormer = closing !== undefined && this.#deps.isFormerSelf(closing.record.header.device);
     const reopened = isFormer ? await this.#second.reopen(closing.record) : undefined;
     const stored = [...first.stored, ...second.stored];
     if (this.#moved.doubled.length > 0) await this.#mover.mergeDoubled();
-    // The body of a `moved` may come after its header.
+    // New moves are checked after every batch, because the body of a `moved` record may arrive after its header.
     const movedIds = this.#moved.takeNewIds();
     for (const log of movedIds.length > 0 ? [this.#first, this.#second] : [])
       rolledBack.push(...(await log.moveAllAfter(movedIds)));

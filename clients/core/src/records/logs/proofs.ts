@@ -1,5 +1,5 @@
-// [REC-13] Checks the two kinds of proof that a device has broken the rules. Both consist of signed headers, so everybody can check
-// them, nobody can make one up about another device, and they show no message.
+// [REC-13] Checks the two kinds of proof that a device has broken the rules. Both kinds consist of signed headers, so
+// everybody can check a proof, nobody can forge a proof about another device, and a proof reveals no message.
 
 import {
   type AnyHeader,
@@ -19,21 +19,24 @@ export type Proof = Omit<SecondBodies['report'], 'v'>;
 
 /** What a proof shows if its signatures are valid. */
 export interface Claim {
-  /** Equal for all proofs of the same fault. */
+  /** The id is equal for all proofs of the same fault. */
   readonly id: string;
-  /** `twoRecords`: for one place of a log. `forged`: a record in the name of another device. */
+  /**
+   * `twoRecords` means that the signer signed two records for one position of a log. `forged` means that it signed a
+   * record in the name of another device.
+   */
   readonly kind: 'twoRecords' | 'forged';
-  /** In hex. */
+  /** The signing device's id, in hex. */
   readonly signer: string;
   readonly logKey: string;
   readonly recordIds: readonly Bytes[];
-  /** Whether all records are signed with this key. */
+  /** Resolves with true if all records of the proof are signed with this key. */
   isSignedBy(crypto: CryptoPort, point: Bytes): Promise<boolean>;
 }
 
 const ID_DIGITS = 16;
 
-/** Undefined if the records show no fault in this pool. */
+/** Returns undefined if the records show no fault in this pool. */
 export function claimOf(pool: Bytes, { signer, records }: Proof): Claim | undefined {
   const signed = records.flatMap((record) => {
     const decoded = decodeAnyRecord(record);
@@ -60,11 +63,15 @@ export function claimOf(pool: Bytes, { signer, records }: Proof): Claim | undefi
   };
 }
 
-/** Whether the second record has the same seq as the first, or has the next seq but names a different predecessor. */
+/**
+ * Returns true if the second record differs from the first at the same seq, or has the next seq but names a different
+ * predecessor.
+ */
 function contradicts(first: SignedRecord<AnyHeader>, second: SignedRecord<AnyHeader>): boolean {
   const [a, b] = [first.header, second.header];
   if (logKeyOf(a.device, a.incarnation) !== logKeyOf(b.device, b.incarnation)) return false;
-  // Headers are compared, because anybody can make a second valid ECDSA signature from a first.
+  // Only the headers are compared, because anybody can derive a second valid ECDSA signature from an existing
+  // signature.
   if (a.seq === b.seq) return !equalBytes(first.headerBytes, second.headerBytes);
   return b.seq === a.seq + 1 && !equalBytes(b.previous, recordHash(first.headerBytes));
 }

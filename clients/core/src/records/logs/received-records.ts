@@ -1,4 +1,4 @@
-// Verifies the records that a peer or an export has, and stores those that are new.
+// Verifies the records from a peer or an export, and stores the new records.
 
 import {
   type AnyHeader,
@@ -58,7 +58,7 @@ export class ReceivedRecords {
     this.#vouched = vouched;
   }
 
-  /** Known records are skipped; signatures are verified in parallel. If the store fails, none counts as stored. */
+  /** Known records are skipped; signatures are verified in parallel. If the store fails, no record counts as stored. */
   async add(
     wires: readonly WireRecord[],
     from?: RecordSource,
@@ -68,7 +68,7 @@ export class ReceivedRecords {
     const due = new Set(this.#loose.due());
     if (due.size === 0) return result;
     const joined = await this.#add([...due].map(({ wire }) => wire));
-    // Those that are still loose contradict their log.
+    // The due records that are still loose contradict their log, so they are dropped.
     await this.#loose.judge((record) => due.has(record));
     return { ...result, stored: [...result.stored, ...joined.stored] };
   }
@@ -81,7 +81,7 @@ export class ReceivedRecords {
     const refused: ErrorCode[] = [];
     const unknown = await this.#unknownAmong(wires, refused);
     if (from === 'unconnected') unknown.sort((a, b) => a.signed.header.seq - b.signed.header.seq);
-    // A contradicted record becomes a proof.
+    // A stored record that is contradicted becomes part of a proof, so its signature is verified first.
     for (const { stored } of unknown)
       if (stored && !(await this.#vouched.verify([stored]))) return this.#add(wires, from);
     const run = isFromAuthor && (await this.#appendRun(unknown, isFromAuthor));
@@ -95,7 +95,7 @@ export class ReceivedRecords {
     const context = this.#deps.recordContext();
     const stored: StoredRecord[] = [];
     const beyond: BeyondGap[] = [];
-    /** Copies of the logs, as they will be once the records are stored. */
+    /** The map has copies of the logs, as they will be once the records are stored. */
     const grown = new Map<string, DeviceLog>();
     for (const [at, { signed, wire, logKey }] of received.entries()) {
       const { header } = signed;
@@ -143,7 +143,7 @@ export class ReceivedRecords {
     };
   }
 
-  /** [CLI-40] Stores all of these records by the signature of the last, or none. */
+  /** [CLI-40] Stores a whole run of records after verifying only the last record's signature, or stores none of the run. */
   async #appendRun(
     run: readonly Unknown[],
     isFromAuthor: IsFromAuthor,
@@ -193,7 +193,7 @@ export class ReceivedRecords {
     return equalBytes(device, this.#deps.self) || this.#deps.isFormerSelf(device);
   }
 
-  /** [CLI-22] What this device lacks of its own logs is recovered by CLI-3. */
+  /** [CLI-22] This device's own records never become loose, because what it lacks of its own logs is recovered by CLI-3. */
   #mayBeLoose(
     { device, seq, poolSeq, pool }: AnyHeader,
     log: DeviceLog,
@@ -205,7 +205,7 @@ export class ReceivedRecords {
     return !isOwn && isApart && poolSeq >= log.poolSeq && equalBytes(pool, this.#deps.pool);
   }
 
-  /** A record that is loose keeps its time, and its body if it comes again without one. */
+  /** A record that is already loose keeps its time, and keeps its body if it arrives again without a body. */
   #recordOf(signed: SignedRecord<AnyHeader>, wire: WireRecord, logKey: string): StoredRecord {
     const { header, headerBytes } = signed;
     const loose = this.#loose.at([logKey, header.seq]);
@@ -214,7 +214,7 @@ export class ReceivedRecords {
     return { id: recordHash(headerBytes), header, wire, logKey, arrivedMs };
   }
 
-  /** Takes missing bodies from the records that are held already, and returns the others unless they were moved. */
+  /** Fills in the missing bodies of records that are already stored, and returns the other records unless they were moved. */
   async #unknownAmong(wires: readonly WireRecord[], refused: ErrorCode[]): Promise<Unknown[]> {
     const decoded = wires.flatMap((wire) => {
       const signed = decodeAnyRecord(wire.record);
@@ -225,7 +225,7 @@ export class ReceivedRecords {
     });
     const found = await this.#stored.at(decoded.map((it) => [it.logKey, it.signed.header.seq]));
     const unknown: Unknown[] = [];
-    /** A frame may have the same record twice. */
+    /** A map removes duplicates, because a frame may contain the same record twice. */
     const withoutBody = new Map<string, [StoredRecord, SignedRecord<AnyHeader>, WireRecord]>();
     for (const [at, { signed, wire, logKey }] of decoded.entries()) {
       const stored = found[at];
@@ -250,7 +250,7 @@ export class ReceivedRecords {
     return moved.hasMoved(logKey) && moved.copiesOf(logKey, recordHash(headerBytes)).length > 0;
   }
 
-  /** Undefined if the log is new, and the pool or the device has too many. */
+  /** Returns undefined if the log is new, and the pool or the device has too many logs. */
   #copyOfLog(
     key: string,
     header: AnyHeader,
@@ -268,7 +268,10 @@ export class ReceivedRecords {
   }
 }
 
-/** The time to show instead of a record's time that is far ahead. Undefined for other records, or unless this clock is right. */
+/**
+ * Returns the time to show instead of a record's time that is far ahead. Returns undefined for other records, and
+ * unless this device's clock is known to be right.
+ */
 export function arrivalOf(
   { platform, isClockRight }: Pick<PoolLogDeps, 'platform' | 'isClockRight'>,
   header: AnyHeader,

@@ -1,4 +1,5 @@
-// Stores a record together with its notes, so that no crash can turn a poll into a plain text or a reply into a message.
+// Stores a record in one batch with its relations, so that no crash can turn a poll into a plain text or a reply into a
+// plain message.
 
 import { type Bytes, encodeCbor, type SecondBodies, type SecondKind } from '@rockpool/protocol';
 import type { Row, RowWriter } from '../../base/store/row-writer.ts';
@@ -7,9 +8,12 @@ import { entryId } from './entry-id.ts';
 import type { PoolLog } from './pool-log.ts';
 import type { StoreRows } from './stored-logs.ts';
 
-/** What is stored in the batch of a record. */
+/** Describes what is stored in the same batch as a record. */
 export interface RecordBatch {
-  /** Records for the second log, given the id of one of the first. Other devices get them before it. */
+  /**
+   * Returns the records for the second log, given the id of the record in the first log. Other devices receive these
+   * relations before that record.
+   */
   readonly relationsOf?: ((of: Bytes) => readonly RecordContent[]) | undefined;
   readonly rowsOf?: ((entryId: string) => readonly Row[]) | undefined;
 }
@@ -18,7 +22,7 @@ export function relation<K extends SecondKind>(kind: K, body: SecondBodies[K]): 
   return { kind, flags: 0, body: encodeCbor(body) };
 }
 
-/** The first log waits here for the second, so nothing in the queue of the second may wait for the first. */
+/** The first log's queue waits here for the second log's queue, so nothing in the second queue may wait for the first. */
 export function storeInBatch(
   { relationsOf, rowsOf }: RecordBatch,
   second: PoolLog,

@@ -1,6 +1,6 @@
-// Index rows that find records of one pool's first or second logs without reading the logs: by id, by the message that they are
-// about, and by what they are needed for. They are written in the batch of their record. Callers must check the record that a row
-// points to, because it may have changed.
+// Maintains the index rows that find records of one pool's first or second logs without reading the logs: by id, by the
+// message that a record is about, and by a tag that says what the record is needed for. The rows are written in the
+// batch of their record. Callers must check the record that a row points to, because the record may have changed.
 
 import {
   array,
@@ -22,14 +22,15 @@ import { isPartOfMessage, messageOf, monthOf } from './expiring-relations.ts';
 import { KINDS_VERSION } from './second-body.ts';
 
 /**
- * Why a record is read, however old it is: `board` when the whiteboard is opened, `poll` when events are listed, `settled`
- * when all files are needed, the others at each start.
- * - `state`: it has a name, a picture, a rule, a pin or a push subscription, or it changes how other records are read.
- * - `file`: it offers a file or a parcel, or is a whisper or a grant of keys to whispers.
- * - `settled`: [FILE-26] replaces `file` for an old offer for which nothing is left to do.
- * - `root-HEX`: stands beside `settled`, so that the offers of one file are found without reading the others.
- * - `hasSettled`: stands at seq 0 of a log in which offers were settled, so that a start need not list them.
- * - `open`: its body is missing, or it is a retraction that may not have been carried out.
+ * A tag says why a record is read, however old it is. `board` records are read when the whiteboard is opened, `poll`
+ * records when events are listed, `settled` records when all files are needed, and the others at each start.
+ * - `state`: the record has a name, a picture, a rule, a pin or a push subscription, or changes how other records are
+ * read.
+ * - `file`: the record offers a file or a bundle, is a whisper, or has wrapped keys for whispers.
+ * - `settled`: [FILE-26] replaces `file` for an old offer for which nothing remains to be done.
+ * - `root-HEX`: accompanies `settled`, so that the offers of one file are found without reading the other offers.
+ * - `hasSettled`: is set at seq 0 of a log in which offers were settled, so that a start need not list those offers.
+ * - `open`: the record's body is missing, or the record is a retraction that may not have been carried out.
  */
 export type Tag =
   | 'state'
@@ -46,17 +47,17 @@ export interface PlacedOffer {
   readonly root: Bytes;
 }
 
-/** A collision only costs the read of a further offer. */
+/** A short prefix of the root is enough for the tag, because a collision only costs the read of one more offer. */
 const ROOT_BYTES_TAGGED = 4;
 
 export function tagOfRoot(root: Bytes): Tag {
   return `root-${toHex(root.subarray(0, ROOT_BYTES_TAGGED))}`;
 }
 
-/** A change of an existing kind's mark needs a higher number, so that the index is built again. */
+/** These numbers must be raised when the tag of an existing kind changes, so that the index is built again. */
 const VERSIONS = { first: 7, second: 9 + KINDS_VERSION } as const;
 const SECOND_VERSION_OF_020 = 7;
-/** 9, and the version of that release's kinds. */
+/** The value is 9 plus the KINDS_VERSION of release 0.3.0. */
 const SECOND_VERSION_OF_030 = 26_581_013;
 const lengthSchema = map({ v: uint(), length: uint() });
 const TAG_ROW = encodeCbor({ v: 1 });
@@ -70,7 +71,10 @@ export function tagOf({ header, wire }: StoredRecord): Tag | undefined {
   return tag ?? (isState && 'state');
 }
 
-/** Whether a release up to 0.3.0 was the last to open pools with this store. Later ones index a record of their own in each. */
+/**
+ * Resolves with true if a release up to 0.3.0 was the last to open pools with this store. Later releases index a record
+ * of their own in each pool.
+ */
 export async function isStoreBefore040(store: StorePort): Promise<boolean> {
   const isNewer = (await store.list('indexed2/')).some(([, row]) => {
     const decoded = decodeCbor(row, lengthSchema, ROW_BYTES_MAX);
@@ -80,9 +84,12 @@ export async function isStoreBefore040(store: StorePort): Promise<boolean> {
 }
 
 export class RecordIndex {
-  /** True only until the pool closes, because the index is built anew. */
+  /** True if release 0.3.0 wrote the index. The flag lasts only until the pool closes, because the index is then rebuilt. */
   wasOf030 = false;
-  /** By log: the number of records at its start that are in the index. 0.1.0 stored records without indexing them. */
+  /**
+   * For each log key, the number of records at the log's start that are in the index. Release 0.1.0 stored records
+   * without indexing them.
+   */
   readonly lengths = new Map<string, number>();
   readonly #store: StorePort;
   readonly #keys: LogKeys;
@@ -109,7 +116,7 @@ export class RecordIndex {
     return [this.#keys.indexed + logKey, encodeCbor({ v: this.#version, length })];
   }
 
-  /** The rows that add a record to the index. */
+  /** Returns the rows that add a record to the index. */
   rowsOf(record: StoredRecord): readonly Row[] {
     const { id, header } = record;
     const position = encodeCbor([header.device, header.incarnation, header.seq]);
@@ -137,7 +144,7 @@ export class RecordIndex {
     return tags.map((tag) => this.removalOfTag(tag, positionOf(record)));
   }
 
-  /** The rows that exchange an offer's mark `file` for `settled`, or the other way round. */
+  /** Returns the rows that replace an offer's tag `file` with `settled`, or the other way round. */
   settling({ position: [logKey, seq], root }: PlacedOffer, isSettled: boolean): readonly Row[] {
     const rows: Row[] = [
       [this.#keys.tag('file', logKey, seq), isSettled ? undefined : TAG_ROW],
@@ -159,18 +166,21 @@ export class RecordIndex {
     return (await this.#store.list(this.#keys.tags(tag))).map(([key]) => positionIn(key));
   }
 
-  /** The seqs with a mark in one log, among the thousand that begin at `from`, a multiple of 1000. */
+  /** Returns the seqs with a tag in one log, among the thousand seqs that begin at `from`, which must be a multiple of 1000. */
   async taggedFrom(tag: Tag, logKey: string, from: number): Promise<ReadonlySet<number>> {
     const rows = await this.#store.list(this.#keys.tag(tag, logKey, from).slice(0, -3));
     return new Set(rows.map(([key]) => positionIn(key)[1]));
   }
 
-  /** The record with this id, and its edits or previews. */
+  /** Returns the positions of the record with this id, and of its edits and previews. */
   find(id: Bytes): Promise<readonly Position[]> {
     return this.#positionsAt(this.#keys.byId(id));
   }
 
-  /** The notes that expire with the message with this id: those without a date, those of a month, or `all`. */
+  /**
+   * Returns the positions of the relations that expire with the message with this id: the relations without a date,
+   * those of one month, or `all`.
+   */
   relationsTo(id: Bytes, month?: string): Promise<readonly Position[]> {
     return this.#positionsAt(
       month === 'all' ? this.#keys.relationsTo(id) : this.#keys.relationTo(id, undefined, month),
@@ -184,7 +194,10 @@ export class RecordIndex {
     });
   }
 
-  /** Reads the positions of the records with current names that 0.1.0 stored. They serve until the index is complete. */
+  /**
+   * Reads the positions of the records with current names, which release 0.1.0 stored. These positions are used until
+   * the index is complete.
+   */
   async firstReleaseNames(): Promise<readonly Position[]> {
     const row = await this.#store.get(this.#keys.names);
     const decoded = row && decodeCbor(row, firstReleaseNamesSchema, FIRST_RELEASE_NAMES_BYTES_MAX);

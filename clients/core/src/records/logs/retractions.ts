@@ -1,5 +1,5 @@
-// Retractions by the id of the retracted record. They are kept in rows of their own, because the record may arrive, or be
-// read, long after them.
+// Stores retractions by the id of the retracted record. Retractions have their own rows, because the retracted record
+// may arrive, or be read, long after its retraction.
 
 import { type Bytes, decodeCbor, encodeCbor, map, oneOf, toHex } from '@rockpool/protocol';
 import type { StorePort } from '../../base/ports.ts';
@@ -12,7 +12,7 @@ const ROW_BYTES_MAX = 64;
 export class Retractions {
   readonly #prefix: string;
   readonly #writer: RowWriter;
-  /** By record id: who retracted it (users, hex), and whether as an owner of the pool. */
+  /** For each record id, the users (hex ids) who retracted the record, and whether each did so as an owner of the pool. */
   readonly #byId = new Map<string, Map<string, boolean>>();
 
   constructor(writer: RowWriter, pool: Bytes) {
@@ -32,17 +32,20 @@ export class Retractions {
     return this.#byId.size === 0;
   }
 
-  /** False if it was known. */
+  /** Returns false if the retraction was already known. */
   add(of: Bytes, user: string, byOwner: boolean): boolean {
     const id = toHex(of);
     if (!this.#remember(id, user, byOwner)) return false;
     const row = encodeCbor({ v: 1, byOwner: byOwner ? 1 : 0 });
-    // If this fails, the retraction is found again at the next start, because its record is marked.
+    // If the write fails, the retraction is found again at the next start, because its record is tagged in the index.
     this.#writer.putUnawaited(`${this.#prefix}${id}/${user}`, row);
     return true;
   }
 
-  /** The user's retraction counts only as that of an author, or with `isWhole` not at all. False if that changes nothing. */
+  /**
+   * Strips the owner's rights from a user's retraction, or removes the retraction if `isWhole` is true. Returns false
+   * if nothing changes.
+   */
   async undo(of: Bytes, user: string, isWhole: boolean): Promise<boolean> {
     const id = toHex(of);
     const users = this.#byId.get(id);
@@ -62,7 +65,7 @@ export class Retractions {
     return true;
   }
 
-  /** Whether the author of the record with this id, or an owner, retracted it. */
+  /** Returns true if the author of the record with this id, or an owner, has retracted the record. */
   has(id: string, author: string | undefined): boolean {
     const users = this.#byId.get(id);
     if (users === undefined) return false;

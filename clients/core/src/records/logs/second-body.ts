@@ -1,8 +1,10 @@
+// Decodes the bodies of second-log records, and computes a version number for the known kinds.
+
 import { decodeSecondBody, type SecondBody, sha256Bytes, utf8 } from '@rockpool/protocol';
 import { SECOND_KINDS } from '@rockpool/protocol/conversation';
 import type { StoredRecord } from './device-log.ts';
 
-/** Undefined if the record is of a first log, or its body is missing or malformed. */
+/** Returns undefined if the record belongs to a first log, or its body is missing or malformed. */
 export function secondBodyOf({
   header,
   wire,
@@ -14,8 +16,8 @@ export function secondBodyOf({
 }
 
 /**
- * A number that changes with the kinds of second logs and their flags. Rows derived from records carry it, and are rebuilt if it
- * differs, because their writer may not have known all kinds.
+ * This number changes with the kinds of second-log records and their flags. Rows derived from records carry the number,
+ * and are rebuilt if it differs, because the release that wrote them may not have known all kinds.
  */
 export const KINDS_VERSION = versionOf(
   [...SECOND_KINDS]

@@ -1,5 +1,6 @@
-// The first or the second logs of all devices in one pool: their ends in memory, their records and the index in the store.
-// Stored logs have no gaps, so one number says how much of a log is stored. Calls must not overlap.
+// Stores either the first or the second logs of all devices in one pool. The logs' ends are in memory; their records
+// and the index are in the store. Stored logs have no gaps, so one number says how much of a log is stored. Calls must
+// not overlap.
 
 import { equalBytes, NO_RECORD, type WireRecord } from '@rockpool/protocol';
 import { logOf } from '../../base/log.ts';
@@ -23,7 +24,7 @@ import type { PoolLogDeps } from './pool-log-deps.ts';
 import { RecordIndex, tagOf } from './record-index.ts';
 import { StoredRecords } from './stored-records.ts';
 
-/** Stores the rows of new records, so that the caller can put others into their batch. */
+/** Stores the rows of new records. A caller supplies this function to add other rows to the same batch. */
 export type StoreRows = (
   rows: readonly Row[],
   records: readonly StoredRecord[],
@@ -33,9 +34,9 @@ export class StoredLogs {
   readonly byKey = new Map<string, DeviceLog>();
   readonly rows: StoredRecords;
   readonly index: RecordIndex;
-  /** Key of the log that this device currently writes. */
+  /** The key of the log that this device currently writes. */
   ownKey = '';
-  /** The keys of `byKey`, by device (hex). */
+  /** The log keys in `byKey`, grouped by device id (hex). */
   readonly #keysOf = new Map<string, Set<string>>();
   readonly #summaries: LogSummaries;
   readonly #deps: PoolLogDeps;
@@ -64,12 +65,12 @@ export class StoredLogs {
     this.#keysOf.set(device, (this.#keysOf.get(device) ?? new Set<string>()).add(log.key));
   }
 
-  /** The number of logs of a device (hex). */
+  /** Returns the number of logs of a device (hex id). */
   countOf(device: string): number {
     return this.#keysOf.get(device)?.size ?? 0;
   }
 
-  /** The record at each position; undefined where none is held. */
+  /** Returns the record at each position, or undefined where no record is stored. */
   async at(positions: readonly Position[]): Promise<readonly (StoredRecord | undefined)[]> {
     const isOlder = ([logKey, seq]: Position) => seq + 1 < (this.byKey.get(logKey)?.length ?? 0);
     const older = (await this.rows.read(positions.filter(isOlder))).values();
@@ -80,7 +81,7 @@ export class StoredLogs {
     });
   }
 
-  /** The records of a log from seq `from` up to, but without, seq `to`; fewer if the log is or becomes shorter. */
+  /** Reads the records of a log from seq `from` up to, but excluding, seq `to`, or fewer if the log is or becomes shorter. */
   async read(log: DeviceLog, from: number, to: number): Promise<readonly StoredRecord[]> {
     const { length, newest } = log;
     if (from >= Math.min(to, length)) return [];
@@ -108,7 +109,7 @@ export class StoredLogs {
     return { from: start, items: summariesOf(records), recordsRead: records.length };
   }
 
-  /** The summary rows for the pages that these records complete. */
+  /** Returns the summary rows for the pages that these records complete. */
   async #summaryRows(records: readonly StoredRecord[]): Promise<readonly Row[]> {
     const rows: Row[] = [];
     for (const { logKey, header } of records) {
@@ -125,7 +126,7 @@ export class StoredLogs {
     return rows;
   }
 
-  /** Stops before the first record that is missing, or does not continue the one before it. */
+  /** Reads a range of a log, and stops before the first record that is missing or does not continue its predecessor. */
   async #readChained(log: DeviceLog, from: number, to: number): Promise<readonly StoredRecord[]> {
     const start = Math.max(0, from - 1);
     const linked: StoredRecord[] = [];
@@ -139,7 +140,10 @@ export class StoredLogs {
     return linked.slice(from - start);
   }
 
-  /** The store is damaged. What follows the first gap of the log does not count, and is requested from other devices. */
+  /**
+   * Cuts a log at its first gap after the store was damaged. The records after the gap do not count, and are requested
+   * from other devices.
+   */
   async #cutAtGap(log: DeviceLog): Promise<void> {
     let length = 0;
     for (let read = RECORDS_PER_READ; read === RECORDS_PER_READ; length += read) {
@@ -148,14 +152,15 @@ export class StoredLogs {
     await this.cut(log, length);
     this.#deps.onShortened(log);
     if (this.#indexedLength(log) <= length) return;
-    // The rows after the gap stay. Building the index finds the gap again at the next start, unless it is filled by then.
+    // The rows after the gap stay in the store. Building the index finds the gap again at the next start, unless the
+    // gap is filled by then.
     this.index.lengths.set(log.key, length);
     await this.write([this.index.lengthRow(log.key, length)]).catch(
       logOf(this.#deps.platform, 'records').warning('A gap was not noted in the index.'),
     );
   }
 
-  /** The records from seq `length` on do not count any more. Their rows are left to the caller. */
+  /** Shortens a log to `length` records in memory. The caller must deal with the rows of the later records. */
   async cut(log: DeviceLog, length: number): Promise<void> {
     const [newest] = length === 0 ? [] : await this.rows.read([[log.key, length - 1]]);
     Object.assign(log, { length, newest, head: NO_RECORD, poolSeq: 0 });
@@ -167,7 +172,10 @@ export class StoredLogs {
     this.#deps.onCut(log.key, length);
   }
 
-  /** Stores records that continue their logs, in one batch with other rows. If the store refuses it, none counts. */
+  /**
+   * Stores records that continue their logs, in one batch with other rows. If the store refuses the batch, none of the
+   * records counts.
+   */
   async append(
     records: readonly StoredRecord[],
     others: readonly Row[] = [],
@@ -187,12 +195,12 @@ export class StoredLogs {
     }
   }
 
-  /** A log with records that are not in the index. */
+  /** Returns a log with records that are not in the index, if there is such a log. */
   unindexed(): DeviceLog | undefined {
     return [...this.byKey.values()].find((log) => this.#indexedLength(log) < log.length);
   }
 
-  /** Adds the next page of a log to the index, and returns it. */
+  /** Adds the next page of a log to the index, and returns the page's records. */
   async indexPage(log: DeviceLog): Promise<readonly StoredRecord[]> {
     const from = this.#indexedLength(log);
     const records = await this.read(log, from, from + RECORDS_PER_READ);
@@ -239,14 +247,14 @@ export class StoredLogs {
     await this.write([this.rows.hiddenSinceRow(key, undefined)]);
   }
 
-  /** The newest records go first, so that an interruption leaves no gap. */
+  /** The newest records are erased first, so that an interruption leaves no gap. */
   async eraseBetween(logKey: string, from: number, end: number): Promise<void> {
     for (let to = end; to > from; to -= RECORDS_PER_READ) {
       await this.erase(await this.removalOf(logKey, Math.max(from, to - RECORDS_PER_READ), to));
     }
   }
 
-  /** The rows that remove a part of a log. */
+  /** Returns the rows that remove a range of a log. */
   async removalOf(logKey: string, from: number, to: number): Promise<readonly Row[]> {
     const positions = positionsIn(logKey, from, to);
     const records = await this.rows.read(positions);
@@ -272,7 +280,7 @@ export class StoredLogs {
             ...this.index.removalOfSettled(before),
           ];
     const rows = [...this.rows.rowsOf(record), this.#summaries.removalOf(positionOf(record))];
-    // A body that was deleted here is not missing.
+    // A record whose body was deleted here gets no new index rows, so that its body does not count as missing.
     if (record.wire.body === undefined) await Promise.all([this.write(unmarked), this.erase(rows)]);
     else await this.write([...unmarked, ...rows, ...this.index.rowsOf(record)]);
     const log = this.byKey.get(record.logKey);
@@ -286,7 +294,7 @@ export class StoredLogs {
     return this.#deps.writer.putAll(rows);
   }
 
-  /** Like `write`, for rows that had bodies. */
+  /** Writes rows like `write`, and also erases their former content, because the rows had bodies. */
   async erase(rows: readonly Row[]): Promise<void> {
     await Promise.all(new Set(rows.map(([key, value]) => this.#deps.writer.erase(key, value))));
   }

@@ -1,4 +1,4 @@
-// The rows of one pool's first or second logs.
+// Reads and encodes the store rows of one pool's first or second logs.
 
 import {
   type Bytes,
@@ -35,7 +35,7 @@ const ownLogSchema = map({ v: oneOf(1), incarnation: bytes(INCARNATION_BYTES) })
 export class StoredRecords {
   readonly #store: StorePort;
   readonly #keys: LogKeys;
-  /** By the key of their row. */
+  /** The arrival times of records that were dated too far ahead, by the key of their row. */
   readonly #arrivals = new Map<string, number>();
 
   constructor(store: StorePort, keys: LogKeys) {
@@ -43,7 +43,7 @@ export class StoredRecords {
     this.#keys = keys;
   }
 
-  /** Finds the logs by their last rows. To be called before anything else is read. */
+  /** Finds the logs by their last rows. Must be called before anything else is read. */
   async load(): Promise<readonly DeviceLog[]> {
     for (const [key, row] of await this.#store.list(this.#keys.arrivals)) {
       const decoded = decodeCbor(row, timeSchema, ROW_BYTES_MAX);
@@ -63,7 +63,7 @@ export class StoredRecords {
     });
   }
 
-  /** The record at each position; undefined where the row is missing or damaged. */
+  /** Returns the record at each position, or undefined where the row is missing or damaged. */
   async read(positions: readonly Position[]): Promise<readonly (StoredRecord | undefined)[]> {
     const keys = positions.map((position) => this.#keys.record(...position));
     const found = [...requestsFor(keys)].map(async ([prefix, only]): Promise<readonly Row[]> => {
@@ -73,14 +73,14 @@ export class StoredRecords {
     return positions.map((position, at) => this.#decode(position, rows.get(keys[at] ?? '')));
   }
 
-  /** The rows that store a record. */
+  /** Returns the rows that store a record. */
   rowsOf(record: StoredRecord): readonly Row[] {
     const position = positionOf(record);
     const row: Row = [this.#keys.record(...position), encodeCbor(record.wire)];
     return [row, ...this.#arrivalRows(position, record.arrivedMs)];
   }
 
-  /** The rows that remove a record. */
+  /** Returns the rows that remove a record. */
   removalOf(position: Position): readonly Row[] {
     return [[this.#keys.record(...position), undefined], ...this.#arrivalRows(position, undefined)];
   }
@@ -92,7 +92,7 @@ export class StoredRecords {
     return [[key, encodeCbor({ v: 1, ms })]];
   }
 
-  /** The incarnation that this device writes; undefined if it has not written yet. */
+  /** Returns the incarnation that this device writes, or undefined if the device has not written yet. */
   async readOwnIncarnation(): Promise<Bytes | undefined> {
     const row = await this.#store.get(this.#keys.ownLog);
     const own = row && decodeCbor(row, ownLogSchema, ROW_BYTES_MAX);
@@ -103,7 +103,7 @@ export class StoredRecords {
     return [this.#keys.ownLog, encodeCbor({ v: 1, incarnation })];
   }
 
-  /** The time at which this device hid the records after the end of a log. They are deleted some weeks later. */
+  /** Returns the time at which this device hid the records after the end of a log. Those records are deleted some weeks later. */
   async readHiddenSince(logKey: string): Promise<number | undefined> {
     const row = await this.#store.get(this.#keys.hidden(logKey));
     const since = row && decodeCbor(row, timeSchema, ROW_BYTES_MAX);

@@ -1,5 +1,5 @@
-// [REC-15] The records that this device accepted before it learned that their log ends earlier. They stay, but are not
-// passed on, until a ruling keeps or disowns them.
+// [REC-15] Tracks unconfirmed records, which this device accepted before it learned that their log ends earlier. Such
+// records stay, but are not passed on, until a ruling keeps or disowns them.
 
 import { equalBytes, type WireRecord } from '@rockpool/protocol';
 import { meaningOf } from '@rockpool/protocol/conversation';
@@ -11,27 +11,30 @@ import type { End, LogEnds } from './log-ends.ts';
 export interface UnconfirmedRecordsDeps extends ForksDeps {
   readonly ends: LogEnds;
   logs(): Iterable<DeviceLog>;
-  /** Reads from the store, without any effect. */
+  /** Reads records from the store, without any side effect. */
   read(logKey: string, from: number, to: number): Promise<readonly StoredRecord[]>;
-  /** Whether the record was written after its device was shut out. */
+  /** Returns true if the record was written after its device was revoked. */
   isTooLate(record: StoredRecord): boolean;
-  /** Takes back what a disowned record has deleted. */
+  /** Restores what a disowned record has deleted. */
   undo(record: StoredRecord): Promise<void>;
 }
 
 interface Tail {
   readonly from: number;
   readonly isDisowned: boolean;
-  /** The log held here differs from the one that the end names, so its author has signed two. No ruling keeps its tail. */
+  /**
+   * True if the log stored here differs from the log that the end names, so its author has signed two branches. No
+   * ruling keeps the tail of such a log.
+   */
   readonly isForked: boolean;
   readonly hasContent: boolean;
 }
 
 export class UnconfirmedRecords {
   readonly #deps: UnconfirmedRecordsDeps;
-  /** By log. */
+  /** The unconfirmed tails, by log key. */
   readonly #tails = new Map<string, Tail>();
-  /** By log: the end against which the log was last checked. */
+  /** For each log key, the end against which the log was last checked. */
   readonly #checked = new Map<string, string>();
   readonly #forks: Forks;
 
@@ -40,24 +43,27 @@ export class UnconfirmedRecords {
     this.#forks = new Forks(deps);
   }
 
-  /** Whether the branch that the end of this log names is needed, from its first record on. */
+  /** Returns true if the branch that this log's end names is needed, from its first record on. */
   seeksBranchOf(logKey: string): boolean {
     return this.#forks.isSought(logKey);
   }
 
-  /** Reads received records. Resolves with whether they confirm the beginning of a forked log, so that `update` is due. */
+  /**
+   * Reads received records. Resolves with true if the records confirm the beginning of a forked log, so that `update`
+   * must be called.
+   */
   async followBranches(wires: readonly WireRecord[]): Promise<boolean> {
     const found = await this.#forks.follow(wires);
     for (const logKey of found) this.#checked.delete(logKey);
     return found.length > 0;
   }
 
-  /** The seq of the first unconfirmed record of a log; infinite if it has none. */
+  /** Returns the seq of a log's first unconfirmed record, or Infinity if the log has no such record. */
   from(logKey: string): number {
     return this.#tails.get(logKey)?.from ?? Number.POSITIVE_INFINITY;
   }
 
-  /** The logs on which a person should rule, with their lengths here. */
+  /** Returns the logs on which a person should rule, with their lengths on this device. */
   awaitingRuling(): readonly LogLength[] {
     if (this.#tails.size === 0) return [];
     return [...this.#deps.logs()].flatMap(({ key, length }): LogLength[] => {
@@ -91,8 +97,9 @@ export class UnconfirmedRecords {
   }
 
   /**
-   * The end before the first record that a device wrote after its removal; undefined if there is none. The chain may end the logs
-   * of a lost device much later, or never, and until then other devices refuse such records.
+   * Returns the end before the first record that a device wrote after its removal, or undefined if there is no such
+   * record. The chain may end the logs of a lost device much later, or never, and until then other devices refuse such
+   * records.
    */
   async #endInTime({ key, length, newest }: DeviceLog): Promise<End | undefined> {
     const { isTooLate, read } = this.#deps;
@@ -105,7 +112,7 @@ export class UnconfirmedRecords {
     return { count: header.seq, id: header.previous };
   }
 
-  /** The log's rows from this seq on are hidden, so others may come in their places. */
+  /** Must be called when a log's rows from this seq on are hidden, because other records may then take their positions. */
   onCut(logKey: string, length: number): void {
     if (length <= this.from(logKey)) this.#tails.delete(logKey);
   }
@@ -114,13 +121,13 @@ export class UnconfirmedRecords {
     const { key, length } = log;
     if (length < end.count) return undefined;
     const [last] = end.count === 0 ? [] : await this.#deps.read(key, end.count - 1, end.count);
-    // Only a removal can show a fork. If a `closed` record names another history, its device was rolled back, and the beginning
-    // of the log is still its own.
+    // Only a removal can show a fork. If a `closed` record names a different history, the record's device was rolled
+    // back, and the beginning of the log is still that device's own.
     const isRemoved = this.#deps.ends.removalEndOf(key) !== undefined;
     const isForked = isRemoved && last !== undefined && !equalBytes(last.id, end.id);
     const from = isForked ? await this.#forks.sharedCount(key, end) : end.count;
     if (from === length) return undefined;
-    // Set before the records are read again, so that their authors no longer count as owners.
+    // The tail is set before its records are read again, so that their authors no longer count as owners.
     this.#tails.set(key, { from, isDisowned, isForked, hasContent: true });
     let hasContent = false;
     for (let at = from; at < length; at += RECORDS_PER_READ) {

@@ -1,4 +1,4 @@
-// Checks whether a record may be the next of its log. Pure; the caller verifies the signature.
+// Checks whether a record may be the next record of its log. The functions are pure; the caller verifies the signature.
 
 import {
   type AnyHeader,
@@ -18,17 +18,20 @@ import type { End } from './log-ends.ts';
 /** What the pool's verified chain says about a record's author. */
 export interface RecordContext {
   readonly pool: Bytes;
-  /** Hash of the pool's chain link with this seq; undefined if the link is not stored here. */
+  /** Returns the hash of the pool's chain entry with this seq, or undefined if the entry is not stored here. */
   headAt(seq: number): Bytes | undefined;
-  /** Seq of the link with which the device's owner joined; undefined if no member is known to own the device. */
+  /**
+   * Returns the seq of the chain entry with which the device's user joined, or undefined if no member is known to own
+   * the device.
+   */
   joinedSeq(device: Bytes): number | undefined;
-  /** Whether a record that the device wrote at that time counts where no end is known. */
+  /** Returns true if a record that the device wrote at this time counts, in a log for which no end is known. */
   mayGrow(device: Bytes, timeMs: number): boolean;
-  /** Where the log ends; undefined while it may grow. What follows is hidden and not passed on. */
+  /** Returns where the log ends, or undefined while it may grow. Records beyond the end are hidden and not passed on. */
   endOf(logKey: string): End | undefined;
 }
 
-/** After a `RECORD_CHAIN` refusal the record may become valid, once the missing links or records have arrived. */
+/** After a `RECORD_CHAIN` refusal the record may become valid, once the missing chain entries or records have arrived. */
 export function validateRecord(
   signed: SignedRecord<AnyHeader>,
   wire: WireRecord,
@@ -54,7 +57,7 @@ export function validateRecord(
   return validateInPool(signed, wire, log.key, context);
 }
 
-/** Checks everything about a record but its place in the log. */
+/** Checks everything about a record except its position in the log. */
 export function validateInPool(
   signed: SignedRecord<AnyHeader>,
   wire: WireRecord,
@@ -92,7 +95,7 @@ export function validateInPool(
   return validateBody(signed, wire);
 }
 
-/** Salt and body may both be missing. If present, they must match the signed hash. */
+/** Salt and body may both be missing. If they are present, they must match the signed hash. */
 export function validateBody(
   { header }: SignedRecord<AnyHeader>,
   { salt, body }: WireRecord,
@@ -104,7 +107,8 @@ export function validateBody(
   if (!equalBytes(recordContent(salt, body), header.content)) {
     return refuse('RECORD_BODY', 'the content of the record does not match the signed hash');
   }
-  // Second logs also carry what only newer versions can read.
+  // The body of a second-log record is not decoded, because second logs also carry records that only newer versions can
+  // read.
   if (header.flags !== undefined) return { ok: true, value: undefined };
   const decoded = decodeRecordBody(header.kind, body);
   return decoded.ok ? { ok: true, value: undefined } : refuse('RECORD_BODY', decoded.detail);

@@ -1,5 +1,6 @@
-// [CLI-40] Remembers which stored records count only by the signature of a later one. An id does not cover the signature, so theirs
-// may be invalid, and another device would hold that against this one. Calls must not overlap.
+// [CLI-40] Remembers which stored records were accepted only on the signature of a later record. A record's id does not
+// cover its signature, so the signatures of those records may be invalid, and another device would blame this device
+// for passing them on. Calls must not overlap.
 
 import {
   decodeAnyRecord,
@@ -20,7 +21,10 @@ import type { PoolLogDeps } from './pool-log-deps.ts';
 import type { StoredLogs } from './stored-logs.ts';
 
 const ROW_BYTES_MAX = 256;
-/** All such records of a log are from seq `from` up to, but without, seq `to`. `spoiled`: one had an invalid signature. */
+/**
+ * All unverified records of a log lie from seq `from` up to, but excluding, seq `to`. `spoiled` means that one of them
+ * had an invalid signature.
+ */
 const spanSchema = map({ v: oneOf(1), from: uint(), to: uint() }, { spoiled: oneOf(1) });
 type Span = SchemaType<typeof spanSchema>;
 const NONE: Span = { v: 1, from: 0, to: 0 };
@@ -30,7 +34,10 @@ export class VouchedRecords {
   readonly #deps: PoolLogDeps;
   readonly #stored: StoredLogs;
   readonly #prefix: string;
-  /** By the key of their row. They are read when first needed, so that opening a pool costs nothing. */
+  /**
+   * The unverified spans, by the key of their row. They are read when first needed, so that they add no cost to opening
+   * a pool.
+   */
   #spans: Map<string, Span> | undefined;
 
   constructor(deps: PoolLogDeps, stored: StoredLogs) {
@@ -43,7 +50,7 @@ export class VouchedRecords {
     return this.#mayHave(logKey) && (await this.#spanOf(logKey)).spoiled === undefined;
   }
 
-  /** Returns the row that must be written in one batch with these records. */
+  /** Marks a range of a log as unverified. Returns the row that must be written in one batch with those records. */
   async add(logKey: string, from: number, to: number): Promise<Row> {
     const span = await this.#spanOf(logKey);
     const before = span.from < span.to ? span : { from, to };
@@ -54,7 +61,10 @@ export class VouchedRecords {
     });
   }
 
-  /** Verifies what is unverified among these consecutive records. If that fails, their log is cut before its first invalid one. */
+  /**
+   * Verifies the unverified signatures among these consecutive records. If a signature is invalid, the log is cut
+   * before its first invalid record, and the result is false.
+   */
   async verify(records: readonly StoredRecord[]): Promise<boolean> {
     const log = this.#stored.byKey.get(records[0]?.logKey ?? '');
     if (log === undefined || !this.#mayHave(log.key)) return true;
@@ -69,7 +79,8 @@ export class VouchedRecords {
     if (from > span.from && to < span.to) return true;
     const rest = from === span.from ? { ...span, from: to } : { ...span, to: from };
     const row = this.#set(log.key, rest);
-    // Without this row the records are only verified again, so a single record is not worth a write, and nobody waits for one.
+    // Without this row the records are merely verified again, so a single record is not worth a write, and the write is
+    // not awaited.
     if (due.length === 1 && rest.from < rest.to) return true;
     this.#stored
       .write([row])
@@ -77,7 +88,10 @@ export class VouchedRecords {
     return true;
   }
 
-  /** Second logs have retractions and rules, whose effects no cut could take back. */
+  /**
+   * Only first logs may have unverified records, because second logs have retractions and rules, whose effects no cut
+   * could undo.
+   */
   #mayHave(logKey: string): boolean {
     return this.#deps.which === 'first' && logKey !== this.#stored.ownKey;
   }
@@ -85,7 +99,8 @@ export class VouchedRecords {
   async #firstSpoiled(records: readonly StoredRecord[]): Promise<StoredRecord | undefined> {
     const valid = await Promise.all(
       records.map(({ header, wire }) => {
-        // A key that is not known here any more must not cost a log its records.
+        // A record whose signing key is no longer known here counts as valid, so that its log does not lose records for
+        // that reason.
         if (this.#deps.signingPoint(header.device) === undefined) return true;
         const signed = decodeAnyRecord(wire.record);
         return signed.ok && isSigned(this.#deps, signed.value);
@@ -94,7 +109,7 @@ export class VouchedRecords {
     return records[valid.indexOf(false)];
   }
 
-  /** Leaves the log as if each signature had been verified on arrival, and asks other devices for the rest. */
+  /** Cuts the log to what it would be if each signature had been verified on arrival, and asks other devices for the rest. */
   async #cut(log: DeviceLog, span: Span): Promise<void> {
     logOf(this.#deps.platform, 'records').warn('A stored record has an invalid signature.');
     await this.#stored.write([this.#set(log.key, { ...span, spoiled: 1 })]);

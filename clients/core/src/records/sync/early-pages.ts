@@ -1,5 +1,5 @@
-// Asks other devices for the newest pages of long logs, so that people see them before everything older has arrived. Each
-// page is asked from one device, and from the next one if that sends nothing valid.
+// Asks other devices for the newest pages of long logs, so that users see those pages before all older records have
+// arrived. Each page is requested from one device, and from the next device if the first sends nothing valid.
 
 import { decodeAnyRecord, type WireRecord } from '@rockpool/protocol';
 import type { Scope } from '../../base/scope.ts';
@@ -23,7 +23,7 @@ interface Question {
 
 export class EarlyPages {
   readonly #deps: EarlyPagesDeps;
-  /** Logs of which pages may be missing. The newest pages of all come before any older one. */
+  /** The logs of which pages may be missing. The newest pages of all logs are requested before any older page. */
   readonly #queue = new Set<string>();
   readonly #asked = new Map<string, Question>();
 
@@ -31,17 +31,17 @@ export class EarlyPages {
     this.#deps = deps;
   }
 
-  /** To be called when these logs have grown, here or on another device. */
+  /** Must be called when these logs have grown, on this device or on another. */
   ask(logKeys: Iterable<string>): void {
     if (this.#deps.scope.isClosed || this.#deps.early.isFull) return;
     for (const key of logKeys) this.#queue.add(key);
     for (const key of this.#queue) {
-      // The answer queues this log again.
+      // A log with a pending request can leave the queue, because the answer queues the log again.
       if (this.#asked.has(key) || !this.#mustWait(key)) this.#queue.delete(key);
     }
   }
 
-  /** Asks for a page if one is missing. True if every device that has the page must answer other requests first. */
+  /** Requests a page if a page is missing. Returns true if every device that has the page must answer other requests first. */
   #mustWait(key: string): boolean {
     let isBusy = false;
     for (const sync of this.#deps.peers()) {

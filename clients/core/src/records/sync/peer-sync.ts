@@ -1,5 +1,5 @@
-// Sends one connected device the records that it lacks. Its vectors say how much of each log it stores; later
-// records are read from the store and sent once, in pages, as the channel has room.
+// Sends one connected device the records that it lacks. The device's vectors say how much of each log it stores; later
+// records are read from the store and sent once, in pages, as the channel has space.
 
 import {
   type Bytes,
@@ -25,61 +25,61 @@ import {
 import { type LogLength, logIdOf, type Position, type StoredRecord } from '../logs/device-log.ts';
 import type { LogReader } from '../logs/log-reader.ts';
 
-/** Record bytes per frame. The rest of its 64 KiB is for CBOR keys and lengths. */
+/** A frame carries at most this many bytes of records. The rest of the frame's 64 KiB is for CBOR keys and lengths. */
 const PAGE_BYTES_MAX = 60 * 1024;
 const RECORD_OVERHEAD_BYTES = 128;
 
 export interface SentLogs extends Pick<LogReader, 'read' | 'find'> {
-  /** The number of confirmed records, which may be sent. */
+  /** Returns the number of a log's confirmed records, which may be sent. */
   lengthOf(key: string): number;
-  /** The length of the log here, with its unconfirmed records. */
+  /** Returns the length of the log on this device, including its unconfirmed records. */
   storedLength(key: string): number;
-  /** By log: the seq of the first record whose body this device awaits. */
+  /** Returns, for each log key, the seq of the first record whose body this device awaits. */
   awaited(): ReadonlyMap<string, number>;
   looseOf(key: string): readonly StoredRecord[];
-  /** The records as the device gets them: some may be without their bodies. */
+  /** Returns the records as they are sent to the peer, which may get some records without their bodies. */
   asSent(records: readonly StoredRecord[]): Promise<readonly StoredRecord[]>;
 }
 
 export class PeerSync {
   readonly peer: Peer;
-  /** The first vector has arrived. Nothing may be sent before it. */
+  /** True once the peer's first vector has arrived. No records may be sent before that vector. */
   isReady = false;
-  /** Logs of which the device sent no valid page. It is not asked again. */
+  /** The logs for which the peer sent no valid page. The peer is not asked for pages of these logs again. */
   readonly logsWithoutPages = new Set<string>();
-  /** Number of pages that the device was asked for and has not sent. */
+  /** The number of pages that the peer was asked for and has not sent. */
   pagesAsked = 0;
-  /** By log: how long it was here when the device was last asked for it. */
+  /** For each log key, the log's local length at the time when the peer was last asked for the log. */
   readonly wantedAt = new Map<string, number>();
-  /** Number of its frames of records that wait to be verified and stored. */
+  /** The number of the peer's record frames that wait to be verified and stored. */
   framesUnstored = 0;
   readonly #logs: SentLogs;
   readonly #storedLengths = new Map<string, number>();
-  /** The logs that were longer on the device than here, when that was last compared. */
+  /** The logs that were longer on the peer than on this device at the last comparison. */
   readonly #ahead = new Set<string>();
   readonly #sentLengths = new Map<string, number>();
   readonly #queuedLogs = new Set<string>();
-  /** The logs whose loose records the device may lack. */
+  /** The logs whose loose records the peer may lack. */
   readonly #queuedLoose = new Set<string>();
-  /** The loose records that either side has sent. One that gets its body is another object. */
+  /** The loose records that either side has sent. A record that gets its body becomes a new object, and so is sent again. */
   readonly #sharedLoose = new WeakSet<StoredRecord>();
   readonly #askedBodies = new Set<string>();
-  /** By log: the seq of the first record whose body the device awaits. */
+  /** For each log key, the seq of the first record whose body the peer awaits. */
   #awaitedThere: ReadonlyMap<string, number> = new Map();
-  /** The bodies that this device awaits, as the other one was last told. */
+  /** The bodies that this device awaits, as last reported to the peer. */
   #awaitedTold: ReadonlyMap<string, number> = new Map();
-  /** Pages that the device asked for, by log: the seq before which they end. */
+  /** The pages that the peer has asked for. Each log key maps to the seq before which the page ends. */
   readonly #wantedPages = new Map<string, number>();
   readonly #wantedBodies: Bytes[] = [];
-  /** The ids (hex) of the bodies that the device has asked for in vain. It asks only once. */
+  /** The ids (hex) of the bodies that the peer has asked for in vain. They are remembered because the peer asks only once. */
   readonly #unanswered = new Set<string>();
   readonly #clock: Pick<Clock, 'after'>;
   #cancelTimeout: (() => void) | undefined;
-  /** One frame is read at a time. `again`: more may have become due meanwhile. */
+  /** Only one frame is read from the store at a time. `again` means that more records may have become due meanwhile. */
   #state: 'idle' | 'sending' | 'again' | 'stopped' = 'idle';
   /**
-   * The ends of frames that the device has not confirmed yet. It may verify records more slowly than the
-   * network delivers them.
+   * The ends of the frames that the peer has not confirmed yet. They are tracked because the peer may verify records
+   * more slowly than the network delivers them.
    */
   #unconfirmed: { readonly key: string; readonly next: number }[] = [];
 
@@ -89,7 +89,7 @@ export class PeerSync {
     this.#logs = logs;
   }
 
-  /** The logs that are longer on the device. */
+  /** Returns the logs that are longer on the peer than on this device. */
   longerLogs(): readonly string[] {
     for (const key of this.#ahead) this.#compare(key);
     return [...this.#ahead];
@@ -109,8 +109,8 @@ export class PeerSync {
   }
 
   /**
-   * Handles a vector. An entry that repeats a length requests the records after it again; returns the keys of
-   * these logs.
+   * Handles a vector. An entry that repeats a length requests the records after that length again; the keys of such
+   * logs are returned.
    */
   onVector(lengths: readonly LogLength[]): readonly string[] {
     this.isReady = true;
@@ -131,25 +131,31 @@ export class PeerSync {
     return requestedAgain;
   }
 
-  /** The log was cut here, so other records may come in the places of those that were sent. */
+  /**
+   * Forgets what was sent of a log that was cut on this device, because other records may take the positions of the
+   * sent records.
+   */
   forgetSent(key: string): void {
     this.#sentLengths.delete(key);
     this.#compare(key);
   }
 
-  /** Marks records as stored on the device, because it sent them. */
+  /** Marks records as stored on the peer, because the peer sent them. */
   markStored(key: string, next: number): void {
     if (next > this.storedLength(key)) this.#storedLengths.set(key, next);
   }
 
-  /** Sends the missing records of these logs, now or as the channel drains. */
+  /** Sends the missing records of these logs, at once or as the channel drains. */
   sendLogs(keys: Iterable<string>): void {
     if (!this.isReady) return;
     for (const key of keys) this.#queuedLogs.add(key);
     this.pump();
   }
 
-  /** [CLI-22] Sends the loose records of these logs that the device lacks. `sentByIt` need not go back. */
+  /**
+   * [CLI-22] Sends the loose records of these logs that the peer lacks. The records in `sentByIt` came from the peer,
+   * and are not sent back.
+   */
   sendLoose(keys: Iterable<string>, sentByIt: readonly StoredRecord[] = []): void {
     if (!this.isReady) return;
     for (const record of sentByIt) this.#sharedLoose.add(record);
@@ -157,13 +163,13 @@ export class PeerSync {
     if (this.#queuedLoose.size > 0) this.pump();
   }
 
-  /** Sends what is due, as far as the channel has room. */
+  /** Sends the queued records, as far as the channel has space. */
   pump(): void {
     if (this.#state === 'sending') this.#state = 'again';
     if (this.#state !== 'idle') return;
     this.#state = 'sending';
     void this.#sendDue()
-      // What could not be read stays queued.
+      // A failed read is ignored, because the records that could not be read stay queued.
       .catch(() => {})
       .then(() => {
         const isDue = this.#state === 'again';
@@ -180,7 +186,7 @@ export class PeerSync {
     return this.#state !== 'stopped' && this.peer.controlBufferedBytes <= CONTROL_BUFFER_HIGH_BYTES;
   }
 
-  /** Sends one page of each log in turn, so that short logs do not wait for long ones. */
+  /** Sends one page of each log in rotation, so that short logs do not wait for long logs. */
   async #sendDue(): Promise<void> {
     await this.#sendWanted();
     for (const key of this.#queuedLogs) {
@@ -192,14 +198,14 @@ export class PeerSync {
       if (this.#isWaiting() || !this.#hasSpace) return;
       const records = await this.#readPage(key, from);
       if (records.length === 0) continue;
-      // A vector may have arrived meanwhile.
+      // The position is checked again, because a vector may have arrived during the read.
       if (from === this.#nextSeq(key)) {
         if (!this.peer.send({ type: 'records', records })) return;
         this.#sentLengths.set(key, from + records.length);
         this.#unconfirmed.push({ key, next: from + records.length });
         if (!this.#storedLengths.has(key)) this.#storedLengths.set(key, 0);
       }
-      // The loop comes to this log again after all others.
+      // The log moves to the end of the queue, so that the loop returns to it after all other logs.
       this.#queuedLogs.delete(key);
       this.#queuedLogs.add(key);
       await this.#sendWanted();
@@ -207,7 +213,7 @@ export class PeerSync {
     if (this.#queuedLoose.size > 0) await this.#sendLoose();
   }
 
-  /** The newest page goes first, because in a log that has ended each record vouches for the one before it. */
+  /** The newest page is sent first, because in a log that has ended each record vouches for its predecessor. */
   async #sendLoose(): Promise<void> {
     for (const key of this.#queuedLoose) {
       if (!this.#hasSpace) return;
@@ -226,7 +232,7 @@ export class PeerSync {
     return Math.max(this.storedLength(key), this.#sentLengths.get(key) ?? 0);
   }
 
-  /** Reads a few records first, because one large record fills a frame. */
+  /** Reads only a few records at first, because one large record can fill a frame. */
   async #readPage(key: string, from: number): Promise<readonly WireRecord[]> {
     const middle = from + RECORDS_PER_SHORT_READ;
     const first = await this.#logs.read(key, from, middle);
@@ -236,25 +242,25 @@ export class PeerSync {
     return firstPage([...first, ...others]);
   }
 
-  /** Whether too many frames are unconfirmed to send more. */
+  /** Returns true if so many frames are unconfirmed that no more may be sent. */
   #isWaiting(): boolean {
     if (this.#unconfirmed.length < FRAMES_UNCONFIRMED_MAX) return false;
     const [oldest] = this.#unconfirmed;
     this.#cancelTimeout ??= this.#clock.after(CONFIRMATION_TIMEOUT_MS, () => {
       this.#cancelTimeout = undefined;
-      // Refused records are never confirmed.
+      // The wait ends after a timeout, because refused records are never confirmed.
       if (this.#unconfirmed[0] === oldest) this.#unconfirmed = [];
       this.pump();
     });
     return true;
   }
 
-  /** Allows asking for the same bodies again, because the device may answer differently now. */
+  /** Allows asking for the same bodies again, because the peer's answer may have changed. */
   forgetAskedBodies(): void {
     this.#askedBodies.clear();
   }
 
-  /** Asks for some of these bodies that it was not asked for yet. Returns their ids. */
+  /** Asks the peer for some of these bodies that it has not been asked for yet. Returns the ids of the requested bodies. */
   askForBodies(missing: readonly Bytes[]): readonly Bytes[] {
     if (!this.isReady) return [];
     const ids = missing.filter((id) => !this.#askedBodies.has(toHex(id)));
@@ -264,7 +270,7 @@ export class PeerSync {
     return next.length > 0 && this.peer.send({ type: 'bodies', ids: next }) ? next : [];
   }
 
-  /** [CLI-21] Tells the device which bodies this one awaits, if that has changed. */
+  /** [CLI-21] Tells the peer which bodies this device awaits, if that has changed. */
   tellAwaited(): void {
     const [before, now] = [this.#awaitedTold, this.#logs.awaited()];
     if (now === before) return;
@@ -274,14 +280,14 @@ export class PeerSync {
     this.peer.send({ type: 'awaited', logs: logs.slice(0, VECTOR_ENTRIES_MAX) });
   }
 
-  /** Returns the lengths of the logs in which the device awaited bodies before. */
+  /** Records which bodies the peer awaits. Returns the peer's lengths of the logs in which it awaited bodies before. */
   onAwaited(firsts: readonly Position[]): readonly LogLength[] {
     const before = [...this.#awaitedThere.keys()];
     this.#awaitedThere = new Map(firsts);
     return before.map((key) => [key, this.storedLength(key)]);
   }
 
-  /** These lengths of the device's logs, cut before the first body that it awaits. */
+  /** Returns these lengths of the peer's logs, each cut before the first body that the peer awaits. */
   readable(lengths: readonly LogLength[]): readonly LogLength[] {
     if (this.#awaitedThere.size === 0) return lengths;
     return lengths.map(([key, length]) => [
@@ -290,33 +296,33 @@ export class PeerSync {
     ]);
   }
 
-  /** Asks for what the device has of these logs, and has not sent yet. */
+  /** Asks the peer for the records of these logs that it has and has not sent yet. */
   want(keys: readonly string[]): void {
     for (let at = 0; at < keys.length; at += VECTOR_ENTRIES_MAX) {
       this.peer.send({ type: 'want', logs: keys.slice(at, at + VECTOR_ENTRIES_MAX).map(logIdOf) });
     }
   }
 
-  /** Asks for the newest page of a log, or the one before a seq. False if the connection is closed. */
+  /** Asks for the newest page of a log, or for the page before a seq. Returns false if the connection is closed. */
   askForPage(key: string, page: { readonly before?: number }): boolean {
     const [device, incarnation] = logIdOf(key);
     return this.peer.send({ type: 'page', device, incarnation, ...page });
   }
 
-  /** Queues a page that the device asked for. It is sent before all other history. */
+  /** Queues a page that the peer has asked for. The page is sent before all other history. */
   onPageWanted(key: string, before = Number.POSITIVE_INFINITY): void {
     if (this.#wantedPages.size >= PAGES_ASKED_MAX) return;
     this.#wantedPages.set(key, before);
     this.pump();
   }
 
-  /** Queues bodies that the device asked for. It can ask others for those beyond the limit. */
+  /** Queues bodies that the peer has asked for. Requests beyond the limit are dropped, because the peer can ask other devices. */
   onBodiesWanted(ids: readonly Bytes[]): void {
     if (this.#wantedBodies.length < MISSING_BODIES_MAX) this.#wantedBodies.push(...ids);
     this.pump();
   }
 
-  /** These bodies may have just come here. Those that the device has asked for before go on to it. */
+  /** Must be called when these bodies may have just arrived. The bodies that the peer has asked for earlier are sent on to it. */
   onBodiesCame(ids: readonly Bytes[]): void {
     const wanted = ids.filter((id) => this.#unanswered.delete(toHex(id)));
     if (wanted.length > 0) this.onBodiesWanted(wanted);
@@ -347,12 +353,15 @@ export class PeerSync {
     }
   }
 
-  /** [CLI-21] A record without its body tells a device that awaits it that the body will not come from here. */
+  /**
+   * [CLI-21] A record is also sent without its body if the peer awaits that body, which tells the peer that the body
+   * will not come from this device.
+   */
   #isAnswer({ logKey, header, wire }: StoredRecord): boolean {
     return wire.body !== undefined || header.seq >= (this.#awaitedThere.get(logKey) ?? Infinity);
   }
 
-  /** The ids of those records that the device was asked for, and has sent without their bodies. */
+  /** Returns the ids of the records whose bodies the peer was asked for, but which it has sent without their bodies. */
   refusedBodies(records: readonly WireRecord[]): readonly Bytes[] {
     if (this.#askedBodies.size === 0) return [];
     const bare = records.filter(({ body }) => body === undefined);
@@ -367,14 +376,14 @@ export class PeerSync {
   }
 }
 
-/** Leaves out records that cannot be decoded. */
+/** Returns the records' ids, and leaves out records that cannot be decoded. */
 export function idsOf(records: readonly WireRecord[]): readonly Bytes[] {
   return records
     .map(({ record }) => decodeAnyRecord(record))
     .flatMap((signed) => (signed.ok ? [recordHash(signed.value.headerBytes)] : []));
 }
 
-/** As many of the records as fit into one frame. */
+/** Returns as many of the first records as fit into one frame. */
 export function firstPage(records: readonly StoredRecord[]): readonly WireRecord[] {
   const page: WireRecord[] = [];
   let pageBytes = 0;

@@ -40,22 +40,25 @@ import { WantedLogs } from './wanted-logs.ts';
 
 export interface PoolSyncDeps {
   readonly scope: Pick<Scope, 'after' | 'isClosed'>;
-  /** Tells the servers' time. Its timers are those of the scope. */
+  /** This clock tells the servers' time. Its timers belong to the scope. */
   readonly clock: Clock;
   readonly log: PoolLogs;
-  /** The records as a device (hex) gets them: some may be without their bodies. */
+  /** Returns the records as they are sent to a device (hex id), which may get some records without their bodies. */
   sentTo(device: string, records: readonly StoredRecord[]): Promise<readonly StoredRecord[]>;
   /** Reads the chains again. Resolves when records can be validated again. */
   refreshChains(): Promise<void>;
-  /** Whether this device (hex) wrote the log, with any of its keys. If the writer has ended, any device of that person counts. */
+  /**
+   * Returns true if the device (hex id) wrote the log, with any of its keys. If the writing device is out of use, any
+   * device of the same user counts.
+   */
   isAuthor(device: string, logKey: string): boolean;
-  /** A device reported how much of these logs it stores, up to the first body that it awaits. */
+  /** Called when a device has reported how much of these logs it stores, counted up to the first body that it awaits. */
   onStored(device: string, lengths: readonly LogLength[]): void;
-  /** A device (hex) has sent records that contradict stored ones, or that their author has not signed. */
+  /** Called when a device (hex id) has sent records that contradict stored records, or that their author has not signed. */
   onSuspect?(device: string, result: RecordsResult): void;
-  /** A page of the newest records could not be handled. It comes again with the older ones. */
+  /** Called when a page of the newest records could not be handled. Those records arrive again with the older records. */
   onFailed?(cause: unknown): void;
-  /** Received records could not be stored. */
+  /** Called when received records could not be stored. */
   onStoreFailed(): void;
 }
 
@@ -69,7 +72,7 @@ export class PoolSync {
   readonly #wanted: WantedLogs;
   readonly #unannounced = new Set<string>();
   readonly #announcing: Soon;
-  /** Asks one device after another for missing bodies, and each only once. */
+  /** Asks one device after another for missing bodies, and asks each device only once. */
   readonly #askingForBodies: Soon;
   readonly #inbox: { sync: PeerSync; records: readonly WireRecord[]; isLoose: boolean }[] = [];
   #isStoring = false;
@@ -98,7 +101,7 @@ export class PoolSync {
     });
   }
 
-  /** The seq of the first record that a log lacks; infinite if it has ended before that. */
+  /** Returns the seq of the first record that a log lacks, or Infinity if the log has ended before that seq. */
   #neededFrom(key: string): number {
     const length = this.#deps.log.log(key)?.length ?? 0;
     const end = this.#deps.log.endOf(key)?.count ?? Number.POSITIVE_INFINITY;
@@ -146,13 +149,16 @@ export class PoolSync {
     });
   }
 
-  /** All logs, in the order in which a device should get them: it asks for pages in the order of a vector. */
+  /**
+   * Returns all logs, the most recently active first, because a device asks for pages in the order of the vector that
+   * it receives.
+   */
   #newestFirst(): readonly DeviceLog[] {
     const timeOf = ({ newest }: DeviceLog) => (newest === undefined ? 0 : shownTime(newest).ms);
     return [...this.#deps.log.logs()].sort((a, b) => timeOf(b) - timeOf(a));
   }
 
-  /** False if the frame has nothing to do with records. */
+  /** Returns false if the frame has nothing to do with records. */
   onFrame(peer: Peer, frame: ChannelFrame): boolean {
     const sync = this.#peers.get(peer);
     if (frame.type === 'vector') this.#onVector(peer, frame.entries);
@@ -172,7 +178,7 @@ export class PoolSync {
     return true;
   }
 
-  /** False if there is nothing to ask this device for. */
+  /** Returns false if there are no bodies to ask this peer for. */
   #askForBodies(sync: PeerSync): boolean {
     const { clock, log } = this.#deps;
     const ids = sync.askForBodies(log.missingBodies.ids());
@@ -197,7 +203,7 @@ export class PoolSync {
     if (sync !== undefined) this.#onStored(sync, sync.onAwaited(firsts));
   }
 
-  /** Calls `onStored` again with all that a device (hex) has said on its present connection. */
+  /** Calls `onStored` again with all lengths that a device (hex id) has reported on its present connection. */
   repeatStored(device: string): void {
     for (const sync of this.#peers.values()) {
       if (sync.peer.device === device) this.#onStored(sync, sync.storedLengths());
@@ -219,7 +225,7 @@ export class PoolSync {
     this.#wanted.removePeer(sync);
   }
 
-  /** Drops received records that are not stored yet. They are sent again at the next start. */
+  /** Drops the received records that are not stored yet. Peers send those records again at the next start. */
   stop(): void {
     this.#inbox.length = 0;
     for (const sync of this.#peers.values()) sync.stop();
@@ -229,12 +235,12 @@ export class PoolSync {
     this.#peers.get(peer)?.pump();
   }
 
-  /** Called after older records were read from the store. Their bodies may be missing. */
+  /** Must be called after older records were read from the store, because their bodies may be missing. */
   onOlderRead(): void {
     if (this.#peers.size > 0) this.#askingForBodies.request();
   }
 
-  /** Whether a connected device has said that it has records that are not here. */
+  /** Returns true if a connected device has reported records that this device lacks. */
   get isBehind(): boolean {
     return [...this.#peers.values()].some((sync) => this.#neededLogs(sync).length > 0);
   }
@@ -262,7 +268,7 @@ export class PoolSync {
     this.onOlderRead();
   }
 
-  /** Devices may send bodies now that they withheld before. */
+  /** After a change of the rules, devices may send bodies that they withheld before. */
   onRulesChanged(): void {
     for (const sync of this.#peers.values()) sync.forgetAskedBodies();
   }
@@ -300,7 +306,7 @@ export class PoolSync {
     if (first) this.#askingForBodies.request();
     const lengths = entries.map(([device, incarnation, length]): LogLength => {
       const key = logKeyOf(device, incarnation);
-      // Each neighbour names each log, so all share the log's own string.
+      // The log's own key string is reused to save memory, because every neighbour names every log.
       return [this.#deps.log.log(key)?.key ?? key, length];
     });
     const requestedAgain = sync.onVector(lengths);
@@ -319,8 +325,9 @@ export class PoolSync {
   }
 
   /**
-   * Sends a device the newest stored record of each of its own logs, so that it can notice a rollback. Lengths alone do not show
-   * one if the device has written as many new records as it lost, or has closed its logs too early.
+   * Sends a device the newest stored record of each of its own logs, so that the device can notice a rollback. Lengths
+   * alone do not show a rollback if the device has written as many new records as it lost, or has closed its logs too
+   * early.
    */
   #showAuthorItsLogs(sync: PeerSync): void {
     const { peer } = sync;
@@ -337,7 +344,7 @@ export class PoolSync {
     peer.send({ type: 'records', records: records.slice(0, RECORDS_PER_FRAME_MAX) });
   }
 
-  /** False if the device sends too much and should be disconnected. */
+  /** Returns false if the peer sends too much and should be disconnected. */
   #onRecords(peer: Peer, records: readonly WireRecord[], isLoose: boolean): boolean {
     const sync = this.#peers.get(peer);
     if (sync === undefined || this.#deps.scope.isClosed) return true;
@@ -364,7 +371,7 @@ export class PoolSync {
     this.#isStoring = false;
   }
 
-  /** Adds records from an export. They are verified like those of a device, and passed on to all. */
+  /** Adds records from an export. They are verified like records from a peer, and passed on to all peers. */
   async import(records: readonly WireRecord[]): Promise<RecordsResult> {
     const result = await this.#add(records, 'export');
     this.#announceStored(result.stored);
@@ -372,20 +379,24 @@ export class PoolSync {
   }
 
   /**
-   * Adds records that came by no connection: from the mailbox, or in a push. They are verified like those of a device, count as
-   * unread, and are passed on. Those beyond a gap become loose (CLI-22). Resolves once they are durable.
+   * Adds records that came without a connection: from the mailbox, or in a push. They are verified like records from a
+   * peer, count as unread, and are passed on. Records beyond a gap become loose (CLI-22). Resolves once the records are
+   * durable.
    */
   receive(wires: readonly WireRecord[], isFromAuthor?: IsFromAuthor): Promise<RecordsResult> {
     return this.#receive(wires, undefined, isFromAuthor);
   }
 
-  /** The loose records of a device are taken in the same way, because they say nothing about the length of its logs. */
+  /**
+   * A peer's loose records are handled like records from the mailbox, because they say nothing about the length of the
+   * peer's logs.
+   */
   async #receive(
     wires: readonly WireRecord[],
     from?: PeerSync,
     isFromAuthor?: IsFromAuthor,
   ): Promise<RecordsResult> {
-    // After a renewal, another room has opened the same rows.
+    // A closed pool adds nothing, because after a key renewal another instance of the pool has opened the same rows.
     const result = await this.#add(
       this.#deps.scope.isClosed ? [] : wires,
       'unconnected',
@@ -455,8 +466,8 @@ export class PoolSync {
   }
 
   /**
-   * Sends an author the stored record that conflicts with its new one. This proves to the author that its
-   * store was rolled back.
+   * Sends an author the stored record that conflicts with the author's new record. The stored record proves to the
+   * author that its store was rolled back.
    */
   #sendContradicting(sync: PeerSync, stored: readonly StoredRecord[]): void {
     const { peer } = sync;
@@ -466,7 +477,7 @@ export class PoolSync {
     peer.send({ type: 'records', records: [record.wire] });
   }
 
-  /** Sends all devices the new log lengths, combined for VECTOR_DELAY_MS. */
+  /** Sends all devices the new log lengths, batched for VECTOR_DELAY_MS. */
   #announceSoon(keys: Iterable<string>): void {
     for (const key of keys) this.#unannounced.add(key);
     this.#announcing.request();

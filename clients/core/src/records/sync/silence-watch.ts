@@ -8,9 +8,9 @@ import { logIdOf } from '../logs/device-log.ts';
 
 export interface SilenceWatchDeps {
   readonly clock: Pick<Clock, 'after'>;
-  /** The logs of which the device has announced more than is here, with their lengths here. */
+  /** Returns the logs of which the peer has announced more records than this device has, with their local lengths. */
   missing(): ReadonlyMap<string, number>;
-  /** Whether the device's answer, or the question for it, may be waiting on this device. */
+  /** Returns true if the peer's answer, or the request for it, may still be queued on this device. */
   isBusyHere(): boolean;
   askAgain(entries: readonly VectorEntry[]): void;
   strike(): void;
@@ -18,7 +18,7 @@ export interface SilenceWatchDeps {
 
 export class SilenceWatch {
   readonly #deps: SilenceWatchDeps;
-  /** What was missing at the last check, unless the device has sent records since. */
+  /** The logs that were incomplete at the last check. The map is cleared when the peer sends records. */
   #missing: ReadonlyMap<string, number> = new Map();
   #silentChecks = 0;
   #cancelCheck: (() => void) | undefined;
@@ -27,12 +27,12 @@ export class SilenceWatch {
     this.#deps = deps;
   }
 
-  /** The device has announced records that are not here. */
+  /** Must be called when the peer has announced records that this device lacks. */
   onAnnounced(): void {
     this.#cancelCheck ??= this.#deps.clock.after(SILENCE_CHECK_MS, () => this.#check());
   }
 
-  /** Records of any log count, because a device with many to send takes them in turn. */
+  /** Records of any log end the silence, because a peer with many logs to send rotates through them. */
   onRecords(): void {
     this.#missing = new Map();
   }

@@ -1,5 +1,5 @@
-// [CLI-8] Asks for the records that other devices have announced. Each log is asked from one device at a time, so that a
-// record comes once, however many neighbours have it.
+// [CLI-8] Asks for the records that other devices have announced. Each log is requested from one device at a time, so
+// that a record arrives once, however many neighbours have it.
 
 import type { Scope } from '../../base/scope.ts';
 import { WANT_TIMEOUT_MS } from '../limits.ts';
@@ -8,14 +8,14 @@ import type { PeerSync } from './peer-sync.ts';
 
 export interface WantedLogsDeps {
   readonly scope: Pick<Scope, 'after' | 'isClosed'>;
-  /** The length of a log here; infinite if no further record would count. */
+  /** Returns the local length of a log, or Infinity if no further record would count. */
   lengthOf(key: string): number;
   peers(): Iterable<PeerSync>;
 }
 
 interface Question {
   readonly sync: PeerSync;
-  /** It is answered once the log has this length. */
+  /** The request counts as answered once the log has this length. */
   readonly upTo: number;
   readonly cancelTimeout: () => void;
 }
@@ -28,7 +28,7 @@ export class WantedLogs {
     this.#deps = deps;
   }
 
-  /** To be called when these logs have grown, here or on another device. */
+  /** Must be called when these logs have grown, on this device or on another. */
   ask(keys: Iterable<string>): void {
     if (this.#deps.scope.isClosed) return;
     const asked = new Map<PeerSync, string[]>();

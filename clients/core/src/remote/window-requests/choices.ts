@@ -1,11 +1,13 @@
+// Defines the requests with which a window lets the user choose files and directories, and then uses those choices.
+
 import type { FileOffer } from '../../features/files/api.ts';
 
-/** A file or directory that the person has chosen in the system's dialog, or that the agent has saved. */
+/** A file or directory that the user has chosen in the system's dialog, or that the agent has saved. */
 export interface Chosen {
-  /** Stands for the path in later requests of the same window. */
+  /** The id stands for the path in later requests of the same window. */
   readonly id: string;
   readonly name: string;
-  /** Only to be shown. */
+  /** The path is only for display. */
   readonly path: string;
 }
 
@@ -13,28 +15,31 @@ export interface ChosenFile extends Chosen {
   readonly size: number;
   readonly mediaType: string;
   readonly modifiedMs: number;
-  /** Where the page can read the content, also in ranges. */
+  /** The URL from which the page can read the content, also in ranges. */
   readonly url: string;
 }
 
-/** Tells the page how far long work has come. If the page throws, the work ends. */
+/** Reports the progress of long work to the page. If the page's callback throws, the work ends. */
 export type OnProgress = (bytes: number, size: number) => unknown;
 
 export interface ChoiceRequests {
-  /** Returns nothing if the person cancels. Fails with WINDOW_NO_CHOOSER if the system has no such dialog. */
+  /**
+   * Opens the system's dialog. Returns an empty list if the user cancels, and fails with WINDOW_NO_CHOOSER if the
+   * system has no such dialog.
+   */
   choose(input: {
     readonly kind: 'files' | 'directory';
     readonly title: string;
   }): readonly Chosen[];
-  /** The same, for files to be sent. */
+  /** Works like `choose`, for files that are to be sent. */
   chooseFiles(input: { readonly title: string }): readonly ChosenFile[];
-  /** What a chosen directory holds. `offeredSize` includes the names and times of its files. */
+  /** Counts the files and bytes in a chosen directory. `offeredSize` includes the names and times of the files. */
   measureFolder(input: { readonly id: string }): {
     readonly files: number;
     readonly size: number;
     readonly offeredSize: number;
   };
-  /** Offers a file or a folder without a copy. `options` are those of `offerFile`. */
+  /** Offers a file or a folder without copying it. `options` are those of `offerFile`. */
   offerChosen(input: {
     readonly poolId: string;
     readonly id: string;

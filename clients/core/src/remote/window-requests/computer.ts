@@ -1,11 +1,12 @@
-// What the agent does on this computer for a window: saving, export and import, limits, nearby, installers, signing out.
+// Defines what the agent does on this computer for a window: saving, export and import, transfer limits, transfers to
+// machines nearby, installers and signing out.
 
 import type { Installer } from '@rockpool/protocol';
 import type { ImportReport } from '../../features/archive/api.ts';
 import type { Chosen, OnProgress } from './choices.ts';
 
 export interface SaveRequests {
-  /** Saves a file or a folder in the person's downloads. What is missing of it is downloaded first. */
+  /** Saves a file or a folder in the user's downloads directory. Any missing content is downloaded first. */
   save(input: {
     readonly poolId: string;
     readonly entryId: string;
@@ -14,38 +15,41 @@ export interface SaveRequests {
 }
 
 export interface ArchiveRequests {
-  /** Makes a new directory in the person's downloads. */
+  /** Exports everything into a new directory in the user's downloads directory. */
   exportAll(input: { readonly onProgress: OnProgress }): Chosen;
   /** `id` stands for the directory of an export. */
   importAll(input: { readonly id: string; readonly onProgress: OnProgress }): ImportReport;
 }
 
 export interface TransferLimitsView {
-  /** In bytes a second. 0 means no limit. */
+  /** The limits are in bytes per second, and 0 means no limit. */
   readonly up: number;
   readonly down: number;
-  /** The start and the end, in minutes after local midnight. */
+  /** The start and the end of the hours for the limits, in minutes after local midnight. */
   readonly hours: readonly [number, number];
   readonly pauseMetered: 0 | 1;
   readonly pauseBattery: 0 | 1;
 }
 
 export interface LimitRequests {
-  /** Makes the changes, and returns the limits after them. `pause` says why transfers are paused now. */
+  /** Applies the changes, and returns the resulting limits. `pause` says why transfers are currently paused. */
   limits(input: {
     readonly changes: Partial<TransferLimitsView>;
   }): TransferLimitsView & { readonly pause?: string };
 }
 
 export interface NearbyReceiver {
-  /** Stands for its address in `nearbySend`. */
+  /** The id stands for the receiver's address in `nearbySend`. */
   readonly id: string;
   readonly name: string;
-  /** Whether it takes files from other people too. */
+  /** True if the receiver accepts files from other people too. */
   readonly isOpen: boolean;
 }
 
-/** Both people must see the same digits. A receiver also learns what is offered. */
+/**
+ * Asks the user to confirm a transfer to or from a machine nearby. Both people must see the same digits, and a receiver
+ * also learns what is offered.
+ */
 export interface NearbyQuestion {
   readonly name: string;
   readonly digits: string;
@@ -53,33 +57,36 @@ export interface NearbyQuestion {
 }
 
 interface NearbyHandOver {
-  /** Resolves to the person's answer. A receiver is first shown the digits alone, and that answer does not count. */
+  /**
+   * Resolves to the user's answer. A receiver is first shown the digits alone, and the answer to that first question
+   * does not count.
+   */
   confirm(question: NearbyQuestion): unknown;
   readonly onProgress: OnProgress;
 }
 
 export interface NearbyRequests {
-  /** `isOn`: whether this computer always takes what the person's own devices send. */
+  /** Reads or sets `isOn`, which says whether this computer always accepts what the user's own devices send. */
   nearbyOwn(input: { readonly isOn?: boolean }): { readonly name: string; readonly isOn: boolean };
   nearbyFind(input: object): readonly NearbyReceiver[];
-  /** `ids` stand for files. */
+  /** `ids` are the ids of chosen files. */
   nearbySend(
     input: NearbyHandOver & { readonly to: string; readonly ids: readonly string[] },
   ): void;
-  /** Waits for one sender, and saves in the person's downloads. Returns the last item. */
+  /** Waits for one sender, and saves the files in the user's downloads directory. Returns the last saved item. */
   nearbyReceive(input: NearbyHandOver): Chosen | undefined;
-  /** Ends what this window sends or waits for. */
+  /** Cancels the transfer that this window is sending or waiting for. */
   nearbyCancel(input: object): void;
 }
 
 export interface InstallerRequests {
-  /** What the servers offer. Null if they give no answer that can be read. */
+  /** Returns the installers that the servers offer, or null if the servers give no readable answer. */
   installers(input: object): readonly Installer[] | null;
 }
 
 export interface AccountRequests {
   /** The agent stops, signs this device out, and deletes its data. */
   signOut(input: object): void;
-  /** The agent stops, and stays off until the person opens the app or logs in. */
+  /** The agent stops, and stays off until the user opens the app or logs in. */
   quit(input: object): void;
 }

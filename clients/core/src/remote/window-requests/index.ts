@@ -1,5 +1,5 @@
-// What a window can ask its agent beyond the engine's actions. Both sides are checked against these types. A page never
-// names a path: the person chooses one in the system's dialog, and the page gets an id for it.
+// Defines what a window can ask its agent beyond the engine's actions. Both sides are checked against these types. A
+// page never names a path: the user chooses the path in the system's dialog, and the page gets an id for it.
 
 import type { ActionResult } from '../../base/result.ts';
 import type { ChoiceRequests } from './choices.ts';

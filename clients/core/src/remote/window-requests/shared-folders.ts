@@ -1,11 +1,12 @@
-// What a window can ask about shared folders. A `folder` is its id, and a `path` lies inside it, with `/` between its names.
+// Defines what a window can ask about shared folders. A `folder` field is a folder's id, and a `path` lies inside that
+// folder, with `/` between its names.
 
-/** The most rows of a list that a window gets. A person finds further ones by their name. */
+/** A window gets at most this many rows of a list. The user finds further rows by searching for their name. */
 export const FOLDER_ROWS_MAX = 1_000;
 /** The longest list of ignore rules that a window can save. */
 export const IGNORE_RULES_CHARACTERS_MAX = 20_000;
 
-/** docs/using/shared-folders.md explains them. */
+/** The states are explained in docs/using/shared-folders.md. */
 export type FolderState =
   | 'offered'
   | 'upToDate'
@@ -20,7 +21,7 @@ export type FolderState =
   | 'noPool'
   | 'failed';
 
-/** Why a folder cannot go on without its person. */
+/** The reasons why a folder cannot go on syncing until its user answers. */
 export type FolderQuestion = 'emptied' | 'setBack' | 'missing' | 'failed' | 'binFull' | 'diskFull';
 
 export interface FolderSummary {
@@ -28,53 +29,62 @@ export interface FolderSummary {
   readonly name: string;
   readonly poolId: string;
   readonly state: FolderState;
-  /** What is shown. The first three stand for a folder that rests with `unsent` changes. `unchecked`: its backup does not answer. */
+  /**
+   * The state that is shown. The first three values stand for an idle folder with `unsent` changes. `unchecked` means
+   * that the folder's backup does not answer.
+   */
   readonly overall: 'sending' | 'unsent' | 'notBackedUp' | 'unchecked' | FolderState;
   readonly unsent?: {
     readonly changes: number;
-    /** Omitted while they are being sent. */
+    /** The reason is omitted while the changes are being sent. */
     readonly reason?: 'noRoom' | 'tooLarge' | 'unreachable' | 'needsComputer';
     readonly isForBackup?: true;
   };
   /** The people whose devices have the folder and are online, apart from this device. */
   readonly people: readonly string[];
-  /** Omitted if all members may write. A former member has an empty name. */
+  /** The names of the members who may write, omitted if all members may. A former member has an empty name. */
   readonly writers?: readonly string[];
   readonly isBackedUp?: true;
-  /** Omitted for a folder that is only offered. */
+  /** The folder's state on this device, omitted for a folder that is only offered. */
   readonly here?: FolderHere;
 }
 
 export interface FolderHere {
-  /** Only to be shown. */
+  /** The directory's path is only for display. */
   readonly directory: string;
   readonly isReadOnly: boolean;
   readonly files: number;
   readonly bytes: number;
-  /** What is still to be fetched. Both are 0 on a device that fetches on demand. */
+  /** `neededFiles` and `neededBytes` count what is still to be fetched. Both are 0 on an on-demand device. */
   readonly neededFiles: number;
   readonly neededBytes: number;
-  /** The part of `neededBytes` that unfinished files have already. */
+  /** The part of `neededBytes` that has already arrived for unfinished files. */
   readonly arrivedBytes: number;
   readonly conflicts: number;
   readonly problems: number;
   readonly hasSecondCopy: boolean;
-  /** Changes with each change of a file, on whichever device. */
+  /** The revision changes whenever a file changes on any device. */
   readonly revision: number;
   readonly question?: FolderQuestion;
-  /** Who says whether the pool's backup keeps it. `asked`: this person, who has not done so. Omitted without a backup, and for a reader. */
+  /**
+   * Says who decides whether the pool backup keeps the folder. `asked` means that this user decides, and has not done
+   * so yet. The field is omitted if the pool has no backup, and for a member who only reads.
+   */
   readonly backupChoice?: 'asked' | 'theirs' | 'notTheirs';
-  /** The reason of the state `failed`. */
+  /** The reason for the state `failed`. */
   readonly failure?: string;
   readonly needsUpdate?: true;
   readonly needsWriter?: true;
-  /** A device has sent changes that the mailbox lacks, and is off. */
+  /** Set if a device has sent changes that the mailbox lacks, and that device is off. */
   readonly needsSender?: true;
-  /** Always-on devices keep a copy. */
+  /** Set if always-on devices keep a copy of the folder. */
   readonly isKept?: true;
-  /** Another program syncs the directory too. */
+  /** Set if another program syncs the directory too. */
   readonly hasOtherTool?: true;
-  /** Another device has loosened these `.gitignore` files. Confirming that would share `withheld`. */
+  /**
+   * Set if another device has loosened the rules in these `.gitignore` files. Confirming the change would share the
+   * paths in `withheld`.
+   */
   readonly loosened?: { readonly files: SomePaths; readonly withheld: SomePaths };
 }
 
@@ -85,11 +95,14 @@ interface SomePaths {
 
 export interface FolderDetails {
   readonly devices: readonly FolderPeer[];
-  /** The files that are gone or overwritten here, and whose loss has not been sent. `names` has the first few. */
+  /**
+   * The files that are gone or overwritten on this device, and whose loss has not been sent to other devices. `names`
+   * has the first few names.
+   */
   readonly heldBack: { readonly files: number; readonly names: readonly string[] };
-  /** The losses that were sent before the folder paused itself. */
+  /** The losses of files that were sent to other devices before the folder paused itself. */
   readonly toldBefore?: { readonly files: number; readonly sinceMs: number };
-  /** `lostFiles` have left the bin early, for lack of room. */
+  /** `lostFiles` counts the files that were dropped from the bin early, for lack of space. */
   readonly bin: { readonly bytesMax: number; readonly bytes: number; readonly lostFiles: number };
 }
 
@@ -98,11 +111,11 @@ export interface FolderPeer {
   readonly name?: string;
   readonly person: string;
   readonly isConnected: boolean;
-  /** Omitted if unknown. */
+  /** What the device still lacks of the folder, omitted if that is unknown. */
   readonly lacks?: { readonly files: number; readonly bytes: number };
   readonly inStepMs?: number;
   readonly isStopped?: true;
-  /** The changes of this device that it lacks wait in the mailbox or the backup. */
+  /** Set if the local changes that the other device lacks are waiting in the mailbox or the backup. */
   readonly isInMailbox?: true;
 }
 
@@ -121,24 +134,30 @@ export interface FolderFile {
 }
 
 interface ConflictFile extends FolderFile {
-  /** Omitted if the history does not say who wrote this content. */
+  /** The author is omitted if the history does not say who wrote this content. */
   readonly by?: FolderAuthorship;
 }
 
-/** The row of each list. */
+/** Maps the name of each list request to the type of its rows. */
 export interface FolderLists {
   readonly folderChanges: FolderAuthorship & {
     readonly path: string;
     readonly action: 'added' | 'changed' | 'deleted' | 'renamed';
     readonly from?: string;
   };
-  /** The content of the directory `path`, or with `words` the files anywhere in the folder. `isElsewhere`: it is not on this disk. */
+  /**
+   * Lists the content of the directory `path` or, with `words`, the matching files anywhere in the folder.
+   * `isElsewhere` is set for a file that is not on this disk.
+   */
   readonly folderFiles: FolderFile & {
     readonly kind: string;
     readonly isElsewhere?: true;
     readonly link?: string;
   };
-  /** A deleted directory is one row, which has the number of its `files`. `isGone`: no connected device has the content. */
+  /**
+   * A deleted directory is one row, which has the number of its `files`. `isGone` is set if no connected device has the
+   * content.
+   */
   readonly folderDeleted: FolderAuthorship & {
     readonly path: string;
     readonly files?: number;
@@ -151,11 +170,11 @@ export interface FolderLists {
     readonly isCurrent: boolean;
     readonly isGone?: true;
   };
-  /** The times to which the folder can go back. Each is the beginning of a run of changes by one device. */
+  /** The times to which the folder can be rewound. Each time is the beginning of a run of changes by one device. */
   readonly folderMoments: FolderAuthorship & { readonly path: string; readonly files: number };
   /** `original` is omitted if the file that kept the name is gone. */
   readonly folderConflicts: { readonly copy: ConflictFile; readonly original?: ConflictFile };
-  /** The `reason` is one of docs/reference/json.md, or `unshared` for a change on a device that only reads. */
+  /** The `reason` is one of the reasons in docs/reference/json.md, or `unshared` for a change on a device that only reads. */
   readonly folderProblems: { readonly path: string; readonly reason: string };
 }
 
@@ -166,7 +185,7 @@ export interface FolderSize {
 
 export interface FolderListing {
   readonly folder: string;
-  /** How many rows are wanted, from the first. */
+  /** The number of rows that are wanted, starting from the first row. */
   readonly count: number;
   readonly path?: string;
   /** Only rows whose path contains these words are listed. */
@@ -191,7 +210,10 @@ export interface RestoredFiles {
   }[];
 }
 
-/** Where a shared folder is kept. `choice` is the id of a chosen directory; without it, the place is `~/Rockpool/NAME`. */
+/**
+ * Says where a shared folder is kept. `choice` is the id of a chosen directory; without `choice`, the place is
+ * `~/Rockpool/NAME`.
+ */
 export interface FolderPlace {
   readonly choice?: string;
   /** Keeps the folder in a subdirectory of the chosen directory, named after the folder. */
@@ -205,20 +227,26 @@ type ListRequests = {
 };
 
 export interface FolderRequests extends ListRequests {
-  /** With the `digest` of an earlier answer, it waits until something differs. */
+  /** Returns all shared folders. Given the `digest` of an earlier answer, the request waits until something differs. */
   sharedFolders(input: { readonly digest?: string }): {
     readonly digest: string;
     readonly folders: readonly FolderSummary[];
   };
-  /** The folders with changes that would stay behind if the agent stopped now. With `waits`, it first sends for a few seconds. */
+  /**
+   * Returns the folders with changes that would stay unsent if the agent stopped at once. With `waits`, the agent first
+   * sends for a few seconds.
+   */
   unsentFolders(input: { readonly waits: boolean }): readonly FolderSummary[];
   folderDetails(input: Of): FolderDetails;
-  /** Where a folder of this name would lie, and how many files are there. With `hasMore`, counting has stopped early. */
+  /**
+   * Returns where a folder of this name would lie, and how many files are there. `hasMore` means that the counting
+   * stopped early.
+   */
   folderPlace(input: FolderPlace & { readonly name: string; readonly obeysGitignore?: boolean }): {
     readonly directory: string;
     readonly files: number;
     readonly hasMore: boolean;
-    /** What `obeysGitignore` leaves out. */
+    /** The paths that `obeysGitignore` leaves out. */
     readonly ignored: SomePaths;
   };
   /** Returns the folder's id. */
@@ -228,9 +256,9 @@ export interface FolderRequests extends ListRequests {
       readonly poolId: string;
       readonly othersOnlyRead: boolean;
       readonly isKept?: boolean;
-      /** Default: true, if the pool has a backup. */
+      /** `isBackedUp` defaults to true if the pool has a backup. */
       readonly isBackedUp?: boolean;
-      /** Default: true. */
+      /** `obeysGitignore` defaults to true. */
       readonly obeysGitignore?: boolean;
     },
   ): string;
@@ -240,13 +268,16 @@ export interface FolderRequests extends ListRequests {
       FolderPlace & { readonly sharesExisting: boolean; readonly leftOut?: readonly string[] }
     >,
   ): void;
-  /** What a folder that is only offered has. `content` is omitted until a connected computer has named all of it. */
+  /**
+   * Returns what a folder that is only offered contains. `content` is omitted until a connected computer has listed all
+   * of the content.
+   */
   previewFolder(input: Of): {
     readonly content?: FolderSize & {
       readonly directories: readonly (FolderSize & { readonly path: string })[];
     };
   };
-  /** What of a path is on this disk, and what this device does not fetch. */
+  /** Returns how much of a path is on this disk, and how much this device does not fetch. */
   folderSpace(input: Of<{ readonly path?: string }>): {
     readonly here: FolderSize;
     readonly leftOut: FolderSize;
@@ -255,12 +286,15 @@ export interface FolderRequests extends ListRequests {
   keepInFolder(input: Of<{ readonly path?: string; readonly isHere: boolean }>): {
     readonly keptFiles: number;
   };
-  /** With `text`, it replaces the rules first. */
+  /** Returns the folder's ignore rules. If `text` is given, it replaces the rules first. */
   folderIgnoreRules(input: Of<{ readonly text?: string }>): { readonly text: string };
   confirmFolderRules(input: Of): void;
   setFolderKept(input: Of<{ readonly isKept: boolean }>): void;
   setFolderBackedUp(input: Of<{ readonly isBackedUp: boolean }>): void;
-  /** The size of a joined `folder` or a chosen directory, and the room of the pool's backup. No `fit` if the servers do not tell that. */
+  /**
+   * Returns the size of a joined `folder` or a chosen directory, and the space in the pool backup. `fit` is omitted if
+   * the servers do not report that space.
+   */
   backupFit(input: {
     readonly poolId: string;
     readonly folder?: string;
@@ -270,11 +304,14 @@ export interface FolderRequests extends ListRequests {
     readonly fit?: { readonly bytes: number; readonly roomBytes: number };
   };
   pauseFolder(input: Of<{ readonly isPaused: boolean }>): void;
-  /** `fetch` brings back what this disk has lost, and `send` accepts the losses. Fails if the folder has another question by now. */
+  /**
+   * Answers the folder's question: `fetch` brings back what this disk has lost, and `send` accepts the losses. The
+   * request fails if the folder has a different question by then.
+   */
   answerFolder(
     input: Of<{ readonly question: FolderQuestion; readonly how: 'fetch' | 'send' }>,
   ): void;
-  /** Names the place to which the person has moved the directory. */
+  /** Tells the agent where the user has moved the folder's directory. */
   findFolder(input: Of<{ readonly choice: string }>): void;
   setFolderBin(input: Of<{ readonly bytes: number }>): void;
   leaveFolder(input: Of): void;
@@ -285,7 +322,7 @@ export interface FolderRequests extends ListRequests {
   rewindFolder(input: Of<{ readonly timeMs: number; readonly isDryRun: boolean }>): RestoredFiles;
   /** Stops waiting for content that no connected device has. */
   giveUpInFolder(input: Of): void;
-  /** `path` is that of the conflict copy. */
+  /** `path` is the path of the conflict copy. */
   settleConflict(
     input: Of<{ readonly path: string; readonly keep: 'original' | 'copy' | 'both' }>,
   ): void;

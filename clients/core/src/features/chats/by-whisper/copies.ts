@@ -1,4 +1,4 @@
-// The records that say which messages of a chat stand for whispers.
+// Reads and writes the records that say which messages of a chat are copies of whispers.
 
 import type { OpenPool } from '../../../pool/open-pool.ts';
 import type { Message } from '../../../pool/relations/aggregate-entry.ts';
@@ -8,12 +8,12 @@ import { settingIn } from '../setting-in.ts';
 
 const COPY_KEY = 'chatCopy';
 
-/** [CHAT-6] A whisper that its author has written again in the chat's own pool. */
+/** [CHAT-6] Describes a whisper that its author has written again in the chat's own pool. */
 export interface Copy {
   readonly author: Id;
   readonly whisperId: Id;
   readonly copyId: Id;
-  /** The time of the whisper. */
+  /** This is the time of the original whisper, not of the copy. */
   readonly timeMs: number;
 }
 

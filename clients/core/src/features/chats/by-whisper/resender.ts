@@ -1,5 +1,5 @@
-// [CHAT-6] Once one of the two is out of the pool that stores a whisper, it reaches neither them nor the devices that they add
-// later. So the device that wrote it writes it again in the chat's own pool.
+// [CHAT-6] Copies this device's whispers into the chat's own pool once either person is out of the pool that stores
+// them. The whispers would otherwise reach neither that person nor the devices that they add later.
 
 import { logOf } from '../../../base/log.ts';
 import { SerialQueue } from '../../../base/serial-queue.ts';
@@ -13,7 +13,7 @@ import { copyOf, writeCopy } from './copies.ts';
 export class Resender {
   readonly #engine: FeatureContext;
   readonly #list: ChatList;
-  /** A whisper is tried once at each start. */
+  /** Each whisper is tried only once per run of the engine. */
   readonly #tried = new Set<Id>();
   readonly #queue = new SerialQueue();
 
@@ -22,7 +22,7 @@ export class Resender {
     this.#engine = engine;
   }
 
-  /** To be called with the chats whenever they may have changed. */
+  /** Call this method whenever the chats may have changed. */
   onChanged(chats: readonly Chat[]): void {
     for (const chat of chats.filter(({ state }) => state === 'open')) {
       const due = this.#stranded(chat).filter(({ id }) => !this.#tried.has(id));
@@ -38,7 +38,7 @@ export class Resender {
 
   #stranded({ main, partner, threads }: Chat): readonly Message[] {
     const { openPools, session } = this.#engine;
-    // Any open pool of the person knows their devices.
+    // Any open pool will do, because each of the person's pools knows their devices.
     const isOfThisDevice = (it: Message) =>
       it.mine &&
       [...openPools.values()].some(
@@ -52,7 +52,10 @@ export class Resender {
     });
   }
 
-  /** The copies come first, because a message that is shown twice is better than one that is hidden. */
+  /**
+   * The copies are written before the records that link them to their whispers, because showing a message twice is
+   * better than hiding it.
+   */
   async #resend({ main }: OpenChat, whispers: readonly Message[]): Promise<void> {
     const { id } = main.openPool;
     const ids = whispers.map((it) => it.id);

@@ -8,7 +8,10 @@ import type { Thread } from './threads.ts';
 export class ShownWhispers {
   readonly #changed = { chat: new WeakMap<Entry, Entry>(), pool: new WeakMap<Entry, Entry>() };
 
-  /** A message answers the invite only to show that it belongs to the chat, so the invite is not quoted, even once it has expired. */
+  /**
+   * A message replies to the invite only to show that it belongs to the chat, so the invite is not quoted, even once it
+   * has expired.
+   */
   shown<E extends Entry>(entry: E, threads: readonly Thread[], where: 'chat' | 'pool'): E {
     if (!isTextOrFile(entry) || entry.whisperTo === undefined) return entry;
     const { replyTo, ...rest }: Message = entry;

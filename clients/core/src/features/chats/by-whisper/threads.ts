@@ -1,9 +1,10 @@
-// [CHAT-2] The whispers that belong to a private chat: its invites, and all that answer one, directly or through other answers.
+// [CHAT-2] Finds the whispers that belong to a private chat: its invites, and all direct or indirect replies to an
+// invite.
 
 import type { Message } from '../../../pool/relations/aggregate-entry.ts';
 import type { Id, TextEntry } from '../../../view/entries.ts';
 
-/** The whispers of a private chat in one pool, each list oldest first. */
+/** A thread has the whispers of a private chat in one pool. Both lists are sorted oldest first. */
 export interface Thread {
   readonly poolId: Id;
   readonly partner: Id;
@@ -11,7 +12,7 @@ export interface Thread {
   readonly messages: readonly Message[];
 }
 
-/** `partners`: those with whom this person has a chat. */
+/** `partners` are the people with whom this person has a chat. */
 export function threadsIn(
   poolId: Id,
   whispers: readonly Message[],
@@ -19,7 +20,7 @@ export function threadsIn(
 ): readonly Thread[] {
   const threads = new Map<Id, Thread & { invites: TextEntry[]; messages: Message[] }>();
   const included = new Set<Id | undefined>();
-  // An answer is never older than what it answers, but it may have the same time.
+  // A reply is never older than the message that it answers, but both may have the same time.
   const inOrder = (a: Message, b: Message) =>
     a.timeMs - b.timeMs ||
     Number(a.replyTo?.entryId === b.id) - Number(b.replyTo?.entryId === a.id);
@@ -27,7 +28,7 @@ export function threadsIn(
     const partner = (entry.mine ? entry.whisperTo : entry.author)?.userId;
     const isInvite = entry.kind === 'text' && entry.isChatInvite;
     if (partner === undefined) continue;
-    // Answers must stay in the chat when the whisper that they answer is deleted or expires.
+    // Replies must stay in the chat when the whisper that they answer is deleted or expires.
     const isGone = entry.replyTo && (entry.replyTo.kind ?? 'retracted') === 'retracted';
     const answersGone = isGone && partners.has(partner);
     if (!isInvite && !answersGone && !included.has(entry.replyTo?.entryId)) continue;

@@ -1,5 +1,5 @@
-// [CHAT-3] The messages of a chat that travel as whispers in a shared pool, because the partner has a device that joins no chat
-// by itself.
+// [CHAT-3] Sends a chat's messages as whispers in a shared pool if the partner has a device that joins no chat
+// automatically.
 
 import { succeeded } from '../../../base/result.ts';
 import type { FeatureContext } from '../../../engine/context.ts';
@@ -40,17 +40,20 @@ export async function asWhisper(
       shared,
       userId,
     });
-    // Without a server, the message still travels beside an earlier invite.
+    // If no server is reachable for a new invite, the message is still sent, as a reply to an earlier invite.
     if (!invited.ok && invite === undefined) return invited;
     if (invited.ok) invite = invited.value.entryId;
   }
-  // The invite that the partner has used is gone, if it has expired as a message or was sent in another pool.
+  // The invite that the partner used cannot be found if its whisper has expired or was sent in another pool.
   if (invite === undefined) return undefined;
   const options = { whisperTo: userId, replyTo: answered ?? invite };
   return succeeded({ poolId: shared.id, options });
 }
 
-/** [CHAT-6] The chat's whispers in a pool, until this device has a copy of each. Only the whole thread says what belongs to it. */
+/**
+ * [CHAT-6] Returns the chat's whispers in a pool until this device has a copy of each. Whole threads are returned,
+ * because only a complete thread shows which whispers belong to it.
+ */
 export function uncopiedIn(
   { openPools }: FeatureContext,
   { main, threads }: Chat,
@@ -65,7 +68,7 @@ export function uncopiedIn(
     .flatMap(({ invites, messages }) => [...invites, ...messages].map(({ id }) => id));
 }
 
-/** [CHAT-6] The copies of the whispers that the person has read, each with its pool. */
+/** [CHAT-6] Returns the pool id and entry id of the copy of each whisper that the person has read. */
 export function copiesOfRead(
   { main: { openPool, copies }, threads }: Chat,
   isUnread: (poolId: Id, entryId: Id) => boolean,

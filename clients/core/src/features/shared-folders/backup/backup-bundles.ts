@@ -1,4 +1,5 @@
-// [FOLD-24] The parcels that one pool's records name in its backup, and the state of that backup as its folders need it.
+// [FOLD-24] Tracks the bundles that one pool's records name in the pool backup, and gives the pool's folders the state
+// of that backup.
 
 import { BLOCK_BYTES, type Bytes, concatBytes, equalBytes, toHex } from '@rockpool/protocol';
 import { type Range, rangesWithout } from '@rockpool/protocol/mailbox';
@@ -17,24 +18,27 @@ import type { FolderRecords } from '../folder-records.ts';
 import { IN_BACKUP, MANIFEST_BYTES_MAX } from '../limits.ts';
 import { type EncryptedBundle, EncryptedBundles, streamOf } from './encrypted-bundles.ts';
 
-/** A stream's name begins with this much of its device's id, by which that device finds the uploads that it has not finished. */
+/**
+ * A stream's name starts with this many bytes of the uploading device's id, so that the device can find its unfinished
+ * uploads.
+ */
 const DEVICE_BYTES = 16;
 const RANDOM_BYTES = 16;
 const SECRET_BYTES = 32;
 
 export interface BackupBundle extends EncryptedBundle {
-  /** The id that its record would have as an entry. */
+  /** The id that the bundle's record would have as a timeline entry. */
   readonly id: string;
-  /** The id of its stream. A record that was moved (REC-11) names the same one as its copy. */
+  /** The id of the bundle's stream. A record that was moved (REC-11) names the same stream as its copy. */
   readonly key: string;
-  /** This and the next one are hex. */
+  /** `folder` and `device` are ids in hex. */
   readonly folder: string;
   readonly device: string;
   readonly hash: Bytes;
   readonly timeMs: number;
 }
 
-/** An upload that has begun. Given to `send` again, it goes on where it has failed. */
+/** Identifies an upload that has started. Passing the upload to `send` again resumes it where it failed. */
 export type Upload = Pick<EncryptedBundle, 'name' | 'secret'>;
 
 export class BackupBundles implements RecordReader {
@@ -43,12 +47,15 @@ export class BackupBundles implements RecordReader {
   readonly #records: FolderRecords;
   readonly #backup: BackupInPool;
   readonly #changed: () => void;
-  /** By `id`. */
+  /** The map's keys are the bundles' `id` values. */
   readonly #known = new Map<string, BackupBundle>();
-  /** The parcels that were known when the last look began. Only of these does the listing say that they are lost. */
+  /**
+   * The set has the bundles that were known when the last listing began. Only these bundles count as lost if the
+   * listing omits them.
+   */
   #looked = new WeakSet<BackupBundle>();
   readonly #sought = new WeakSet<BackupBundle>();
-  /** The names (hex) of the uploads that may go on. */
+  /** The set has the names (hex) of the uploads that may still be resumed. */
   readonly #begun = new Set<string>();
   readonly #ending: Task;
 
@@ -61,7 +68,7 @@ export class BackupBundles implements RecordReader {
     this.#ending = new Task(openPool.scope, () => this.#dropEnded());
   }
 
-  /** The pool's backup. */
+  /** Returns whether the pool backup is turned on. */
   get isOn(): boolean {
     return this.#backup.components.setting.isOn;
   }
@@ -71,12 +78,12 @@ export class BackupBundles implements RecordReader {
     return isUsable && !['down', 'absent', 'paused'].includes(error ?? '');
   }
 
-  /** Whether it refuses even records. */
+  /** Returns whether the backup is so full that it refuses even records. */
   get isFull(): boolean {
     return ['full', 'atLimit'].includes(this.#backup.backupSync.error ?? '');
   }
 
-  /** Whether this device has all records that wait on the servers, and so knows all parcels. */
+  /** Returns whether this device has all records that wait on the servers, and therefore knows all bundles. */
   get isRead(): boolean {
     const openPool = this.#openPool;
     return (
@@ -86,23 +93,29 @@ export class BackupBundles implements RecordReader {
     );
   }
 
-  /** Whether `isNamed` has an answer. */
+  /** Returns whether the backup's records have been listed, which `isNamed` depends on. */
   get hasListedRecords(): boolean {
     return this.#backup.components.namespace.cursor !== undefined;
   }
 
-  /** The size of the largest parcel. The last item of its head is not full. */
+  /**
+   * Returns the maximum size of a bundle. One block is subtracted because the last item of a bundle's head is only
+   * partly filled.
+   */
   get bytesMax(): number {
     const { offer } = this.#backup.components.service;
     return typeof offer === 'object' ? offer.fileBytesMax - BLOCK_BYTES : 0;
   }
 
-  /** [BKP-19] As of the last look. Undefined before it, and if the servers do not say. */
+  /**
+   * [BKP-19] Returns the free space that the last listing reported. The result is undefined before the first listing,
+   * and if the servers do not report free space.
+   */
   get lastFreeBytes(): number | undefined {
     return this.#backup.backupSync.files.namespace.freeBytes;
   }
 
-  /** The bytes that folders may still add. Undefined if the servers do not say. */
+  /** Returns the bytes that folders may still add to the backup, or undefined if the servers do not report free space. */
   async freeBytes(): Promise<number | undefined> {
     if (!this.isOn || !this.isReachable) return undefined;
     try {
@@ -124,7 +137,10 @@ export class BackupBundles implements RecordReader {
     return this.#looked.has(bundle);
   }
 
-  /** The oldest first. [REC-16] A removed device's parcel counts only within the end of its log. */
+  /**
+   * Returns the bundles, oldest first. [REC-16] A removed device's bundle counts only if its record lies before the
+   * confirmed end of the device's log.
+   */
   all(folder?: string): readonly BackupBundle[] {
     const found = [...this.#known.values()].filter(
       (it) =>
@@ -137,14 +153,15 @@ export class BackupBundles implements RecordReader {
   }
 
   /**
-   * [FOLD-24] The accounts with a listed parcel whose record is in a log that has yet to come. Only that record tells the folder. A
-   * stream without a record proves nothing by itself, because its upload may have been interrupted.
+   * [FOLD-24] Returns the accounts that have a listed bundle whose record is in a log that has not arrived yet. Only
+   * that record says which folder the bundle belongs to. A stream without a record proves nothing by itself, because
+   * its upload may have been interrupted.
    */
   awaitedAccounts(): readonly Bytes[] {
     const [{ logs, members, deps }, { components, backupSync }] = [this.#openPool, this.#backup];
     const short = new Set(components.fetcher.shortLogs().map(deviceOf));
     if (short.size === 0 && !components.index.hasLocked) return [];
-    // A log that is here may still lack its end, as one that came in a welcome does.
+    // A log that this device has may still lack its last records, for example if the log came in a welcome.
     const open = new Set(
       components.index
         .logKeys()
@@ -152,7 +169,7 @@ export class BackupBundles implements RecordReader {
         .map(deviceOf),
     );
     const nowMs = deps.session.nowMs();
-    // The log of a removed device may never come, so the wait for it has an end.
+    // The log of a removed device may never arrive, so the wait for that log is limited.
     const mayCome = (device: string) =>
       members.deviceInUse(device, nowMs) !== undefined ||
       nowMs < components.keys.rules.lastLateJoinMs + KEY_WAIT_MS;
@@ -178,8 +195,9 @@ export class BackupBundles implements RecordReader {
   }
 
   /**
-   * [FOLD-25] Whether the backup keeps its record, without which an empty device would not find it. The earlier records must be there
-   * too, because a removal ends a log at its first gap. A time limit deletes whole items, and spares only the layer `headers`.
+   * [FOLD-25] Returns whether the backup keeps the bundle's record, without which a new device would not find the
+   * bundle. The log's earlier records must be there too, because a removal ends a log at its first gap. A retention
+   * limit deletes whole items and spares only the `headers` layer.
    */
   isNamed({ id }: BackupBundle): boolean {
     const [[log, seq], { logs, rules }] = [recordPlace(id), this.#openPool];
@@ -188,11 +206,14 @@ export class BackupBundles implements RecordReader {
       .filter(({ layer }) => layer === 'headers' || rules.current.keptDays === 0)
       .flatMap(({ stream }) => stream.ranges);
     const isListed = (range: Range) => rangesWithout(range, ranges).length === 0;
-    // Nobody could ever fill a gap that this device has too.
+    // A gap that this device also has is ignored, because nobody could ever fill it.
     return isListed([seq, seq + 1]) && isListed([0, Math.min(seq, logs.log(log)?.length ?? 0)]);
   }
 
-  /** The records are listed only now and then, and so one that came from its author would seem to be lacking for some seconds. */
+  /**
+   * Lists the backup's records again soon. Listings are infrequent, so a record that came directly from its author
+   * would otherwise seem to be missing from the backup for some seconds.
+   */
   listRecords(bundles: readonly BackupBundle[]): void {
     const fresh = bundles.filter((it) => !this.isOwn(it) && !this.#sought.has(it));
     for (const bundle of fresh) this.#sought.add(bundle);
@@ -234,12 +255,12 @@ export class BackupBundles implements RecordReader {
     return upload;
   }
 
-  /** What it has put goes with the next `dropUnfinished`. */
+  /** The next `dropUnfinished` deletes the items that the upload has already stored. */
   giveUp({ name }: Upload): void {
     this.#begun.delete(toHex(name));
   }
 
-  /** The record comes last, so it never names a parcel that was not whole. */
+  /** The record is written last, so a record never names an incomplete bundle. */
   async send(folder: string, upload: Upload, file: ReturnType<typeof packBundle>): Promise<void> {
     const { self, deps } = this.#openPool;
     const named = { ...upload, head: file.head.length, size: file.size };
@@ -253,7 +274,7 @@ export class BackupBundles implements RecordReader {
     });
   }
 
-  /** The streams go first, because nobody can find them once their records are retracted. */
+  /** The streams are deleted first, because nobody can find them once their records are retracted. */
   async drop(bundles: readonly BackupBundle[]): Promise<void> {
     const keys = new Set(bundles.map(({ key }) => key));
     await this.streams.drop(bundles);
@@ -261,7 +282,10 @@ export class BackupBundles implements RecordReader {
     await Promise.all(records.map(({ id }) => this.#openPool.retract(id)));
   }
 
-  /** Drops this device's streams that no record names: an upload was interrupted, or an `undo` has brought one back. */
+  /**
+   * Deletes this device's streams that no record names. Such a stream remains after an interrupted upload, or after an
+   * `undo` has restored it.
+   */
   async dropUnfinished(): Promise<void> {
     if (!this.isRead || this.#backup.components.fetcher.hasGap) return;
     const [{ namespace }, { self }] = [this.#backup.backupSync.files, this.#openPool];
@@ -275,7 +299,7 @@ export class BackupBundles implements RecordReader {
     if (unfinished.length > 0) await namespace.dropStreams(unfinished);
   }
 
-  /** Called whenever the pool may have changed. */
+  /** This method is called whenever the pool may have changed. */
   check(): void {
     if (!this.#ending.isPending && this.#ended().length > 0) void this.#ending.run();
   }

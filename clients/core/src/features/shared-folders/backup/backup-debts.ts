@@ -1,4 +1,5 @@
-// [FOLD-25] What a copy owes to the backup, and what of that goes into the next parcel. The listing is the receipt.
+// [FOLD-25] Computes which batches and files of a local folder copy the backup lacks, and which of them go into the
+// next bundle. Only the backup's listing counts as proof of an upload.
 
 import type { Bytes } from '@rockpool/protocol';
 import { BUNDLE_BATCHES_MAX } from '@rockpool/protocol/limits';
@@ -11,7 +12,7 @@ import type { BackupBundle, BackupBundles } from './backup-bundles.ts';
 import type { Copy } from './copy.ts';
 import type { StoredFolder } from './stored-folder.ts';
 
-/** What a parcel adds to its only file. */
+/** A bundle with a single file is at most this much larger than the packed file. */
 const OVERHEAD_BYTES = 4 * LINE_BYTES;
 
 export class BackupDebts {
@@ -19,7 +20,7 @@ export class BackupDebts {
   readonly #stored: StoredFolder;
   readonly #copy: Copy;
   readonly #lacked: MatchingPaths;
-  /** The keys of the parcels with which `#lacked` was last compared. */
+  /** The keys of the bundles against which `#lacked` was last computed. */
   #compared: readonly string[] = [];
   readonly #known = new WeakMap<object, { revision: string; debts: ReadonlyMap<string, Debt> }>();
 
@@ -30,19 +31,22 @@ export class BackupDebts {
     this.#lacked = new MatchingPaths(copy.index);
   }
 
-  /** By batch: what must be uploaded. */
+  /** Returns what must still be uploaded, keyed by batch id. */
   owed(): ReadonlyMap<string, Debt> {
     return this.#against(this.#stored.items());
   }
 
-  /** That, and what an empty device would not find yet. */
+  /** Returns the result of `owed`, plus the uploaded items that a new device would not find yet. */
   unsafe(): ReadonlyMap<string, Debt> {
     const unnamed = this.unnamed();
     if (unnamed.length === 0) return this.owed();
     return this.#against(this.#stored.items(unnamed));
   }
 
-  /** The parcels whose records the backup does not list. Another device may have gone before it has put its own. */
+  /**
+   * Returns the bundles whose records the backup does not list. Another device may have gone offline before uploading
+   * the record of its bundle.
+   */
   unnamed(): readonly BackupBundle[] {
     const backup = this.#backup;
     if (!backup.hasListedRecords) return [];
@@ -53,7 +57,7 @@ export class BackupDebts {
     return packedBytesOf(size) <= Math.min(freeBytes, this.#backup.bytesMax - OVERHEAD_BYTES);
   }
 
-  /** The batches of which something can go. */
+  /** Returns the ids of the batches for which the batch itself or one of its files can be uploaded. */
   sendable(): ReadonlySet<string> {
     const there = this.#stored.items();
     const mayGo = ([id, { files }]: readonly [string, Debt]) =>
@@ -61,7 +65,10 @@ export class BackupDebts {
     return new Set([...this.owed()].filter(mayGo).map(([id]) => id));
   }
 
-  /** A batch follows all of its content that can go, so that the backup names no file that it is yet to get. */
+  /**
+   * Selects the content of the next bundle. A batch is packed only after all its uploadable files, so that the backup
+   * never names a file that is still to come.
+   */
   pack(ids: readonly string[], usualBytes: number) {
     const [batches, files, owed] = [[] as Bytes[], new Map<string, number>(), this.owed()];
     let [bytes, manifestBytes, freeBytes] = [
@@ -79,7 +86,7 @@ export class BackupDebts {
     };
     const there = this.#stored.items();
     const sizesOf = (id: string) => [...(owed.get(id)?.files.values() ?? [])];
-    // A document does not wait behind a film.
+    // Batches with large files go last, so that a document does not wait behind a film.
     const large = new Set(ids.filter((id) => sizesOf(id).some((it) => it > IN_BACKUP.usualBytes)));
     for (const id of [...ids.filter((it) => !large.has(it)), ...large]) {
       for (const [hash, size] of owed.get(id)?.files ?? []) {
@@ -107,7 +114,10 @@ export class BackupDebts {
     return debts;
   }
 
-  /** What an empty device would not find. Only the loss of a parcel takes a pass over the whole index. */
+  /**
+   * Returns the versions that a new device would not find in the backup. The whole index is scanned only after a bundle
+   * was lost.
+   */
   #lackedVersions(): readonly Version[] {
     const unnamed = this.unnamed();
     const named = this.#stored.listed().filter((it) => !unnamed.includes(it));

@@ -1,4 +1,5 @@
-// [FOLD-25] Uploads what a copy owes to the backup, packs worn parcels anew, and drops those that are needed no more.
+// [FOLD-25] Uploads what the backup lacks of a local folder copy, repacks bundles that are partly obsolete, and deletes
+// bundles that are no longer needed.
 
 import {
   bytes,
@@ -33,14 +34,14 @@ export class BackupSender {
   readonly #deps: BackupDeps;
   readonly #stored: StoredFolder;
   readonly #copy: Copy;
-  /** It outlasts a failure of the network, so that a long upload goes on where it has stopped. */
+  /** The current upload is kept across network failures, so that a long upload resumes where it stopped. */
   #begun: { readonly upload: Upload; readonly content: BundleContent } | undefined;
   #hasResumed = false;
   #hasRow = false;
   #usualBytes = IN_BACKUP.usualBytes;
   #fullUntilMs = -Infinity;
   #tidiedMs = -Infinity;
-  /** The small parcels that the last tidying has left. */
+  /** Counts the small bundles that remained after the last `tidy`. */
   #smallCount = 0;
 
   constructor(deps: BackupDeps, stored: StoredFolder, copy: Copy) {
@@ -54,12 +55,12 @@ export class BackupSender {
     return this.#begun !== undefined;
   }
 
-  /** Whether the backup has refused something for lack of room. */
+  /** Returns whether the backup has refused an upload for lack of space. */
   get isRefused(): boolean {
     return this.#deps.openPool.scope.nowMs() < this.#fullUntilMs || this.#deps.backup.isFull;
   }
 
-  /** Sends one parcel. False if none is due. Other devices may have filled the backup, and so it looks first. */
+  /** Sends one bundle, and returns false if none is due. The backup is listed first, because other devices may have filled it. */
   async sendDue(list: () => Promise<void>): Promise<boolean> {
     const { debts } = this;
     const due = () => this.#copy.due(debts.sendable());
@@ -77,7 +78,7 @@ export class BackupSender {
     return this.#send();
   }
 
-  /** Resolves with whether it has changed anything. `isShort`: something has no room. */
+  /** Resolves with true if anything in the backup was changed. `isShort` means that the backup lacks space for some upload. */
   async tidy(isShort: boolean, list: () => Promise<void>): Promise<boolean> {
     const [{ backup, openPool }, stored] = [this.#deps, this.#stored];
     const small = () => stored.listed().filter((it) => it.size < IN_BACKUP.smallBytes).length;
@@ -123,7 +124,10 @@ export class BackupSender {
     this.#begun = undefined;
   }
 
-  /** The parcels that the backup has lost, and of which others have all that the folder needs. The rest may come back. */
+  /**
+   * Returns the lost bundles whose needed items are all in other bundles. The remaining lost bundles are kept, because
+   * they may come back.
+   */
   #replacedLost(): readonly BackupBundle[] {
     const [{ backup }, stored] = [this.#deps, this.#stored];
     const lost = stored.all().filter((it) => stored.isLost(it) && backup.mayDrop(it));
@@ -139,7 +143,10 @@ export class BackupSender {
     this.#begun = { upload: this.#deps.backup.begin(earlier), content };
   }
 
-  /** A laptop on a slow line would never finish a film if each start began it again. */
+  /**
+   * Stores the state of a large upload. A laptop on a slow line would never finish a film if every restart began the
+   * upload again.
+   */
   #remember(): void {
     if (this.#begun === undefined) return;
     const { head, size } = packBundle(this.#begun.content);
@@ -177,7 +184,7 @@ export class BackupSender {
     this.#hasRow = false;
   }
 
-  /** False if the backup has no room for it. */
+  /** Returns false if the backup has no space for the bundle. */
   async #send(): Promise<boolean> {
     const [{ backup, openPool }, begun] = [this.#deps, this.#begun];
     if (begun === undefined) return false;
@@ -187,9 +194,10 @@ export class BackupSender {
     } catch (cause) {
       if (cause instanceof NotNow && cause.reason !== 'full') throw cause;
       this.#end();
-      // Most often a file has changed while it was packed. One that keeps changing must not hold back the others.
+      // The usual cause is a file that changed while it was packed. The next bundle is smaller, so that a file that
+      // keeps changing does not block the other files.
       this.#usualBytes = Math.min(this.#usualBytes, file.size) / 2;
-      // Each further attempt is an upload for nothing, unless the servers say how much room there is.
+      // Unless the servers report the free space, each retry is a wasted upload, so the pause is longer.
       const pauseMs = backup.lastFreeBytes === undefined ? IN_BACKUP.listingMs : IN_BACKUP.pauseMs;
       if (cause instanceof NotNow) this.#fullUntilMs = openPool.scope.nowMs() + pauseMs;
       await backup.dropUnfinished();

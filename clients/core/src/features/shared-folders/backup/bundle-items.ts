@@ -1,17 +1,18 @@
-// Where the backup has each batch and each content of a folder. All parcels share one map, so a new one adds only its own items.
+// Records where the backup stores each batch and each file content of a folder. All bundles share one map, so a new
+// bundle adds only its own items.
 
 import type { Items } from '../folder-index/backup-plan.ts';
 
 export interface Place {
-  /** The key of the parcel. */
+  /** The key of the bundle that contains the item. */
   readonly bundle: string;
   readonly size: number;
-  /** Undefined for a batch. */
+  /** The offset is undefined if the item is a batch. */
   readonly offset: number | undefined;
 }
 
 interface Listed extends Place {
-  /** The same item in a parcel that was added earlier. */
+  /** Points to the same item in a bundle that was added earlier. */
   readonly next: Listed | undefined;
 }
 
@@ -29,12 +30,12 @@ export class BundleItems {
     return places;
   }
 
-  /** The items that at least one of these parcels has. */
+  /** Returns the items that are in at least one of the given bundles. */
   in(bundles: ReadonlySet<string>): Items {
     return { has: (item) => this.placesOf(item).some(({ bundle }) => bundles.has(bundle)) };
   }
 
-  /** It takes a pass over all items. */
+  /** This method scans all items. */
   listIn(bundles: ReadonlySet<string>): readonly string[] {
     return [...this.#places.keys()].filter(this.in(bundles).has);
   }

@@ -1,4 +1,4 @@
-// What the backup of a folder needs from the computer or the guest on which it runs.
+// What the backup of a folder needs from the computer or on-demand device on which it runs.
 
 import type { Bytes } from '@rockpool/protocol';
 import type { FolderChange, FolderDefinition } from '@rockpool/protocol/live';
@@ -20,27 +20,27 @@ export interface Copy {
   readonly definition: FolderDefinition;
   readonly topic: Parameters<typeof acceptedChanges>[0];
   readonly index: FolderIndex;
-  /** The heads of the parcels whose batches it has taken. A row must not be durable before those batches. */
+  /** Stores the heads of the bundles whose batches the copy has applied. A head must not become durable before its batches. */
   readonly heads: {
     list(): Promise<Iterable<readonly [key: string, head: Bytes]>>;
     put(key: string, head: Bytes | undefined): void;
   };
-  /** False if it has no room for the batch. */
+  /** Returns false if the copy has no space for the batch. */
   add(bytes: Bytes, changes: readonly FolderChange[], timeMs: number): boolean;
-  /** A parcel has a batch that only a newer version can read. */
+  /** This is called when a bundle has a batch that only a newer version can read. */
   onNewer?(): void;
-  /** It changes whenever the index or an answer of `has` may have changed. */
+  /** The revision changes whenever the index or a result of `has` may have changed. */
   revision(): string;
-  /** Whether it can upload this batch or content. */
+  /** Returns whether the copy can upload the batch or file content with this hash. */
   has(item: string): boolean;
   batch(id: string): Bytes | undefined;
   readonly get: BundleContent['get'];
-  /** Of these batches, those that go now, the oldest first. It calls `check` when others are due. */
+  /** Returns the given batches that are due for upload, oldest first. The copy calls `check` when further batches become due. */
   due(ids: ReadonlySet<string>): readonly string[];
-  /** `isFull`: more is due than fits into this parcel. */
+  /** `isFull` is true if more is due than fits into the bundle being sent. */
   onSending?(isFull: boolean): void;
-  /** False while it is paused, or does not know what it has. */
+  /** Returns false while the copy is paused or does not know yet what it has. */
   mayWork(work: 'read' | 'send' | 'tidy'): boolean;
-  /** The state may have changed. `hasRead`: further content may be available. */
+  /** This is called when the backup's state may have changed. `hasRead` means that further content may be available. */
   onChanged(hasRead: boolean): void;
 }

@@ -1,5 +1,5 @@
-// [FOLD-24] Puts, reads and drops the streams of parcels in one pool's backup. Each is sealed with a secret of its own, so that a member
-// from whom the history is hidden reads it too.
+// [FOLD-24] Uploads, reads and deletes the streams of bundles in one pool's backup. Each bundle is encrypted with its
+// own secret, so that a member from whom the history is hidden can read it too.
 
 import { BLOCK_BYTES, type Bytes, concatBytes } from '@rockpool/protocol';
 import { MAILBOX_SLICES_MAX } from '@rockpool/protocol/limits';
@@ -16,7 +16,10 @@ export interface EncryptedBundle {
   readonly account: Bytes;
   readonly name: Bytes;
   readonly secret: Bytes;
-  /** The bytes before the files. They have items of their own, so that a list costs no content. */
+  /**
+   * The number of bytes before the files. The head is stored in separate items, so that listing a folder downloads no
+   * file content.
+   */
   readonly head: number;
   readonly size: number;
 }
@@ -29,9 +32,9 @@ interface Wanted extends Slice {
 }
 
 const READS_AT_ONCE = 3;
-/** Neighbouring files share items. */
+/** Items are cached because neighbouring files share them. */
 const CACHED_ITEMS = 32;
-/** A read that meets the limit on requests waits this long before each further attempt. */
+/** A read that hits the rate limit waits this long before each retry. */
 const READ_PAUSES_MS = [500, 2_000];
 
 export class EncryptedBundles {
@@ -39,7 +42,7 @@ export class EncryptedBundles {
   readonly #namespace: Namespace;
   readonly #pace: Pace;
   readonly #ciphers = new WeakMap<Bytes, Cipher>();
-  /** By stream and item: those that are awaited, and the last ones that have come. */
+  /** Keeps the pending and the most recently downloaded items. The key is the stream id and the item number. */
   readonly #items = new Map<string, Promise<Bytes | undefined>>();
   readonly #cached: string[] = [];
   readonly #queue: Wanted[] = [];
@@ -51,13 +54,13 @@ export class EncryptedBundles {
     this.#pace = new Pace(openPool.deps.platform.clock, PUT_BLOCKS_MAX);
   }
 
-  /** Whether the last listing has all its items. */
+  /** Returns whether the last listing has all items of the bundle. */
   isListed(bundle: EncryptedBundle): boolean {
     const { ranges = [] } = this.#namespace.streams.get(streamOf(bundle).id) ?? {};
     return rangesWithout([0, itemCountOf(bundle)], ranges).length === 0;
   }
 
-  /** Reads `source` once, in order, and leaves out the items that are listed. */
+  /** Reads `source` once, in order, and skips the items that the backup already lists. */
   async put(bundle: EncryptedBundle, source: Pick<FileSource, 'read'>): Promise<void> {
     const { name, id } = streamOf(bundle);
     const [[first, count] = [0, 0]] = rangesWithout(
@@ -74,7 +77,7 @@ export class EncryptedBundles {
         ...place,
         data: await this.#cipher(bundle).encrypt(place, [content], isPadded),
       });
-      // A small parcel takes one request, although it has two items.
+      // At least two items are sent together, so that a small bundle, which has two items, needs only one request.
       if (items.length < Math.max(2, this.#pace.blocks) && from + 1 < count) continue;
       const some = items;
       items = [];
@@ -83,7 +86,7 @@ export class EncryptedBundles {
     }
   }
 
-  /** Undefined if the backup lacks some of it. Rejects with NotNow if the backup does not answer. */
+  /** Returns undefined if the backup lacks part of the range. Rejects with NotNow if the backup does not answer. */
   async read(bundle: EncryptedBundle, offset: number, length: number): Promise<Bytes | undefined> {
     const [first, last] = [itemAt(bundle, offset), itemAt(bundle, offset + length - 1)];
     const numbers = Array.from({ length: last - first + 1 }, (_, at) => first + at);
@@ -113,7 +116,7 @@ export class EncryptedBundles {
 
   async #readQueued(): Promise<void> {
     this.#reads++;
-    // All that is asked for at the same moment shares a request.
+    // Waiting for one microtask lets all items that are requested at the same moment share a request.
     await Promise.resolve();
     while (this.#queue.length > 0) {
       let bytes = 0;

@@ -1,5 +1,5 @@
-// [FOLD-23] to [FOLD-25] Keeps one folder in its pool's backup, for a computer or a guest: decides when to read and write, and says how
-// things stand.
+// [FOLD-23] to [FOLD-25] Keeps one folder in its pool's backup, on a computer or an on-demand device. Decides when to
+// read and write, and reports the backup's state.
 
 import type { Bytes } from '@rockpool/protocol';
 import { NotNow, Task } from '../../../mailbox/task.ts';
@@ -11,9 +11,12 @@ import type { BackupDeps, Copy } from './copy.ts';
 import { StoredFolder } from './stored-folder.ts';
 
 export interface FolderBackupState {
-  /** Whether the copy has all changes of the backup. `missing`: some are lost there or cannot be read yet, and may still come. */
+  /**
+   * Says whether the local copy has all changes that are in the backup. `missing` means that some changes are lost from
+   * the backup or cannot be read yet, and may still arrive.
+   */
   readonly reading: 'done' | 'coming' | 'missing';
-  /** The changed paths and the content that the copy has, and the backup lacks. */
+  /** `files` and `bytes` count the changed paths and the content that the local copy has and the backup lacks. */
   readonly files: number;
   readonly bytes: number;
   readonly error?: 'noRoom' | 'tooLarge' | 'unreachable';
@@ -26,15 +29,15 @@ export class FolderBackup {
   readonly #deps: BackupDeps;
   readonly #copy: Copy;
   readonly #sender: BackupSender;
-  /** A long upload must not hold up the changes of others. */
+  /** Reading and writing are separate tasks, so that a long upload does not delay other devices' changes. */
   readonly #tasks: Readonly<Record<Work, Task>>;
-  /** Why the work has failed the last time. Its task tries again by itself. */
+  /** Keeps the cause of each task's last failure. A failed task retries by itself. */
   readonly #failing = new Map<Work, unknown>();
-  /** Undefined until the first look since the backup could be reached. */
+  /** The time is undefined until the first listing after the backup became reachable. */
   #nextListingMs: number | undefined;
   #isClosed = false;
   #unnamedSinceMs: number | undefined;
-  /** The parts of the state that change without an upload or a look, as the copy has last heard of them. */
+  /** Encodes the parts of the state that change without an upload or a listing, as last reported to the copy. */
   #told = '';
 
   constructor(deps: BackupDeps, copy: Copy) {
@@ -61,7 +64,7 @@ export class FolderBackup {
     return stored.unread().some(mayCome) || stored.awaitsLog ? 'missing' : 'done';
   }
 
-  /** Undefined unless the backup keeps the folder. */
+  /** Returns undefined unless the backup keeps the folder. */
   state(): FolderBackupState | undefined {
     if (!this.isOn) return undefined;
     const isKnown = this.stored.isLoaded && this.#mayWrite;
@@ -72,26 +75,32 @@ export class FolderBackup {
     const error = this.#isReachable ? lack : 'unreachable';
     return {
       reading: this.reading,
-      // A new directory is a change too.
+      // A new directory also counts as a change, although `paths` omits directories.
       files: Math.max(paths, Math.min(1, debts.length)),
       bytes: [...sizes.values()].reduce((sum, size) => sum + size, 0),
       ...(error && { error }),
     };
   }
 
-  /** Whether it has parcels that an empty device would not find yet. */
+  /** Returns whether the backup has bundles that a new device would not find yet. */
   get hasUnnamed(): boolean {
     return this.#sender.debts.unnamed().length > 0;
   }
 
-  /** The batches and the content of the copy that an empty device would not find in the backup. Undefined while that is not known. */
+  /**
+   * Returns the copy's batches and file contents that a new device would not find in the backup, or undefined while
+   * they are unknown.
+   */
   lacked(): ReadonlySet<string> | undefined {
     if (!this.isOn || !this.#knowsAll) return undefined;
     const debts = [...this.#sender.debts.unsafe()];
     return new Set(debts.flatMap(([id, { files }]) => [id, ...files.keys()]));
   }
 
-  /** Returns whether the backup has a batch with its content or is about to, so that no other parcel need carry it. */
+  /**
+   * Returns a test for whether the backup has a batch with its content, or soon will. No other bundle needs to carry
+   * such a batch.
+   */
   covers(): (batch: string) => boolean {
     if (!this.isOn) return () => false;
     const { debts, isRefused } = this.#sender;
@@ -102,24 +111,24 @@ export class FolderBackup {
     };
   }
 
-  /** Called whenever the copy or the pool may have changed. */
+  /** This method is called whenever the copy or the pool may have changed. */
   check(): void {
     for (const work of this.isOn ? (['read', 'write'] as const) : [])
       if (!this.#failing.has(work)) void this.#tasks[work].run();
   }
 
-  /** Ends the pauses after failures. */
+  /** Retries the failed tasks at once, without waiting for their pauses to end. */
   hurry(): void {
     for (const work of this.#failing.keys()) this.#tasks[work].hurry();
     this.check();
   }
 
-  /** Whoever uses the result must check its hash. Undefined if the backup lacks the part, or does not answer. */
+  /** Returns undefined if the backup lacks the chunk or does not answer. The caller must check the hash of the result. */
   async get(hash: string, part: number): Promise<Bytes | undefined> {
     if (!this.#deps.backup.isOn) return undefined;
     try {
       const content = await this.stored.get(hash, part);
-      // The listing tells a computer what to upload again.
+      // A new listing tells a computer what to upload again.
       if (content === undefined && this.stored.items().has(hash))
         this.#listWithin(IN_BACKUP.soonMs);
       return content;
@@ -146,7 +155,7 @@ export class FolderBackup {
     return this.#deps.backup.isReachable && ![...this.#failing.values()].some(isDown);
   }
 
-  /** Whether it has a listing, and has tried each parcel that the pool's records name. */
+  /** Returns whether the backup has been listed, and a read was attempted for every bundle that the pool's records name. */
   get #knowsAll(): boolean {
     const isListed = this.#nextListingMs !== undefined && this.#deps.backup.isRead;
     return isListed && this.stored.unread().every((it) => this.stored.hasFailed(it));
@@ -195,7 +204,7 @@ export class FolderBackup {
     const hasNew = stored.unread().some((it) => !stored.hasFailed(it));
     if (hasNew || openPool.scope.nowMs() >= (this.#nextListingMs ?? 0)) {
       await Promise.all([stored.read(), this.#list()]);
-      // A batch may wait for the chain of its author.
+      // An unread bundle is retried, because a batch may be waiting for its author's chain.
       if (stored.unread().some((it) => !stored.isLost(it))) this.#listWithin(IN_BACKUP.pauseMs);
       this.#copy.onChanged(true);
       void this.#tasks.write.run();
@@ -215,12 +224,13 @@ export class FolderBackup {
     while (may('send') && (await sender.sendDue(this.#list))) this.#copy.onChanged(false);
     const isShort = may('send') && this.state()?.error === 'noRoom';
     if (may('tidy') && (await sender.tidy(isShort, this.#list))) void write.run();
-    // Nothing else tells that there is room again, or that the records have arrived.
+    // Only a new listing reveals that the backup has space again, or that the records have arrived.
     if (isShort) this.#listWithin(IN_BACKUP.pauseMs);
     const unnamed = sender.debts.unnamed();
     const isUnnamed = unnamed.length > 0;
     this.#deps.backup.listRecords(unnamed);
-    // A member from whom the history is hidden may not see the records of others for a day.
+    // The polling slows down over time, because a member from whom the history is hidden may not see other members'
+    // records for a day.
     this.#unnamedSinceMs = isUnnamed ? (this.#unnamedSinceMs ?? scope.nowMs()) : undefined;
     const pauseMs = (scope.nowMs() - (this.#unnamedSinceMs ?? 0)) / 4;
     if (isUnnamed && !sender.isRefused)

@@ -1,4 +1,5 @@
-// [FOLD-24] What the backup has of one folder: reads the manifests of its parcels, and ranges of their files.
+// [FOLD-24] Tracks what the backup has of one folder, and reads the manifests of the folder's bundles and ranges of
+// their files.
 
 import { type Bytes, equalBytes, sha256Bytes, toHex } from '@rockpool/protocol';
 import { type FolderChange, readFolderBatch, readFolderChanges } from '@rockpool/protocol/live';
@@ -15,29 +16,29 @@ import type { BackupBundle, BackupBundles } from './backup-bundles.ts';
 import { BundleItems } from './bundle-items.ts';
 import type { Copy } from './copy.ts';
 
-/** The manifests that are read in one go. */
+/** Limits the number and the total size of the manifests that are read at once. */
 const HEADS_AT_ONCE = { count: 256, bytes: 4 * 2 ** 20 };
 
-/** Among the heads: the long upload that is under way. */
+/** This key in the store of heads is reserved for the long upload that is in progress. */
 export const BEGUN_ROW = 'begun';
 
 export class StoredFolder {
   isLoaded = false;
-  /** As it was when the folder opened. */
+  /** The value of BEGUN_ROW at the time when the folder was opened. */
   begunRow: Bytes | undefined;
   readonly #openPool: OpenPool;
   readonly #bundles: BackupBundles;
   readonly #copy: Copy;
-  /** The parcels that have been read, by their key. */
+  /** Keeps the bundles that have been read. The map's key is the bundle's `key`. */
   readonly #read = new Map<string, BackupBundle>();
   readonly #places = new BundleItems();
   readonly #outranked: MatchingPaths;
   readonly #loads = new SerialQueue();
-  /** The rows, until their parcels are known. */
+  /** Keeps the locally stored heads until their bundles are known. */
   #rows: Map<string, Bytes> | undefined;
-  /** The keys of the parcels that did not come, or whose batches do not count yet. */
+  /** The set has the keys of the bundles whose download failed, or whose batches cannot be accepted yet. */
   readonly #failed = new Set<string>();
-  /** The last two results of `items`, by the keys of their parcels. */
+  /** Caches the last two results of `items`. The map's key is the joined keys of a result's bundles. */
   readonly #items = new Map<string, Items>();
 
   constructor(openPool: OpenPool, bundles: BackupBundles, copy: Copy) {
@@ -47,12 +48,12 @@ export class StoredFolder {
     this.#outranked = new MatchingPaths(copy.index);
   }
 
-  /** Those of writers, the oldest first. */
+  /** Returns the bundles from accounts that may write in the folder, oldest first. */
   all(): readonly BackupBundle[] {
     return this.#bundles.all(this.#copy.id).filter(({ account }) => this.#isWriter(account));
   }
 
-  /** Whether the log of a writer is awaited, which may name further parcels. */
+  /** Returns whether a writer's log, which may name further bundles, has yet to arrive. */
   get awaitsLog(): boolean {
     return this.#bundles.awaitedAccounts().some((it) => this.#isWriter(it));
   }
@@ -61,12 +62,12 @@ export class StoredFolder {
     return this.#copy.definition.writers?.some((it) => equalBytes(it, account)) ?? true;
   }
 
-  /** Undefined unless the parcel has been read. It takes a pass over all items. */
+  /** Returns undefined unless the bundle has been read. This method scans all items. */
   itemsOfBundle({ key }: BackupBundle): readonly string[] | undefined {
     return this.#read.has(key) ? this.#places.listIn(new Set([key])) : undefined;
   }
 
-  /** The parcels that have been read, and that the backup lists. */
+  /** Returns the bundles that have been read and that the backup lists. */
   listed(): readonly BackupBundle[] {
     return this.all().filter((it) => this.#read.has(it.key) && !this.isLost(it));
   }
@@ -83,7 +84,7 @@ export class StoredFolder {
     return this.#failed.has(key);
   }
 
-  /** The items of the listed parcels. The result keeps its identity while they are the same. */
+  /** Returns the items of the listed bundles. The same object is returned as long as the bundles are the same. */
   items(except: readonly BackupBundle[] = []): Items {
     const listed = this.listed().filter((it) => !except.includes(it));
     const keys = listed.map(({ key }) => key).join();
@@ -98,7 +99,7 @@ export class StoredFolder {
     return this.#places.in(new Set(bundles.map(({ key }) => key)));
   }
 
-  /** [FOLD-10] Whoever uses the result must check its hash. Rejects with NotNow if the backup does not answer. */
+  /** [FOLD-10] The caller must check the hash of the result. Rejects with NotNow if the backup does not answer. */
   async get(hash: string, part: number): Promise<Bytes | undefined> {
     for (const { bundle: key, size, offset } of this.#places.placesOf(hash)) {
       const bundle = this.#read.get(key);
@@ -109,7 +110,7 @@ export class StoredFolder {
     return undefined;
   }
 
-  /** Takes in the heads that are stored here, and forgets those of parcels that have gone. That needs no server. */
+  /** Loads the locally stored heads, and deletes the heads of bundles that no longer exist. Neither step needs a server. */
   load(): Promise<void> {
     return this.#loads.run(() => this.#load());
   }
@@ -137,7 +138,7 @@ export class StoredFolder {
     }
   }
 
-  /** Downloads the other heads, the newest first. */
+  /** Downloads the heads of the unread bundles, newest first. */
   async read(): Promise<void> {
     const unread = this.unread().toReversed();
     while (unread.length > 0) {
@@ -155,7 +156,7 @@ export class StoredFolder {
     }
   }
 
-  /** For a parcel whose batches the copy has. */
+  /** Records a bundle as read. The copy must already have the bundle's batches. */
   async track(bundle: BackupBundle, head: Bytes, isStored = false): Promise<void> {
     const [{ batches, files, offsets }, { key }] = [await this.unpack(bundle, head), bundle];
     if (!this.#read.has(key)) {
@@ -172,7 +173,7 @@ export class StoredFolder {
     if (!isStored) this.#copy.heads.put(bundle.key, head);
   }
 
-  /** A parcel that cannot be read is empty. */
+  /** A bundle that cannot be decoded is treated as empty. */
   async unpack(bundle: BackupBundle, head: Bytes): Promise<Omit<UnpackedBundle, 'get'>> {
     const read = async (offset: number, length: number) => head.subarray(offset, offset + length);
     const content = await unpackBundle({ size: bundle.size, read });
@@ -189,8 +190,8 @@ export class StoredFolder {
   }
 
   /**
-   * Returns the versions that came before a file, also under its former names, the oldest first. The backup keeps them for longer than
-   * a device remembers them.
+   * Returns a function that lists a file's earlier versions, including those under its former names, oldest first. The
+   * backup keeps versions for longer than a device remembers them.
    */
   async past(): Promise<(file: FolderChange) => readonly FolderChange[]> {
     const heads = new Map(await this.#copy.heads.list());
@@ -214,8 +215,8 @@ export class StoredFolder {
   }
 
   /**
-   * [FOLD-25] The files that do not count, and of which the backup has something to lose: their content, or an earlier version that
-   * the author of the winning file has not replaced.
+   * [FOLD-25] Returns the files that lost a conflict and for which the backup has something worth keeping: the file's
+   * content, or an earlier version that the author of the winning file has not replaced.
    */
   async outranked(): Promise<readonly Version[]> {
     const { index } = this.#copy;
@@ -235,7 +236,8 @@ export class StoredFolder {
     const [copy, { platform, session }] = [this.#copy, this.#openPool.deps];
     if (!head || !equalBytes(await platform.crypto.sha256(head), bundle.hash)) return false;
     const { batches, times } = await this.unpack(bundle, head);
-    // [FOLD-24] The record has fixed the batches while its author was a writer.
+    // [FOLD-24] No sender is checked, because the bundle's record committed to the batches while the record's author
+    // was a writer.
     const read = await Promise.all(
       batches.map((bytes) => acceptedChanges(copy.topic, copy, undefined, bytes)),
     );

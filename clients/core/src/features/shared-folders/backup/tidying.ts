@@ -1,4 +1,4 @@
-// [FOLD-25] Finds the parcels that a folder's backup needs no more, and those that are worth packing anew.
+// [FOLD-25] Finds the bundles that a folder's backup no longer needs, and the bundles that are worth repacking.
 
 import type { Bytes } from '@rockpool/protocol';
 import { BUNDLE_BATCHES_MAX } from '@rockpool/protocol/limits';
@@ -8,26 +8,35 @@ import { IN_BACKUP, MANIFEST_BYTES_MAX } from '../limits.ts';
 import type { BackupBundle } from './backup-bundles.ts';
 import type { StoredFolder } from './stored-folder.ts';
 
-/** A parcel of which less is needed is packed anew. So the backup has less than 1.5 times what it needs. */
+/**
+ * A bundle is repacked if less than this share of it is needed. The backup therefore stores less than 1.5 times what it
+ * needs.
+ */
 const NEEDED_SHARE_MIN = 0.7;
 
 export interface Tidying {
   readonly stored: StoredFolder;
-  /** The parcels that count as copies, the newest first, each with its head. */
+  /** Lists the bundles that count as copies of their items, newest first, each with its head. */
   readonly bundles: readonly (readonly [BackupBundle, Bytes])[];
-  /** The items of this device's own index. A change that has not gone yet may name them. */
+  /** The set has the items of this device's own index. A change that has not been uploaded yet may refer to these items. */
   readonly inUse: ReadonlySet<string>;
-  /** What was replaced before these times may go. Batches take little room, and without them the history would have holes. */
+  /**
+   * Items that were replaced before these times may be deleted. Batches have their own time, because they need little
+   * space and the history would have gaps without them.
+   */
   readonly sinceMs: { readonly content: number; readonly batches: number };
   readonly bytesMax: number;
   mayChange(bundle: BackupBundle): boolean;
-  /** The content from this device, which saves its download. */
+  /** Reads content from this device, which avoids downloading it from the backup. */
   readonly get: BundleContent['get'];
 }
 
 type Share = Awaited<ReturnType<typeof weigh>>[number];
 
-/** The parcels that a `successor` replaces are needless in a later call, once the backup has its record. */
+/**
+ * The bundles that `successor` replaces are returned as `needless` by a later call, once the backup has the successor's
+ * record.
+ */
 export async function planTidying(tidying: Tidying) {
   const shares = (await weigh(tidying)).filter(({ bundle }) => tidying.mayChange(bundle.of));
   const needless = shares.filter(({ kept }) => kept.size === 0).map(({ bundle }) => bundle.of);
@@ -59,7 +68,7 @@ async function weigh({ stored, bundles, inUse, sinceMs }: Tidying) {
   return sharesOf(opened, { has: (item) => needed.has(item) || inUse.has(item) });
 }
 
-/** As many of them as fit into one parcel. */
+/** Combines the needed items of as many `worn` bundles as fit into one new bundle. */
 function successorOf(worn: readonly Share[], { stored, bytesMax, get }: Tidying) {
   const [batches, times, files]: [Bytes[], number[], Map<string, number>] = [[], [], new Map()];
   let [bytes, manifestBytes] = [LINE_BYTES, 0];
@@ -72,7 +81,7 @@ function successorOf(worn: readonly Share[], { stored, bytesMax, get }: Tidying)
       bytes > Math.min(bytesMax, IN_BACKUP.usualBytes) ||
       manifestBytes > MANIFEST_BYTES_MAX / 2 ||
       batches.length + dated.length > BUNDLE_BATCHES_MAX;
-    // What is left of one parcel always fits into another.
+    // The needed items of a single bundle always fit into a new bundle.
     if (isOver && batches.length + files.size > 0) break;
     batches.push(...dated.map((it) => it.bytes));
     times.push(...dated.map((it) => it.timeMs));

@@ -1,15 +1,16 @@
-// [FOLD-25] Decides what a folder's backup lacks, and what it needs no more. An item is a batch or the content of a file, by its hash.
+// [FOLD-25] Decides what a folder's backup lacks and what it no longer needs. An item is a batch or the content of a
+// file, identified by its hash.
 
 import type { FolderChange } from '@rockpool/protocol/live';
 import { FolderIndex, type Version } from './folder-index.ts';
 
 export type Items = Pick<ReadonlySet<string>, 'has'>;
 
-/** What the backup lacks of one batch. */
+/** Describes what the backup lacks of one batch. */
 export interface Debt {
-  /** The size of each file, by its hash. */
+  /** Maps each file's hash to its size. */
   readonly files: Map<string, number>;
-  /** The changed paths, apart from directories, that the backup does not have as they are now. */
+  /** Counts the changed paths, apart from directories, whose current state the backup lacks. */
   paths: number;
 }
 
@@ -32,7 +33,10 @@ export function isLacked(version: Version, there: Items): boolean {
   return !there.has(version.batch) || (hasContent(version) && !there.has(version.data));
 }
 
-/** By batch. `here` has the items that this device can upload. */
+/**
+ * Returns what the backup lacks, keyed by batch id. `there` has the backup's items, and `here` has the items that this
+ * device can upload.
+ */
 export function debtsOf(
   versions: Iterable<Version>,
   there: Items,
@@ -52,7 +56,7 @@ export function debtsOf(
   return debts;
 }
 
-/** The items that make up the folder as the index has it. */
+/** Returns the batches and file contents that the versions in the index refer to. */
 export function itemsOf(index: FolderIndex): Set<string> {
   const items = new Set<string>();
   for (const { batch, data } of allVersions(index)) items.add(batch).add(data);
@@ -60,8 +64,9 @@ export function itemsOf(index: FolderIndex): Set<string> {
 }
 
 /**
- * The items of each state that the backup has had since `sinceMs`. Only its own batches can replace anything there, because a change that
- * has not been uploaded may be lost with its computer. A path whose newest content the backup lacks keeps all its earlier ones.
+ * Returns the items of every state that the backup has had since `sinceMs`. Only batches in the backup can replace a
+ * version there, because a change that has not been uploaded may be lost with its computer. If the backup lacks a
+ * path's newest content, all earlier contents of the path are needed.
  */
 export function neededItems(batches: readonly DatedChanges[], there: Items, sinceMs: number) {
   const index = new FolderIndex();
@@ -71,7 +76,7 @@ export function neededItems(batches: readonly DatedChanges[], there: Items, sinc
   for (const { id, changes } of young) index.add(id, changes);
   const lacked = [...allVersions(index)].filter((it) => hasContent(it) && !there.has(it.data));
   const lackedData = new Set(lacked.map(({ data }) => data));
-  // The file may have been renamed since.
+  // Every path that has had the missing content counts, because the file may have been renamed.
   const lackedPaths = new Set<string>();
   for (const { changes } of batches)
     for (const { path, data } of changes) if (lackedData.has(data)) lackedPaths.add(path);
@@ -83,19 +88,23 @@ export function neededItems(batches: readonly DatedChanges[], there: Items, sinc
   return needed;
 }
 
-/** Whether a file loses against another version, so that nobody sees it until it gets a name of its own (FOLD-6). */
+/**
+ * Returns whether a file loses against another version of its path. Nobody sees such a file until it becomes a conflict
+ * copy (FOLD-6).
+ */
 export function isOutranked(index: FolderIndex, { kind, path, data }: Version): boolean {
   return kind === 'file' && index.target(path)?.data !== data;
 }
 
 interface Weighed {
-  /** The bytes of each item. */
+  /** Maps each item to its size in bytes. */
   readonly items: ReadonlyMap<string, number>;
 }
 
 /**
- * The bytes that each parcel must keep. `parcels` has the newest first. An item that several of them have counts for the newest one,
- * on all devices alike, so two devices never each drop a copy for the sake of the other.
+ * Returns the items and bytes that each bundle must keep. `bundles` must be sorted newest first. On every device, an
+ * item that is in several bundles is assigned to the newest bundle, so two devices never each delete one copy while
+ * relying on the other.
  */
 export function sharesOf<P extends Weighed>(bundles: readonly P[], needed: Items) {
   const seen = new Set<string>();

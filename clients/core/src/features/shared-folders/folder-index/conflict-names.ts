@@ -1,4 +1,4 @@
-// [FOLD-6] The names of conflict copies.
+// [FOLD-6] Builds and parses the names of conflict copies.
 
 import { utf8 } from '@rockpool/protocol';
 import type { FolderChange, FolderContent } from '@rockpool/protocol/live';
@@ -13,13 +13,13 @@ const EXTENSION = /(?<=.)\.[A-Za-z0-9]{1,16}$/s;
 
 export interface Origin {
   readonly data: string;
-  /** Such as `2026-12-28`. */
+  /** The date has the form `2026-12-28`. */
   readonly date: string;
-  /** The name of the device on which it was written. */
+  /** The name of the device on which the version was written. */
   readonly device: string;
 }
 
-/** The name depends only on the version, so devices that have the same one make the same copy. */
+/** The name depends only on the version, so all devices that have the version create the same conflict copy. */
 export function conflictPath(path: string, origin: Origin, attempt: number): string {
   const name = nameOf(path);
   const extension = EXTENSION.exec(name)?.[0] ?? '';
@@ -32,7 +32,7 @@ export function conflictPath(path: string, origin: Origin, attempt: number): str
   return childOf(parentOf(path), `${stem}.${label}.${mark}${extension}`);
 }
 
-/** The names that nothing else has in the index. */
+/** Yields the conflict paths that no other content occupies in the index. */
 export function* freeConflictPaths(
   index: FolderIndex,
   version: FolderContent & { readonly path: string },
@@ -45,7 +45,7 @@ export function* freeConflictPaths(
   }
 }
 
-/** The changes by which a file that does not count, and is on no disk, becomes a conflict copy. */
+/** Returns the changes that turn a file into a conflict copy, for a file that lost a conflict and is on no disk. */
 export function settingAside(index: FolderIndex, file: FolderChange, to: string, writer: number) {
   const deletion = { ...DELETED, path: file.path, vector: withCounter(file.vector, writer, 1) };
   return [overruling(index, to, file, writer), deletion];
@@ -65,7 +65,10 @@ export function isConflictCopy(path: string): boolean {
   return /\.conflict-[0-9a-f]{1,8}(-\d+)?(\.\w+)?$/.test(path);
 }
 
-/** For a conflict copy: the path of the file that kept the name, and its own path without the mark of a conflict. */
+/**
+ * Takes the path of a conflict copy. `original` is the path of the file that kept the name, and `labelled` is the
+ * copy's path without the `.conflict-…` suffix.
+ */
 export function namesOfConflict(copy: string): { original: string; labelled: string } {
   return {
     original: copy.replace(/(?:\.[^./]*)?\.conflict-[0-9a-f]{1,8}(?:-\d+)?(\.\w+)?$/, '$1'),

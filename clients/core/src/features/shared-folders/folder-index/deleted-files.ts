@@ -1,4 +1,5 @@
-// [FOLD-21] What a guest knows of the last versions of deleted paths. It is the same in whatever order the batches come.
+// [FOLD-21] Tracks the last versions of deleted paths on an on-demand device. The result does not depend on the order
+// in which the batches arrive.
 
 import type { FolderChange } from '@rockpool/protocol/live';
 import { DELETED_KEPT_MAX } from '../limits.ts';
@@ -7,15 +8,15 @@ import { versionsIn } from './listing.ts';
 import { ancestorsOf, isLitter, isWithin } from './paths.ts';
 import { counterOf, sumOf } from './version-vector.ts';
 
-/** A smaller counter, or time of a deletion, is no time. This is in 2001. */
+/** A counter or a deletion time below this value, which lies in 2001, is not treated as a timestamp. */
 const TIME_MS_MIN = 10 ** 12;
-/** Paths of one directory that went within this time count as one deletion. */
+/** Paths in one directory that were deleted within this time count as one deletion. */
 const TOGETHER_MS = 5_000;
 
 export interface Deletion {
-  /** A file, or a directory that went as a whole. */
+  /** The path names a file, or a directory that was deleted as a whole. */
   readonly path: string;
-  /** 0 if it is not known. */
+  /** The time is 0 if it is unknown. */
   readonly deletedMs: number;
   readonly versions: readonly Version[];
 }
@@ -34,8 +35,8 @@ export class DeletedFiles {
   }
 
   /**
-   * Adds the batch to the index. The index no longer needs the `unused` batches. The `released` ones may no longer hold the last
-   * version of a deleted file, which `needs` tells.
+   * Adds the batch to the index. The index no longer needs the `unused` batches. The `released` batches may no longer
+   * contain the last version of any deleted file; call `needs` to find out.
    */
   add(batch: string, changes: readonly FolderChange[]) {
     const before = changes.map(({ path }) => this.#index.versions(path)[0]);
@@ -54,7 +55,7 @@ export class DeletedFiles {
     return { unused, released };
   }
 
-  /** The newest first. What was only renamed or moved is left out. */
+  /** Returns the deletions, newest first. Files that were only renamed or moved are omitted. */
   all(): readonly Deletion[] {
     const isGone = (path: string) => this.#index.target(path)?.kind !== 'folder';
     const byTop = Map.groupBy(
@@ -69,7 +70,7 @@ export class DeletedFiles {
     return deletions.sort((a, b) => b.deletedMs - a.deletedMs);
   }
 
-  /** What went at and below the path at that time, or else last. */
+  /** Returns what was deleted at and below `path` at `deletedMs`, or the latest deletion there if `deletedMs` is omitted. */
   at(path: string, deletedMs?: number): Deletion | undefined {
     const versions = path === '' ? [] : this.#newestFirst(path);
     return versions[0] && this.#deletionOf(path, versions, deletedMs ?? this.#timeOf(versions[0]));
@@ -88,7 +89,10 @@ export class DeletedFiles {
       .map(({ version }) => version);
   }
 
-  /** A batch has no time. A guest gives its deletion one, and a computer's counter is one (FOLD-4). */
+  /**
+   * A batch has no timestamp, so the time comes from the deletion itself. An on-demand device sets `modifiedMs` on its
+   * deletion, and a computer's counter is a timestamp (FOLD-4).
+   */
   #timeOf({ path, vector }: Version): number {
     const times = this.#index.versions(path).flatMap((deletion) => {
       const risen = deletion.vector.filter(([writer, it]) => it > counterOf(vector, writer));

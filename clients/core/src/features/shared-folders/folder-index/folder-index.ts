@@ -1,5 +1,6 @@
-// The index of a shared folder: for each path the versions that no other one replaces, and which of them counts. It is the
-// same on all devices that have the same batches, in whatever order these came.
+// Implements the index of a shared folder, which keeps for each path the versions that no other version replaces, and
+// picks the winner among them. Devices with the same batches have the same index, in whatever order the batches
+// arrived.
 
 import type { FolderChange, FolderContent } from '@rockpool/protocol/live';
 import { ancestorsOf, isWithin } from './paths.ts';
@@ -13,7 +14,7 @@ const RECENT_PATHS = 4_096;
 const RANKS = { deleted: 0, link: 1, file: 2, folder: 3 } as const;
 
 export interface Version extends FolderChange {
-  /** The id of its batch. */
+  /** The id of the batch that contains this version. */
   readonly batch: string;
 }
 
@@ -25,7 +26,7 @@ export function isSameState(a: FolderContent, b: FolderContent): boolean {
   return isSameContent(a, b) && a.isExecutable === b.isExecutable;
 }
 
-/** [FOLD-5] The version that counts comes first. */
+/** [FOLD-5] The winning version sorts first. */
 function byPrecedence(a: FolderChange, b: FolderChange): number {
   return (
     RANKS[b.kind] - RANKS[a.kind] ||
@@ -36,7 +37,7 @@ function byPrecedence(a: FolderChange, b: FolderChange): number {
   );
 }
 
-/** Equal vectors with different content come from a device whose data was restored from a backup. Both stay. */
+/** Equal vectors with different content come from a device whose data was restored from a backup. Both versions are kept. */
 function replaces(a: FolderChange, b: FolderChange): boolean {
   return covers(a.vector, b.vector) && (!covers(b.vector, a.vector) || isSameState(a, b));
 }
@@ -51,15 +52,15 @@ export interface IndexMap<V> {
   has(key: string): boolean;
   set(key: string, value: V): void;
   delete(key: string): void;
-  /** It may leave out the keys that lack the prefix. */
+  /** The result may omit the keys that do not start with `prefix`. */
   keys(prefix?: string): Iterable<string>;
 }
 
 export interface IndexMaps {
   readonly versions: IndexMap<readonly Version[]>;
-  /** How many paths exist below each path. */
+  /** Maps each path to the number of paths that exist below it. */
   readonly below: IndexMap<number>;
-  /** How many versions of each batch are in the index. */
+  /** Maps each batch id to the number of the batch's versions that are in the index. */
   readonly uses: IndexMap<number>;
 }
 
@@ -68,11 +69,11 @@ export class FolderIndex {
   readonly #below: IndexMaps['below'];
   readonly #uses: IndexMaps['uses'];
   #size: number;
-  /** The paths that were touched last. */
+  /** Lists the most recently touched paths, for `touchedSince`. */
   #recent: string[] = [];
   #revision = 0;
 
-  /** An agent gives maps that are in its store, and the number of versions in them. */
+  /** An agent passes maps that are backed by its store, and the number of versions in those maps as `size`. */
   constructor(maps?: IndexMaps, size = 0) {
     this.#versions = maps?.versions ?? new Map();
     this.#below = maps?.below ?? new Map();
@@ -80,23 +81,26 @@ export class FolderIndex {
     this.#size = size;
   }
 
-  /** The number of versions. */
+  /** Returns the number of versions in the index. */
   get size(): number {
     return this.#size;
   }
 
-  /** Rises with each touched path. */
+  /** The revision rises by one for each touched path. */
   get revision(): number {
     return this.#revision;
   }
 
-  /** The paths whose versions or target may have changed since then. Undefined if they are too many. */
+  /**
+   * Returns the paths whose versions or target may have changed since `revision`, or undefined if there are too many to
+   * remember.
+   */
   touchedSince(revision: number): readonly string[] | undefined {
     const start = this.#recent.length - (this.#revision - revision);
     return start < 0 ? undefined : this.#recent.slice(start);
   }
 
-  /** The paths at and below `top`. */
+  /** Yields the paths at and below `top`. */
   *paths(top = ''): Generator<string> {
     for (const path of this.#versions.keys(top)) if (isWithin(path, top)) yield path;
   }
@@ -105,12 +109,12 @@ export class FolderIndex {
     return this.#versions.get(path) ?? [];
   }
 
-  /** How many versions of the batch are in the index. */
+  /** Returns how many versions of the batch are in the index. */
   usesOf(batch: string): number {
     return this.#uses.get(batch) ?? 0;
   }
 
-  /** What should be at this path. As long as anything exists below the path, the target is a folder. */
+  /** Returns what should exist at the path. As long as anything exists below the path, the target is a folder. */
   target(path: string): FolderChange | undefined {
     const [first] = this.versions(path);
     const isImplied = first?.kind !== 'folder' && this.#below.has(path);
@@ -158,14 +162,17 @@ export function count(counts: IndexMap<number>, key: string, by: number): number
   return sum;
 }
 
-/** [FOLD-14] A change by which a person overrules the index. `writer` must be new, so that no later edit covers it unseen. */
+/**
+ * [FOLD-14] Returns a change by which a person overrides the version in the index. `writer` must be a new number, so
+ * that no later edit can supersede the change without having seen it.
+ */
 export function overruling(
   index: FolderIndex,
   path: string,
   content: FolderContent,
   writer: number,
 ): FolderChange {
-  // Another file that has lost against the target still becomes a conflict copy.
+  // Files that lost against the target are not replaced, so that they still become conflict copies.
   const replaced = index.versions(path).filter((it, at) => at === 0 || it.kind !== 'file');
   const base = merged(replaced.map(({ vector }) => vector));
   return { ...content, path, vector: withCounter(base, writer, 1) };

@@ -6,13 +6,13 @@ import { childOf, isLitter } from './paths.ts';
 export interface Listed {
   readonly path: string;
   readonly kind: 'folder' | 'file' | 'link';
-  /** For a directory, this and the next two are about all files below it. */
+  /** For a directory, `size`, `files` and `modifiedMs` cover all files below it. */
   size: number;
   files: number;
   modifiedMs: number;
 }
 
-/** The versions that count, at and below `top`. Deleted paths are left out. */
+/** Yields the winning versions at and below `top`. Deleted paths are omitted. */
 export function* versionsIn(index: FolderIndex, top: string): Generator<Version> {
   for (const path of index.paths(top)) {
     const [version] = index.versions(path);
@@ -21,7 +21,10 @@ export function* versionsIn(index: FolderIndex, top: string): Generator<Version>
   }
 }
 
-/** What is directly in a directory. A directory may have no version of its own, so all that is below it is read. */
+/**
+ * Returns the direct children of a directory. A subdirectory may have no version of its own, so all paths below the
+ * directory are read.
+ */
 export function childrenIn(index: FolderIndex, directory: string): readonly Listed[] {
   const children = new Map<string, Listed>();
   const start = childOf(directory, '').length;
@@ -42,7 +45,7 @@ export function childrenIn(index: FolderIndex, directory: string): readonly List
   return [...children.values()];
 }
 
-/** What has these letters in its path, anywhere in the folder. */
+/** Returns everything in the folder whose path contains all the words. */
 export function matchesIn(index: FolderIndex, words: string): readonly Listed[] {
   const matches = matcherOf(words);
   return [...versionsIn(index, '')].flatMap((it) =>
@@ -50,13 +53,13 @@ export function matchesIn(index: FolderIndex, words: string): readonly Listed[] 
   );
 }
 
-/** Whether a path has all words that the person has typed, in any case and order. */
+/** Returns a test for whether a path contains all words that the person typed, in any case and order. */
 export function matcherOf(words: string): (path: string) => boolean {
   const wanted = words.normalize('NFC').toLowerCase().match(/\S+/g) ?? [];
   return (path) => wanted.every((word) => path.normalize('NFC').toLowerCase().includes(word));
 }
 
-/** Directories come first. A collator would need seconds for a large directory. */
+/** Directories sort first. Paths are compared as plain strings, because a collator would need seconds for a large directory. */
 export function inListOrder<Row extends Pick<Listed, 'path' | 'kind'>>(rows: readonly Row[]) {
   return rows
     .map((row) => ({ row, key: `${row.kind === 'folder' ? 0 : 1}${row.path.toLowerCase()}` }))

@@ -1,4 +1,4 @@
-// Keeps the paths of an index that meet a condition, so that a small change does not take a pass over the whole index.
+// Caches the paths of an index that meet a condition, so that a small change does not need a scan of the whole index.
 
 import type { FolderIndex, Version } from './folder-index.ts';
 
@@ -11,7 +11,10 @@ export class MatchingPaths {
     this.#index = index;
   }
 
-  /** The versions that meet the condition. Since the last call or `reset`, it may have come to hold only for touched paths. */
+  /**
+   * Returns the versions that meet the condition. Between calls, the condition may become true only for paths that the
+   * index has touched, unless `reset` is called.
+   */
   versions(matches: (version: Version) => boolean): readonly Version[] {
     const index = this.#index;
     const touched = this.#revision === undefined ? undefined : index.touchedSince(this.#revision);

@@ -1,4 +1,5 @@
-// [FOLD-21] The changes that a guest makes. They replace only what it has shown, and a file takes the name of another only on request.
+// [FOLD-21] Builds the changes that an on-demand device makes. A change replaces only versions that the device has
+// shown, and a file takes another file's name only on request.
 
 import { type FolderChange, type FolderContent, isFolderPath } from '@rockpool/protocol/live';
 import { numberedFileName, portableFileName } from '../../../base/text/safe-file-name.ts';
@@ -6,7 +7,7 @@ import { DELETED, FOLDER, type FolderIndex, isSameContent, overruling } from './
 import { childrenIn, versionsIn } from './listing.ts';
 import { ancestorsOf, childOf, isLitter, nameOf, parentOf } from './paths.ts';
 
-/** Some file systems take names that differ only in case or in their Unicode form for the same. */
+/** Some file systems treat names as equal if they differ only in case or in Unicode form. */
 function namesakesIn(index: FolderIndex, directory: string, except?: string) {
   const folded = (path: string) => path.normalize('NFC').toLowerCase();
   const others = childrenIn(index, directory).filter(({ path }) => path !== except);
@@ -25,7 +26,10 @@ function isDirectory(index: FolderIndex, path: string): boolean {
   return path === '' || index.target(path)?.kind === 'folder';
 }
 
-/** The name, with a number if something else has it. What has this content already comes with it. */
+/**
+ * Finds a path for `name`, adding a number if the name is in use. If one of the paths tried already has `content`, that
+ * file is returned as `same`.
+ */
 function placeFor(index: FolderIndex, directory: string, name: string, content?: FolderContent) {
   const namesakeOf = namesakesIn(index, directory);
   const first = namesakeOf(childOf(directory, name));
@@ -37,7 +41,10 @@ function placeFor(index: FolderIndex, directory: string, name: string, content?:
   }
 }
 
-/** A guest brings in only portable names, but a computer may have shared a file under another, such as `Who pays?.txt`. */
+/**
+ * An on-demand device adds only portable names, but a computer may already have shared a file under a non-portable
+ * name, such as `Who pays?.txt`.
+ */
 function nameFor(index: FolderIndex, directory: string, name: string): string {
   const portable = portableFileName(name);
   if (portable === name || nameOf(name) !== name) return portable;
@@ -48,16 +55,16 @@ export interface Addition {
   readonly directory: string;
   readonly name: string;
   readonly ifTaken: IfTaken;
-  /** Whether the folder is known to have this version still. */
+  /** Returns whether the folder is known to still have this version. */
   isSure(version: FolderChange): boolean;
-  /** Whether the batch may be lost with its computer. */
+  /** Returns whether the batch may be lost together with the computer that wrote it. */
   mayBeLost(batch: string): boolean;
 }
 
-/** What happens if another file has the name. */
+/** Says what happens if another file already has the name. */
 export type IfTaken = 'keepBoth' | 'replace' | 'refuse';
 
-/** No change is needed if the file is there already. */
+/** Returns no changes if the file is already in the folder. */
 export function adding(
   index: FolderIndex,
   { directory, name, ifTaken, isSure, mayBeLost }: Addition,
@@ -72,13 +79,14 @@ export function adding(
     content,
   );
   if (!isPossible(path)) return 'invalid';
-  // An equal file with a number does not make the one with the name current.
+  // Even if a numbered file has the same content, the file with the plain name is still in the way.
   const rival = first?.kind === 'file' && first !== same ? first : undefined;
   if (rival && ifTaken === 'refuse') return 'taken';
   const replaced = rival && ifTaken === 'replace' ? rival : same;
   if (same && replaced === same && isSure(same)) return [];
   const isExecutable = replaced?.isExecutable ?? false;
-  // Others may still have the file that such a batch has deleted, and covering the deletion would replace it unasked.
+  // Other devices may still have the file that a possibly lost batch deleted. A vector that covered the deletion would
+  // replace that file without asking.
   if (!replaced && index.versions(path).some(({ batch }) => mayBeLost(batch)))
     return [{ ...content, path, vector: [[writer, 1]] }];
   return [overruling(index, replaced?.path ?? path, { ...content, isExecutable }, writer)];
@@ -108,7 +116,10 @@ export function deleting(
   return versions.map(({ path }) => overruling(index, path, deletion, writer));
 }
 
-/** Where the paths at and below `top` come back. If something else has taken a name meanwhile, they get a number. */
+/**
+ * Returns a function that maps each deleted path at or below `top` to the path at which it is restored. A name that has
+ * been reused in the meantime gets a number.
+ */
 export function returnOf(index: FolderIndex, top: string): (path: string) => string {
   const gone = [top, ...ancestorsOf(top)].findLast((it) => !isDirectory(index, it));
   if (gone === undefined) return (path) => path;
@@ -116,7 +127,7 @@ export function returnOf(index: FolderIndex, top: string): (path: string) => str
   return (path) => to + path.slice(gone.length);
 }
 
-/** The new paths come first, so that a computer which gets only some of the batches deletes nothing. */
+/** The new paths come before the deletions, so that a computer which gets only some of the batches deletes nothing. */
 export function renaming(
   index: FolderIndex,
   top: string,

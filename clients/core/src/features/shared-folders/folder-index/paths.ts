@@ -1,9 +1,12 @@
-// Paths in a shared folder have `/` between their names. The folder itself is the empty path.
+// Provides helpers for paths in a shared folder. Names are separated by `/`, and the folder itself is the empty path.
 
-/** What macOS, Windows, Linux desktops and office programs leave in directories for their own use. */
+/** Matches the files that macOS, Windows, Linux desktops and office programs create in directories for their own use. */
 const LITTER =
   /(?:^|\/)(?:\.DS_Store|\._[^/]*|\.Spotlight-V100|\.fseventsd|\.Trashes|\.Trash-\d+|lost\+found|(?:eh)?thumbs\.db|desktop\.ini|\$RECYCLE\.BIN|System Volume Information|~\$[^/]*|~[^/]*\.tmp|\.~lock\.[^/]*#)(?:\/|$)/i;
-/** The settings, old versions, unfinished files and placeholders of Dropbox, Syncthing, Nextcloud, Google Drive and iCloud. */
+/**
+ * Matches the settings, old versions, unfinished files and placeholders of Dropbox, Syncthing, Nextcloud, Google Drive
+ * and iCloud.
+ */
 const OF_SYNC_TOOLS =
   /(?:^|\/)(?:\.dropbox(?:\.attr|\.cache)?|\.stfolder(?:\.removed-[^/]*)?|\.stignore|\.stversions|[.~]syncthing[.~][^/]*\.tmp|\.sync_[0-9a-f]+\.db(?:-shm|-wal)?|\.(?:next|own)cloudsync\.log|\.tmp\.drive(?:down|up)load|\.[^/]+\.icloud)(?:\/|$)/;
 
@@ -19,7 +22,7 @@ export function childOf(parent: string, name: string): string {
   return parent === '' ? name : `${parent}/${name}`;
 }
 
-/** From the innermost outward, without the folder itself. */
+/** Returns the ancestors from the innermost outwards, without the shared folder itself. */
 export function ancestorsOf(path: string): readonly string[] {
   const ancestors = [];
   for (let at = parentOf(path); at !== ''; at = parentOf(at)) ancestors.push(at);

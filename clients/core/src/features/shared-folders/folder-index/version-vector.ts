@@ -1,4 +1,4 @@
-// Version vectors say which version of a path was made with knowledge of which other one.
+// Implements version vectors, which say whether one version of a path was made with knowledge of another version.
 
 import { FOLDER_VECTOR_ENTRIES_MAX, type VersionVector } from '@rockpool/protocol/live';
 
@@ -6,7 +6,7 @@ export function counterOf(vector: VersionVector, writer: number): number {
   return vector.find(([it]) => it === writer)?.[1] ?? 0;
 }
 
-/** Whether `a` knows all that `b` knows. */
+/** Returns whether `a` includes every change that `b` includes. */
 export function covers(a: VersionVector, b: VersionVector): boolean {
   return b.every(([writer, counter]) => counterOf(a, writer) >= counter);
 }
@@ -19,7 +19,10 @@ export function merged(vectors: readonly VersionVector[]): VersionVector {
   return [...counters].sort(([a], [b]) => a - b);
 }
 
-/** Stays within the limits of the format. A vector that had to be cut covers less, which at worst makes a conflict copy. */
+/**
+ * The result stays within the format's limits. A truncated vector covers fewer versions, which at worst causes a
+ * conflict copy.
+ */
 export function withCounter(vector: VersionVector, writer: number, counter: number): VersionVector {
   const others = vector.filter(([it]) => it !== writer).slice(0, FOLDER_VECTOR_ENTRIES_MAX - 1);
   return merged([others, [[writer, Math.min(counter, Number.MAX_SAFE_INTEGER)]]]);

@@ -1,4 +1,5 @@
-// [FOLD-7] [FOLD-10] The content of files on a guest: it reads theirs from computers, and hashes its own.
+// [FOLD-7] [FOLD-10] Handles file content on an on-demand device: reads files from computers, and hashes the device's
+// own files.
 
 import { type Bytes, concatBytes, toHex } from '@rockpool/protocol';
 import { FOLDER_CHUNK, type FolderContent } from '@rockpool/protocol/live';
@@ -8,12 +9,12 @@ import type { BundleContent } from '../bundle-file.ts';
 import { blockBytesOf, blockCountOf, HASH_BYTES, hashAt, lengthOf } from '../file-chunks.ts';
 
 type Hasher = Pick<CryptoPort, 'sha256'>;
-/** Asks one holder for a part that has this length. */
+/** Asks one source for a chunk of the given length. */
 export type GetChunk = (chunk: number, length: number) => Promise<Bytes | undefined>;
 
 export class ChunkMissing extends Error {}
 
-/** Returns a `read` that checks each block, and rejects with ChunkMissing if no holder sends it. */
+/** Returns a `read` function that verifies each block, and rejects with ChunkMissing if no source sends the block. */
 export async function readerOf(
   crypto: Hasher,
   { size, data }: FolderContent,
@@ -30,7 +31,7 @@ export async function readerOf(
   const [count, blockBytes] = [blockCountOf(size), blockBytesOf(size)];
   const hashes =
     count > 1 ? toHex(await fetch(FOLDER_CHUNK.hashes, data, count * HASH_BYTES)) : data;
-  // Players and viewers read a block in several steps.
+  // The last block is cached, because players and viewers read a block in several steps.
   let last: readonly [block: number, content: Bytes] | undefined;
   const blockAt = async (block: number) => {
     if (last?.[0] === block) return last[1];
@@ -50,7 +51,10 @@ export async function readerOf(
   };
 }
 
-/** Hashes a file. Its `get` reads it again, and has nothing for a block that has changed since. */
+/**
+ * Hashes a file. The returned `get` reads the file again, and returns undefined for a block that has changed since it
+ * was hashed.
+ */
 export async function hashed(
   crypto: Hasher,
   { size, read }: FileSource,

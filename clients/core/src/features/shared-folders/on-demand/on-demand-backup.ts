@@ -1,4 +1,5 @@
-// [FOLD-25] Connects a guest's folder to the backup. The guest keeps its changes in parcels until the backup has them.
+// [FOLD-25] Connects an on-demand device's folder to the backup. The device keeps its changes in bundles until the
+// backup has them.
 
 import type { Bytes } from '@rockpool/protocol';
 import { rowKeys } from '../../../base/store/row-keys.ts';
@@ -16,14 +17,14 @@ export interface OnDemandDeps extends BackupDeps {
   onChanged(): void;
 }
 
-/** The guest's own parcels that it has read. Their batches are in its index. */
+/** Keeps the bundles that this on-demand device has sent and read back. Their batches are in the device's index. */
 class OwnBundles {
   revision = 0;
   readonly contents = new Map<Bundle, BundleContent>();
   readonly batches = new Map<string, Bytes>();
   readonly files = new Map<string, BundleContent>();
 
-  /** Resolves with whether they have changed. */
+  /** Resolves with true if the set of bundles has changed. */
   async read({ bundles }: OnDemandDeps, index: OnDemandIndex): Promise<boolean> {
     const own = bundles.all(index.id).filter((it) => bundles.isOwn(it));
     const before = [...this.contents.keys()];
@@ -66,7 +67,8 @@ export class OnDemandBackup extends FolderBackup {
         list: async () => {
           await writer.settled();
           const rows = await platform.store.list(prefix);
-          // A release up to 0.4.0 may have erased the batches, and left these rows.
+          // A release up to 0.4.0 may have erased the batches but kept these rows, so the rows are ignored while the
+          // index is empty.
           return index.index.size === 0
             ? []
             : rows.map(([key, head]) => [key.slice(prefix.length), head] as const);
@@ -82,7 +84,8 @@ export class OnDemandBackup extends FolderBackup {
       has: (item) => own.batches.has(item) || own.files.has(item),
       batch: (id) => own.batches.get(id),
       get: async (hash, part) => own.files.get(hash)?.get(hash, part),
-      // Content may be owed for the batch of a later rename.
+      // All of `ids` are due, not only this device's batches, because the backup may lack this device's content for the
+      // batch of a later rename.
       due: (ids) => [...new Set([...own.batches.keys(), ...ids])].filter((it) => ids.has(it)),
       mayWork: (work) => work !== 'tidy' || mayTidy(),
       onChanged: deps.onChanged,
@@ -92,14 +95,14 @@ export class OnDemandBackup extends FolderBackup {
     this.#own = own;
   }
 
-  /** Must not run twice at once. */
+  /** Calls of this method must not overlap. */
   async update(): Promise<void> {
     if (!this.isOn) return;
     if (await this.#own.read(this.#deps, this.#index)) this.#deps.onChanged();
     this.check();
   }
 
-  /** The own parcels of which the backup has all that the folder needs. */
+  /** Returns this device's bundles from which the backup has everything that the folder needs. */
   saved(): ReadonlySet<Bundle> {
     const lacked = this.#own.contents.size > 0 ? this.lacked() : undefined;
     const isSaved = ([{ batches }, { files }]: readonly [Bundle, BundleContent]) =>

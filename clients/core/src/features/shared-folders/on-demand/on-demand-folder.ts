@@ -1,4 +1,5 @@
-// One shared folder that a guest has opened. Its batches stay in the store, so that it lists at once, and while no computer is on.
+// Represents one shared folder that an on-demand device has opened. The folder's batches stay in the store, so that it
+// can be listed at once, even while no computer is online.
 
 import type { Bytes } from '@rockpool/protocol';
 import { BUNDLE_BATCHES_MAX } from '@rockpool/protocol/limits';
@@ -79,12 +80,12 @@ export class OnDemandFolder {
   readonly uploaded: UploadedBundles;
   readonly backup: OnDemandBackup;
   readonly #deps: OnDemandDeps;
-  /** Each change must see the one before, or two files could get one name. */
+  /** Changes run in order, because two files could get the same name if a change did not see the previous change. */
   readonly #changes = new SerialQueue();
-  /** Deleted files of which a computer has sent a part. */
+  /** The set has the deleted files of which a computer has sent a chunk. */
   readonly #binned = new WeakSet<Version>();
 
-  /** The index and the backup in which `keepOutranked` has last looked. */
+  /** Remembers the index revision and the backup items that `keepOutranked` last checked. */
   #searched: readonly [revision: number, there: object] | undefined;
 
   private constructor(deps: OnDemandDeps, id: string, definition: FolderDefinition) {
@@ -110,7 +111,7 @@ export class OnDemandFolder {
     const prefix = rowKeys.folderBatches(openPool.ref[1], id);
     for (const [key, bytes] of await openPool.deps.platform.store.list(prefix))
       folder.index.add(bytes, decoded(bytes).changes, key.slice(prefix.length));
-    // The page may have stopped between a parcel and the rows of its batches.
+    // The page may have stopped after storing a bundle but before storing the rows of the bundle's batches.
     for (const bundle of folder.#waiting()) {
       for (const bytes of (await bundles.open(bundle))?.batches ?? [])
         folder.index.add(bytes, decoded(bytes).changes);
@@ -120,14 +121,14 @@ export class OnDemandFolder {
     return folder;
   }
 
-  /** A connected computer has named all its files, or all of the backup is read. */
+  /** Returns whether a connected computer has listed all its files, or the whole backup has been read. */
   get isCurrent(): boolean {
     return this.index.isCurrent || (this.backup.isOn && this.backup.reading === 'done');
   }
 
   /**
-   * [FOLD-20] Whether it lists changes that neither the backup nor the connected computer has. Their computer may be lost, and they
-   * would hide the versions that exist.
+   * [FOLD-20] Returns whether the index has changes that neither the backup nor the connected computer has. The
+   * computer that made those changes may be lost, and they would hide the versions that still exist.
    */
   get isOutlived(): boolean {
     const [{ index, backup }, { records, bundles }] = [this, this.#deps];
@@ -148,7 +149,10 @@ export class OnDemandFolder {
     return state?.reading === 'coming' && state.error !== 'unreachable';
   }
 
-  /** [FOLD-25] While no computer is on, nobody else gives a name to a file that has lost against another one. */
+  /**
+   * [FOLD-25] Turns files that lost a conflict into conflict copies. While no computer is online, no other device would
+   * do so.
+   */
   async keepOutranked(): Promise<void> {
     const [{ topic, openPool }, { id, index, revision }] = [this.#deps, this.index];
     if (!this.backup.isOn || this.backup.reading !== 'done' || topic.computersOf(id).length > 0)
@@ -243,7 +247,8 @@ export class OnDemandFolder {
     const timeMs = Math.max(0, Math.floor(modifiedMs ?? session.nowMs()));
     const content = { kind: 'file', size, data, isExecutable: false, modifiedMs: timeMs } as const;
     const { index } = this.index;
-    // A file from an earlier visit may have been deleted since, and one that the backup lacks may be lost with its computer.
+    // A file known from an earlier session may have been deleted since, and a file that the backup lacks may be lost
+    // with its computer.
     const isSure = ({ path }: FolderChange) =>
       (this.backup.isOn ? this.isCurrent && (size === 0 || this.#isSaved(data)) : this.isCurrent) ||
       this.#waitingBatches().has(index.versions(path)[0]?.batch ?? '');
@@ -274,7 +279,8 @@ export class OnDemandFolder {
     const name = typed.normalize('NFC').trim();
     if (name !== portableFileName(name)) return failed('FOLDER_NAME_INVALID');
     await this.#waitWhile(() => !this.isCurrent && this.#isReadingBackup, CONNECTION_WAIT_MS);
-    // A version from an earlier visit may be on no computer any more, and the new name would wait for it for ever.
+    // A version known from an earlier session may no longer be on any computer, and the renamed file would then wait
+    // for its content for ever.
     const [{ index }, { isCurrent }, own] = [this.index, this, this.#waitingBatches()];
     const there = this.backup.stored.items();
     const isKnown = ({ batch }: Version) =>
@@ -283,7 +289,10 @@ export class OnDemandFolder {
     return this.#change((writer) => renaming(this.index.index, path, name, writer));
   }
 
-  /** A file that still waits is not sent any more. Its deletion goes all the same, because a computer may have seen the file. */
+  /**
+   * The upload of a file that is still waiting is cancelled. The deletion is sent anyway, because a computer may have
+   * seen the file.
+   */
   async delete(path: string): Acted {
     const [{ index }, { bundles }] = [this.index, this.#deps];
     const hashes = new Set([...versionsIn(index, path)].map(({ data }) => data));
@@ -298,7 +307,7 @@ export class OnDemandFolder {
     return deleted;
   }
 
-  /** Only one file of each deletion is asked for, because a directory may have had thousands. */
+  /** Only one file of each deletion is probed for its content, because a directory may have had thousands of files. */
   async listDeleted(path: string | undefined): Acted<readonly OnDemandDeletion[]> {
     const { deleted } = this.index;
     const found = path === undefined ? deleted.all() : [deleted.at(path) ?? []].flat();
@@ -316,7 +325,10 @@ export class OnDemandFolder {
     return succeeded((await Promise.all(listing)).flat());
   }
 
-  /** A name without content would keep all computers waiting, so each file is looked for first. */
+  /**
+   * The content of each file is located first, because all computers would keep waiting for a file that was restored
+   * without content.
+   */
   async restore(top: string, deletedMs: number | undefined): Acted<number> {
     const { index, deleted } = this.index;
     const versions = deleted.at(top, deletedMs)?.versions ?? [];
@@ -343,13 +355,13 @@ export class OnDemandFolder {
       );
     const named = await bringBack(versions.filter((_, at) => sources[at] === 'kept'));
     if (!named.ok) return named;
-    // Like an added file, each gets a parcel of its own, which its deletion withdraws.
+    // Like an added file, each restored file gets its own bundle, which is withdrawn if the file is deleted.
     for (const [at, version] of versions.entries()) {
       const source = sources[at];
       if (typeof source !== 'object') continue;
       const files = new Map([[version.data, version.size]]);
       const sent = await bringBack([version], { files, get: source.get }).catch((cause) => {
-        // The backup has got the file meanwhile, and so its parcel has been withdrawn.
+        // If the backup has received the file in the meantime, the file's bundle has been withdrawn and is not needed.
         if (this.#isSaved(version.data)) return bringBack([version]);
         throw cause;
       });
@@ -376,7 +388,7 @@ export class OnDemandFolder {
     });
   }
 
-  /** [FOLD-21] The newest first, and each content once. */
+  /** [FOLD-21] Returns the file's earlier versions, newest first and without duplicate contents. */
   async #earlier(path: string): Promise<readonly FolderChange[]> {
     await this.#waitWhile(() => this.#isReadingBackup, CONNECTION_WAIT_MS);
     const newest = this.index.index.target(path);
@@ -387,14 +399,17 @@ export class OnDemandFolder {
     );
   }
 
-  /** [FOLD-25] The computer with the newest content may never come back. */
+  /**
+   * [FOLD-25] Returns the last earlier version that the backup has, because the computer with the newest content may
+   * never come back.
+   */
   async #savedBefore(newest: FolderChange): Promise<FolderChange | undefined> {
     if (!this.backup.isOn || this.#isSaved(newest.data)) return undefined;
     const before = await this.backup.stored.past();
     return before(newest).findLast((it) => this.#isSaved(it.data));
   }
 
-  /** An old listing may name what the backup has dropped since. */
+  /** The backup must be fully read, because an old listing may name content that the backup has since deleted. */
   #isSaved(hash: string): boolean {
     return (
       this.backup.isOn && this.backup.reading === 'done' && this.backup.stored.items().has(hash)
@@ -413,7 +428,7 @@ export class OnDemandFolder {
     return this.#binned.has(version);
   }
 
-  /** The parcels that are on this device. */
+  /** Returns the contents of the bundles that are stored on this device. */
   async #contents(): Promise<readonly BundleContent[]> {
     const own = await Promise.all(this.#waiting().map((it) => this.#deps.bundles.open(it)));
     return [...own.flatMap((it) => it ?? []), ...this.uploaded.contents()];
@@ -440,7 +455,7 @@ export class OnDemandFolder {
     });
   }
 
-  /** The own parcels that neither a computer nor the backup has taken. */
+  /** Returns this device's bundles that neither a computer nor the backup has received. */
   waiting(): readonly Bundle[] {
     const saved = this.backup.saved();
     return this.#waiting().filter((it) => !saved.has(it));
@@ -461,7 +476,8 @@ export class OnDemandFolder {
     const isFound = () => find() || this.backup.stored.items().has(hash) || this.index.isCurrent;
     await this.#waitWhile(() => !isFound() && isComing(), FOR_ON_DEMAND_DEVICES.waitMs);
     const content = find();
-    // Once a computer has taken the parcel, its file is gone here, and that computer is asked.
+    // Once a computer has confirmed the bundle, the bundle's file is deleted here. The read then fails, and that
+    // computer is asked instead.
     return content ? [(part) => content.get(hash, part).catch(() => undefined)] : [];
   }
 

@@ -1,4 +1,4 @@
-// The shared folders of one pool on a device that cannot keep a directory, such as a browser.
+// Manages the shared folders of one pool on a device that cannot keep a directory, such as a browser.
 
 import { encodeCbor, toHex } from '@rockpool/protocol';
 import { FOLDER_WRITERS_MAX, folderIdOf, readAnnouncedFolders } from '@rockpool/protocol/live';
@@ -61,10 +61,10 @@ export class OnDemandFolders implements Plugin {
   readonly #opened = new Map<string, OnDemandFolder>();
   readonly #tidying: Soon;
   readonly #queue = new SerialQueue();
-  /** A second tap must find the name taken. */
+  /** Folders are started one at a time, so that a second tap finds the name already in use. */
   readonly #starts = new SerialQueue();
   #erasing: Promise<unknown> = Promise.resolve();
-  /** The folders that records named when this device last looked. */
+  /** Lists the folders that the records named at the last `#tidy`. */
   #recorded: readonly string[] = [];
   #view: Partial<PoolView> = {};
 
@@ -101,7 +101,7 @@ export class OnDemandFolders implements Plugin {
     };
   }
 
-  /** A computer may have gone off, and a parcel may have come. */
+  /** A computer may have gone offline, and a bundle may have arrived. */
   onPublished(): void {
     this.#backup.check();
     for (const folder of this.#opened.values()) {
@@ -111,7 +111,7 @@ export class OnDemandFolders implements Plugin {
     }
   }
 
-  /** Whether the backup is yet to take a change of this device, and can. */
+  /** Returns whether this device has a change that the backup still lacks and is able to accept. */
   hasUnsent(): boolean {
     return this.#bundles.untaken().some(({ folder }) => {
       const opened = this.#opened.get(folder);
@@ -120,7 +120,7 @@ export class OnDemandFolders implements Plugin {
     });
   }
 
-  /** Nothing would wake the pool when the backup can be reached again. */
+  /** The pool stays open while the backup is unreachable, because nothing would wake the pool when the backup returns. */
   hasWork(): boolean {
     const isAway = (it: OnDemandFolder) =>
       it.backup.state()?.error === 'unreachable' && it.waiting().length > 0;
@@ -152,7 +152,7 @@ export class OnDemandFolders implements Plugin {
       ];
       const listed = [opened?.revision, opened?.isCurrent, opened?.isPartial];
       const computers = this.#records.computersOf(id);
-      // Only a computer that writes records reads parcels.
+      // Only a computer that writes records reads bundles.
       const takers = computers.filter(({ writes }) => writes);
       const mayWrite =
         this.#records.mayWrite && isWriter(topic.deps, definition, this.#openPool.deviceId);
@@ -202,7 +202,7 @@ export class OnDemandFolders implements Plugin {
       ...{ openPool: this.#openPool, topic: this.#topic, bundles: this.#bundles },
       ...{ records: this.#records, backup: this.#backup, onChanged: this.#changed },
     };
-    // Most people never open a folder.
+    // The module is loaded lazily, because most people never open a folder.
     const open = async () =>
       (await import('./on-demand-folder.ts')).OnDemandFolder.open(deps, id, definition);
     const opening = this.#folders.get(id) ?? this.#erasing.then(open);
@@ -243,13 +243,13 @@ export class OnDemandFolders implements Plugin {
     return succeeded(toHex(folderIdOf(ref[1], definition)));
   }
 
-  /** [FOLD-26] Whether the computers get the parcel's changes from the backup. */
+  /** [FOLD-26] Returns whether the computers get the bundle's changes from the backup. */
   #isCovered({ folder }: Bundle): boolean {
     const error = this.#opened.get(folder)?.backup.state()?.error;
     return this.#records.isBackedUp(folder) && error === undefined;
   }
 
-  /** [FOLD-25] A parcel stays until the backup has it, if that can take it. */
+  /** [FOLD-25] A bundle stays until the backup has its changes, unless the backup cannot accept them. */
   #needless(own: readonly Bundle[]): readonly Bundle[] {
     return [...Map.groupBy(own, ({ folder }) => folder)].flatMap(([id, all]) => {
       const backup = this.#opened.get(id)?.backup;
@@ -271,7 +271,7 @@ export class OnDemandFolders implements Plugin {
     return this.#openPool.view().onDemandFolders?.find((it) => it.id === id)?.mayWrite === true;
   }
 
-  /** An index cannot take a batch back, so the whole list is fetched again. */
+  /** A batch cannot be removed from an index, so the folder is erased and all its batches are fetched again. */
   async #beginAnew(id: string): Promise<void> {
     await this.#forget(id);
     await this.#with(id, async () => succeeded());
@@ -282,7 +282,7 @@ export class OnDemandFolders implements Plugin {
     this.#opened.get(id)?.close();
     for (const map of [this.#folders, this.#opened, this.#topic.opened]) map.delete(id);
     const erasing = this.#erase(id);
-    // The failure is reported below.
+    // `#erasing` never rejects, because the `await` below reports a failure.
     this.#erasing = Promise.allSettled([erasing]);
     await erasing;
   }
@@ -295,7 +295,10 @@ export class OnDemandFolders implements Plugin {
     await Promise.all(rows.flat().map(([key]) => deps.writer.erase(key)));
   }
 
-  /** Withdraws the parcels that a computer has taken, renews old ones, and forgets the names in a folder that all computers have left. */
+  /**
+   * Withdraws the bundles that a computer has received, renews old bundles, and erases the index of a folder that all
+   * computers have left.
+   */
   async #tidy(): Promise<void> {
     const [openPool, bundles] = [this.#openPool, this.#bundles];
     const { platform } = openPool.deps;

@@ -1,4 +1,5 @@
-// [FOLD-20] The index of a shared folder on a device that has not joined it. It follows the batches of one connected computer.
+// [FOLD-20] Keeps the index of a shared folder on a device that has not joined the folder. The index follows the
+// batches of one connected computer.
 
 import { type Bytes, sha256Bytes, toHex } from '@rockpool/protocol';
 import {
@@ -17,7 +18,7 @@ import { FolderIndex } from '../folder-index/folder-index.ts';
 import { LIST_AGAIN_MS, ON_DEMAND_VERSIONS_MAX } from '../limits.ts';
 
 export interface ComputerConnection {
-  /** Hex. */
+  /** The device id is in hex. */
   readonly device: string;
   readonly requests: Pick<ChunkRequests, 'get'>;
   send(frame: FolderFrame): void;
@@ -26,7 +27,7 @@ export interface ComputerConnection {
 export interface OnDemandIndexDeps {
   readonly topic: Parameters<typeof acceptedChanges>[0];
   readonly after: Clock['after'];
-  /** A batch has come or, without bytes, is needed no more. */
+  /** This is called when a batch has arrived or, without `bytes`, when a batch is no longer needed. */
   onBatch?(id: string, bytes: Bytes | undefined): void;
   onChanged?(): void;
 }
@@ -36,20 +37,23 @@ export class OnDemandIndex {
   readonly definition: FolderDefinition;
   readonly index = new FolderIndex();
   readonly deleted = new DeletedFiles(this.index);
-  /** Rises with each batch. */
+  /** The revision rises with each added batch. */
   revision = 0;
-  /** The followed computer has named all its batches. */
+  /** This is true once the followed computer has listed all its batches. */
   isCurrent = false;
-  /** Some of them are missing here: the folder is too large, or they could not be fetched or verified. */
+  /**
+   * This is true if some batches are missing here, because the folder is too large or because they could not be fetched
+   * or verified.
+   */
   isPartial = false;
   connection: ComputerConnection | undefined;
   readonly #deps: OnDemandIndexDeps;
   readonly #batches = new Set<string>();
-  /** Those of them that are kept only for the last version of a deleted path. */
+  /** The set has the batches that are kept only for the last version of a deleted path. */
   readonly #replaced = new Set<string>();
-  /** Those from earlier visits that no computer has listed since. */
+  /** The set has the batches from earlier sessions that no computer has listed since. */
   readonly #unlisted = new Set<string>();
-  /** The `after` of the `list` that has no answer yet. */
+  /** This is the `after` value of the `list` request that has not been answered yet. */
   #awaited: number | undefined;
   #hasMissed = false;
   #againMs = LIST_AGAIN_MS.first;
@@ -65,12 +69,12 @@ export class OnDemandIndex {
     return this.index.size < ON_DEMAND_VERSIONS_MAX;
   }
 
-  /** The current batches from earlier visits that no computer has listed since. */
+  /** Returns the batches from earlier sessions that are still in use but that no computer has listed since. */
   unlisted(): readonly string[] {
     return [...this.#unlisted].filter((id) => this.#batches.has(id) && !this.#replaced.has(id));
   }
 
-  /** Without a link, it follows nobody. */
+  /** If `connection` is undefined, the index follows no computer. */
   follow(connection: ComputerConnection | undefined): void {
     if (connection === this.connection) return;
     this.connection = connection;
@@ -79,7 +83,7 @@ export class OnDemandIndex {
     this.#deps.onChanged?.();
   }
 
-  /** For a batch whose signature is verified. */
+  /** The batch's signature must already be verified. */
   add(bytes: Bytes, changes: readonly FolderChange[], storedId?: string): void {
     const id = storedId ?? toHex(sha256Bytes(bytes));
     if (this.#batches.has(id)) return;
@@ -105,7 +109,7 @@ export class OnDemandIndex {
     for (const id of frame.ids) this.#unlisted.delete(toHex(id));
     const lacking = frame.ids.map(toHex).filter((id) => !this.#batches.has(id));
     await Promise.all(lacking.map((id) => this.#fetch(connection, id)));
-    // Meanwhile it may have begun anew.
+    // The listing may have been restarted during the fetches.
     if (connection === this.connection && this.#awaited === undefined) {
       this.#list(frame.upTo, frame.hasMore);
       if (frame.hasMore === 0) this.#onListed();
@@ -137,7 +141,7 @@ export class OnDemandIndex {
     const bytes = this.hasSpace
       ? await requests.get(bytesOf(this.id), id, FOLDER_CHUNK.batch, FOLDER_BATCH_BYTES_MAX)
       : undefined;
-    // The computer has dropped it for newer batches, which it lists next.
+    // An empty answer means that the computer has dropped the batch in favour of newer batches, which it lists next.
     if (bytes?.length === 0) return;
     const isValid = bytes !== undefined && toHex(sha256Bytes(bytes)) === id && this.hasSpace;
     const changes = isValid ? await acceptedChanges(this.#deps.topic, this, device, bytes) : 'lost';

@@ -1,4 +1,5 @@
-// A guest's connections to the computers of a pool's shared folders. It announces nothing, so nobody waits for it.
+// Manages an on-demand device's connections to the computers of a pool's shared folders. The device announces nothing,
+// so no other device waits for it.
 
 import { type Bytes, toHex } from '@rockpool/protocol';
 import {
@@ -20,9 +21,9 @@ interface Connection extends ComputerConnection {
 
 export class OnDemandTopic implements Topic {
   readonly deps: ProgramTopicDeps;
-  /** The folders that the person has opened, by id. */
+  /** Keeps the folders that the person has opened. The map's keys are folder ids. */
   readonly opened = new Map<string, OnDemandIndex>();
-  /** What the computers that are on have joined, by device and folder. */
+  /** Keeps the folders that online computers have announced, keyed by device id and then by folder id. */
   readonly #announced = new Map<string, ReadonlyMap<string, FolderDefinition>>();
   readonly #connections = new Map<string, Connection>();
 
@@ -35,7 +36,10 @@ export class OnDemandTopic implements Topic {
     return new Map(all.flatMap(([, folders]) => [...folders]));
   }
 
-  /** The devices (hex) that have the folder and are online. An announcement outlasts its device by minutes. */
+  /**
+   * Returns the devices (hex) that have the folder and are online. Reachability is checked too, because an announcement
+   * lasts for minutes after its device has gone offline.
+   */
   computersOf(folder: string): readonly string[] {
     const { isReachable, isBlocked } = this.deps;
     return [...this.#announced].flatMap(([device, folders]) =>

@@ -1,4 +1,4 @@
-// [FOLD-22] Reads the parcels that computers have left for guests, while none of them is on.
+// [FOLD-22] Reads the bundles that computers have uploaded for on-demand devices, while no computer is online.
 
 import { acceptedChanges } from '../batch-rules.ts';
 import type { BundleContent } from '../bundle-file.ts';
@@ -7,7 +7,7 @@ import type { OnDemandIndex } from './on-demand-index.ts';
 import type { OnDemandTopic } from './on-demand-topic.ts';
 
 export class UploadedBundles {
-  /** A parcel had a batch that could not be taken in. */
+  /** This is true if a bundle had a batch that could not be applied. */
   isPartial = false;
   readonly #index: OnDemandIndex;
   readonly #topic: OnDemandTopic;
@@ -36,7 +36,7 @@ export class UploadedBundles {
       .flatMap((it) => this.#read.get(it) ?? []);
   }
 
-  /** Begins the downloads, and takes in those that have ended. Resolves to whether there were any. */
+  /** Starts the downloads, and applies the bundles that have arrived. Resolves with true if any bundle was applied. */
   async read(): Promise<boolean> {
     const due = this.#unread().filter((it) => !this.#reading.has(it));
     for (const bundle of due) this.#reading.add(bundle);

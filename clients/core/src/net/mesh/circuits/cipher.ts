@@ -1,4 +1,5 @@
-// The cryptography of circuits, with WebCrypto: ECDH for the handshake, and AES-256-GCM for the pieces of a lane.
+// Implements the cryptography of circuits with WebCrypto: ECDH for the handshake, and AES-256-GCM for the pieces of a
+// lane.
 
 import { type Bytes, concatBytes } from '@rockpool/protocol';
 import { keyAndNextSecret, PIECE_FLAGS, pieceNonce } from '@rockpool/protocol/circuit';
@@ -58,8 +59,8 @@ export function createEphemeralKey(crypto: CryptoPort): Promise<EphemeralKey> {
 }
 
 /**
- * [CIR-3] One direction of one lane. The nonce counts the pieces, so a piece that is changed, repeated, moved or follows a
- * lost one cannot be opened. Calls may overlap.
+ * [CIR-3] Encrypts or decrypts one direction of one lane. The nonce is the piece's number, so a piece does not decrypt
+ * if it was changed, repeated or reordered, or follows a lost piece. Calls may overlap.
  */
 export class LaneCipher {
   readonly #crypto: CryptoPort;
@@ -76,7 +77,7 @@ export class LaneCipher {
     return concatBytes(Uint8Array.of(flags), await this.#run('encrypt', flags, plain));
   }
 
-  /** Rejects a piece that the other end has not sealed for this position in the lane. */
+  /** Rejects a piece that the other end has not encrypted for this position in the lane. */
   open(piece: Bytes): Promise<Bytes> {
     return this.#run('decrypt', piece[0] ?? 0, piece.subarray(1));
   }

@@ -1,5 +1,5 @@
-// [CIR-1] Keeps one circuit to a device while there is no direct connection to it: chooses the relay, and another one after a
-// failure.
+// [CIR-1] Keeps one circuit open to a device while there is no direct connection to it. Chooses the relay, and chooses
+// another relay after a failure.
 
 import { type Bytes, fromHex, type Head, type Ref, toHex } from '@rockpool/protocol';
 import type { CircuitOffer } from '@rockpool/protocol/circuit';
@@ -24,9 +24,9 @@ export interface CircuitAttemptsDeps {
   readonly remote: MeshDevice;
   readonly score: Score;
   readonly circuits: PoolCircuits;
-  /** Whether this device has the higher id. */
+  /** This is true if this device has the higher id. */
   readonly isInitiator: boolean;
-  /** The neighbours that can relay to the device, the best first. */
+  /** Returns the neighbours that can relay to the remote device, best first. */
   relays(): readonly Peer[];
   onOpen(circuit: Circuit, head: Head): PeerHandlers;
   onChanged(): void;
@@ -39,11 +39,11 @@ export class CircuitAttempts {
   active: Circuit | undefined;
   readonly #deps: CircuitAttemptsDeps;
   readonly #suspects: Suspects;
-  /** All circuits that are not closed, with the time at which they began. */
+  /** Keeps all circuits that are not closed, each with the time at which it began. */
   readonly #all = new Map<Circuit, { readonly sinceMs: number; readonly isOwn: boolean }>();
-  /** Failed circuits in a row, by relay (hex). */
+  /** Counts the consecutive failed circuits of each relay. The map's keys are device ids in hex. */
   readonly #failures = new Map<string, number>();
-  /** Undefined while no circuit is wanted. */
+  /** The delay is undefined while no circuit is wanted. */
   #delayMs: number | undefined;
   #cancelPause: (() => void) | undefined;
   #cancelOverlap: (() => void) | undefined;
@@ -57,7 +57,7 @@ export class CircuitAttempts {
     return [...this.#all.keys()].some(({ isOpen }) => !isOpen);
   }
 
-  /** After `delayMs`, keeps offering a circuit while none is open. Undefined stops that. */
+  /** After `delayMs`, keeps offering a circuit while none is open. Passing undefined stops the offers. */
   want(delayMs: number | undefined): void {
     const isNew = this.#delayMs === undefined;
     this.#delayMs = delayMs;
@@ -65,7 +65,7 @@ export class CircuitAttempts {
     else if (isNew) this.#offerAfter(delayMs);
   }
 
-  /** To be called when a relay may have become available. */
+  /** Call this when a relay may have become available. */
   offerIfDue(): void {
     if (this.#delayMs === undefined || this.#cancelPause || this.#hasCircuit()) return;
     const failuresOf = ({ device }: Peer) => this.#failures.get(device) ?? 0;
@@ -79,7 +79,10 @@ export class CircuitAttempts {
     this.#create(offer.circuit, relay, false).answer(offer);
   }
 
-  /** [CIR-7] A direct connection has opened. Transfers move to it while the circuit still works. */
+  /**
+   * [CIR-7] This is called when a direct connection has opened. The circuit stays open briefly, so that transfers can
+   * move to the direct connection.
+   */
   replace(): void {
     const { active } = this;
     this.active = undefined;
@@ -107,7 +110,7 @@ export class CircuitAttempts {
     for (const circuit of [...this.#all.keys()]) if (circuit !== kept) circuit.close();
   }
 
-  /** The device with the lower id offers only if the other one does not. */
+  /** The device with the lower id waits longer, so that it offers only if the other device does not. */
   #offerAfter(delayMs: number): void {
     const { isInitiator, mesh } = this.#deps;
     this.#endPause();
@@ -148,7 +151,10 @@ export class CircuitAttempts {
     return this.#deps.onOpen(circuit, head);
   }
 
-  /** If both devices have offered a circuit at the same time, both keep the one that the device with the higher id offered. */
+  /**
+   * If both devices have offered a circuit at the same time, both keep the circuit that the device with the higher id
+   * offered.
+   */
   #isPreferred(circuit: Circuit | undefined): boolean {
     const current = circuit && this.#all.get(circuit);
     return (

@@ -1,4 +1,4 @@
-// One end of a circuit. To the rest of the engine it is a connected device like any other.
+// Implements one end of a circuit. To the rest of the engine, a circuit is a connected device like any other.
 
 import {
   type Bytes,
@@ -27,14 +27,17 @@ import type { Score } from '../scores.ts';
 import { type Agreement, answerOffer, type Ends, makeOffer } from './handshake.ts';
 import { LaneReceiver, LaneSender } from './lanes.ts';
 
-/** `changed`: something arrived that the other end had not sent. `silent`: what it had sent did not arrive in time. */
+/**
+ * `changed` means that something arrived that the other end had not sent. `silent` means that something the other end
+ * had sent did not arrive in time.
+ */
 export type CircuitFault = 'changed' | 'silent';
 
 export interface CircuitDeps extends Ends {
-  /** The direct connection to the relay. */
+  /** This is the direct connection to the relay. */
   readonly relay: Peer;
   readonly score: Score;
-  /** The other end is authenticated. Undefined if the circuit is not needed. */
+  /** This is called once the other end is authenticated. Returns undefined if the circuit is not needed. */
   onOpen(circuit: Circuit, head: Head): PeerHandlers | undefined;
   onClosed(circuit: Circuit, fault: CircuitFault | undefined): void;
   onPathChanged(): void;
@@ -61,13 +64,13 @@ export class Circuit implements Peer {
   #handlers: PeerHandlers | undefined;
   #isClosed = false;
   #cancelTimer: () => void;
-  /** Pings since the last sign of progress on each lane. */
+  /** Counts, for each lane, the pings since the last sign of progress. */
   readonly #silentPings: Record<Lane, number> = { control: 0, bulk: 0 };
   #bulkFramesAnnounced = 0;
-  /** The bytes that have moved on the control lane since the last ping. */
+  /** Counts the bytes that have moved on the control lane since the last ping. */
   #movedBytes = 0;
   #hasBulkMoved = false;
-  /** The number of consecutive ping intervals in which a bulk frame has arrived. */
+  /** Counts the consecutive ping intervals in which a bulk frame has arrived. */
   #busyPings = 0;
 
   constructor(id: Bytes, deps: CircuitDeps) {
@@ -80,7 +83,7 @@ export class Circuit implements Peer {
     this.through = deps.relay.device;
     this.score = {
       ...deps.score,
-      // While pings get no answer, the relay may be the one that fails.
+      // The remote device gets no strike while pings go unanswered, because the relay may be at fault.
       strike: (role) => {
         if (this.#silentPings.control <= 1) deps.score.strike(role);
       },
@@ -255,7 +258,10 @@ export class Circuit implements Peer {
     }
   }
 
-  /** [CIR-4] Pings count the bulk frames, so that a relay which holds back only those is noticed too. */
+  /**
+   * [CIR-4] Each ping carries the number of bulk frames sent, so that a relay which withholds only bulk frames is
+   * detected too.
+   */
   #ping(): void {
     if (this.#isClosed) return;
     const silent = this.#silentPings;

@@ -1,4 +1,5 @@
-// [CIR-2] The two ends of a circuit sign an ephemeral key each, and derive the secrets of its lanes from both.
+// [CIR-2] Implements the handshake of a circuit. Each end signs an ephemeral key, and both ends derive the lanes'
+// secrets from the two keys.
 
 import { type Bytes, CLOCK_SKEW_MAX_MS, type Head } from '@rockpool/protocol';
 import {
@@ -23,12 +24,12 @@ export interface Ends {
 }
 
 export interface Agreement {
-  /** The newest link of the pool's chain that the other end knows. */
+  /** This is the newest entry of the pool's chain that the other end knows. */
   readonly poolHead: Head;
   cipher(direction: 'sent' | 'received', lane: Lane): LaneCipher;
 }
 
-/** `finish` resolves with undefined for an answer that the other end has not made to this offer. */
+/** `finish` resolves with undefined unless the other end has signed the answer for this offer. */
 export async function makeOffer(ends: Ends, circuit: Bytes, via: Bytes) {
   const { platform, pool, poolHead, self, remote } = ends;
   const key = await createEphemeralKey(platform.crypto);
@@ -53,7 +54,7 @@ export async function makeOffer(ends: Ends, circuit: Bytes, via: Bytes) {
   return { offer, finish };
 }
 
-/** Undefined unless the other end has signed the offer, and not long ago. The caller checks which devices it names. */
+/** Returns undefined unless the other end has signed the offer recently. The caller must check which devices the offer names. */
 export async function answerOffer(
   { platform, pool, poolHead, self, remote }: Ends,
   offer: CircuitOffer,

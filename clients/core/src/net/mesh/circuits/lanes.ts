@@ -1,4 +1,5 @@
-// The two directions of a circuit's lane: frames are cut into encrypted pieces, sent as the relay gives credit, and joined.
+// Implements both directions of a circuit's lane. Frames are split into encrypted pieces, sent as the relay gives
+// credit, and reassembled.
 
 import {
   type Bytes,
@@ -11,9 +12,9 @@ import type { Clock } from '../../../base/ports.ts';
 import { CIRCUIT_INBOX_BYTES_MAX, CIRCUIT_KEY_BYTES, CIRCUIT_KEY_MS } from '../../limits.ts';
 import type { LaneCipher } from './cipher.ts';
 
-/** The low threshold of the send buffer, the same as on a data channel. */
+/** The send buffer has the same low threshold as a data channel. */
 const BUFFER_LOW_BYTES = 256 * 1024;
-/** The flags and the tag of AES-GCM. */
+/** Each piece adds a flags byte and the AES-GCM tag. */
 const PIECE_OVERHEAD_BYTES = 17;
 
 export interface LaneSenderDeps {
@@ -25,7 +26,7 @@ export interface LaneSenderDeps {
 }
 
 export class LaneSender {
-  /** Accepted, but not yet given to the relay. */
+  /** Counts the bytes that were accepted but not yet passed to the relay. */
   bufferedBytes = 0;
   frames = 0;
   readonly #cipher: LaneCipher;
@@ -91,7 +92,7 @@ export class LaneSender {
 
 export interface LaneReceiverDeps {
   onFrame(frame: Bytes): void;
-  /** A piece could not be opened, or too much has arrived. */
+  /** This is called if a piece could not be decrypted, or too much data has arrived. */
   onInvalid(): void;
 }
 
@@ -101,7 +102,7 @@ export class LaneReceiver {
   readonly #deps: LaneReceiverDeps;
   #opening: Promise<void> = Promise.resolve();
   #waitingBytes = 0;
-  /** The pieces of a frame that is not complete. */
+  /** Keeps the start of a frame that is not complete yet. */
   #begun: Bytes | undefined;
 
   constructor(cipher: LaneCipher, deps: LaneReceiverDeps) {
@@ -111,7 +112,7 @@ export class LaneReceiver {
 
   /** `piece` need be valid only during the call. */
   receive(piece: Bytes): void {
-    // Short pieces cost memory too.
+    // Each piece has a minimum cost, because short pieces use memory too.
     const cost = Math.max(piece.length, 1024);
     this.#waitingBytes += cost;
     if (this.#waitingBytes > CIRCUIT_INBOX_BYTES_MAX) {
@@ -119,7 +120,7 @@ export class LaneReceiver {
       return;
     }
     const isMore = ((piece[0] ?? 0) & PIECE_FLAGS.more) !== 0;
-    // A piece that does not open was changed on its way, which ends the circuit below.
+    // A piece that does not decrypt was changed in transit. The code below then ends the circuit.
     const opened = this.#cipher.open(piece).catch(() => undefined);
     this.#opening = Promise.all([opened, this.#opening]).then(([plain]) => {
       this.#waitingBytes -= cost;

@@ -1,4 +1,4 @@
-// Passes the circuit frames of one pool to the circuit that ends on this device, or else to its relay.
+// Routes each circuit frame of one pool to the circuit that ends on this device, or else to this device's relay.
 
 import { type Bytes, type ChannelFrame, toHex } from '@rockpool/protocol';
 import { type CircuitOffer, readBulkPiece } from '@rockpool/protocol/circuit';
@@ -9,19 +9,19 @@ import type { Circuit } from './circuit.ts';
 import type { Relay } from './relay.ts';
 
 export interface PoolCircuitsDeps {
-  /** This device, in hex. */
+  /** This device's id, in hex. */
   readonly self: string;
   readonly relay: Relay;
   readonly usedIds: RecentIds;
-  /** The direct connection with a device (hex). */
+  /** Returns the direct connection to `device` (hex). */
   directTo(device: string): Peer | undefined;
-  /** Answers an offer to this device. False if it is refused. */
+  /** Answers an offer that is addressed to this device. Returns false if the offer is refused. */
   onOffer(relay: Peer, offer: CircuitOffer): boolean;
 }
 
 export class PoolCircuits {
   readonly #deps: PoolCircuitsDeps;
-  /** The circuits that end here, by id in hex. */
+  /** Keeps the circuits that end on this device. The map's keys are circuit ids in hex. */
   readonly #circuits = new Map<string, Circuit>();
 
   constructor(deps: PoolCircuitsDeps) {
@@ -48,7 +48,7 @@ export class PoolCircuits {
     else circuit.close();
   }
 
-  /** False for a block frame. */
+  /** Returns false if the frame is a file block rather than a piece of a circuit. */
   onBulk(peer: Peer, frame: Bytes): boolean {
     const read = readBulkPiece(frame);
     if (read === undefined) return false;
@@ -70,7 +70,7 @@ export class PoolCircuits {
       relay.onOffer(peer, this.#deps.directTo(to), offer);
       return;
     }
-    // A replayed offer gets no `circuitEnd`, which would end the circuit that it has opened.
+    // A replayed offer gets no `circuitEnd`, because that would end the circuit that the original offer opened.
     if (usedIds.has(offer.circuit) || this.#circuits.has(toHex(offer.circuit))) return;
     const opening = this.#through(peer).filter(({ isOpen }) => !isOpen).length;
     const isValid = to === self && via === peer.device && opening < CIRCUITS_PER_NEIGHBOUR_MAX;

@@ -1,5 +1,5 @@
-// [CIR-5] Passes the circuits of others between two direct connections, in all pools. It gives credit only as fast as the next
-// connection sends, so that a circuit holds no more than its windows in this device's memory.
+// [CIR-5] Relays other devices' circuits between two direct connections, in all pools. The relay gives credit only as
+// fast as the outgoing connection sends, so that a circuit never buffers more than its windows in this device's memory.
 
 import { type Bytes, type ChannelFrame, toHex } from '@rockpool/protocol';
 import {
@@ -23,26 +23,26 @@ import type { Peer } from '../peer.ts';
 
 interface Relayed {
   readonly id: Bytes;
-  /** The one that made the offer comes first. */
+  /** The end that made the offer comes first. */
   readonly ends: readonly [End, End];
   isAnswered: boolean;
-  /** Something has passed since the last check. */
+  /** This is true if the circuit has carried something since the last idle check. */
   isUsed: boolean;
   cancelCheck: () => void;
 }
 
 interface End {
   readonly peer: Peer;
-  /** Bytes that came from this end, and for which it has got no credit. */
+  /** Counts the bytes that came from this end and for which the end has not got credit back yet. */
   readonly owed: Record<Lane, number>;
 }
 
-/** The overhead of the frames around a piece, on the wire and in memory. */
+/** This is the overhead of the frames around a piece, on the wire and in memory. */
 const PIECE_COST_BYTES = 64;
 
 export class Relay {
   readonly #deps: Pick<MeshDeps, 'platform' | 'relayQuota'>;
-  /** By the circuit's id in hex. */
+  /** The map's keys are circuit ids in hex. */
   readonly #circuits = new Map<string, Relayed>();
 
   constructor(deps: Pick<MeshDeps, 'platform' | 'relayQuota'>) {
@@ -112,13 +112,14 @@ export class Relay {
     }
   }
 
-  /** Without `peer`, ends all circuits. */
+  /** Ends the circuits of `peer`, or all circuits if `peer` is omitted. */
   endCircuits(peer?: Peer): void {
     for (const relayed of peer ? this.#of(peer) : [...this.#circuits.values()]) this.#end(relayed);
   }
 
   #hasSpace(from: Peer, to: Peer): boolean {
-    // A full buffer refuses new circuits, because each would get fresh credit, however much earlier circuits have left there.
+    // New circuits are refused while the buffer is full, because each new circuit would get fresh credit regardless of
+    // what earlier circuits have left in the buffer.
     if (to.bulkBufferedBytes > RELAY_BUFFER_MAX_BYTES) return false;
     if (to.controlBufferedBytes > RELAY_BUFFER_HIGH_BYTES) return false;
     const { platform, relayQuota } = this.#deps;

@@ -1,5 +1,5 @@
-// The open channels of a parallel connection. It carries requests for blocks and their answers, and nothing else. It closes
-// itself when it is silent or idle.
+// Wraps the open channels of a parallel connection, which carries only block requests and their answers. The connection
+// closes itself when it is silent or idle.
 
 import { type Bytes, type ChannelFrame, encodeCbor, readChannelFrame } from '@rockpool/protocol';
 import type { Clock } from '../../../base/ports.ts';
@@ -21,10 +21,16 @@ export class ExtraConnection implements FileConnection {
   readonly #clock: Clock;
   readonly #transport: Transport;
   readonly #handlers: PeerHandlers;
-  /** Both count timer periods, not the clock, so that a process that was suspended closes nothing. */
+  /**
+   * `#silentMs` and `#idleMs` count timer periods instead of clock time, so that suspending the process does not close
+   * the connection.
+   */
   #silentMs = 0;
   #idleMs = 0;
-  /** A part of a block has come since the last ping. Its sender cannot see that the kernel is still sending it. */
+  /**
+   * True if part of a block has arrived since the last ping. The next ping reports this, because the block's sender
+   * cannot see that its kernel is still sending.
+   */
   #isReceiving = false;
   #cancelPing = () => {};
 
@@ -69,7 +75,10 @@ export class ExtraConnection implements FileConnection {
     this.#handlers.onBulk(frame);
   }
 
-  /** On a slow path one frame takes longer than a connection may be silent, and on a socket the pings wait behind it. */
+  /**
+   * Counts a partly received frame as activity. On a slow path one frame takes longer than the silence timeout, and on
+   * a socket the pings wait behind that frame.
+   */
   onBulkPart(): void {
     this.#silentMs = 0;
     this.#idleMs = 0;
@@ -85,7 +94,7 @@ export class ExtraConnection implements FileConnection {
     this.bulkOpen = false;
     this.#cancelPing();
     this.#transport.close();
-    // Deferred, because `close` may run within `send`, whose caller is in the middle of a request.
+    // The callback is deferred, because `close` may run within `send`, whose caller is in the middle of a request.
     void Promise.resolve().then(() => this.#handlers.onExtraClosed(this));
   }
 

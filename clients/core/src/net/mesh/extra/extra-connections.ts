@@ -1,4 +1,5 @@
-// Decides which extra connections to one device are opened and used. A browser loads it with the first large transfer.
+// Decides which extra connections to one device are opened and used. A browser loads this module with the first large
+// transfer.
 
 import type { Bytes } from '@rockpool/protocol';
 import { readExtraSignal } from '@rockpool/protocol/extra';
@@ -38,7 +39,10 @@ export class ExtraConnections {
   readonly #tls: TlsSockets | undefined;
   readonly #parallel: Parallel;
   #attemptMs = Number.NEGATIVE_INFINITY;
-  /** The shortest round trip seen. A transfer fills queues, which makes a short path seem long. */
+  /**
+   * The shortest round-trip time seen so far. The minimum is used because a transfer fills queues, which makes a short
+   * path seem long.
+   */
   #roundTripMs = Number.POSITIVE_INFINITY;
   #steps: Promise<void> = Promise.resolve();
   #stepsWaiting = 0;
@@ -57,7 +61,7 @@ export class ExtraConnections {
     return [this.#peer, ...(this.#tls?.parallel?.usable ?? this.#parallel.connections)];
   }
 
-  /** Tries to move the first connection to TLS, and again after growing pauses. */
+  /** Tries to move the first connection from WebRTC to TLS, and retries with growing pauses. */
   move(pauseMs = EXTRA_RETRY_MS): void {
     if (this.#isClosed || this.#tls?.hasMoved) return;
     const again = () => this.move(Math.min(4 * pauseMs, MOVE_PAUSE_MAX_MS));
@@ -65,7 +69,7 @@ export class ExtraConnections {
     this.#ifAllowed((path) => this.#tls?.open(path));
   }
 
-  /** Many blocks are to be fetched. May be called for each of them. */
+  /** Opens the extra connections that help when many blocks are to be fetched. It is safe to call this method for every block. */
   open(): void {
     this.#trackRoundTrip(this.#peer.roundTripMs);
     if (this.#isLong && !this.#isClosed) this.#tls?.parallel?.open();
@@ -105,11 +109,14 @@ export class ExtraConnections {
   }
 
   #trackRoundTrip(ms: number | undefined): void {
-    // A platform reports 0 before it has measured.
+    // A platform reports 0 until it has measured the round-trip time.
     if (ms) this.#roundTripMs = Math.min(this.#roundTripMs, ms);
   }
 
-  /** [EXT-2] Runs the steps in order, unless this device hides its address, or the first connection is relayed or has moved. */
+  /**
+   * [EXT-2] Queues a step, so that steps run in order. The step is skipped if this device hides its address, or if the
+   * first connection is relayed or has moved to TLS.
+   */
   #ifAllowed(step: (path: PathMeasurement) => void): void {
     if (this.#stepsWaiting >= EXTRA_SIGNALS_MAX) return;
     this.#stepsWaiting++;
@@ -121,7 +128,7 @@ export class ExtraConnections {
       const isOpen = !this.#isClosed && this.#peer.bulkOpen;
       if (isAllowed && isOpen && !this.#tls?.hasMoved) step(path);
     };
-    // The first connection carries the transfer if the platform refuses a step.
+    // A failed step is ignored: if the platform refuses the step, the first connection carries the transfer.
     this.#steps = this.#steps.then(run).catch(() => {});
   }
 }

@@ -20,16 +20,19 @@ export interface ExtraComponents {
   readonly handlers: PeerHandlers;
   sign(message: Bytes): Promise<Bytes>;
   paths(): IcePaths | undefined;
-  /** Nothing more will come over WebRTC. `measure` takes the place of its statistics. */
+  /**
+   * Called when the connection has moved to TLS and nothing more will arrive over WebRTC. `measure` replaces the WebRTC
+   * statistics.
+   */
   onMoved(measure: () => PathMeasurement): void;
-  /** Asks for a new connection, which replaces this one if it opens. */
+  /** Asks for a new connection, which replaces the stalled connection if it opens. */
   onStalled(): void;
-  /** Ends the whole connection. */
+  /** Closes the whole connection to the other device. */
   close(): void;
 }
 
 export interface ExtraDeps extends ExtraComponents {
-  /** A part of a block has come, so the other device is not silent. */
+  /** Called when part of a block has arrived, which shows that the other device is not silent. */
   onBulkMoved(): void;
   sendSignal(signal: ExtraSignal): void;
 }

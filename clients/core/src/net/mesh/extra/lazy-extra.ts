@@ -1,4 +1,4 @@
-// The extra connections to one device. Their code is loaded when either side first wants one.
+// Loads the code of the extra connections to one device when either side first wants such a connection.
 
 import type { Bytes } from '@rockpool/protocol';
 import { logOf } from '../../../base/log.ts';

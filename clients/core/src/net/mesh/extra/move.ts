@@ -1,5 +1,5 @@
-// [EXT-9] Moves the control and bulk channels of a connection to two TLS sockets, without losing a frame or changing their
-// order. Each side ends its data channel with a mark, and holds later frames until the other side has read that mark.
+// [EXT-9] Moves the control and bulk channels of a connection to two TLS sockets, without losing or reordering frames.
+// Each side ends its data channel with an end mark, and buffers later frames until the other side has read that mark.
 
 import { type Bytes, CHANNEL_FRAME_BYTES_MAX } from '@rockpool/protocol';
 import type { PathMeasurement } from '../../../base/network/measurement.ts';
@@ -9,12 +9,18 @@ import { StallWatch } from './stall-watch.ts';
 import { STREAM_KIND } from './stream-frames.ts';
 import type { Stream } from './tls-stream.ts';
 
-/** No valid frame is one byte long. A device that expects no mark takes it for a bad frame, and closes. */
+/**
+ * No valid frame is one byte long. A device that does not expect the end mark treats it as a bad frame and closes the
+ * connection.
+ */
 const END_MARK = Uint8Array.of(0xff);
 const READY = Uint8Array.of(0);
 /** This timeout is long, because the end mark may wait behind blocks. */
 const MOVE_TIMEOUT_MS = 60_000;
-/** When the other side closes, the last control frames may come later than the end of the bulk socket. */
+/**
+ * The connection stays open this long after the bulk socket has closed, because the other side's last control frames
+ * may arrive later.
+ */
 const LAST_FRAMES_MS = 500;
 
 type MoveDeps = Pick<ExtraDeps, 'channels' | 'onMoved' | 'onStalled' | 'close'> & {
@@ -23,7 +29,7 @@ type MoveDeps = Pick<ExtraDeps, 'channels' | 'onMoved' | 'onStalled' | 'close'> 
 };
 
 export class Move {
-  /** From now on the connection cannot stay with WebRTC. */
+  /** True once the move has begun, after which the connection cannot stay on WebRTC. */
   hasBegun = false;
   readonly #deps: MoveDeps;
   readonly #streams: readonly Stream[];
@@ -34,7 +40,7 @@ export class Move {
   #isClosed = false;
   #cancelMoveTimeout = () => {};
 
-  /** `streams` are in the order of `host.channels`. `path` is what was measured of the WebRTC connection. */
+  /** `streams` are in the order of `deps.channels`. `path` is the measurement of the WebRTC connection. */
   constructor(
     deps: MoveDeps,
     streams: readonly Stream[],
@@ -56,7 +62,7 @@ export class Move {
     this.#channels = deps.channels.flatMap((channel, at) => {
       const stream = streams[at];
       if (stream === undefined) return [];
-      // Only the bulk channel needs a watch, because the connection's pings notice a stalled control channel.
+      // Only the bulk channel is watched for stalls, because the connection's pings detect a stalled control channel.
       const isWatched = channel.label === 'bulk';
       const watch = isWatched
         ? new StallWatch(deps.platform.clock, stream, deps.onStalled)
@@ -118,9 +124,9 @@ interface ChannelMoveEvents {
 }
 
 class ChannelMove implements ChannelWriter {
-  /** The other side's mark has come. */
+  /** True once the other side's end mark has arrived. */
   hasEnded = false;
-  /** The other side has read this side's mark. */
+  /** True once the other side has read this side's end mark. */
   isReady = false;
   readonly #channel: MovableChannel;
   readonly #stream: Stream;
@@ -161,7 +167,7 @@ class ChannelMove implements ChannelWriter {
   }
 
   send(frame: Bytes): boolean {
-    // A data channel refuses such a frame too. On a socket it would end the connection.
+    // An oversized frame is refused, as on a data channel. On a socket, the frame would end the connection.
     if (frame.length > CHANNEL_FRAME_BYTES_MAX) return false;
     if (this.isReady) {
       this.#watch?.onSent();
@@ -172,7 +178,7 @@ class ChannelMove implements ChannelWriter {
     return true;
   }
 
-  /** False if the data channel has not taken the mark. */
+  /** Sends the end mark and diverts later frames to the socket. Returns false if the data channel did not accept the mark. */
   leave(): boolean {
     const isSent = this.#channel.send(END_MARK);
     this.#channel.outlet = this;
@@ -194,7 +200,7 @@ class ChannelMove implements ChannelWriter {
     const { handlers, outlet, label } = this.#channel;
     if (kind === STREAM_KIND.frame && this.hasEnded) {
       this.#watch?.onReceived();
-      // Decoded control frames may keep parts of their bytes.
+      // A control frame is copied, because the decoded frame may keep references to the reused buffer.
       handlers.onMessage(label === 'control' ? content.slice() : content);
     } else if (kind === STREAM_KIND.count && this.isReady) {
       this.#watch?.onCount(content);

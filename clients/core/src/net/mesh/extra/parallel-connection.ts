@@ -1,5 +1,5 @@
-// [EXT-7] One further WebRTC connection. Its descriptions need no signature, because they travel over the verified
-// connection, and their fingerprints bind this one to it.
+// [EXT-7] Manages one additional WebRTC connection. Its descriptions need no signature, because they travel over the
+// verified first connection, and their fingerprints bind the new connection to the first.
 
 import { equalBytes, sdpFingerprint } from '@rockpool/protocol';
 import type { ExtraSignal } from '@rockpool/protocol/extra';
@@ -14,7 +14,7 @@ const LABELS = ['control', 'bulk'] as const;
 type Label = (typeof LABELS)[number];
 
 export class ParallelConnection {
-  /** Undefined until the other side has shown that it reads both channels. */
+  /** The connection is undefined until the other side has shown that it reads both channels. */
   usable: ExtraConnection | undefined;
   readonly #deps: ExtraDeps;
   readonly #connection: PeerConnection;

@@ -1,5 +1,5 @@
-// [EXT-11] Further TLS sockets for files, beside those of a connection that has moved. Under CUBIC, which most systems use, each
-// lost packet shrinks a socket's window. So on a long path with loss, each socket adds its own rate.
+// [EXT-11] Opens additional TLS sockets for files, once a connection has moved to TLS. Under CUBIC, which most systems
+// use, each lost packet shrinks a socket's window. So on a long path with loss, each socket adds throughput.
 
 import type { Bytes } from '@rockpool/protocol';
 import type { TlsPort, TlsSocket } from '../../../base/ports.ts';
@@ -11,7 +11,7 @@ import { STREAM_KIND } from './stream-frames.ts';
 import { type Role, TlsStream } from './tls-stream.ts';
 
 export class ParallelSockets {
-  /** Those on which the other device has sent a frame. */
+  /** The connections on which the other device has sent at least one frame. */
   readonly usable = new Set<ExtraConnection>();
   readonly #chosen = new Set<ExtraConnection>();
   readonly #deps: ExtraDeps;
@@ -45,7 +45,10 @@ export class ParallelSockets {
     return this.#chosen.size < PARALLEL_SOCKETS_MAX && this.#deps.paths()?.relayOnly === false;
   }
 
-  /** One device chooses, because each side may have reached the other. Its first ping tells the other one. */
+  /**
+   * Only the initiator chooses the sockets to keep, because both sides may have dialled successfully. The initiator's
+   * first ping tells the other device which sockets were chosen.
+   */
   #streamOf(socket: TlsSocket, role: Role): TlsStream {
     const stream: TlsStream = new TlsStream(this.#deps, socket, role, {
       onVerified: () => {
@@ -90,7 +93,7 @@ export class ParallelSockets {
 
   #onFrame(connection: ExtraConnection, kind: number, content: Bytes): void {
     if (kind === STREAM_KIND.frame) connection.onBulk(content);
-    // Decoded control frames may keep parts of their bytes.
+    // A control frame is copied, because the decoded frame may keep references to the reused buffer.
     else if (kind === STREAM_KIND.control) connection.onControl(content.slice());
     else connection.close();
     if (!connection.bulkOpen || this.usable.has(connection)) return;

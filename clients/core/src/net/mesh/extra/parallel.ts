@@ -1,5 +1,6 @@
-// [EXT-6] Further WebRTC connections to one device. The channels of one connection share a congestion window, which a lost
-// packet halves and each round trip grows by one packet. So on a long path with loss, each connection adds its own rate.
+// [EXT-6] Opens additional WebRTC connections to one device. The channels of one connection share a congestion window,
+// which a lost packet halves and each round trip grows by one packet. So on a long path with loss, each connection adds
+// throughput.
 
 import type { ExtraSignal } from '@rockpool/protocol/extra';
 import type { PeerConnectionPort } from '../../../base/ports.ts';
@@ -12,14 +13,17 @@ import {
 } from './limits.ts';
 import { ParallelConnection } from './parallel-connection.ts';
 
-/** The number of parallel connections that each device has. It is a map because tests run many devices in one process. */
+/**
+ * Counts the parallel connections of the local device. The count is kept per platform port, because tests run many
+ * devices in one process.
+ */
 const totals = new WeakMap<PeerConnectionPort, number>();
 
 export class Parallel {
   readonly #deps: ExtraDeps;
   readonly #connections = new Map<number, ParallelConnection>();
   #nextNumber = 0;
-  /** When the newest connections were created. */
+  /** The creation times of the most recent connections. */
   #createdMs: number[] = [];
 
   constructor(deps: ExtraDeps) {
@@ -67,7 +71,8 @@ export class Parallel {
       this.#connections.delete(number);
       totals.set(peers, (totals.get(peers) ?? 1) - 1);
     };
-    // A relay has few allocations, and those are for devices that have no other path.
+    // Parallel connections do not use TURN, because a relay has few allocations, which are needed by devices that have
+    // no other path.
     const direct = { ...paths, turn: undefined };
     this.#connections.set(number, new ParallelConnection(this.#deps, number, direct, onClosed));
     totals.set(peers, total + 1);

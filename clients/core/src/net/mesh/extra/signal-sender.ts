@@ -1,5 +1,5 @@
-// Sends signals in few frames. During a transfer each control frame waits for a frame of a block, which on a slow path
-// takes half a second.
+// Batches signals into few frames. During a transfer, each control frame waits behind a frame of a block, which takes
+// half a second on a slow path.
 
 import { type Bytes, encodeCbor } from '@rockpool/protocol';
 import type { ExtraSignal } from '@rockpool/protocol/extra';
@@ -16,7 +16,7 @@ export function signalSender(clock: Clock, peer: Peer): (signal: ExtraSignal) =>
     waiting.push(encodeCbor(signal));
     const bytes = waiting.reduce((sum, { length }) => sum + length, 0);
     const isFull = waiting.length >= SIGNAL_BATCH_MAX || bytes >= SIGNAL_BATCH_BYTES;
-    // A TLS connection needs only one signal from each side.
+    // TLS sockets need only one signal from each side, so that signal is sent at once.
     if (isFull || signal.type === 'direct' || signal.type === 'sockets') flush();
     else if (waiting.length === 1) clock.after(SIGNAL_BATCH_MS, flush);
   };

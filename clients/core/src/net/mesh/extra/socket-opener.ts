@@ -1,5 +1,5 @@
-// [EXT-3] Opens TLS sockets between two programs. Both listen for a short time and tell the other their port, and both dial, so it
-// is enough that one is reachable. No address is taken from a signal.
+// [EXT-3] Opens TLS sockets between two native programs. Both listen for a short time, exchange their ports and dial,
+// so only one of them has to be reachable. The address to dial never comes from a signal.
 
 import type { Bytes } from '@rockpool/protocol';
 import { DIRECT_KEY_BYTES, type ExtraSignal } from '@rockpool/protocol/extra';
@@ -10,7 +10,7 @@ import type { Role, TlsStream } from './tls-stream.ts';
 
 export type PortSignal = Extract<ExtraSignal, { type: 'direct' | 'sockets' }>;
 
-/** Where the sockets of one attempt lead, and what becomes of them. */
+/** Gives the address that an attempt dials, and the function that wraps each of its sockets in a stream. */
 export interface SocketUse {
   readonly address: string | undefined;
   streamOf(socket: TlsSocket, role: Role): TlsStream;
@@ -25,7 +25,7 @@ interface Attempt extends SocketUse {
 }
 
 export class SocketOpener {
-  /** The streams that outlast their attempt. */
+  /** The streams in this set stay open when their attempt ends. */
   readonly kept = new WeakSet<TlsStream>();
   readonly #deps: ExtraDeps;
   readonly #port: TlsPort;
@@ -41,12 +41,12 @@ export class SocketOpener {
     this.#wanted = wanted;
   }
 
-  /** Those of the running attempt. */
+  /** Returns the streams of the running attempt. */
   get streams(): readonly TlsStream[] {
     return this.#attempt?.streams ?? [];
   }
 
-  /** Starts an attempt, unless one runs. */
+  /** Starts an attempt, unless an attempt is already running. */
   start({ address, streamOf }: SocketUse): void {
     const { clock, random } = this.#deps.platform;
     if (address === undefined || this.#attempt !== undefined) return;
@@ -57,7 +57,7 @@ export class SocketOpener {
 
   onSignal({ port, key }: PortSignal, use: SocketUse): void {
     if (this.#attempt === undefined) {
-      // Otherwise another device could make this one dial and listen without end.
+      // Answers are rate-limited, because otherwise another device could make this device dial and listen endlessly.
       const nowMs = this.#deps.platform.clock.nowMs();
       if (Math.abs(nowMs - this.#lastAnswerMs) < EXTRA_OPEN_TIMEOUT_MS) return;
       this.#lastAnswerMs = nowMs;

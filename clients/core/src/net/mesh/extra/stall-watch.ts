@@ -1,5 +1,5 @@
-// [EXT-10] Notices a socket that has stopped in the middle of a transfer. TCP would try again for minutes, with growing pauses.
-// A socket without traffic costs no timer.
+// [EXT-10] Detects a socket that has stalled in the middle of a transfer, where TCP would retransmit for minutes with
+// growing pauses. No timer runs for a socket without traffic.
 
 import type { Bytes } from '@rockpool/protocol';
 import type { Clock } from '../../../base/ports.ts';
@@ -8,7 +8,7 @@ import { STREAM_KIND } from './stream-frames.ts';
 import type { Stream } from './tls-stream.ts';
 
 const COUNT_MODULUS = 2 ** 16;
-/** About as long as the control channel may be silent. */
+/** A stalled socket is closed after this time, which is about as long as the control channel may be silent. */
 const GIVE_UP_MS = 5 * EXTRA_SILENCE_MS;
 
 export class StallWatch {
@@ -17,7 +17,7 @@ export class StallWatch {
   readonly #onStalled: () => void;
   readonly #frames = { sent: 0, confirmed: 0, received: 0 };
   #isCountDue = false;
-  /** Counts timer periods, not the clock, so that a process that was suspended reports nothing. */
+  /** The silence is counted in timer periods instead of clock time, so that suspending the process is not reported as a stall. */
   #silentMs = 0;
   #cancelTimer: (() => void) | undefined;
 
@@ -37,7 +37,10 @@ export class StallWatch {
     this.onPart();
   }
 
-  /** A part of a frame is confirmed too: on a slow path one frame takes many seconds, and the sender must not see silence. */
+  /**
+   * Acknowledges a partly received frame too, because on a slow path one frame takes many seconds, and the sender must
+   * not see silence.
+   */
   onPart(): void {
     this.#isCountDue = true;
     this.#checkLater();

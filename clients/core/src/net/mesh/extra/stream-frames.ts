@@ -1,4 +1,5 @@
-// [EXT-5] Frames in the byte stream of a TLS connection: kind (u8), length (u24, big-endian), content.
+// [EXT-5] Encodes and parses the frames in the byte stream of a TLS connection. A frame consists of its kind (u8), its
+// length (u24, big-endian) and its content.
 
 import { type Bytes, CHANNEL_FRAME_BYTES_MAX } from '@rockpool/protocol';
 
@@ -20,7 +21,7 @@ export class StreamReader {
   readonly #onFrame: (kind: number, content: Bytes) => void;
   readonly #buffer = new Uint8Array(HEADER_BYTES + CHANNEL_FRAME_BYTES_MAX);
   #filled = 0;
-  /** Where the header ends, and once that is read, where the frame ends. */
+  /** The buffer offset at which the header ends or, once the header is read, at which the frame ends. */
   #end = HEADER_BYTES;
 
   /** `content` is valid only during the call. */
@@ -28,12 +29,15 @@ export class StreamReader {
     this.#onFrame = onFrame;
   }
 
-  /** The kind of the frame of which only a part has come. */
+  /** Returns the kind of the frame that has only partly arrived, if there is such a frame. */
   get partialKind(): number | undefined {
     return this.#filled > 0 ? this.#buffer[0] : undefined;
   }
 
-  /** False if a frame is empty or too long. The stream cannot be read further then. */
+  /**
+   * Parses a chunk of the stream. Returns false if a frame is empty or too long, after which the stream cannot be read
+   * further.
+   */
   add(chunk: Bytes): boolean {
     const buffer = this.#buffer;
     for (let at = 0; at < chunk.length; ) {

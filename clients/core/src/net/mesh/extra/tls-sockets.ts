@@ -1,4 +1,4 @@
-// [EXT-3] Opens the two TLS sockets to which two programs move their connection.
+// [EXT-3] Opens the two TLS sockets to which two native programs move their connection.
 
 import type { PathMeasurement } from '../../../base/network/measurement.ts';
 import type { TlsPort, TlsSocket } from '../../../base/ports.ts';
@@ -16,14 +16,14 @@ const CHOICE_BYTES = 4096;
 interface Attempt {
   readonly address: string | undefined;
   readonly path: PathMeasurement;
-  /** The stream of each channel by its number, as this device has chosen it. */
+  /** The streams that this device has chosen, indexed by channel number. */
   offered: readonly TlsStream[];
-  /** The stream of each channel, as the other device has named it. */
+  /** The streams that the other device has chosen, by channel number. */
   readonly named: Map<number, TlsStream>;
 }
 
 export class TlsSockets {
-  /** Set once the move has begun. */
+  /** The additional sockets for files exist only once the move to TLS has begun. */
   parallel: ParallelSockets | undefined;
   readonly #deps: ExtraDeps;
   readonly #port: TlsPort;
@@ -41,8 +41,9 @@ export class TlsSockets {
   }
 
   /**
-   * Starts an attempt, unless one runs. `path` is that of the WebRTC connection. MOVES_MAX limits only the attempts
-   * that this device starts: the other device may be starting one because its network has changed.
+   * Starts an attempt, unless an attempt is already running. `path` is the measurement of the WebRTC connection.
+   * MOVES_MAX limits only the attempts that this device starts, because the other device may be starting an attempt
+   * after its network has changed.
    */
   open(path: PathMeasurement): void {
     const { platform, movedMs } = this.#deps;
@@ -77,7 +78,7 @@ export class TlsSockets {
     return stream;
   }
 
-  /** [EXT-8] One device chooses, because each side may have reached the other. */
+  /** [EXT-8] Only the initiator chooses the sockets to use, because both sides may have dialled successfully. */
   #offer(attempt: Attempt): void {
     const { parties, channels } = this.#deps;
     const verified = this.#opener.streams.filter(({ isVerified }) => isVerified);
@@ -87,7 +88,7 @@ export class TlsSockets {
     attempt.offered.forEach(sendChoice);
   }
 
-  /** False if the other device may not name this stream for this channel. */
+  /** Handles the other device's choice frame. Returns false if that device may not choose this stream for this channel. */
   #onChoice(attempt: Attempt, stream: TlsStream, channel: number): boolean {
     const { parties, channels } = this.#deps;
     const { named, offered, path } = attempt;

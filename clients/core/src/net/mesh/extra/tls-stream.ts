@@ -1,4 +1,5 @@
-// [EXT-4] One TLS socket between two devices, as a stream of frames. Both sign its exporter value before any other frame counts.
+// [EXT-4] Wraps one TLS socket between two devices as a stream of frames. Both devices sign the socket's TLS exporter
+// value before any other frame is accepted.
 
 import type { Bytes } from '@rockpool/protocol';
 import { directSignInput } from '@rockpool/protocol/extra';
@@ -14,7 +15,7 @@ export interface StreamEvents {
   onVerified?(): void;
   /** `content` is valid only during the call. */
   onFrame(kind: number, content: Bytes): void;
-  /** A part of a frame has come. */
+  /** Called when part of a frame has arrived. */
   onPart?(kind: number): void;
   onDrained?(): void;
   onClosed?(): void;
@@ -30,7 +31,10 @@ export class TlsStream {
   readonly #socket: TlsSocket;
   readonly #role: Role;
   readonly #signed: Promise<void>;
-  /** The other device may send one frame while its signature is verified. Then it waits for the answer. */
+  /**
+   * Buffers the single frame that the other device may send while its signature is being verified. After that frame,
+   * the other device waits for an answer.
+   */
   #early: readonly [kind: number, content: Bytes] | undefined;
   #state: 'new' | 'verifying' | 'verified' | 'closed' = 'new';
 
