@@ -76,11 +76,11 @@ export interface StartOptions {
   /** Replaces the options above: the address of a peer, or undefined if it cannot be reached now. */
   readonly addressOf?: (node: NodeInfo) => string | undefined;
   /**
-   * The newest rule version that the state machine knows; by default 1. Commands are proposed with the cluster's
-   * level as rule version, so this is the highest level of a cluster that the node can run in.
+   * The newest rule version that the state machine knows; by default 1. Commands are proposed with the cluster version
+   * as rule version, so this is the highest version of a cluster that the node can run in.
    */
   readonly ruleVersion?: number;
-  /** How long a node must have been away before the cluster's level may rise without it. Default: 10 minutes. */
+  /** How long a node must have been away before the cluster version may rise without it. Default: 10 minutes. */
   readonly clusterVersionAwayMs?: number;
   /** Whoever proves this secret may join, and learn the list of nodes. Without it, only tokens admit nodes. */
   readonly secret?: string;
@@ -122,7 +122,7 @@ export interface InitOptions {
   readonly nodes: readonly InitNode[];
   /** Number of shard groups; cannot be changed later. Default: 16. */
   readonly shardGroups?: number;
-  /** The cluster's level: the rule version of its first commands. Default: 1. */
+  /** The cluster version: the rule version of the cluster's first commands. Default: 1. */
   readonly level?: number;
   /** 32 bytes; random by default. A restore passes the realm of the backup. */
   readonly realm?: Uint8Array;

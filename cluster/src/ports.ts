@@ -188,7 +188,7 @@ export interface PeerState {
   readonly trouble?: PeerError;
   /** The peer lost data that it had acknowledged; its messages are ignored. */
   readonly isBehind: boolean;
-  /** The newest level that the peer knows; missing until it was connected. */
+  /** The newest cluster version that the peer knows; missing until it was connected. */
   readonly level?: number;
   /** The peer's last known incarnation (hex) and boot number. */
   readonly incarnation?: string;
@@ -248,11 +248,11 @@ export interface GroupStatus extends GroupHistory {
 
 export interface ClusterVersionStatus {
   readonly cluster: number;
-  /** The newest level that this node knows. */
+  /** The newest cluster version that this node knows. */
   readonly newest: number;
-  /** Always false: nothing holds a level back. */
+  /** Always false: nothing holds a cluster version back. */
   readonly isHeld: boolean;
-  /** When the cluster's level rises to the newest one, at the latest; missing while something prevents it. */
+  /** When the cluster version rises to the newest one, at the latest; missing while something prevents it. */
   readonly risesAtMs?: number;
 }
 
@@ -373,15 +373,15 @@ export interface Cluster {
   onReplaced(listener: (group: number) => void): void;
   onLeadership(listener: (group: number, leader: boolean) => void): void;
   /**
-   * All nodes of the cluster know everything up to this level, and none that does not can join it any more. It is
-   * the rule version of the commands that this node submits.
+   * All nodes of the cluster know everything up to this cluster version, and none that does not can join it any more.
+   * It is the rule version of the commands that this node submits.
    */
   readonly clusterVersion: number;
-  /** Called when the level rises. */
+  /** Called when the cluster version rises. */
   onClusterVersion(listener: (clusterVersion: number) => void): void;
   /**
-   * Raises the level to the newest that this node knows, once `risesAtMs` has come. Rejects with LEVEL_NOT_SHARED,
-   * which names the nodes that do not allow it, or with ClusterError.
+   * Raises the cluster version to the newest that this node knows, once `risesAtMs` has come. Rejects with
+   * LEVEL_NOT_SHARED, which names the nodes that do not allow it, or with ClusterError.
    */
   raiseClusterVersion(): Promise<void>;
   readonly nodes: NodeMessages;

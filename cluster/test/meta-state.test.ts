@@ -26,7 +26,7 @@ function clusterRows(clusterVersion: number): KeyValue[] {
   return rows.map(({ key, payload }) => [key.subarray(5), payload!]);
 }
 
-t.test("[STO-11] the cluster's level rises and never sinks", (t) => {
+t.test("[STO-11] the cluster version rises and never sinks", (t) => {
   const meta = new MetaState(clusterRows(1), 3);
   const heard: number[] = [];
   meta.onClusterVersionChanged(() => heard.push(meta.clusterVersion));
@@ -49,7 +49,7 @@ t.test('[STO-27] the stored number of voters keeps its bytes, and damage is refu
   t.end();
 });
 
-t.test('[STO-11] a node refuses only a cluster of a higher level than its own', (t) => {
+t.test("[STO-11] a node refuses only a cluster of a higher version than its own", (t) => {
   t.equal(new MetaState(clusterRows(1), 2).clusterVersion, 1);
   t.equal(new MetaState(clusterRows(2), 2).clusterVersion, 2);
   t.throws(() => new MetaState(clusterRows(3), 2), { code: 'FEATURE_LEVEL' });
@@ -58,7 +58,7 @@ t.test('[STO-11] a node refuses only a cluster of a higher level than its own', 
   t.end();
 });
 
-t.test('[STO-11] a command of the application in the meta group raises the level', async (t) => {
+t.test("[STO-11] a command of the application in the meta group raises the cluster version", async (t) => {
   const meta = new MetaState(clusterRows(1), 2);
   const sessions = new ClientTable(0, []);
   const ports = {

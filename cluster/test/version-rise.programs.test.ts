@@ -40,7 +40,7 @@ function riseOf() {
     transport: { isConnected: (id) => connected.has(id) },
     clock: { nowMs: () => state.nowMs, monotonicMs: () => state.nowMs },
   });
-  /** Without a level, the node goes away. */
+  /** Without a cluster version, the node goes away. */
   const change = (id: string, clusterVersion?: number) => {
     if (clusterVersion === undefined) connected.delete(id);
     else rise.heard(id, clusterVersion);
@@ -51,7 +51,7 @@ function riseOf() {
   return { rise, meta, state, change, refusal };
 }
 
-t.test('[STO-11] the level may rise at once when all nodes are connected and new', async (t) => {
+t.test("[STO-11] the cluster version may rise at once when all nodes are connected and new", async (t) => {
   const { rise, meta, state, change, refusal } = riseOf();
   change(SECOND, 2);
   change(THIRD, 1);
@@ -80,7 +80,7 @@ t.test('[STO-11] a minority that is away is waited for during ten minutes', asyn
   t.equal(meta.clusterVersion, 2);
 });
 
-t.test('[STO-11] the level never rises while most voters are away', async (t) => {
+t.test("[STO-11] the cluster version never rises while most voters are away", async (t) => {
   const { rise, state, refusal } = riseOf();
   state.nowMs = 100 * CLUSTER_VERSION_AWAY_MS;
   t.equal(rise.status.risesAtMs, undefined);
@@ -111,7 +111,7 @@ async function nodesOfClusterVersion2(t: Test, machine: StateMachine) {
   return { nodes, start };
 }
 
-t.test('[STO-11] the next level arrives with the last node that is updated', async (t) => {
+t.test("[STO-11] the next cluster version arrives with the last node that is updated", async (t) => {
   const { machine, versions } = recordingMachine();
   const { nodes, start } = await nodesOfClusterVersion2(t, machine);
   const [first, second] = [await start(0, 3), await start(1, 3), await start(2, 2)];

@@ -29,7 +29,7 @@ import { stunReturnsOurPort } from '../kit/servers/stun-request.ts';
 
 const FILE_BYTES = 600_000;
 const FILE_TIMEOUT_MS = 60_000;
-/** Nodes look every 15 s, and the page asks them in turn. */
+/** Nodes check every 15 s, and the page asks them in turn. */
 const HEALTH_TIMEOUT_MS = 120_000;
 const SEARCHED_BYTES_MIN = 50_000;
 /** Mount points in the read-only containers. */

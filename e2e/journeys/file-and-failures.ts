@@ -17,7 +17,7 @@ import { stunUrls } from '../kit/servers/stun-urls.ts';
 const FILE_BYTES = 32 * 1024 * 1024;
 const EARLY_FILE_BYTES = 300_000;
 const TRANSFER_TIMEOUT_MS = 90_000;
-/** Enough for signals, presence and chain links of three people. The file is thirty times as large. */
+/** Enough for signals, presence and chain entries of three people. The file is thirty times as large. */
 const SERVER_BYTES_MAX = 1_000_000;
 const NODES = [1, 2, 3];
 /** With this many clients, some would ask the killed node if the nodes did not share a port. */

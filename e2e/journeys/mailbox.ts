@@ -20,7 +20,7 @@ import { becomes, expect } from '../kit/waiting.ts';
 const POOL_ADDRESS = /[0-9a-f]{64}$/;
 const AWAY = 'about:blank';
 const MAIL_READS = '**/mailbox/read';
-/** A page tells that a message was seen two seconds after it has stored its read mark. */
+/** A page tells that a message was seen two seconds after it has stored its read marker. */
 const SEEN_TOLD_MS = 5_000;
 const CALM_PHONE = { ...PHONE, reducedMotion: 'reduce' } as const;
 const [POOL, ADA, BEN, CAM] = [canary('Pool'), canary('Ada'), canary('Ben'), canary('Cam')];

@@ -148,7 +148,7 @@ async function shareInTens(ada: Person, shared: () => Promise<string | null>): P
   await becomes(shared, 'IMG_21.jpg image/jpeg 75');
 }
 
-/** Runs in the page. Chromium has no share sheet on Linux. This one notes what it gets, and the width of each photo. */
+/** Runs in the page. Chromium has no share sheet on Linux. This one records what it gets, and the width of each photo. */
 function addShareSheet(): void {
   navigator.canShare = () => true;
   navigator.share = async ({ url, files = [] } = {}) => {

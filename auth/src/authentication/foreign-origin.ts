@@ -11,7 +11,7 @@ import {
 } from '@rockpool/protocol';
 import type { RelyingParty } from '../relying-party.ts';
 
-/** Refuses links of users that a passkey signed on a page of another site. Other faults are left to the chain's rules. */
+/** Refuses chain entries of users that a passkey signed on a page of another site. Other faults are left to the chain's rules. */
 export function refuseForeignOrigin(
   party: RelyingParty,
   chainEntries: readonly { readonly envelope: Bytes }[],

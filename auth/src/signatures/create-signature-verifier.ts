@@ -1,5 +1,5 @@
-// Verifies signatures with node:crypto (0.2 ms each). A passkey's assertion comes with the sign-in and again in its link; a cache avoids
-// the second check. Only valid signatures are cached, so forged ones cannot fill the cache.
+// Verifies signatures with node:crypto (0.2 ms each). A passkey's assertion comes with the sign-in and again in its
+// chain entry; a cache avoids the second check. Only valid signatures are cached, so forged ones cannot fill the cache.
 
 import { hash, verify } from 'node:crypto';
 import { type Bytes, parseCoseKey, type SignatureCheck, toBase64url } from '@rockpool/protocol';

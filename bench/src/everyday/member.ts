@@ -103,7 +103,7 @@ export async function makeMember(
   });
   agent.start();
   await agent.event('status');
-  // Each pool gets news, so that the page takes in the written rows of a pool that slept.
+  // Each pool gets updates, so that the page takes in the written rows of a pool that slept.
   for (const pool of pools) await library.say(pool, 'Back again.');
   const agentMs = threadsMeter(() => agent.pid);
   await settled(agentMs, QUIET_MS);
@@ -165,7 +165,7 @@ async function writeHistory({ agent, person, pools, friends, scale, random }: Hi
   const store = await openEngineStore(agent.data);
   for (const { id, name } of pools) {
     const stored = await store.rows.list(`record/${id}/`);
-    // The newest link that a record cites has all authors as members.
+    // The newest chain entry that a record cites has all authors as members.
     const model = stored
       .map(([, row]) => recordIn(row).header)
       .reduce((a, b) => (b.poolSeq > a.poolSeq ? b : a));

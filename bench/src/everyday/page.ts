@@ -5,7 +5,7 @@ import type { Sample } from '../harness/bench.ts';
 import { closePage, inDays, type Member, offeredFolder, POOL, SMALL_POOL } from './member.ts';
 import { Stopwatch, settled } from './stopwatch.ts';
 
-/** Pools with news open in groups, and each closes seconds later. That work belongs to no action. */
+/** Pools with updates open in groups, and each closes seconds later. That work belongs to no action. */
 const CATCHING_UP = { quietMs: 5_000, maxMs: 90_000 };
 const SCROLL_PX = 600;
 

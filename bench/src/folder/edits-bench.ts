@@ -1,5 +1,6 @@
-// Measures how large the backup of a shared folder is after many edits. The engine, the agent's folder on a real disk, the sealing
-// and the server's bookkeeping are real. The clock, the network and the server's store are simulated, so all figures are sizes.
+// Measures how large the backup of a shared folder is after many edits. The engine, the agent's folder on a real disk,
+// the encryption and the server's bookkeeping are real. The clock, the network and the server's store are simulated, so
+// all figures are sizes.
 
 import { randomBytes } from 'node:crypto';
 import { FolderPool, type Member } from '../../../clients/desktop/test/kit/folder-pool.ts';

@@ -26,7 +26,7 @@ import { RockpoolSocket } from '../signal/rockpool-socket.ts';
 import type { Workload } from './workload.ts';
 
 const NEW_MEMBERS = 5;
-/** Below the rate limit of 120 links per device and minute. */
+/** Below the rate limit of 120 chain entries per device and minute. */
 const INVITES_PER_DEVICE = 100;
 const AT_ONCE = 8;
 
@@ -123,7 +123,7 @@ export class LargePool {
     );
   }
 
-  /** Resolves when every member has all links. */
+  /** Resolves when every member has all chain entries. */
   async waitForAll(): Promise<void> {
     const { seq } = this.#chain.state;
     await Promise.all(this.#clients.map((client) => client.until(seq)));

@@ -153,7 +153,7 @@ export async function liveYear(
   await writeHistory(own, chats, inChats);
 
   tell('turning the mailbox on');
-  // Each pool gets news, so that both engines take in the written rows.
+  // Each pool gets updates, so that both engines take in the written rows.
   await Promise.all(own.map(start));
   await first.until('the mailbox is known', ({ me }) => me?.mailbox !== undefined);
   succeed(await first.rockpool.setRestorable(true));
@@ -169,7 +169,10 @@ export async function liveYear(
   return { origin: cluster.origin, first, second, lastPool, passkey };
 }
 
-/** Leaves a text in the box of another pool than `lastPool`, and stops this running device. Resolves to the text's address. */
+/**
+ * Uploads a text to the namespace of another pool than `lastPool`, and stops this running device. Resolves to the
+ * text's address.
+ */
 export async function uploadNews(device: Device, lastPool: string, text: string): Promise<string> {
   const others = device.rockpool.view().pools.filter(({ id }) => id !== lastPool);
   const pool = others.find(({ chat }) => chat === undefined) ?? others[0];
@@ -267,7 +270,7 @@ async function writeHistory(
   let [remaining, parts] = [messages, conversations.length];
   for (const { poolId, others } of conversations) {
     const stored = (await own[0]?.store.list(`record/${poolId}/`)) ?? [];
-    // The newest link that a record cites has all authors as members.
+    // The newest chain entry that a record cites has all authors as members.
     const model = stored
       .map(([, row]) => recordIn(row).header)
       .reduce((a, b) => (b.poolSeq > a.poolSeq ? b : a));

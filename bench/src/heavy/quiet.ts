@@ -5,7 +5,7 @@ import type { Sample } from '../harness/bench.ts';
 const CHECK_MS = 500;
 const WAIT_MAX_MS = 30 * 60_000;
 const TELL_EVERY_MS = 60_000;
-/** The mailbox answers a `wait` after 25 seconds without news. */
+/** The mailbox answers a `wait` after 25 seconds without changes. */
 const WAIT_RENEWED_MS = 24_000;
 
 /** Counts what one device asks of its servers, without what it repeats only to stay connected. */

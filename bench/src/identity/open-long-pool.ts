@@ -1,6 +1,6 @@
 import { TestWorld } from '@rockpool/client-core/testing';
 
-/** The time in which a device opens a pool with this many links from its store, in milliseconds. */
+/** The time in which a device opens a pool with this many chain entries from its store, in milliseconds. */
 export async function openLongPool(links: number): Promise<number> {
   const world = new TestWorld();
   const device = world.device();

@@ -108,7 +108,10 @@ function hasPush({ requests }: PushServiceStub, browser: TestSubscription, text:
   return push?.message.text === text && push.records.length > 0;
 }
 
-/** Runs in the page. The time from Send until the last answer for a push, or for an upload before the text was marked as left. */
+/**
+ * Runs in the page. The time from Send until the last answer for a push, or for an upload before the text was marked as
+ * uploaded.
+ */
 function lastAnswerMs(leftMs: number): number {
   const sentMs = performance.getEntriesByName('send').at(-1)?.startTime ?? 0;
   const answersMs = (path: string) =>

@@ -1,4 +1,4 @@
-// Machines on loopback, each with a node and a mailbox as processes of their own, behind one front door.
+// Machines on loopback, each with a node and a mailbox as processes of their own, behind one reverse proxy.
 import { randomBytes } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -42,7 +42,7 @@ export async function startMachines(
     nodes: machines.map(({ name, peerPort }) => ({ name, peerAddress: `${LOOPBACK}:${peerPort}` })),
     level: CLUSTER_VERSION,
   });
-  // The door reads these for each request, so a page stays open while it is led to another mailbox.
+  // The reverse proxy reads these for each request, so a page stays open while it is led to another mailbox.
   const proxyOptions = { port: proxyPort, upstreams: machines, mailboxPort: first.mailboxPort };
   const proxy = running.adopt(await openReverseProxy(proxyOptions), (it) => it.close());
   const environment = {

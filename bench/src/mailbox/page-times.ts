@@ -58,7 +58,7 @@ function watchForAll(count: number): void {
   });
 }
 
-/** Runs in the page. Resolves to the time until the text is marked as left. */
+/** Runs in the page. Resolves to the time until the text is marked as uploaded. */
 export function pressAndWait(button: HTMLElement | SVGElement, text: string): Promise<number> {
   const startMs = performance.mark('send').startTime;
   (button as HTMLElement).click();

@@ -46,8 +46,8 @@ export async function timesOnMachines(count: 1 | 3): Promise<Sample> {
 }
 
 /**
- * Leaves a text, stops the device, and returns a function that reads the records in the box with its ticket.
- * A running device would prove nothing: it would leave lost mail again, or read it from the pool's backup.
+ * Uploads a text, stops the device, and returns a function that reads the records in the namespace with its ticket. A
+ * running device would prove nothing: it would upload lost mail again, or read it from the pool's backup.
  */
 async function uploadMail(device: EngineDevice) {
   const { http } = device.platform;

@@ -1,4 +1,4 @@
-// What one text costs its sender in a pool whose other members are all away. The key has been granted before.
+// What one text costs its sender in a pool whose other members are all away. The wrapped key has been sent before.
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { HttpPort } from '@rockpool/client-core';
 import { cpuOf } from '../growth/cpu-of.ts';
@@ -8,7 +8,7 @@ import { ownerOfLargePool, startSetting } from './setting.ts';
 
 const WARM_UP_TEXTS = 20;
 const TEXTS = 15;
-/** What a text sets off after it has been left counts too. */
+/** What a text sets off after it has been uploaded counts too. */
 const AFTER_MS = 600;
 
 export async function senderCost(members: number): Promise<Sample> {

@@ -110,7 +110,7 @@ export class Mix {
     await Promise.all([arriving, leaving, signingIn]);
   }
 
-  /** Each person signs in at most once, since the bench does not keep the new link. */
+  /** Each person signs in at most once, since the bench does not keep the new chain entry. */
   async #signIn(): Promise<void> {
     const person = [...new Set(this.#devices.map((device) => device.person))][this.#signIns++];
     if (person === undefined) throw new Error('everybody has signed in: measure for less time');
@@ -160,7 +160,7 @@ export class Mix {
     return socket;
   }
 
-  /** Nodes take turns, as behind a front door. */
+  /** Nodes take turns, as behind a reverse proxy. */
   #open(at = this.#opened % this.#ports.length): Promise<RockpoolSocket> {
     return RockpoolSocket.open(nodeAt(this.#ports[at] ?? 0), sourceAddress(this.#opened++));
   }

@@ -20,7 +20,7 @@ export interface NodeAddress {
   readonly port: number;
   /** The value of the Origin header. */
   readonly origin: string;
-  /** The value of the Host header, which the front door needs. */
+  /** The value of the Host header, which the reverse proxy needs. */
   readonly host?: string;
 }
 

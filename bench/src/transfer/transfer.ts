@@ -14,7 +14,7 @@ const REST_PERIODS_MAX = 30;
 
 /** Two connected endpoints, which can send any number of times. */
 export interface Transfer {
-  /** Makes the bytes to send, or the room for them. It is not measured. */
+  /** Makes the bytes to send, or the space for them. It is not measured. */
   prepare(): Promise<void>;
   /** Resolves to the duration in milliseconds when all bytes have arrived. */
   send(): Promise<number>;

@@ -1,4 +1,4 @@
-// The `rockpool` commands for running a device.
+// Defines the group of `rockpool` commands that run a device.
 
 import type { CommandGroup } from '@rockpool/cli';
 import { commandLoaders } from './load-command.ts';

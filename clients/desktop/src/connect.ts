@@ -1,5 +1,5 @@
-// `import { connect } from 'rockpool'`: a client of a running agent. It runs in other people's programs, so everything that
-// it calls must work in Node 20 and without native modules.
+// Provides `import { connect } from 'rockpool'`, a client of a running agent. This module runs in other people's
+// programs, so everything that it calls must work in Node 20 and without native modules.
 
 import { AGENT } from './agent/agent-requests.ts';
 import { FEATURES } from './features.ts';

@@ -1,4 +1,5 @@
-// The list of the desktop's features. `rockpool help` lists their commands, and the agent starts their services, in this order.
+// Lists the desktop client's features. `rockpool help` prints their commands, and the agent starts their services, in
+// the order of this list.
 
 import type { Subcommand } from '@rockpool/cli';
 import type { AgentFeature } from './agent/running-features.ts';
@@ -27,7 +28,10 @@ import type { LibraryFeature } from './library/connections.ts';
 
 /** The exports of a feature's index.ts. That file imports only types, because every command loads it. */
 export interface Feature extends AgentFeature, LibraryFeature {
-  /** By name. A command that shows messages needs the events of all features. */
+  /**
+   * The keys are command names. Each loader receives all features, because a command that shows messages needs the
+   * events of every feature.
+   */
   readonly commands?: Readonly<Record<string, (all: readonly Feature[]) => Promise<Subcommand>>>;
 }
 

@@ -1,4 +1,4 @@
-// Everything that the engine needs from a desktop computer, and the errors.
+// Exports everything that the engine needs from a desktop computer, and the agent's errors.
 
 export type { Keyring, KeyringFailure } from './platform/adapters/keyring.ts';
 export { KeyringError, systemKeyring } from './platform/adapters/keyring.ts';

@@ -1,11 +1,11 @@
-// Loads one command for devices without the others, which takes half the time.
+// Loads a single command for devices without loading the other commands, which halves the start-up time.
 
 import type { Subcommand } from '@rockpool/cli';
 import { FEATURES } from './features.ts';
 
 const loaded = new Map<string, Subcommand>();
 
-/** By name, in the order of the help. */
+/** Returns the loaders by command name, in the order in which the help lists the commands. */
 export function commandLoaders(): ReadonlyMap<string, () => Promise<Subcommand>> {
   const agent = async () => (await import('./cli/agent-command.ts')).agentCommand(FEATURES);
   const all = [{ agent }, ...FEATURES.map(({ commands = {} }) => commands)];

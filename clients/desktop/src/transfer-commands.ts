@@ -1,4 +1,4 @@
-// The commands for files.
+// Groups the commands for files.
 
 import type { CommandGroup } from '@rockpool/cli';
 import { filesCommand } from './features/files/files-command.ts';

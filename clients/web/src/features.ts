@@ -1,4 +1,4 @@
-// The one list of features. Each slot of the page shows their parts in this order.
+// The list of all features of the web client. Each slot of the page shows the features' plugins in this order.
 
 import { account } from './features/account/feature.tsx';
 import { admin } from './features/admin/feature.tsx';
@@ -82,7 +82,7 @@ export const FEATURES: readonly Feature[] = [
   profiles,
   settings,
   places,
-  // An event is a poll, so it must be asked first.
+  // An event is a kind of poll, so `events` must come before `polls`.
   events,
   polls,
   typing,

@@ -1,3 +1,5 @@
+// The entry point of the web client, which loads the language and starts the page.
+
 import { createRoot } from 'react-dom/client';
 import { loadLanguage } from './platform/language/load-language.ts';
 import { logUncaught } from './platform/log.ts';
@@ -9,12 +11,14 @@ import './ui/tokens.css';
 logUncaught(window);
 ignoreStraySecondTaps();
 
-// In a browser that is too old, the script from `plugins/oldest-browsers.ts` has replaced this element.
+// In a browser that is too old, the script from `plugins/oldest-browsers.ts` has replaced the root element, and nothing
+// is started.
 const element = document.getElementById('root');
 if (element !== null) {
   const root = createRoot(element);
   const show = (state: PageState) => root.render(<Page state={state} />);
-  // No top-level await: a language's file may import this one, and each would wait for the other.
+  // Top-level await is avoided, because a language's module may import this module, and the two would then wait for
+  // each other.
   loadLanguage()
     .then(() => {
       show({ kind: 'opening' });

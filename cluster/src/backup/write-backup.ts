@@ -1,10 +1,9 @@
-// Writes a backup of all groups as they were at one instant (docs/internals/adr/0022). The node notes the last entry that
-// each group has applied, waits until every group has applied all committed entries, and then takes the
-// snapshots. If no group has applied a further entry, the snapshots contain exactly what was committed when the
-// wait began.
+// Writes a backup of all groups as they were at one instant (docs/internals/adr/0022). The node records the last entry
+// that each group has applied, waits until every group has applied all committed entries, and then takes the snapshots.
+// If no group has applied a further entry, the snapshots contain exactly what was committed when the wait began.
 //
-// Under constant writes that never happens by chance, so the node asks the leaders to delay new commands. The
-// delay only helps: whether the snapshots are consistent is decided by the check above alone.
+// Under constant writes that never happens by chance, so the node asks the leaders to delay new commands. The delay
+// only helps: whether the snapshots are consistent is decided by the check above alone.
 
 import { createHash } from 'node:crypto';
 import type { KeyValue } from '@rockpool/storage';

@@ -52,7 +52,7 @@ const REFUSALS = [
 export type PeerRefusal = (typeof REFUSALS)[number];
 
 export interface Hello {
-  /** The newest level that the sender knows. */
+  /** The newest cluster version that the sender knows. */
   readonly level: number;
   /** host:port at which the sender can be reached now; newer than the address in the list of nodes. */
   readonly peerAddress: string;

@@ -1,6 +1,6 @@
-// The nodes that reported a nearly full disk, [STO-26]: key rest 0x10 and node id, payload u8 (1); no row if
-// the disk has space. Command: kind u8 (0x10) | node id (16) | full u8 (0 or 1). While no majority of a group
-// has room, the application's commands are refused, so that the remaining space serves elections and replication.
+// The nodes that reported a nearly full disk, [STO-26]: key rest 0x10 and node id, payload u8 (1); no row if the disk
+// has space. Command: kind u8 (0x10) | node id (16) | full u8 (0 or 1). While no majority of a group has free space,
+// the application's commands are refused, so that the remaining space serves elections and replication.
 
 import type { KeyValue, Operation } from '@rockpool/storage';
 import type { Configuration } from '../core/entry.ts';

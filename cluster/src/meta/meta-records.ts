@@ -1,9 +1,8 @@
-// The cluster's own rows in the meta group, [STO-11]. Rest of the key: 0x01 | node id (16) for a node, 0x02
-// for the slot table, 0x03 for the cluster's level, 0x04 | node id for a node that is leaving or has left. Node
-// = name length u8 | name | address length u8 | address | certificate fingerprint (32) | incarnation (16).
-// Slot table = epoch u32 | shard groups u16 | count u16 | count times (first u16, last u16, group u32),
-// ascending, without gaps. Level = u16. Departure = u8 (1 is leaving, 2 has left) | certificate
-// fingerprint (32). Text is UTF-8.
+// The cluster's own rows in the meta group, [STO-11]. Rest of the key: 0x01 | node id (16) for a node, 0x02 for the
+// slot table, 0x03 for the cluster version, 0x04 | node id for a node that is leaving or has left. Node = name length
+// u8 | name | address length u8 | address | certificate fingerprint (32) | incarnation (16). Slot table = epoch u32 |
+// shard groups u16 | count u16 | count times (first u16, last u16, group u32), ascending, without gaps. Cluster version
+// = u16. Departure = u8 (1 is leaving, 2 has left) | certificate fingerprint (32). Text is UTF-8.
 
 import type { Operation } from '@rockpool/storage';
 import { ByteReader, ByteWriter, fromHex, toHex } from '../format/bytes.ts';
@@ -19,7 +18,7 @@ export const CLUSTER_ROW = {
   fullDisk: 0x10,
   voterTarget: 0x11,
 } as const;
-/** The level of the oldest clusters. */
+/** The cluster version of the oldest clusters. */
 export const FIRST_CLUSTER_VERSION = 1;
 
 export type MemberNode = NewNode;
@@ -39,7 +38,7 @@ export function clusterVersionRow(clusterVersion: number): Operation {
   };
 }
 
-/** Throws if the cluster has a level that this node does not know. */
+/** Throws if the cluster has a version that this node does not know. */
 export function requireClusterVersion(clusterVersion: number, newestClusterVersion: number): void {
   if (clusterVersion <= newestClusterVersion) return;
   throw new NodeError(

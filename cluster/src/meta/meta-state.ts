@@ -1,5 +1,5 @@
-// The state machine of the meta group: the list of nodes, the slot table and the cluster's level. Its few rows
-// are kept in memory as well as in the store.
+// The state machine of the meta group: the list of nodes, the slot table and the cluster version. Its few rows are kept
+// in memory as well as in the store.
 
 import type { KeyValue, Operation } from '@rockpool/storage';
 import { ByteReader } from '../format/bytes.ts';
@@ -39,8 +39,8 @@ export class MetaState {
   readonly #fullDisks = new FullDisks();
 
   /**
-   * `rows` are those of the store, keyed without kind and group. Throws NodeError, also for a cluster of a
-   * higher level than `newestClusterVersion`.
+   * `rows` are those of the store, keyed without kind and group. Throws NodeError, also for a cluster of a higher
+   * version than `newestClusterVersion`.
    */
   constructor(rows: readonly KeyValue[], newestClusterVersion = FIRST_CLUSTER_VERSION) {
     this.#newestClusterVersion = newestClusterVersion;
@@ -70,7 +70,7 @@ export class MetaState {
     this.#changed = listener;
   }
 
-  /** Called when the cluster's level changes. */
+  /** Called when the cluster version changes. */
   onClusterVersionChanged(listener: () => void): void {
     this.#clusterVersionChanged = listener;
   }
@@ -131,7 +131,7 @@ export class MetaState {
     return this.#slotGroups.of(slot);
   }
 
-  /** The cluster's level rises to the rule version of an applied command of the application. */
+  /** The cluster version rises to the rule version of an applied command of the application. */
   raise(ruleVersion: number): readonly Operation[] {
     if (ruleVersion <= this.#clusterVersion) return [];
     this.#clusterVersion = ruleVersion;

@@ -6,7 +6,7 @@ import { NodeError } from '../node-error.ts';
 import { CLUSTER_ROW, clusterRowKey } from './meta-records.ts';
 
 const SET_TARGET = 0x11;
-/** The command that stores the target came with this level. Entries of lower levels must replay without it. */
+/** The command that stores the target came with this cluster version. Entries of lower versions must replay without it. */
 export const VOTER_TARGET_CLUSTER_VERSION = 3;
 
 export type VoterTarget = 3 | 5;

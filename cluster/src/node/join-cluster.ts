@@ -47,7 +47,7 @@ function identityOf({ clusterId, realm }: ClusterView, { id, incarnation }: NewN
 }
 
 function rowsOf({ nodes, slotTable }: ClusterView) {
-  // The cluster's level arrives with the first snapshot. Until then, every node understands this one.
+  // The cluster version arrives with the first snapshot. Until then, every node understands this one.
   return storeRows(nodes, {
     slotTable,
     configuration: EMPTY_CONFIGURATION,

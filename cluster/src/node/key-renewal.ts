@@ -7,7 +7,7 @@ import { fingerprintsOf, makeNodeKey, type NodeKey } from '../peer/node-key.ts';
 import { replaceNodeKey } from './node-files.ts';
 import type { NodeReports } from './node-reports.ts';
 
-/** The command that lists a new key came with this level. */
+/** The command that lists a new key came with this cluster version. */
 const RENEWAL_CLUSTER_VERSION = 2;
 
 export interface KeyRenewalDeps {

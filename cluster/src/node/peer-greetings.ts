@@ -1,5 +1,5 @@
 // What a node tells its peers about the cluster outside of Raft, and what it does with their answers: its address and
-// level [PEER-3], its place [PEER-13], and the nodes that it lists [PEER-15].
+// cluster version [PEER-3], its place [PEER-13], and the nodes that it lists [PEER-15].
 
 import type { Clock } from '../driver/clock.ts';
 import type { Places } from '../driver/places.ts';

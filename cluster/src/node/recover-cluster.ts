@@ -43,7 +43,7 @@ export interface NodeFigures {
   readonly dataDir: string;
   readonly clusterId: string;
   readonly name: string;
-  /** The cluster's level. */
+  /** The cluster version. */
   readonly level: number;
   readonly groups: readonly GroupFigures[];
 }

@@ -46,8 +46,8 @@ export interface RestoreOptions {
   readonly onProgress?: (phase: 'verifying' | 'restoring', bytes: number) => void;
   readonly opening?: OpeningCommand;
   /**
-   * The newest rule version that the state machine knows; by default 1. The backup of a cluster of a higher level
-   * is refused.
+   * The newest rule version that the state machine knows; by default 1. The backup of a cluster with a higher cluster
+   * version is refused.
    */
   readonly ruleVersion?: number;
 }
@@ -123,7 +123,7 @@ export async function restoreCluster(options: RestoreOptions): Promise<InitResul
   return await finishNodes(made);
 }
 
-/** The level of the cluster, if its row is among these. */
+/** The cluster version, if its row is among these. */
 function clusterVersionIn(rows: readonly KeyValue[]): number | undefined {
   const isClusterVersion = (key: Uint8Array) => {
     return key[0] === KEY_KIND.clusterRow && key[HEAD_BYTES] === CLUSTER_ROW.level;

@@ -1,5 +1,5 @@
-// Decides when the cluster's level may rise to the newest that this node knows [STO-11]. The application asks for the
-// rise, because it writes a backup first. Every node does so: the first one raises the level, and the commands of the
+// Decides when the cluster version may rise to the newest that this node knows [STO-11]. The application asks for the
+// rise, because it writes a backup first. Every node does so: the first one raises the version, and the commands of the
 // others change nothing.
 
 import type { Submissions } from '../driver/submissions.ts';
@@ -18,7 +18,7 @@ const EMPTY_COMMAND = new Uint8Array(0);
 
 export interface VersionRiseDeps {
   readonly self: string;
-  /** The newest level that this node knows. */
+  /** The newest cluster version that this node knows. */
   readonly newest: number;
   readonly awayMs: number;
   readonly meta: MetaState;
@@ -32,7 +32,7 @@ export interface VersionRiseDeps {
 export class VersionRise {
   readonly #deps: VersionRiseDeps;
   readonly #startMs: number;
-  /** The newest level that each node knows, if it was connected since the start. */
+  /** The newest cluster version that each node knows, if it was connected since the start. */
   readonly #levels = new Map<string, number>();
   /** When each node last connected or went away, on the monotonic clock. */
   readonly #changedMs = new Map<string, number>();

@@ -14,7 +14,7 @@ import { accountDirectory, savedServer } from '../platform/settings.ts';
 export const EXIT = { done: 0, failed: 1, noAgent: 3, timeOver: 4, interrupted: 130 } as const;
 const NO_AGENT = ['AGENT_NOT_RUNNING', 'AGENT_NOT_LINKED', 'AGENT_STOPPED'];
 
-/** The options that all these commands have. */
+/** Every command that uses the agent has these options. */
 export const AGENT_OPTIONS = {
   timeout: { value: 'SECONDS', help: 'give up after this time (exit code 4)' },
   json: { help: 'print one JSON object per line' },
@@ -34,11 +34,11 @@ export interface AgentOptions {
 
 export interface AgentTask {
   readonly agent: AgentConnection;
-  /** The address at which people open the server of this account. */
+  /** The URL at which people open this account's server. */
   readonly server: string | undefined;
-  /** Aborts when the time is over or the person interrupts the command. */
+  /** This signal aborts when --timeout expires or the person interrupts the command. */
   readonly signal: AbortSignal;
-  /** Closes the last connection, and opens a new one. */
+  /** Closes the current connection to the agent and opens a new one. */
   reconnect(): Promise<AgentConnection>;
 }
 
@@ -70,7 +70,7 @@ export function withAgent(
   return withExitCode(context, options, connectAndRun, unfinished);
 }
 
-/** Like `withAgent`, for a command that needs no agent. */
+/** Handles --timeout, interruption and the exit code as `withAgent` does, but does not connect to an agent. */
 export async function withExitCode(
   { terminal, stopped }: CommandContext,
   options: AgentOptions,
@@ -107,7 +107,10 @@ export async function withExitCode(
   }
 }
 
-/** A command in a remedy needs the same --server, or it starts the agent of another account. */
+/**
+ * Adds the person's --server option to each `rockpool agent` command in a remedy. Without the option, that command
+ * would start the agent of another account.
+ */
 function agentNamed(remedy: string, { server }: AgentOptions): string {
   if (server === undefined) return remedy;
   return remedy.replaceAll('`rockpool agent', () => `\`rockpool agent --server ${server}`);
@@ -127,12 +130,12 @@ export const TO_OPTION = {
   help: 'the name of a pool, or the beginning of its name or id (see rockpool pools); me for all your devices; if no pool matches, the name or kind of one of them, such as phone',
 } as const;
 
-/** Throws POOL_UNKNOWN, POOL_AMBIGUOUS or CHOICE_AMBIGUOUS. */
+/** Finds the pool or own device that `choice` names. Throws POOL_UNKNOWN, POOL_AMBIGUOUS or CHOICE_AMBIGUOUS. */
 export async function recipientOf(agent: AgentConnection, choice: string): Promise<Recipient> {
   return await agent.request(AGENT.pool, { choice });
 }
 
-/** The pool that --from names, if it is given. */
+/** Returns the pool that an option such as --from names, or an empty object if the option was not given. */
 export async function sourceOf(
   agent: AgentConnection,
   choice: string | undefined,
@@ -143,7 +146,7 @@ export async function sourceOf(
   throw noPool(choice);
 }
 
-/** A pool with other people, so not "My devices". */
+/** Finds a pool that is shared with other people. Throws POOL_UNKNOWN if `choice` names "My devices". */
 export async function poolOf(agent: AgentConnection, choice: string): Promise<PoolSummary> {
   const pool = await recipientOf(agent, choice);
   if (pool.isOwn) throw new AgentError('POOL_UNKNOWN', `"${choice}" means your own devices.`);

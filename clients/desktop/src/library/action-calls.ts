@@ -1,4 +1,4 @@
-// The library's calls for the actions that the engine declares for programs.
+// Builds the library's calls for the actions that the engine declares for programs.
 
 import type { Rockpool } from '@rockpool/client-core';
 import { type ActionInput, PROGRAM_ACTIONS, type ProgramActionName } from '@rockpool/client-core';

@@ -1,27 +1,33 @@
-// The types of `import { connect } from 'rockpool'`. docs/programming/library.md explains them.
+// Declares the types of `import { connect } from 'rockpool'`, which docs/programming/library.md explains.
 
 import type { ActionTypes } from '../agent/action-types.ts';
 import type { ActionValue, Sent } from '../agent/pool-events.ts';
 
 export interface ConnectOptions {
-  /** The agent's data directory. Default: as for the commands, ROCKPOOL_AGENT_DATA or the user's data directory. */
+  /**
+   * The agent's data directory. The default is the same as for the commands: ROCKPOOL_AGENT_DATA, or else your user's
+   * data directory.
+   */
   readonly data?: string | undefined;
-  /** Chooses the account on this server, if this machine has several. */
+  /** Chooses the account on this server, if this machine has accounts on several servers. */
   readonly server?: string | undefined;
 }
 
-/** A pool or member, its name, or the beginning of its name or id. Use ids where it matters: names can change. */
+/**
+ * Names a pool or member. Pass the object itself, its name, or the beginning of its name or id. Use ids where it
+ * matters, because names can change.
+ */
 export type Choice = string | { readonly id: string };
 
-/** A message, an event about it, its `entry` or its `shortId`. */
+/** Names a message. Pass the message itself, an event about the message, its `entry` or its `shortId`. */
 export type MessageId = string | Sent;
 
 export interface WriteOptions {
-  /** The only member who can read it, beside the author. */
+  /** Sends a whisper, which only you and this member can read. */
   readonly whisperTo?: Choice | undefined;
 }
 
-/** Where the engine takes an id, a program may also give the pool or the message itself. */
+/** Where a call takes an id, you may also pass the pool or the message itself. */
 type Chosen<Args> = {
   [At in keyof Args]: Args[At] extends string
     ? string extends Args[At]
@@ -30,14 +36,14 @@ type Chosen<Args> = {
     : Args[At];
 };
 
-/** The actions that the engine declares for programs, with the same arguments. */
+/** The actions that the engine offers to programs, as calls with the same arguments. */
 type ActionCalls = {
   [Name in keyof ActionTypes]: (
     ...args: Chosen<ActionTypes[Name]['args']>
   ) => Promise<ActionValue<Name>>;
 };
 
-/** A running agent. Calls reject with a RockpoolError. The api.ts of each feature adds its calls. */
+/** A running agent. Its calls reject with a RockpoolError. Each feature's api.ts adds that feature's calls. */
 export interface Agent extends ActionCalls {
   /** Ends `events` and broadcasts, and rejects all other calls with CLOSED. The agent keeps running. */
   close(): void;

@@ -8,7 +8,7 @@ import type { Named, Sent } from '../agent/pool-events.ts';
 import { AgentError } from '../platform/agent-errors.ts';
 import type { Choice, MessageId, WriteOptions } from './api.ts';
 
-/** A choice as a person would type it. */
+/** Converts a choice to the text that a person would type. */
 export function typed(choice: Choice): string {
   const text = typeof choice === 'string' ? choice : choice?.id;
   if (typeof text !== 'string') throw new AgentError('ARGUMENT_WRONG', 'A name or id is missing.');

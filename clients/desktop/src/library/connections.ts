@@ -1,5 +1,5 @@
-// The library's connections to the agent. Each call opens its own, so a program without pending calls exits by itself, and a
-// program keeps working after the agent restarts.
+// Manages the library's connections to the agent. Each call opens its own connection, so a program without pending
+// calls exits by itself, and a program keeps working after the agent restarts.
 
 import { UsageError } from '@rockpool/cli';
 import { SerialQueue } from '@rockpool/client-core/turns';
@@ -11,7 +11,7 @@ import type { Agent, ConnectOptions } from './api.ts';
 import { RockpoolError } from './rockpool-error.ts';
 
 export interface LibraryFeature {
-  /** Loads the function that makes the feature's calls. Its api.ts declares them in Agent. */
+  /** Loads the function that creates the feature's library calls. The feature's api.ts declares those calls in `Agent`. */
   readonly library?: () => Promise<(connections: Connections) => Partial<Agent>>;
 }
 
@@ -33,17 +33,17 @@ export class Connections {
     }
   }
 
-  /** Runs after the earlier ones have ended, so that messages keep the order of the calls. */
+  /** Runs the job after all earlier jobs have ended, so that messages keep the order of the calls. */
   enqueue<T>(run: () => Promise<T>): Promise<T> {
     return this.#queue.run(run);
   }
 
-  /** Runs a short call in turn, on a connection of its own. */
+  /** Queues a short call, which then runs on its own connection. */
   call<T>(run: (agent: AgentConnection) => Promise<T>): Promise<T> {
     return this.enqueue(() => this.use(run));
   }
 
-  /** Closes the connection after `run`, or when `signal` aborts. */
+  /** Runs `run` on a new connection, and closes the connection afterwards or when `signal` aborts. */
   async use<T>(run: (agent: AgentConnection) => Promise<T>, signal?: AbortSignal): Promise<T> {
     const agent = await this.open();
     const release = () => this.release(agent);

@@ -1,8 +1,10 @@
-/** An expected failure. docs/reference/errors.md lists the codes. */
+// Defines the error with which the library's calls reject.
+
+/** Represents an expected failure. docs/reference/errors.md lists the codes. */
 export class RockpoolError extends Error {
-  /** Such as `POOL_UNKNOWN`. It stays the same in later versions, unlike the texts. */
+  /** The code, such as `POOL_UNKNOWN`, stays the same in later versions, unlike the texts. */
   readonly code: string;
-  /** What a person can do about it. */
+  /** Says what a person can do about the failure. */
   readonly remedy: string;
 
   constructor(failure: { code: string; message: string; remedy: string }) {

@@ -1,5 +1,5 @@
-// The errors of the agent and of the commands that use it, each with the user's next step. docs/reference/errors.md
-// is generated from this table.
+// Lists the errors of the agent and of the commands that use the agent, each with the user's next step.
+// docs/reference/errors.md is generated from this table.
 
 interface AgentErrorEntry {
   readonly message: string;
@@ -439,7 +439,7 @@ export type AgentErrorCode = keyof typeof AGENT_ERRORS;
 
 export class AgentError extends Error {
   readonly code: AgentErrorCode;
-  /** The affected file, pool or directory, or sentences about it. */
+  /** The detail names the affected file, pool or directory, or explains the error in whole sentences. */
   readonly detail: string;
   constructor(code: AgentErrorCode, detail = '', options?: ErrorOptions) {
     const { message, remedy } = AGENT_ERRORS[code];
@@ -450,7 +450,7 @@ export class AgentError extends Error {
   }
 }
 
-/** Appends a detail that is a sentence; puts any other detail, such as a path, into the message. */
+/** Adds the detail to the message. A sentence is appended, and any other detail, such as a path, is put in brackets. */
 export function withDetail(message: string, detail: string): string {
   if (detail === '') return message;
   return /[.!?]$/.test(detail) ? `${message} ${detail}` : `${message.slice(0, -1)} (${detail}).`;

@@ -1,11 +1,11 @@
-// The agent's data directory:
+// Creates and deletes the agent's data directory, which contains:
 //
-//   master-key   the encrypted master key, or the name of its entry in the keyring
-//   last-batch   the number of the newest batch in the store, to detect that the newest data was lost
-//   store/       LevelDB: the engine's rows, and this device's keys, encrypted with the master key; state-NUMBER
-//                shows whether it was copied back
-//   blobs/       the contents of files, one file each, with a hex name from the engine; NAME.original says where
-//                a file or folder is that is read in place
+// `master-key`: the encrypted master key, or the name of its entry in the keyring.
+// `last-batch`: the number of the newest batch in the store, which reveals a loss of the newest data.
+// `store/`: LevelDB, with the engine's rows and this device's keys, which are encrypted with the master key. The file
+// `state-NUMBER` shows whether the store was restored from a copy.
+// `blobs/`: the contents of files, one file each, with a hex name from the engine. `NAME.original` gives the location
+// of a file or folder that is read in place.
 
 import { chmod, mkdir, rm } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
@@ -36,7 +36,8 @@ export async function openDataDirectory(location: string): Promise<DataDirectory
   };
   try {
     const made = await mkdir(path, { recursive: true, mode: OWNER_ONLY });
-    // mkdir does not change an existing directory. chmod fails if the directory belongs to another user.
+    // chmod is needed, because mkdir does not change an existing directory. chmod fails if the directory belongs to
+    // another user.
     await chmod(path, OWNER_ONLY);
     await keepOthersOut(path);
     await mkdir(directory.blobs, { recursive: true, mode: OWNER_ONLY });

@@ -1,4 +1,4 @@
-// Expected failures of the agent, a command or the engine, with the texts that the user reads.
+// Represents the expected failures of the agent, a command or the engine, with the texts that the user reads.
 
 import type { ActionError } from '@rockpool/client-core';
 import { AGENT_ERRORS, AgentError, withDetail } from './agent-errors.ts';
@@ -9,7 +9,7 @@ export interface Failure {
   readonly remedy: string;
 }
 
-/** A failure that the engine returned, or that the agent sent to a command. */
+/** Wraps a failure that the engine returned, or that the agent sent to a command. */
 export class ReportedError extends Error {
   readonly failure: Failure;
 
@@ -25,7 +25,7 @@ export function agentFailure({ code, detail }: AgentError): Failure {
   return { code, message: withDetail(message, detail), remedy };
 }
 
-/** Undefined for an unexpected error. */
+/** Returns undefined for an unexpected error. */
 export function failureOf(error: unknown): Failure | undefined {
   if (error instanceof AgentError) return agentFailure(error);
   return error instanceof ReportedError ? error.failure : undefined;

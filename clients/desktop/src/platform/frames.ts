@@ -1,9 +1,9 @@
-// Frames on the agent's control socket: u32 length of the rest (big-endian) | u8 kind | payload. The payload of a message is
-// JSON, that of a slice is part of a file.
+// Encodes and reads the frames on the agent's control socket: u32 length of the rest (big-endian) | u8 kind | payload.
+// The payload of a message is JSON, and the payload of a slice is part of a file.
 
 import type { Bytes } from '@rockpool/protocol';
 
-/** Enough for a text of 32 KiB in which JSON escapes every character. */
+/** The limit is enough for a text of 32 KiB in which JSON escapes every character. */
 const MESSAGE_BYTES_MAX = 256 * 1024;
 export const SLICE_BYTES_MAX = 1024 * 1024;
 
@@ -35,15 +35,18 @@ function encode(kind: number, payload: Bytes, bytesMax: number): Bytes {
   return frame;
 }
 
-/** Splits the bytes from a socket into frames. After an invalid frame it ignores all further bytes. */
+/** Splits the bytes from a socket into frames. After an invalid frame, the reader ignores all further bytes. */
 export class FrameReader {
   readonly #header = new Uint8Array(HEADER_BYTES);
-  /** The header or the payload that is being read. A payload has a buffer of its own, so that its user can free it. */
+  /**
+   * This buffer receives the header or the payload that is being read. Each payload gets its own buffer, so that the
+   * consumer can free the buffer.
+   */
   #part = this.#header;
   #filled = 0;
   #refused = false;
 
-  /** Adds bytes and returns the frames that are complete now; undefined if a frame is invalid. Never throws. */
+  /** Adds bytes, and returns the frames that those bytes complete. Returns undefined if a frame is invalid. Never throws. */
   push(chunk: Bytes): readonly Frame[] | undefined {
     if (this.#refused) return undefined;
     const frames: Frame[] = [];

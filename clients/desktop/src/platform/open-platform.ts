@@ -22,15 +22,15 @@ import { openDataDirectory } from './data-directory.ts';
 
 export interface DesktopPlatformOptions extends MasterKeySources {
   readonly dataDirectory: string;
-  /** The cluster's public origin, as in `https://rockpool.example`. */
+  /** This is the cluster's public origin, such as `https://rockpool.example`. */
   readonly origin: string;
-  /** Called once if a write to the store fails. The agent must stop then. */
+  /** Called once if a write to the store fails. The agent must then stop. */
   readonly onStoreFailed: (error: AgentError) => void;
-  /** The fragment of an invite link that the agent was started with; empty by default. */
+  /** This is the fragment of the invite link that the agent was started with. The default is empty. */
   readonly arrivalFragment?: string;
-  /** The TCP port for TLS connections with other agents. Default: any free one. */
+  /** Other agents open TLS connections to this TCP port. The default is any free port. */
   readonly directPort?: number | 'off' | undefined;
-  /** Where the engine and the agent report failures. Without it, they are dropped. */
+  /** The engine and the agent report failures to this log. Without a log, the reports are dropped. */
   readonly log?: LogPort;
 }
 
@@ -40,7 +40,7 @@ export interface DesktopPlatform {
   close(): Promise<void>;
 }
 
-/** Rejects with AgentError, and closes what it has opened. */
+/** On a failure, closes everything that was opened so far, and rejects with AgentError. */
 export async function openDesktopPlatform(
   options: DesktopPlatformOptions,
 ): Promise<DesktopPlatform> {
@@ -51,7 +51,7 @@ export async function openDesktopPlatform(
     const keyRows = store.rows(ROW_KIND.deviceKey);
     const masterKey = await openMasterKey(directory.masterKeyFile, options);
     const keys = encryptedKeyStore(keyRows, masterKey);
-    // Decrypt every key now: a damaged key should fail the start, not a later signature.
+    // Every key is decrypted here, so that a damaged key fails the start and not a later signature.
     for (const [name] of await keyRows.list('')) await keys.get(name);
     if (isCopiedBack(directory.store)) await prepareRestoredStore(store.rows(ROW_KIND.engine));
     advanceMarker(directory.store);

@@ -5,9 +5,12 @@ const CONTROL = /[\p{Cc}\u061c\u200b\u200e\u200f\u2028-\u202e\u2060-\u206f\ufeff
 /** JSON.stringify does not escape these characters, and a terminal may execute some of them. */
 const UNSAFE_IN_JSON =
   /[\u007f-\u009f\u061c\u200b\u200e\u200f\u2028-\u202e\u2060-\u206f\ufeff\ufff9-\ufffb]/gu;
-/** Hebrew and Arabic text has these as a matter of course. */
+/** Direction marks are removed instead of being replaced, because ordinary Hebrew and Arabic text contains them. */
 const DIRECTION_MARKS = /[\u061c\u200e\u200f]/gu;
-/** Lists what is harmless, because Unicode has too many look-alikes of brackets, colons and commas to list those. */
+/**
+ * The pattern lists the harmless characters, because Unicode has too many look-alikes of brackets, colons and commas to
+ * list the harmful ones.
+ */
 const NEEDS_QUOTES =
   /[^\p{Lu}\p{Ll}\p{Lo}\p{M}\p{Nd}\p{Emoji}\p{Emoji_Component}\p{Join_Control} ー々・.'’&+@/_!?-]/u;
 const TAB = '    ';
@@ -20,13 +23,13 @@ export function plainLine(text: string): string {
   return text.replace(DIRECTION_MARKS, '').replace(/\s+/gu, ' ').replace(CONTROL, REPLACEMENT);
 }
 
-/** Puts a name in quotes if a part of it could be taken for a mark, an id or the end of the name. */
+/** Puts a name in quotes if part of the name could be mistaken for a status label, an id or the end of the name. */
 export function plainName(name: string): string {
   const line = plainLine(name);
   return NEEDS_QUOTES.test(line) ? JSON.stringify(line) : line;
 }
 
-/** Keeps line breaks and spaces. `indent` starts every line but the first, so that none looks like another message. */
+/** Keeps line breaks and spaces. `indent` starts every line but the first, so that no line looks like another message. */
 export function plainLines(text: string, indent: string): string {
   return text
     .replace(DIRECTION_MARKS, '')
@@ -42,14 +45,14 @@ export function withoutControls(text: string): string {
   return text.replaceAll('\r\n', '\n').replace(CONTROL, kept);
 }
 
-/** One line of JSON that is safe to print. */
+/** Returns one line of JSON that is safe to print. */
 export function jsonLine(value: unknown): string {
   return JSON.stringify(value).replace(UNSAFE_IN_JSON, (character) => {
     return `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
   });
 }
 
-/** The approximate width of plain text on a terminal. */
+/** Returns the approximate width of plain text on a terminal, in columns. */
 export function columnsOf(text: string): number {
   let columns = 0;
   for (const character of text) {

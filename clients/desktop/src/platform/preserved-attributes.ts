@@ -1,4 +1,4 @@
-// The time and the executable bit of a single file travel as parameters of its media type.
+// Carries the modification time and the executable bit of a single file as parameters of the file's media type.
 
 export interface Attributes {
   readonly modifiedMs: number;

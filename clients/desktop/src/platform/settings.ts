@@ -1,4 +1,4 @@
-// The agent's data directory, and the server that its device belongs to.
+// Chooses the agent's data directory, and stores which server the device belongs to.
 
 import { rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
@@ -11,7 +11,7 @@ const FILE = 'agent.json';
 const FILE_BYTES_MAX = 4096;
 const LOOPBACK_ADDRESSES = ['127.0.0.1', '[::1]'];
 const HAS_SCHEME = /^[a-z][a-z0-9+.-]*:\/\//i;
-/** As in `https:/pool.example.org`, where URL takes the scheme for a host with an empty port. */
+/** Matches a typo such as `https:/pool.example.org`, where URL would mistake the scheme for a host with an empty port. */
 const HAS_ONE_SLASH = /^[a-z][a-z0-9+.-]*:\/[^/]/i;
 const LOCAL = /^(127\.0\.0\.1|\[::1\]|([^/:]+\.)?localhost)(:|\/|$)/i;
 
@@ -22,8 +22,9 @@ export function dataDirectoryOf(option: string | undefined, env: Environment): s
 }
 
 /**
- * The directory of the account on this server. The first account has the default directory, and each account on another
- * server one beside it, so that a machine can have several. A named directory holds one account.
+ * Returns the data directory of the account on this server. The first account has the default directory, and each
+ * account on another server has a directory beside it, so that a machine can have several accounts. An explicitly named
+ * directory has only one account.
  */
 export async function accountDirectory(
   { data, server }: { readonly data?: string | undefined; readonly server?: string | undefined },
@@ -39,7 +40,7 @@ export async function accountDirectory(
   return `${directory}-${new URL(origin).host.replace(':', '-')}`;
 }
 
-/** The public origin for a server address that a person typed. Throws UsageError. */
+/** Returns the public origin for a server address that a person typed. Throws UsageError if the address is invalid. */
 export function originOf(text: string): string {
   const scheme = LOCAL.test(text) ? 'http://' : 'https://';
   const url = parseUrl(HAS_SCHEME.test(text) ? text : scheme + text);
@@ -62,7 +63,7 @@ function parseUrl(text: string): URL | null {
   return URL.canParse(text) ? new URL(text) : null;
 }
 
-/** The given server, or else the saved one. Once the device has an account, the two must not differ. */
+/** Returns the given server, or else the saved server. Once the device has an account, the two must not differ. */
 export async function chooseServer(
   directory: string,
   named: string | undefined,
@@ -90,7 +91,7 @@ export async function saveServer(directory: string, server: string): Promise<voi
   await writeWholeFile(path, new TextEncoder().encode(settings));
 }
 
-/** Undefined if the agent was never started. */
+/** Resolves to undefined if the agent was never started. */
 export async function savedServer(directory: string): Promise<string | undefined> {
   const path = join(directory, FILE);
   let text: string;
@@ -106,7 +107,7 @@ export async function savedServer(directory: string): Promise<string | undefined
   throw new AgentError(isNewer ? 'AGENT_STORE_VERSION' : 'AGENT_SETTINGS', path);
 }
 
-/** The server in the settings; undefined if the text is not valid. Never throws. */
+/** Returns the server in the settings, or undefined if the text is not valid. Never throws. */
 export function serverInSettings(text: string): string | undefined {
   if (text.length > FILE_BYTES_MAX) return undefined;
   try {

@@ -4,7 +4,7 @@ import type { LogPort } from '@rockpool/client-core';
 import { logLine } from '@rockpool/client-core';
 import { plainLine } from './plain-text.ts';
 
-/** A failure that is retried would otherwise fill the output. */
+/** An identical line is printed again only after this time, because a retried failure would otherwise fill the output. */
 const REPEAT_AFTER_MS = 60_000;
 const REMEMBERED_LINES_MAX = 100;
 

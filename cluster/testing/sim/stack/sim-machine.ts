@@ -97,7 +97,7 @@ export class SimMachine {
   address: string;
   /** What the node is told at its next start. */
   place: Place = {};
-  /** The newest level that the installed version knows. */
+  /** The newest cluster version that the installed version knows. */
   newestClusterVersion: number;
   damage: Damage | undefined;
   /** The content of the disk before it was damaged; messages based on it may still be in flight. */

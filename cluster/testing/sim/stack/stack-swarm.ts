@@ -48,7 +48,7 @@ export type StackKind = (typeof STACK_KINDS)[number];
 
 export interface StackSwarm {
   readonly nodes: 1 | 3 | 5;
-  /** The cluster begins at the newest level with five voters, which faults seldom leave it time to reach. */
+  /** The cluster begins at the newest cluster version with five voters, which faults seldom leave it time to reach. */
   readonly hasFiveVoters: boolean;
   /** Machines that can join. */
   readonly spares: number;
@@ -87,7 +87,10 @@ export interface StackSwarm {
   readonly healsMinority: boolean;
   /** Disks are damaged only after all other faults have ended. */
   readonly damageComesLast: boolean;
-  /** The newest level that the installed version of all machines knows at first. Most clusters have level 1. */
+  /**
+   * The newest cluster version that the installed version of all machines knows at first. Most clusters have cluster
+   * version 1.
+   */
   readonly newestClusterVersion: number;
   readonly clusterVersionAwayMs: number;
 }

@@ -1,4 +1,4 @@
-// `rockpool pools app-pass`, `app-passes` and `end-app-pass`
+// Implements `rockpool pools app-pass`, `app-passes` and `end-app-pass`.
 
 import { type Terminal, UsageError } from '@rockpool/cli';
 import { isAppOrigin } from '@rockpool/protocol/app-origin';

@@ -1,3 +1,4 @@
-// Passes for programs that use `rockpool/room`. Their commands are forms of `rockpool pools`.
+// Manages app passes for programs that use `rockpool/room`. The commands for passes are subcommands of `rockpool
+// pools`.
 
 export const requests = async () => (await import('./requests.ts')).APPS;

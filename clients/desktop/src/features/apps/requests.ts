@@ -1,4 +1,4 @@
-// The requests of `rockpool pools app-pass`, `app-passes` and `end-app-pass`.
+// Handles the agent requests of `rockpool pools app-pass`, `app-passes` and `end-app-pass`.
 
 import type { AppPassView, ClientView } from '@rockpool/client-core';
 import { map, text, uint } from '@rockpool/protocol/shape';

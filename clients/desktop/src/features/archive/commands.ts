@@ -1,5 +1,5 @@
-// `rockpool export` writes all pools to a directory. `rockpool import` adds what this device lacks from such a directory, or from
-// one that a browser has made.
+// `rockpool export` writes all pools to a directory. `rockpool import` adds what this device lacks from such a
+// directory, or from a browser's export.
 
 import { mkdir, readdir, rmdir } from 'node:fs/promises';
 import type { CommandInput } from '@rockpool/cli';
@@ -50,7 +50,7 @@ export const exportCommand = command({
     }),
 });
 
-/** True if the directory did not exist. */
+/** Creates the directory if necessary, and throws if it is not empty. Returns true if the directory did not exist before. */
 async function makeEmpty(directory: string): Promise<boolean> {
   try {
     const made = await mkdir(directory, { recursive: true, mode: DIRECTORY_MODE });
@@ -92,11 +92,11 @@ function progressOn(line: LiveLine, doing: 'writing' | 'reading') {
 
 interface DirectoryTask<T extends object> {
   readonly command: string;
-  /** The name of the result with --json. */
+  /** The event name under which --json prints the result. */
   readonly event: string;
   run(task: AgentTask, directory: string, line: LiveLine): Promise<T>;
   inWords(result: T): string;
-  /** Printed if the command is interrupted. */
+  /** Returns the message to print if the command is interrupted. */
   unfinished(directory: string): string;
 }
 

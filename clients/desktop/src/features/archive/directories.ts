@@ -1,4 +1,4 @@
-// Writes an export to a directory, and hands one to the agent for an import.
+// Writes an export to a directory, and passes an exported directory to the agent for import.
 
 import { lstat, mkdir, open, readdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
@@ -10,19 +10,19 @@ import { saveError, writeAll } from '../../platform/saving/save-file.ts';
 import { type FileToSend, openFileToSend } from '../../platform/sending/file-to-send.ts';
 import { ARCHIVE, IMPORTED_PATHS_MAX } from './requests.ts';
 
-/** An export has everything in readable form, also whispers, so it is as private as the data directory. */
+/** An export contains everything unencrypted, including whispers, so it must be as private as the data directory. */
 export const DIRECTORY_MODE = 0o700;
 const FILE_MODE = 0o600;
 
 interface ArchiveTask {
   readonly agent: AgentConnection;
   readonly signal: AbortSignal;
-  /** Called before an export, with about how many bytes it will have. */
+  /** Is called before an export starts, with the export's estimated size in bytes. */
   onSize?(bytes: number): void;
   onProgress(bytes: number, size: number, name: string): void;
 }
 
-/** Resolves to the number of bytes. */
+/** Resolves to the number of bytes written. */
 export async function writeExport(
   { agent, signal, onSize, onProgress }: ArchiveTask,
   directory: string,
@@ -52,7 +52,7 @@ export async function writeExport(
     } catch (error) {
       throw saveError(error, path);
     }
-    // These are the files that members have sent. The others are the archive's own pages.
+    // Paths that contain `/files/` are files that members have sent. All other paths are the archive's own pages.
     if (name.includes('/files/')) await markAsDownloaded([path]);
   }
 }
@@ -90,7 +90,8 @@ async function filesIn(directory: string): Promise<readonly FoundFile[]> {
     for (const parent of waiting) {
       for (const name of await readdir(join(directory, parent))) {
         const path = parent === '' ? name : `${parent}/${name}`;
-        // A listing on Windows reports whatever OneDrive manages as a link, so each entry is asked itself.
+        // A directory listing on Windows reports everything that OneDrive manages as a link, so `lstat` is called on
+        // each entry.
         const stats = await lstat(join(directory, path));
         if (stats.isDirectory()) waiting.push(path);
         else if (stats.isFile()) files.push({ path, size: stats.size });
@@ -103,12 +104,15 @@ async function filesIn(directory: string): Promise<readonly FoundFile[]> {
   }
 }
 
-/** Reads the files as if they were one. */
+/** Reads a list of files as if they were concatenated into one file. */
 class JoinedFiles {
   readonly #directory: string;
   readonly #files: readonly FoundFile[];
   #open: { readonly index: number; readonly file: FileToSend } | undefined;
-  /** The file of the last slice, and its offset. The search for the next slice starts there, unless that slice lies before it. */
+  /**
+   * The index and start offset of the file that the previous slice came from. The search for the next slice starts at
+   * that file, unless the slice lies before it.
+   */
   #index = 0;
   #start = 0;
 

@@ -19,20 +19,20 @@ import { SLICE_BYTES_MAX } from '../../platform/frames.ts';
 interface OpenExport {
   readonly files: Iterator<ExportedFile>;
   content: AsyncIterator<Bytes> | undefined;
-  /** What does not fit into one slice. */
+  /** The bytes that were read from `content` but did not fit into the previous slice. */
   rest: Bytes;
 }
 
 interface NamedFile {
   readonly path: string;
   readonly size: number;
-  /** Its offset in the concatenation of all files. */
+  /** The file's offset in the concatenation of all files. */
   readonly offset: number;
 }
 
 const NOTHING = new Uint8Array(0);
 
-/** The most files that one `importFiles` request may name. */
+/** One `importFiles` request may name at most this many files. */
 export const IMPORTED_PATHS_MAX = 32;
 
 const openExports = new WeakMap<Caller, OpenExport>();
@@ -40,7 +40,7 @@ const namedFiles = new WeakMap<Caller, NamedFile[]>();
 const namedFile = map({ path: typedText(NAME_CHARACTERS_MAX), size: uint(FILE_BYTES_MAX) });
 
 export const ARCHIVE = requestTable({
-  /** Begins an export. Returns about how many bytes it has. */
+  /** Begins an export and returns its estimated size in bytes. */
   export: request(noInput, async (_, { rockpool, caller }) => {
     const { bytes, files } = unwrap(await rockpool.exportPools());
     openExports.set(caller, { files: files[Symbol.iterator](), content: undefined, rest: NOTHING });
@@ -53,7 +53,7 @@ export const ARCHIVE = requestTable({
     open.content = file?.content()[Symbol.asyncIterator]();
     return file?.path ?? null;
   }),
-  /** Returns the next slice of that file, which is empty at its end. */
+  /** Returns the next slice of the export's current file, or an empty slice at the end of the file. */
   exportSlice: request(noInput, async (_, { caller }): Promise<Bytes> => {
     const open = exportOf(caller);
     while (open.rest.length === 0) {
@@ -65,7 +65,7 @@ export const ARCHIVE = requestTable({
     open.rest = open.rest.subarray(slice.length);
     return slice;
   }),
-  /** Names files to import. Several of these requests may follow each other. */
+  /** Adds files to the list of files to import. A command may send this request several times. */
   importFiles: request(
     map({ files: array(namedFile, IMPORTED_PATHS_MAX) }),
     (input, { caller }) => {
@@ -77,7 +77,7 @@ export const ARCHIVE = requestTable({
       }
     },
   ),
-  /** Imports the files that were named. The agent reads slices of them as if they were one file. */
+  /** Imports the files that `importFiles` has listed. The agent reads them in slices, as if they were one concatenated file. */
   import: request(noInput, async (_, { rockpool, caller }) => {
     const files = (namedFiles.get(caller) ?? []).map((file): ArchivedFile => {
       return { ...file, open: async () => readerOf(file, caller) };
@@ -92,7 +92,7 @@ function exportOf(caller: Caller): OpenExport {
   return open;
 }
 
-/** Asks the command for whole slices, because a history is read in thousands of short parts. */
+/** Requests full-size slices from the command and buffers them, because a history file is read in thousands of short pieces. */
 function readerOf({ offset, size }: NamedFile, caller: Caller): ArchiveReader {
   let at = 0;
   let rest: Bytes = NOTHING;

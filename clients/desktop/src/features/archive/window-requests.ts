@@ -1,4 +1,4 @@
-// Exports and imports for a window.
+// Handles a window's requests to export and import all pools.
 
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -22,7 +22,7 @@ export const WINDOW_ARCHIVE = windowRequests<ArchiveRequests>({
       try {
         await writeExport(task, directory);
       } catch (error) {
-        // Half an export could be taken for a backup.
+        // An incomplete export is deleted, because it could be mistaken for a backup.
         await rm(directory, { recursive: true, force: true });
         throw error;
       }
@@ -36,7 +36,7 @@ export const WINDOW_ARCHIVE = windowRequests<ArchiveRequests>({
   ),
 });
 
-/** Only its owner may read it. */
+/** Creates a directory for the export in the downloads directory. Only the current user may read the new directory. */
 async function newDirectory(now: Date): Promise<string> {
   const parent = await downloadsDirectory(process.env);
   try {

@@ -1,4 +1,4 @@
-// `rockpool pools backup POOL [on|off|repair]`
+// Implements `rockpool pools backup POOL [on|off|repair]`.
 
 import { type Terminal, UsageError } from '@rockpool/cli';
 import { act } from '../../agent/act.ts';

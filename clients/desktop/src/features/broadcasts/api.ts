@@ -1,20 +1,29 @@
-// The library's calls for broadcasts.
+// Declares the library's calls for broadcasts.
 
 import type { Named } from '../../agent/pool-events.ts';
 import type { Choice } from '../../library/api.ts';
 
-/** At least one track is needed. Both are described as for the decoders of WebCodecs; `opus` and `vp8` play everywhere. */
+/**
+ * A broadcast needs at least one track, `audio` or `video`. Describe each track as you would for a WebCodecs decoder.
+ * The codecs `opus` and `vp8` play everywhere.
+ */
 export interface BroadcastOptions {
   readonly title?: string | undefined;
   readonly audio?: Track & { readonly sampleRate: number; readonly channels: number };
   readonly video?: Track & { readonly width: number; readonly height: number };
-  /** Whose devices may pass it on. Default: `members`. */
+  /** Whose devices may relay the broadcast to other listeners. The default is `members`. */
   readonly relays?: 'members' | 'owners' | 'nobody' | undefined;
-  /** Tells listeners that the program records. */
+  /** Tells listeners that your program records the broadcast. */
   readonly isRecorded?: boolean | undefined;
-  /** Listeners buffer some seconds, which bears a worse network. Leave it off where people answer what they hear. */
+  /**
+   * Makes listeners buffer several seconds, so that playback copes with a worse network. Leave this off if people
+   * respond to what they hear.
+   */
   readonly isFilm?: boolean | undefined;
-  /** Called for each device that wants to listen. Only `true` admits it. Without this function, all members may listen. */
+  /**
+   * Is called for each device that wants to listen. The device is admitted only if the function returns `true`. Without
+   * this function, all members may listen.
+   */
   readonly admit?: ((member: Named) => boolean | Promise<boolean>) | undefined;
 }
 
@@ -25,16 +34,16 @@ export interface Track {
 
 export interface MediaChunk {
   readonly track: 'audio' | 'video';
-  /** For video. New listeners begin at a key frame, so send one every two seconds. */
+  /** Marks a video key frame. New listeners begin at a key frame, so send one every two seconds. */
   readonly isKey?: boolean | undefined;
-  /** When it is played: a whole number from 0 on. Both tracks count from the same moment. */
+  /** The time at which the chunk is played, in whole microseconds from 0 upwards. Both tracks count from the same moment. */
   readonly timestampUs: number;
   /** One encoded frame, of at most 1 MiB. */
   readonly data: Uint8Array;
 }
 
 export interface Broadcast {
-  /** Send chunks in the order of decoding, at the pace at which they are played. */
+  /** Sends one chunk. Push chunks in decoding order, at the pace at which they are played. */
   push(chunk: MediaChunk): Promise<void>;
   /** The status is at most a second old. */
   status(): BroadcastStatus;
@@ -43,17 +52,20 @@ export interface Broadcast {
 
 export interface BroadcastStatus {
   readonly isEnded: boolean;
-  /** The number of devices that listen. */
+  /** The number of devices that are listening. */
   readonly listeners: number;
-  /** The devices to which the agent itself sends: at most three. */
+  /** The number of devices to which the agent itself sends the broadcast, at most three. */
   readonly copies: number;
-  /** The agent's uplink is too slow. Lower the bit rate. */
+  /** True if the agent's uplink is too slow. Lower the bit rate in that case. */
   readonly isCongested: boolean;
 }
 
 declare module '../../library/api.ts' {
   interface Agent {
-    /** Makes the agent the source of a broadcast, until `end`, `close` or the end of this program. */
+    /**
+     * Starts a broadcast with the agent as its source. The broadcast lasts until you call `end` or `close`, or your
+     * program exits.
+     */
     broadcast(pool: Choice, options: BroadcastOptions): Promise<Broadcast>;
   }
 }

@@ -53,7 +53,7 @@ export const broadcastCommand = command({
     const title = options.title ?? [...name].slice(0, TITLE_CHARACTERS_MAX).join('');
     return withAgent(context, options, async ({ agent, signal }) => {
       const { id, name: poolName } = await poolOf(agent, to);
-      // The container library is large, and `rockpool help` loads every command.
+      // The media container library is imported only here, because it is large and `rockpool help` loads every command.
       const { openMedia } = await import('./media-input.ts');
       const media = await openMedia(
         file === STANDARD_INPUT ? terminal.input : await sourceOf(file),
@@ -64,7 +64,7 @@ export const broadcastCommand = command({
         else terminal.error(plainLine(text));
       };
       try {
-        // The command closes the connection and reports errors itself.
+        // These stubs suffice, because the command closes the connection and reports errors itself.
         const connections = { release() {}, errorFor: (error: unknown) => error };
         const settings = { ...media.tracks, title, relays, isFilm: options.live !== true };
         const broadcast = await startBroadcast(connections, agent, id, settings);
@@ -82,7 +82,7 @@ export const broadcastCommand = command({
   },
 });
 
-/** A named pipe can only be read as a stream. */
+/** Returns the path of a regular file. Returns a stream for anything else, because a named pipe can only be read as a stream. */
 async function sourceOf(path: string): Promise<string | AsyncIterable<Uint8Array>> {
   const found = await access(path, constants.R_OK)
     .then(() => stat(path))
@@ -93,7 +93,7 @@ async function sourceOf(path: string): Promise<string | AsyncIterable<Uint8Array
   return found.isFile() ? path : createReadStream(path);
 }
 
-/** Each track is read on its own, so that the sound goes on while a picture is read, and after the last one. */
+/** Each track is read independently, so that the sound continues while a video frame is read, and after the last video frame. */
 async function play(
   media: MediaInput,
   broadcast: Broadcast,
@@ -119,7 +119,7 @@ const WARNINGS = {
   congested: 'The listeners do not get every picture. Use a lower bit rate.',
 };
 
-/** Returns a function that tells each new number of listeners, and each warning once. */
+/** Returns a function that prints the number of listeners whenever it changes, and prints each warning once. */
 function reporter(broadcast: Broadcast, tell: (json: object, text: string) => void) {
   const warned = new Set<string>();
   let shown: BroadcastStatus | undefined;

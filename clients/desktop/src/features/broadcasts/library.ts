@@ -1,3 +1,5 @@
+// Implements the agent library's `broadcast` method.
+
 import type { Agent } from '../../library/api.ts';
 import { chosenPool } from '../../library/choices.ts';
 import type { Connections } from '../../library/connections.ts';

@@ -1,4 +1,4 @@
-// Reads the encoded sound and pictures of a file or a stream. Nothing is decoded or converted.
+// Reads the encoded audio and video of a file or a stream. Nothing is decoded or converted.
 
 import {
   ADTS,
@@ -20,9 +20,12 @@ import {
 import { AgentError } from '../../platform/agent-errors.ts';
 import type { BroadcastOptions, MediaChunk } from './api.ts';
 
-/** Playlists are left out, because they would make this command open the files and addresses that they name. */
+/** Playlist formats are omitted, because a playlist would make this command open the files and URLs that it names. */
 const FORMATS = [MP4, QTFF, MATROSKA, WEBM, MPEG_TS, OGG, MP3, ADTS, FLAC, WAVE];
-/** What the WebCodecs of most browsers decode. The setup of Vorbis is too large for the announcement. */
+/**
+ * Most browsers decode these codecs with WebCodecs. Vorbis is omitted, because its setup data is too large for the
+ * broadcast's announcement.
+ */
 const PLAYABLE: readonly (string | null)[] = [
   'avc',
   'vp8',
@@ -34,20 +37,20 @@ const PLAYABLE: readonly (string | null)[] = [
   'flac',
 ];
 
-/** The most pixels that an announcement can name. */
+/** The largest width or height, in pixels, that a broadcast's announcement can state. */
 const SIDE_MAX = 4096;
 
 export interface MediaInput {
   readonly tracks: Pick<BroadcastOptions, 'audio' | 'video'>;
-  /** For each track, its chunks in the order of decoding. Their timestamps may begin anywhere, also below 0. */
+  /** Each iterable yields one track's chunks in decoding order. The timestamps may begin at any value, even below 0. */
   readonly chunks: readonly AsyncIterable<MediaChunk>[];
-  /** The timestamps may jump, as they do where two MPEG transport streams were joined. */
+  /** True if the timestamps may jump, as they do where two MPEG transport streams were joined. */
   readonly hasCuts: boolean;
-  /** Ends the reading, also of a stream that sends nothing. */
+  /** Stops reading, even if the input is a stream that sends nothing. */
   close(): void;
 }
 
-/** Rejects with BROADCAST_UNREADABLE or BROADCAST_CODEC, as reading the chunks does. */
+/** Rejects with BROADCAST_UNREADABLE or BROADCAST_CODEC. Reading the chunks later can fail in the same way. */
 export async function openMedia(
   from: string | AsyncIterable<Uint8Array>,
   signal: AbortSignal,
@@ -55,19 +58,20 @@ export async function openMedia(
   const source =
     typeof from === 'string'
       ? new FilePathSource(from)
-      : // The next read reports such an error.
+      : // An unhandled stream error is ignored here, because the next read reports it.
         new ReadableStreamSource(streamOf(from), { handleUnhandledError() {} });
   const input = new Input({ source, formats: FORMATS });
   const close = () => input.dispose();
   signal.addEventListener('abort', close);
   try {
-    // For an input of a few bytes, the library throws a failed assertion.
+    // Every error here counts as an unknown format, because the library fails an assertion on an input of only a few
+    // bytes.
     const format = await input.getFormat().catch((cause: unknown) => {
       throw new AgentError('BROADCAST_UNREADABLE', 'Its format is unknown.', { cause });
     });
     const audio = await playable(await input.getAudioTracks(), 'sound');
     const video = await playable(await input.getVideoTracks(), 'picture');
-    // Phones store an upright film on its side, with a note that listeners would not get.
+    // Phones store a portrait video sideways, with rotation metadata that listeners would not receive.
     if (await video?.getRotation())
       throw new AgentError('BROADCAST_CODEC', 'Its picture is stored turned.');
     const [sound, picture] = [await audio?.getDecoderConfig(), await video?.getDecoderConfig()];
@@ -105,7 +109,10 @@ function streamOf(parts: AsyncIterable<Uint8Array>): ReadableStream<Uint8Array> 
   });
 }
 
-/** The first track that browsers play. A film is refused rather than sent without its sound or its picture. */
+/**
+ * Returns the first track that browsers can play. Throws if there are tracks but none is playable, so that a film is
+ * never sent without its sound or its picture.
+ */
 async function playable<Track extends InputTrack>(tracks: readonly Track[], what: string) {
   const codecs = await Promise.all(tracks.map((track) => track.getCodec()));
   const found = tracks.find((_, at) => PLAYABLE.includes(codecs[at] ?? null));
@@ -127,7 +134,10 @@ function codecOf({
   return { codec, description: bytes };
 }
 
-/** Listeners show the picture in this size. The pixels of a DVD and of many television programmes are not square. */
+/**
+ * Returns the size at which listeners show the video. It can differ from the coded size, because DVDs and many
+ * television programmes have non-square pixels.
+ */
 function sizeOf(picture: {
   codedWidth?: number | undefined;
   codedHeight?: number | undefined;
@@ -141,7 +151,7 @@ function sizeOf(picture: {
   return fits ? { width, height } : { width: codedWidth, height: codedHeight };
 }
 
-/** Reads one chunk at a time: reading ahead would push what the other track needs out of the cache of a stream. */
+/** Reads one chunk at a time, because reading ahead would evict data that the other track still needs from a stream's cache. */
 async function* chunksOf(input: InputTrack): AsyncGenerator<MediaChunk> {
   const sink = new EncodedPacketSink(input);
   const track = input.isVideoTrack() ? 'video' : 'audio';

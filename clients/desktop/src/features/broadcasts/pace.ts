@@ -1,33 +1,37 @@
-// Decides when each chunk of a file or stream is sent, and with which timestamp. Pure: callers pass the time.
+// Decides when each chunk of a file or stream is sent, and with which timestamp. This module reads no clock, so callers
+// pass the time.
 
 import { BROADCAST_CHUNK_BYTES_MAX } from '@rockpool/protocol/limits';
 import type { MediaChunk } from './api.ts';
 
-/** The broadcast's timestamps begin here, because a track may begin a little before the first chunk that is read. */
+/**
+ * The broadcast's timestamps begin at this value rather than 0, because a track may begin a little before the first
+ * chunk that is read.
+ */
 const START_US = 1_000_000;
-/** A chunk that is later than this follows a pause of the source or of this computer, or a cut in the stream. */
+/** If a chunk is late by more than this, the source or this computer is assumed to have paused, or the stream to have a cut. */
 const JUMP_MS = 5_000;
 
 export interface Paced {
   readonly waitMs: number;
-  /** Undefined for a picture that cannot be sent, or could not be decoded without one that was not. */
+  /** The chunk is undefined for a video frame that is too large to send, or that depends on a frame that was not sent. */
   readonly chunk: MediaChunk | undefined;
 }
 
 export class Pace {
-  /** Pictures that were too large to be sent. */
+  /** The number of video frames that were too large to send. */
   tooLarge = 0;
-  /** The longest time between two key frames, for which a new listener may have to wait. */
+  /** The longest time so far between two key frames. A new listener may have to wait this long for a picture. */
   keyGapMs = 0;
   readonly #aheadMaxUs: number;
   #startMs: number | undefined;
-  /** Added to the timestamps of the input. Both tracks share it, so that they stay in step. */
+  /** This offset is added to the input's timestamps. Both tracks share the offset, so that they stay in sync. */
   #shiftUs = 0;
   #formerShiftUs = 0;
   #needsKey = true;
   #keyUs: number | undefined;
 
-  /** Without `hasCuts`, a long gap in a track is waited out, as between two slides. */
+  /** If `hasCuts` is false, a long gap in a track counts as real, as between two slides, and playback waits for it. */
   constructor(hasCuts: boolean) {
     this.#aheadMaxUs = hasCuts ? JUMP_MS * 1000 : Number.POSITIVE_INFINITY;
   }
@@ -43,12 +47,13 @@ export class Pace {
       const aheadUs = chunk.timestampUs + shift - presentUs;
       return aheadUs >= -JUMP_MS * 1000 && aheadUs <= this.#aheadMaxUs;
     };
-    // One track meets a cut first. The other one still has some chunks from before it.
+    // The previous offset is tried too, because after one track has reached a cut, the other track still has chunks
+    // from before the cut.
     let shiftUs = [this.#shiftUs, this.#formerShiftUs].find(fits);
     if (shiftUs === undefined) {
       shiftUs = presentUs - chunk.timestampUs;
       [this.#formerShiftUs, this.#shiftUs] = [this.#shiftUs, shiftUs];
-      // A pause says nothing about how often the encoder makes key frames.
+      // The gap across a pause is not measured, because it says nothing about how often the encoder makes key frames.
       this.#keyUs = undefined;
     }
     const shifted = { ...chunk, timestampUs: Math.max(0, chunk.timestampUs + shiftUs) };

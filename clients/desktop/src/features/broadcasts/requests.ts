@@ -1,4 +1,4 @@
-// Lets a connected program be the source of a broadcast. It lasts as long as the connection.
+// Lets a connected program be the source of a broadcast. The broadcast ends when the program's connection closes.
 
 import type { Broadcast, BroadcastOptions, Rockpool } from '@rockpool/client-core';
 import type { Schema, SchemaType } from '@rockpool/protocol';
@@ -21,25 +21,25 @@ import { AgentError } from '../../platform/agent-errors.ts';
 import { SLICE_BYTES_MAX } from '../../platform/frames.ts';
 import type { BroadcastStatus } from './api.ts';
 
-/** The news must fit into one message, so further devices follow with the next. */
+/** An update must fit into one message, so devices beyond this number are reported in the next update. */
 const ASKING_PER_UPDATE_MAX = 100;
 
 export interface BroadcastUpdate {
   readonly status: BroadcastStatus;
-  /** The devices that have asked to listen since the last news. */
+  /** The devices that have asked to listen since the previous update. */
   readonly asking: readonly { readonly device: string; readonly member: Named }[];
 }
 
 interface Running {
   status: BroadcastUpdate['status'];
   readonly asking: BroadcastUpdate['asking'][number][];
-  /** The key is the id of the device that asks. */
+  /** The map's keys are the ids of the devices that wait for admission. */
   readonly answers: Map<string, (isAdmitted: boolean) => void>;
 }
 
 const running = new WeakMap<Caller, Running & { readonly broadcast: Broadcast }>();
 
-/** `description` is in base64. The engine checks the rest. */
+/** A track's `description` is encoded in base64. The engine validates the other fields. */
 const trackWith = <Facts extends Record<string, Schema<number>>>(facts: Facts) =>
   map({ ...facts, codec: anyId }, { description: typedText(URL_CHARACTERS_MAX) });
 

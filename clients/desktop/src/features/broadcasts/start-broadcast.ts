@@ -10,7 +10,7 @@ import { ReportedError } from '../../platform/failure.ts';
 import type { Broadcast, BroadcastOptions } from './api.ts';
 import { BROADCASTS, type BroadcastUpdate } from './requests.ts';
 
-/** How often the status is asked for, and who wants to listen. */
+/** The agent is polled at this interval for the status and for devices that want to listen. */
 const UPDATE_MS = 200;
 
 /** Releases `agent` when the broadcast ends. */
@@ -39,7 +39,7 @@ export async function startBroadcast(
   };
   const answer = async ({ device, member }: BroadcastUpdate['asking'][number]) => {
     const decided = await (async () => admit?.(member))().catch(() => false);
-    // If the connection has ended, the next request for news notices it.
+    // A failure is ignored here, because the next `broadcastUpdate` request notices a closed connection.
     await enqueue(BROADCASTS.broadcastAdmit, { device, isAdmitted: decided === true }).catch(
       () => {},
     );

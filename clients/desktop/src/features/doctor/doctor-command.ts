@@ -22,7 +22,7 @@ export const doctorCommand = command({
   },
   notes: EXIT_CODES.replace('1 failed', '1 failed or found a problem'),
   isFor: (args) => {
-    // --host is an option of the command for servers.
+    // --host belongs to the `doctor` command for servers, and is parsed here to tell the two commands apart.
     const options = {
       ...parserOptions(AGENT_OPTIONS),
       stun: { type: 'string' },
@@ -40,7 +40,7 @@ export const doctorCommand = command({
       throw new UsageError('give either --network or the address of one server');
     }
     if (server !== undefined) return doctorServer(context, server, options);
-    // The findings load the engine, which a test of a server does not need.
+    // The network report is imported only here, because it loads the engine, which a test of a server does not need.
     return (await import('./network-report.ts')).doctorNetwork(context, options);
   },
 });

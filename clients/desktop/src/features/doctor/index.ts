@@ -1,4 +1,4 @@
-// Tells whether this device is well connected.
+// Provides `rockpool status` and `rockpool doctor`, which report whether this device is well connected.
 
 export const commands = {
   status: async () => (await import('./status-command.ts')).statusCommand,

@@ -1,3 +1,5 @@
+// Handles the agent request of `rockpool doctor --network`.
+
 import { withoutWording } from '@rockpool/client-core';
 import { noInput, request, requestTable, unwrap } from '../../agent/request.ts';
 

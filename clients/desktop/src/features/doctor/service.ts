@@ -9,15 +9,15 @@ interface ErrorUpdate {
   readonly pool: PoolView;
   readonly person: { readonly id: Id; readonly name: string };
   readonly device: DeviceView;
-  /** Undefined: the device can be reached again. */
+  /** The error is undefined if the device can be reached again. */
   readonly error: PathError | undefined;
 }
 
 export class ErrorReport {
-  /** The code of the last report, by `pool/device`. */
+  /** Maps `pool/device` to the error code that was last reported for that device. */
   readonly #reported = new Map<string, string>();
 
-  /** Returns what has changed in this view. */
+  /** Returns the devices whose reachability has changed since the previous view. */
   update({ pools }: ClientView): readonly ErrorUpdate[] {
     const updates: ErrorUpdate[] = [];
     for (const pool of pools) {
@@ -41,7 +41,7 @@ export class ErrorReport {
       return error;
     }
     if (path !== 'connecting') this.#reported.delete(key);
-    // A device that went offline is not reported: that is no network problem.
+    // A device that went offline is not reported, because going offline is not a network problem.
     return reported !== undefined && (path === 'direct' || path === 'relayed') ? undefined : 'same';
   }
 }

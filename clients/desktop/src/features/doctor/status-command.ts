@@ -1,4 +1,4 @@
-// `rockpool status --agent`: whether the running agent is connected, and what it warns of.
+// `rockpool status --agent`: shows whether the running agent is connected, and lists its warnings.
 
 import { command } from '@rockpool/cli';
 import { countInWords } from '@rockpool/client-core/for-commands';

@@ -1,4 +1,5 @@
-// `rockpool doctor URL`: compares the web client that a server delivers with the one of this release, and asks for its mailbox.
+// `rockpool doctor URL`: compares the web client that a server delivers with this release's web client, and checks
+// whether the server has a mailbox.
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -23,9 +24,12 @@ export interface WebClientReport {
   /** The release that this command belongs to. */
   readonly version: string;
   readonly exact: boolean;
-  /** The release that the delivered page names. */
+  /** The version that the delivered page claims to be. */
   readonly claimed: string | undefined;
-  /** Files of this release with other content on the server, and those that it does not have. */
+  /**
+   * `different` lists this release's files whose content differs on the server, and `missing` lists those that the
+   * server lacks.
+   */
   readonly different: readonly string[];
   readonly missing: readonly string[];
   /** Files that the delivered page loads and this release does not have. */
@@ -34,23 +38,23 @@ export interface WebClientReport {
 
 export interface Release {
   readonly version: string;
-  /** clients/web/dist. */
+  /** The directory of the built web client, clients/web/dist. */
   readonly directory: string;
 }
 
-/** Limits how much of a page that differs is searched for the files that it loads. */
+/** The delivered page is searched for the files that it loads only if it is at most this large. */
 const PAGE_BYTES_MAX = 1024 * 1024;
 const ADDED_MAX = 50;
 
 /**
- * Files that are not compared: compressed variants, which the server sends in place of the plain file to browsers that accept the
- * encoding, and hidden files, which belong to the build.
+ * Matches the files that are not compared. The server sends compressed variants in place of the plain file to browsers
+ * that accept the encoding, and hidden files belong to the build.
  */
 const NOT_LOADED = /\.(br|gz)$|^\./;
 const LOADED = /\b(?:src|href)\s*=\s*(?:"([^"]*)"|'([^']*)'|([^\s"'>]+))/gi;
 const CLAIMED_VERSION = /<meta name="version" content="([\w.+-]{1,40})"/;
 
-/** Rejects with AgentError if the server does not answer, and with the reason of `signal`. */
+/** Rejects with AgentError if the server does not answer, and with the abort reason if `signal` aborts. */
 export async function compareWebClient(
   origin: string,
   { version, directory }: Release,
@@ -84,7 +88,7 @@ export async function compareWebClient(
   };
 }
 
-/** Undefined if the server does not have the file. It does not follow redirects, because a release needs none. */
+/** Returns undefined if the server does not have the file. Redirects are not followed, because a release needs none. */
 async function download(
   url: URL,
   bytesMax: number,
@@ -115,13 +119,13 @@ async function download(
   }
 }
 
-/** `fetch` has the reason in the cause of its error. */
+/** `fetch` puts the real reason for a failure in its error's `cause`. */
 function reasonOf(error: unknown): string {
   const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
   return cause instanceof Error ? cause.message : String(cause);
 }
 
-/** The files that a page loads: paths on this server, and whole addresses of others. */
+/** Returns the files that a page loads, as paths if they are on this server and as full URLs otherwise. */
 function namesIn(page: string, origin: string): readonly string[] {
   const names = [...page.matchAll(LOADED)].map(([, quoted, single, bare]) => {
     const name = quoted ?? single ?? bare ?? '';
@@ -132,10 +136,10 @@ function namesIn(page: string, origin: string): readonly string[] {
 }
 
 const INFO_BYTES_MAX = 1024;
-/** A mailbox that hangs is down, and must not cost the rest of the report. */
+/** A mailbox that does not answer within this time counts as down, so that the rest of the report is still printed. */
 const INFO_TIMEOUT_MS = 5000;
 
-/** Rejects with the reason of `signal`. */
+/** Checks whether the server has a working mailbox. Rejects with the abort reason if `signal` aborts. */
 export async function askMailbox(origin: string, signal: AbortSignal, timeoutMs = INFO_TIMEOUT_MS) {
   const timeOver = AbortSignal.timeout(timeoutMs);
   try {

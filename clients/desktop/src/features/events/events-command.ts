@@ -1,4 +1,4 @@
-// `rockpool events`: plans an event or a series, lists the coming dates, and answers for one.
+// `rockpool events`: plans an event or a series, lists the coming dates, and sends the person's answer for a date.
 
 import { command, UsageError } from '@rockpool/cli';
 import type { EventPlan, ListedDate } from '@rockpool/client-core';

@@ -1,17 +1,20 @@
-// The library's calls for files.
+// Declares the library's calls for files.
 
 import type { Sent } from '../../agent/pool-events.ts';
 import type { Choice, MessageId, WriteOptions } from '../../library/api.ts';
 
 export interface FileLink {
   readonly id: string;
-  /** Whoever has it gets the file, while the agent runs. */
+  /** Anybody who has this link can download the file while the agent runs. */
   readonly link: string;
   readonly expiresMs: number;
 }
 
 export interface SendOptions extends WriteOptions {
-  /** The agent makes no copy of a file or folder of 4 MiB or more. The original must stay unchanged until others have it. */
+  /**
+   * If true, the agent makes no copy of a file or folder of 4 MiB or more. The original must then stay unchanged until
+   * others have downloaded it.
+   */
   readonly inPlace?: boolean | undefined;
 }
 
@@ -20,8 +23,8 @@ declare module '../../library/api.ts' {
     /** Offers a file or a folder. Resolves when the agent has read it. */
     send(pool: Choice, path: string, options?: SendOptions): Promise<Sent>;
     /**
-     * Saves a file or folder under a safe name that replaces no other, and resolves to its path. Waits until a device that has the file
-     * is online, or rejects with the reason of `signal`.
+     * Saves a file or folder under a safe name, without overwriting anything, and resolves to its path. Waits until a
+     * device that has the file is online. Rejects with the abort reason if `signal` aborts.
      */
     save(
       message: MessageId,
@@ -30,12 +33,15 @@ declare module '../../library/api.ts' {
     ): Promise<string>;
     /** Deletes the agent's copy of a file, or cancels its download. Saved files and originals stay. */
     deleteHere(message: MessageId): Promise<void>;
-    /** A link to a file that the agent has completely, for somebody without an account. It works for a day, or `lifeMs`. */
+    /**
+     * Creates a link with which somebody without an account can download a file. The agent must have the whole file.
+     * The link works for `lifeMs`, by default for one day.
+     */
     link(
       message: MessageId,
       options?: { readonly lifeMs?: number | undefined; readonly once?: boolean | undefined },
     ): Promise<FileLink>;
-    /** Makes such a link useless. */
+    /** Revokes a file link, so that it no longer works. */
     unlink(link: Choice): Promise<void>;
   }
 }

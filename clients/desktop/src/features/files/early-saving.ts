@@ -1,4 +1,5 @@
-// Begins to save a file that a command still waits for. It asks the agent on a connection of its own, because the command's is busy.
+// Starts saving a file while the command still waits for its download. Uses a separate connection to the agent, because
+// the command's connection is busy.
 
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -19,12 +20,15 @@ export class EarlySaving {
     this.#directory = directory;
   }
 
-  /** Only the first file is copied. */
+  /** Starts copying the first file that reports progress. Later files are not copied early. */
   onProgress({ poolOfFile: pool, entry, size }: AgentProgress): void {
     if (pool !== undefined) this.#first ??= { entry, begun: this.#copy({ pool, entry }, size) };
   }
 
-  /** What is copied of this file, which is complete now. */
+  /**
+   * Is called once the file's download is complete. Ends the early copy and returns the partial result, or undefined if
+   * this file was not copied early.
+   */
   async take(entry: string, signal: AbortSignal): Promise<Begun | undefined> {
     if (this.#first?.entry !== entry) return undefined;
     const stop = () => this.#stop.abort();

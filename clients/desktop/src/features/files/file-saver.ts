@@ -1,4 +1,4 @@
-// Saves files for `rockpool receive` and `rockpool files save`, and says what it does.
+// Saves files for `rockpool receive` and `rockpool files save`, and prints the progress and the result.
 
 import { bytesInWords, countInWords } from '@rockpool/client-core/for-commands';
 import type { AgentProgress } from '../../agent/control-messages.ts';
@@ -20,13 +20,13 @@ const NOT_UNPACKED = {
 };
 
 export class FileSaver {
-  /** The message for the person if the command is interrupted now. */
+  /** The message to print if the command is interrupted at this moment. */
   unfinished = '';
   readonly #task: AgentTask;
   readonly #line: LiveLine;
   readonly #directory: string;
   readonly #json: boolean;
-  /** Entries whose download was announced in a log. */
+  /** The ids of the entries whose download was announced in a line of text, because no live progress line is visible. */
   readonly #announcedDownloads = new Set<string>();
   #skipped: unknown;
 
@@ -46,7 +46,7 @@ export class FileSaver {
     this.#line.printMessage(plainLine(`Downloading ${name} (${bytesInWords(size)})`));
   }
 
-  /** Pass `save` to write something other than the whole file. */
+  /** Saves the whole file by default. Pass `save` to write something else, such as one path inside a folder. */
   async save(
     file: CompleteFile,
     save = (options: SaveOptions) => saveReceived(this.#task.agent, file, options),
@@ -54,7 +54,7 @@ export class FileSaver {
     const { pool, entry, size, from, isWhisper, folder } = file;
     const name = folder?.name ?? file.name;
     this.unfinished = `Not saved: ${name}. The same command saves it from its beginning.`;
-    // Printed before saving, which can take long. A log shows no progress.
+    // This message is printed first, because saving can take long and output to a log shows no progress.
     const how = isWhisper ? 'as a whisper from' : 'from';
     this.#tell(`Saving ${fileInWords(file)} ${how} ${from} in ${pool.name}`);
     const onBytes = (bytes: number) => {
@@ -72,7 +72,10 @@ export class FileSaver {
     this.#line.printResult(this.#json ? jsonLine({ event: 'saved', ...facts }) : path);
   }
 
-  /** A file for which the directory has no room must not hold up later ones. The agent does not offer it to this command again. */
+  /**
+   * Skips a file that does not fit into the directory, so that later files are still saved. The agent does not offer a
+   * skipped file to this command again.
+   */
   async saveOrSkip(file: CompleteFile, begun?: SaveOptions['begun']): Promise<void> {
     try {
       await this.save(file, (options) =>

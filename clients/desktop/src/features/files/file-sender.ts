@@ -1,4 +1,4 @@
-// Offers what `rockpool send` names, one after another, and reports the deliveries.
+// Offers the files and folders given to `rockpool send`, one after another, and reports their delivery.
 
 import { setTimeout } from 'node:timers/promises';
 import type { Terminal } from '@rockpool/cli';
@@ -35,20 +35,20 @@ import {
 
 /** Errors that concern only one file; the other files are still sent. */
 const SINGLE_FILE_ERRORS = ['SEND_UNREADABLE', 'SEND_CHANGED'];
-/** Originals stay open, so that one that is moved or deleted during the delivery can still be copied. */
+/** Originals stay open, up to this number, so that a file that is moved or deleted during the delivery can still be copied. */
 const OPEN_FILES_MAX = 256;
 const UNREADABLE_PAUSE_MS = 1000;
 
 interface Offer extends Omit<OfferedItem, 'file' | 'original'> {
   readonly path: string;
   readonly item: ItemToSend;
-  /** It is set while the agent reads the item in place. */
+  /** The original is set only while the agent reads the item in place and has no copy. */
   original: OfferedItem['original'];
   readonly file: FileToSend | undefined;
   isUnreadable?: boolean;
-  /** The person was told that the mailbox does not take the file. */
+  /** True once the person has been told that the mailbox refuses the file. */
   isRefused?: boolean;
-  /** The people who were already reported as lacking room for the file. */
+  /** The recipients who have already been reported as having no space for the file. */
   toldWithoutSpace?: Set<string>;
   state: 'offered' | 'lost' | 'left' | 'delivered' | 'failed';
 }
@@ -64,14 +64,14 @@ export interface SenderOptions {
 export class FileSender {
   /** The error of the first file that could not be offered or delivered. */
   failure: unknown;
-  /** The paths that the person typed. */
+  /** The paths of the offered items, as the person typed them. */
   readonly offeredPaths = new Set<string>();
   readonly #line: LiveLine;
   readonly #agent: AgentConnection;
   readonly #pool: Recipient;
   readonly #json: boolean;
   readonly #options: OfferOptions;
-  /** The key is the id of the entry. */
+  /** The map's keys are entry ids. */
   readonly #offers = new Map<string, Offer>();
   readonly #open = new Set<FileToSend>();
   #hasWarnedNobodyOnline = false;
@@ -92,7 +92,7 @@ export class FileSender {
     };
   }
 
-  /** Offered files that nobody else has yet. */
+  /** Returns the paths of the offered files that nobody else has yet, and whether the agent reads any of those files in place. */
   notDelivered(): { readonly paths: readonly string[]; readonly hasOriginals: boolean } {
     const offers = this.#offersIn('offered', 'lost');
     return {
@@ -140,8 +140,9 @@ export class FileSender {
   }
 
   /**
-   * Gives the agent copies if the command ends before the delivery, since the person may delete the originals next. That
-   * includes files in the mailbox, which may lose them. Never rejects.
+   * Gives the agent a copy of each undelivered original when the command ends, because the person may delete the
+   * originals next. Files that were uploaded to the mailbox are copied too, because the mailbox may lose them. Never
+   * rejects.
    */
   async uploadCopies(onProgress?: () => void): Promise<void> {
     const offers = this.#offersIn('offered', 'lost', 'left').filter(
@@ -155,7 +156,7 @@ export class FileSender {
     let agent: AgentConnection | undefined;
     for (const offer of offers) {
       try {
-        // An interruption has closed the first connection.
+        // A new connection is needed, because an interruption closes the command's first connection.
         agent ??= await AgentConnection.open(this.#agent.dataDirectory);
         const state = await stateOfOffer(agent, this.#pool.id, offer.entryId);
         if (state !== 'original' && state !== 'originalLost') continue;
@@ -194,14 +195,17 @@ export class FileSender {
     this.offeredPaths.add(path);
     this.#offers.set(entry, { ...offered, path, item, original, file: open, state: 'offered' });
     const files = folder?.original.members.filter(({ kind }) => kind !== 'folder').length;
-    // The settings of the recipients are unknown here.
+    // The recipients' download limits are unknown here, so the default limit is assumed.
     const onRequest = (!this.#pool.isOwn && !isAutoDownloaded(size)) || undefined;
     const facts = { size, files, isEarlier: isEarlier || undefined, isInPlace, onRequest };
     this.#printEvent('offered', path, { entry, shortId, ...facts });
     this.#tell(offeredMessage({ name, ...facts }, this.#pool));
   }
 
-  /** Gives the agent a copy if the file is still open here with its content. Waits for a disk that does not answer. */
+  /**
+   * Handles an original that the agent has lost. Gives the agent a copy if this command still has the file open and
+   * unchanged. If the file is only unreadable, as on an unresponsive disk, pauses and keeps the offer.
+   */
   async #replaceOriginal(offer: Offer): Promise<void> {
     const agent = this.#agent;
     if (offer.file !== undefined && (await copyOriginal(agent, offer, this.#options))) {
@@ -294,11 +298,14 @@ export class FileSender {
 interface OfferInPlace {
   readonly entryId: string;
   readonly item: ItemToSend;
-  /** The file, if it is still open. Otherwise the item is read by its path. */
+  /** The file is set if it is still open. Otherwise the item is read from its path. */
   readonly file?: FileToSend | undefined;
 }
 
-/** Resolves to false if the content is no longer that of the offer, or cannot be read. */
+/**
+ * Gives the agent a copy of an item that was offered in place. Resolves to false if the content no longer matches the
+ * offer or cannot be read.
+ */
 async function copyOriginal(
   agent: AgentConnection,
   { entryId, item, file }: OfferInPlace,
@@ -311,7 +318,8 @@ async function copyOriginal(
     const copy = await (file
       ? copyOpenFile(agent, file, options)
       : offerItem(agent, item, options));
-    // A new offer means that the file was rewritten with the same size and time. Nobody asked to send that content.
+    // If the copy made a new offer, the file was rewritten with the same size and modification time. Nobody asked to
+    // send the new content.
     if (!copy.isEarlier) await retractOffer(agent, pool, copy.entryId);
   } catch (error) {
     if (['SEND_CHANGED', 'SEND_UNREADABLE'].includes(failureOf(error)?.code ?? '')) return false;
@@ -320,7 +328,7 @@ async function copyOriginal(
   return (await stateOfOffer(agent, pool, entryId)) === 'here';
 }
 
-/** The agent checks the original first. Undefined if the offer was retracted. */
+/** Returns the state of an offered file after the agent has checked its original, or undefined if the offer was retracted. */
 async function stateOfOffer(
   agent: AgentConnection,
   pool: string,

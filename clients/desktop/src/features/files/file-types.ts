@@ -1,9 +1,9 @@
-// What the agent answers about files.
+// Defines the types of the agent's responses about files.
 
 import type { FileLinkView, StorageUse, Transfer } from '@rockpool/client-core';
 import type { Named } from '../../agent/pool-events.ts';
 
-/** How long a link works, unless a time is given. */
+/** A file link works for this long unless the person gives another lifetime. */
 export const LINK_LIFE_MS = 24 * 3_600_000;
 
 export interface Offered {
@@ -11,7 +11,7 @@ export interface Offered {
   readonly shortId: string;
   readonly size: number;
   readonly isEarlier?: boolean;
-  /** The agent has made no copy. */
+  /** True if the agent reads the original in place and has made no copy. */
   readonly isInPlace?: true;
 }
 
@@ -29,19 +29,19 @@ export interface ListedFile {
   readonly pool: Named;
   readonly entry: string;
   readonly shortId: string;
-  /** The name of a folder lacks the extension of its archive. */
+  /** For a folder, the name omits the extension of the folder's archive. */
   readonly name: string;
   readonly size: number;
-  /** The number of files, if it is a folder. */
+  /** The number of files in a folder. The field is absent for a single file. */
   readonly files?: number;
   readonly from: Named;
   readonly timeMs: number;
   readonly state: FileState;
-  /** How much of it this device has. */
+  /** The number of bytes of the file that this device has. */
   readonly bytes: number;
-  /** Other devices that are known to have all of it. */
+  /** The number of other devices that are known to have the whole file. */
   readonly devices: number;
-  /** The names of some of the people to whom those devices belong. */
+  /** The names of some of the people whose devices have the whole file. */
   readonly holders: readonly string[];
   readonly isKept?: true;
   readonly isUnsent?: true;
@@ -49,9 +49,12 @@ export interface ListedFile {
 }
 
 export interface ListedLastCopy extends ListedFile {
-  /** No other copy is known. Otherwise there are some, but their devices rely on this one. */
+  /**
+   * True if no other copy is known. Otherwise other copies exist, but the devices that have them rely on this device to
+   * keep the file.
+   */
   readonly isOnlyHere?: true;
-  /** It is not deleted to make room. */
+  /** True if the file is never deleted to free space. */
   readonly isNeeded?: true;
 }
 
@@ -70,7 +73,7 @@ export interface ListedLink extends Omit<FileLinkView, 'poolId' | 'entryId'> {
 
 export interface PoolUse extends StorageUse {
   readonly pool: Named;
-  /** It is set if the pool has its own limit. */
+  /** Files above this size are downloaded only on request. The field is set only if the pool has its own limit. */
   readonly askAboveBytes?: number;
 }
 
@@ -78,7 +81,7 @@ export interface CacheUse extends StorageUse {
   readonly limitBytes: number;
   readonly askAboveBytes: number;
   readonly freeBytes?: number;
-  /** The space that was freed, if that was asked for. */
+  /** The number of bytes freed. The field is set only if the request asked to free space. */
   readonly freedBytes?: number;
 }
 
@@ -98,9 +101,9 @@ export interface CompleteFile {
   readonly isWhisper?: true;
   readonly mediaType?: string;
   readonly folder?: { readonly name: string; readonly files: number };
-  /** The name of its content in the data directory. */
+  /** The name of the blob in the data directory that stores the file's content. */
   readonly blob?: string;
 }
 
-/** The most files whose delivery one request can wait for. */
+/** One request can wait for the delivery of at most this many files. */
 export const DELIVERIES_MAX = 1000;

@@ -1,4 +1,5 @@
-// What the actions of `rockpool files` share, and those that start, stop and delete downloads and offers.
+// Defines the options and helpers that all `rockpool files` actions share, and the actions that start, pause and delete
+// downloads and offers.
 
 import type { CommandContext, OptionValues } from '@rockpool/cli';
 import type { AgentProgress } from '../../agent/control-messages.ts';
@@ -57,25 +58,31 @@ export interface FilesTask extends AgentTask {
   readonly json: boolean;
 }
 
-/** Throws UsageError before the agent is asked. Returns what to do with the agent. */
+/**
+ * An action checks its arguments and throws UsageError before the agent is contacted. It returns the function to run
+ * once the agent is connected.
+ */
 export type FilesAction = (
   given: readonly string[],
   options: FilesOptions,
 ) => (task: FilesTask) => Promise<void>;
 
-/** Throws FILE_UNKNOWN or FILE_AMBIGUOUS. */
+/** Finds a file by its id or name. Throws FILE_UNKNOWN or FILE_AMBIGUOUS. */
 export async function fileNamed({ agent, source }: FilesTask, choice: string): Promise<ListedFile> {
   return await agent.request(FILES.findFile, { choice, ...source });
 }
 
-/** Prints the event with --json, and otherwise the sentence for the person. */
+/** Prints `event` if --json was given, and `sentence` otherwise. */
 export function report({ line, json }: FilesTask, event: object, sentence: string): void {
   line.hide();
   if (json) line.printResult(jsonLine(event));
   else line.printMessage(plainLine(sentence));
 }
 
-/** Prints one event for each item with --json, and otherwise the table, or `none` for the person. */
+/**
+ * Prints one event per item if --json was given. Otherwise prints the table, or the message `words.none` if there are
+ * no items.
+ */
 export function printList<T extends object>(
   { line, json }: FilesTask,
   items: readonly T[],
@@ -88,7 +95,7 @@ export function printList<T extends object>(
 
 type Change = (typeof FILE_ACTIONS)[number];
 
-/** The event, and what follows the name of the file. */
+/** Maps each action to the name of its JSON event and the text that is printed after the file's name. */
 const RESULTS: Readonly<Record<Change, readonly [event: string, words: string]>> = {
   get: ['requested', 'is requested.'],
   pause: ['paused', 'is paused; `rockpool files get` continues.'],
@@ -102,7 +109,7 @@ function changeAction(changeFor: (options: FilesOptions) => Change): FilesAction
   return (choices, given) => async (task) => {
     const action = changeFor(given);
     const waits = action === 'get' && !given['no-wait'];
-    // Finds all files first, so that one wrong id changes nothing.
+    // All files are looked up first, so that no file is changed if any id is wrong.
     const files = new Map<string, ListedFile>();
     for (const choice of choices) {
       const file = await fileNamed(task, choice);
@@ -120,7 +127,7 @@ function changeAction(changeFor: (options: FilesOptions) => Change): FilesAction
   };
 }
 
-/** False if the person wants to keep a last copy. */
+/** Applies the action to the file. Returns false if the person declines to delete a last copy. */
 async function change(
   { agent, context, signal }: FilesTask,
   action: Change,
@@ -149,7 +156,7 @@ function reportOn(task: FilesTask, file: ListedFile, [event, words]: readonly [s
   report(task, { event, pool, entry, shortId, name }, `${name} ${words}`);
 }
 
-/** Waits until the agent has all of the file. */
+/** Waits until the agent has downloaded the whole file. */
 export function download({ agent, line }: FilesTask, { pool, entry, name }: ListedFile) {
   let hasWarned = false;
   const onProgress = (progress: AgentProgress) => {

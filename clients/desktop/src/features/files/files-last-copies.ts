@@ -1,4 +1,5 @@
-// The part of `rockpool files cache` for files that could be gone for everybody if the agent deleted them.
+// Lists and moves last copies for `rockpool files cache`. A last copy is a file that could be lost for everybody if the
+// agent deleted it.
 
 import { bytesInWords } from '@rockpool/client-core/for-commands';
 import { localTime } from '../../cli/local-time.ts';
@@ -25,13 +26,16 @@ export async function listLastCopies(task: FilesTask): Promise<void> {
   });
 }
 
-/** Saves the oldest last copies, and deletes each once it is saved. Returns the bytes that were freed. */
+/**
+ * Saves the oldest last copies in `directory`, and deletes each copy from the agent once it is saved. Returns the
+ * number of bytes freed.
+ */
 export async function moveLastCopies(task: FilesTask, bytes: number, directory: string) {
   const { agent, source, line, json } = task;
   const saver = new FileSaver(task, line, directory, json);
   await removeLeftovers(directory);
   let freed = 0;
-  // The list has a limit. Each round shortens it, or is the last.
+  // The agent returns a list of limited length, so the list is requested again until a round frees nothing.
   for (let before = -1; freed < bytes && freed > before; ) {
     before = freed;
     for (const file of await listOf(agent, { of: 'lastCopies', ...source })) {

@@ -1,4 +1,4 @@
-// The actions of `rockpool files` for links with which somebody without an account gets a file.
+// Implements the `rockpool files` actions for file links, which let somebody without an account download a file.
 
 import { lstat } from 'node:fs/promises';
 import { UsageError } from '@rockpool/cli';
@@ -53,7 +53,10 @@ const link: FilesAction = (
   };
 };
 
-/** Throws FILE_AMBIGUOUS if it names both something in this directory and an offer. */
+/**
+ * Returns true if `choice` is a path, and false if it is the name of an offer. Throws FILE_AMBIGUOUS if `choice` names
+ * both an offer and something in the current directory.
+ */
 async function isPath(task: FilesTask, choice: string): Promise<boolean> {
   if (choice === STANDARD_INPUT || /[/\ufffd]./.test(choice)) return true;
   // A choice that is not an existing path is taken as the name of an offer.
@@ -77,7 +80,7 @@ async function fetched(task: FilesTask, choice: string): Promise<FileId> {
   return { pool: file.pool.id, entry: file.entry };
 }
 
-/** Offers it in "My devices", where nobody else sees it. */
+/** Offers the path in the pool "My devices", where no other person sees the offer. */
 async function offerPath(task: FilesTask, path: string, isInPlace: boolean): Promise<FileId> {
   const { agent, context, signal, line } = task;
   const pool = await agent.request(AGENT.ownPool, {});
@@ -112,7 +115,7 @@ const links: FilesAction = () => async (task) => {
 const unlink: FilesAction = (choices) => async (task) => {
   const all = await listOf(task.agent, { of: 'links' });
   const chosen = choices.map((choice) => {
-    // An error would repeat the choice, and a link is a secret.
+    // An error message would quote the choice, so a link, which is a secret, is replaced first.
     const typed = choice.includes('#') ? 'this link' : choice;
     return all.find(({ link, id }) => link === choice || id === choice) ?? choose(all, typed);
   });

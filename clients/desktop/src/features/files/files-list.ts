@@ -1,4 +1,5 @@
-// `rockpool files list`, `history` and `cache`: what this device has, and how much space that takes.
+// Implements `rockpool files list`, `history` and `cache`, which show the files that this device has and the space that
+// they use.
 
 import { parseSize, UsageError } from '@rockpool/cli';
 import { bytesInWords, countInWords } from '@rockpool/client-core/for-commands';
@@ -56,7 +57,7 @@ function stateInWords({ state, bytes, size, isKept, isUnsent, isWhisper }: Liste
   return [STATE_WORDS[state] + part, ...marks].filter(Boolean).join(', ');
 }
 
-/** Downloads only the end of the archive, which lists the contents. */
+/** Lists a folder's contents. Only the end of the folder's archive is downloaded, because the list is stored there. */
 async function listFolder(task: FilesTask, folder: ListedFile): Promise<void> {
   const members = await withReceivedFile(task.agent, { ...folder, isEarly: true }, membersOf);
   const items = members.map(({ path, kind, size, modifiedMs }) => {

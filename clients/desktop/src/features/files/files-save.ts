@@ -1,4 +1,4 @@
-// `rockpool files save` and `rockpool files show`.
+// Implements `rockpool files save` and `rockpool files show`.
 
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
@@ -35,7 +35,7 @@ export const saveAction: FilesAction = ([choice = '', ...more], { into, json }) 
   };
 };
 
-/** Without a directory, it writes to standard output. */
+/** Saves the path `inside` from a received folder. Writes to standard output if `directory` is undefined. */
 async function saveInside(task: FilesTask, file: ListedFile, inside: string, directory?: string) {
   const { agent, line, json } = task;
   if (file.files === undefined) {

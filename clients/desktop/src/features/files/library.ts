@@ -1,3 +1,5 @@
+// Implements the agent library's methods for files: send, save, deleteHere, link and unlink.
+
 import { AGENT } from '../../agent/agent-requests.ts';
 import type { AgentConnection } from '../../agent/control-client.ts';
 import type { Agent, Choice, MessageId } from '../../library/api.ts';

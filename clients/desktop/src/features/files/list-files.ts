@@ -12,7 +12,7 @@ import { checkOriginals } from './lost-originals.ts';
 
 const NAMES_SHOWN_MAX = 5;
 
-/** The oldest first. */
+/** Returns the files of all pools, or of the pool `only`, oldest first. */
 export async function listFiles(rockpool: Rockpool, gone: AbortSignal, only?: Id) {
   for (const pool of await poolsRead(rockpool, gone, only)) {
     await checkOriginals(rockpool, pool.id, pool.files);
@@ -38,7 +38,7 @@ export async function listLastCopies(
   });
 }
 
-/** An id comes before a name, because anybody can choose any name. */
+/** Finds a file by its id or name. A matching id takes precedence, because a sender can choose any name. */
 export async function findFile(
   rockpool: Rockpool,
   gone: AbortSignal,
@@ -114,7 +114,7 @@ export function poolNamed(view: ClientView, id: Id) {
   return { id, name: allPools(view).find((pool) => pool.id === id)?.name ?? 'A former pool' };
 }
 
-/** The oldest first. */
+/** Returns the history of transfers, oldest first. */
 export function listTransfers(rockpool: Rockpool, only?: Id): readonly ListedTransfer[] {
   const view = rockpool.view();
   const transfers = rockpool.transfers().filter(({ poolId }) => poolId === (only ?? poolId));

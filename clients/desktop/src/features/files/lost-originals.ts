@@ -1,4 +1,4 @@
-// Finds the offers whose original was moved, changed or deleted, and reports each once, also across restarts.
+// Finds the offers whose original was moved, changed or deleted, and reports each loss only once, even across restarts.
 
 import type {
   ClientView,
@@ -18,7 +18,10 @@ export interface LostOriginal {
   readonly entry: FileEntry;
 }
 
-/** The engine checks an original when the file is opened, and shows in its view that it is lost or back. */
+/**
+ * Opens each file that is offered in place. Opening makes the engine check the original and show in its view whether
+ * the original is lost or has returned.
+ */
 export async function checkOriginals(rockpool: Rockpool, pool: Id, files: readonly FileEntry[]) {
   for (const { id, transfer } of files) {
     if (transfer.isOriginal || transfer.isOriginalLost) await rockpool.openFile(pool, id);
@@ -39,7 +42,7 @@ export class LostOriginals {
     return new LostOriginals(store, new Set((await store.list(PREFIX)).map(([key]) => key)));
   }
 
-  /** Returns the losses that are new in this view. */
+  /** Returns the lost originals in this view that have not been reported yet. */
   update(view: ClientView): readonly LostOriginal[] {
     const lost: LostOriginal[] = [];
     for (const pool of allPools(view)) {

@@ -27,13 +27,13 @@ export interface NextFileOptions {
   readonly blobs: BlobPort;
   readonly saved: SavedFiles;
   readonly caller: Caller;
-  /** Only return files from this pool. */
+  /** If set, only files from this pool are returned. */
   readonly pool?: Id;
-  /** If every file is saved, wait until somebody offers another one. */
+  /** If true and every file is saved, the request waits until somebody offers another file. */
   readonly wait: boolean;
   readonly isOnce?: boolean;
   readonly clock: Clock;
-  /** When the agent started. */
+  /** The time at which the agent started. */
   readonly startedMs: number;
   readonly onProgress: (event: AgentProgress) => void;
 }
@@ -43,7 +43,7 @@ interface OfferedFile {
   readonly entry: FileEntry;
 }
 
-/** Resolves to null if every file is saved and `wait` is false, or if `isOnce` is set and no more file comes. */
+/** Resolves to null if every file is saved and `wait` is false, or if `isOnce` is set and no further file arrives in time. */
 export async function nextFile(options: NextFileOptions): Promise<CompleteFile | null> {
   const { rockpool, saved, caller } = options;
   const refused = new AbortController();
@@ -59,7 +59,7 @@ export async function nextFile(options: NextFileOptions): Promise<CompleteFile |
     });
     const complete = unsaved.find(({ entry }) => entry.transfer.state === 'complete');
     if (complete !== undefined) {
-      // Reserved in the same turn, so that two commands never get the same file.
+      // The file is reserved in the same event-loop turn that selects it, so that two commands never get the same file.
       saved.reserve(complete.pool.id, complete.entry.id, caller);
       return complete;
     }
@@ -124,7 +124,10 @@ export async function wholeFile(
   }
 }
 
-/** Undefined if its content was an original of this device that is lost, so that it must be downloaded. */
+/**
+ * Describes a complete file for saving. Returns undefined if the content was an original on this device that has been
+ * lost, so that the file must be downloaded.
+ */
 async function completeFile(
   rockpool: Rockpool,
   { pool, entry }: OfferedFile,
@@ -132,7 +135,7 @@ async function completeFile(
 ): Promise<CompleteFile | undefined> {
   const opened = await rockpool.openFile(pool.id, entry.id);
   if (!opened.ok && opened.error.code === 'FILE_ORIGINAL_LOST') {
-    // The view shows the loss a little later.
+    // The engine's view shows the lost original only a little later, so this waits for the view.
     await waitForView(rockpool, signal, (view) => {
       const files = fileEntries(allPools(view).find(({ id }) => id === pool.id));
       return files.some((it) => it.id === entry.id && it.transfer.isOriginal) ? undefined : true;
@@ -154,8 +157,8 @@ async function completeFile(
 }
 
 /**
- * Files that other devices offer, including other devices of the same person; the oldest first. Without those of
- * members who were not allowed to write.
+ * Returns the files that other devices offer, oldest first, including those from the same person's other devices. Files
+ * from members who were not allowed to write are omitted.
  */
 function filesFromOthers(pools: readonly PoolView[], self: Id | undefined): readonly OfferedFile[] {
   return pools
@@ -188,15 +191,15 @@ interface Awaited {
   readonly entry: FileEntry;
 }
 
-/** Requests the downloads that a command waits for. A file that does not fit does not hold up the others. */
+/** Requests the downloads that a command waits for. A file that does not fit on the disk does not block the other files. */
 class Downloads {
   readonly #context: Context;
   readonly #refused: AbortController;
-  /** By entry. An error says why the file does not fit. */
+  /** The map's keys are entry ids. An Error value says why the file does not fit. */
   readonly #states = new Map<Id, 'requesting' | 'accepted' | Error>();
   #awaited: readonly Awaited[] = [];
 
-  /** `refused` aborts if none of the files fits into the disk or its limit. */
+  /** `refused` is aborted if none of the awaited files fits on the disk or within the disk limit. */
   constructor(context: Context, refused: AbortController) {
     this.#context = context;
     this.#refused = refused;
@@ -208,7 +211,7 @@ class Downloads {
     return states.find((state) => state instanceof Error);
   }
 
-  /** Requests each file once. This also retries a download that failed earlier. */
+  /** Requests each awaited file once. The request also retries a download that failed earlier. */
   update(awaited: readonly Awaited[]): void {
     this.#awaited = awaited;
     for (const { pool, entry } of awaited) {
@@ -224,7 +227,8 @@ class Downloads {
     const { rockpool, blobs } = this.#context;
     const { id, size, transfer } = entry;
     this.#states.set(id, 'requesting');
-    // A download that cannot end would take the space that other files need.
+    // A download that cannot finish for lack of space is not requested, because it would use up the space that other
+    // files need.
     const freeBytes = transfer.lacksSpace && (await blobs.freeBytes().catch(() => undefined));
     if (freeBytes !== undefined && size - transfer.bytesHeld > freeBytes - RESERVE_BYTES) {
       this.#states.set(id, diskFull(entry));
@@ -247,13 +251,13 @@ function diskFull({ name, size }: FileEntry): AgentError {
   return new AgentError('AGENT_DISK_FULL', `${name} (${bytesInWords(size)}) does not fit.`);
 }
 
-/** A new agent needs this long to connect to the others and learn what they offer. */
+/** An agent that has just started needs this long to connect to other devices and learn what they offer. */
 const CATCH_UP_MS = 8_000;
-/** Connected devices say within this time that they have a file. */
+/** Connected devices announce within this time that they have a file. */
 const NOBODY_ONLINE_MS = 2_000;
 const STALLED_MS = 60_000;
 
-/** Decides how long `receive --once` waits for files that do not come. */
+/** Decides how long `receive --once` waits for files that do not arrive. */
 class Patience {
   readonly #clock: Clock;
   readonly #caughtUpMs: number;
@@ -266,12 +270,12 @@ class Patience {
     this.#caughtUpMs = agentStartedMs + CATCH_UP_MS;
   }
 
-  /** Aborts when waiting is of no more use. */
+  /** This signal aborts when further waiting is pointless. */
   get over(): AbortSignal {
     return this.#over.signal;
   }
 
-  /** Takes the files that are awaited. The time begins again whenever bytes arrive. */
+  /** Sets the timeout for the awaited files. The timeout restarts whenever bytes arrive. */
   update(files: readonly FileEntry[]): void {
     const bytes = files.reduce((sum, { transfer }) => sum + transfer.bytesHeld, 0);
     const isOffered = files.some(({ transfer }) => transfer.peopleOnline !== undefined);

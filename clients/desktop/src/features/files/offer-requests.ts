@@ -1,4 +1,4 @@
-// Handles the requests that offer a file, a folder or what comes out of a pipe.
+// Handles the requests that offer a file, a folder or the data from a pipe.
 
 import type { FileSource, StreamSource } from '@rockpool/client-core';
 import type { Addressing } from '../../agent/find-messages.ts';
@@ -12,7 +12,10 @@ import { canRead, sourceOfOriginal } from '../../platform/originals/read-origina
 import type { Offered } from './file-types.ts';
 import { limitedProgress } from './limited-progress.ts';
 
-/** A pipe ends with AGENT_DISK_FULL before the store has no space left, which would stop the agent. */
+/**
+ * Reading a pipe fails with AGENT_DISK_FULL below this much free space, because a store that runs out of space would
+ * stop the agent.
+ */
 const FREE_BYTES_MIN = 64 * 1024 * 1024;
 const SPACE_CHECK_BYTES = 16 * SLICE_BYTES_MAX;
 
@@ -55,7 +58,7 @@ export async function receivePipe(input: Offer, context: RequestContext): Promis
   }
 }
 
-/** Null if the agent cannot read the original. */
+/** Offers a file or folder that the agent reads from the disk itself. Returns null if the agent cannot read the original. */
 export async function receiveOriginal(
   input: Offer & { readonly recordBytes: number; readonly isInPlace: boolean },
   context: RequestContext,

@@ -32,9 +32,9 @@ const NAMELESS_PIPE = /^(-|\/dev\/stdin|\/(dev|proc\/self)\/fd\/\d+)$/;
 export interface OfferOptions {
   readonly to: Addressing;
   readonly again: boolean;
-  /** The agent keeps no copy of a large file, and reads the original whenever somebody fetches it. */
+  /** If true, the agent keeps no copy of a large file, and reads the original whenever somebody downloads the file. */
   readonly isInPlace: boolean;
-  /** A single file is sent with its time and executable bit. */
+  /** If true, a single file is sent with its modification time and executable bit. */
   readonly isPreserved?: boolean | undefined;
   readonly name?: string | undefined;
   readonly input?: AsyncIterable<Uint8Array>;
@@ -44,9 +44,9 @@ export interface OfferOptions {
 
 export interface OfferedItem extends Offered {
   readonly name: string;
-  /** It is set if the agent reads the item in place. */
+  /** The original is set only if the agent reads the item in place. */
   readonly original?: Original;
-  /** If a single file is read in place, it is still open. The caller must close it. */
+  /** The open file, if the item is a single file that is read in place. The caller must close the file. */
   readonly file?: FileToSend;
 }
 
@@ -86,13 +86,13 @@ async function offerFile(agent: AgentConnection, file: FileToSend, options: Offe
     const offered = await offerOriginal(agent, { ...labelOf(file, options), original }, options);
     if (offered !== undefined) return offered;
   } catch (error) {
-    // A file that was only moved or deleted is still open here.
+    // A file that was only moved or deleted is still open in this process, so it can still be copied.
     if (failureOf(error)?.code !== 'SEND_CHANGED' || !(await file.isUnchanged())) throw error;
   }
   return copyOpenFile(agent, file, options);
 }
 
-/** Gives the agent a copy, whatever has happened to the path of the file. */
+/** Gives the agent a copy of the open file, even if the file has been moved or deleted. */
 export function copyOpenFile(agent: AgentConnection, file: FileToSend, options: OfferOptions) {
   return offerSlices(agent, { ...file, ...labelOf(file, options) }, options);
 }
@@ -114,7 +114,7 @@ function folderContent(original: Original, name: string): Content {
   };
 }
 
-/** Undefined if the agent cannot read it. */
+/** Asks the agent to read the original itself. Returns undefined if the agent cannot read the original. */
 async function offerOriginal(
   agent: AgentConnection,
   { name, mediaType, original }: { name: string; mediaType: string; original: Original },
@@ -181,7 +181,7 @@ async function namingChanges<T>(original: Original, offer: () => Promise<T>): Pr
   }
 }
 
-/** A sentence that names the file. */
+/** Returns a sentence that says which file of the original has changed, and how. */
 export async function changeInWords(original: Original): Promise<string> {
   const { path, how } = (await firstChange(original)) ?? { ...original, how: 'cannot be read' };
   return `${pathInWords(path)} ${how}.`;

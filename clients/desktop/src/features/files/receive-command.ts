@@ -1,4 +1,4 @@
-// `rockpool receive`: saves each file and folder that others offer once.
+// `rockpool receive`: saves the files and folders that others offer, each only once.
 
 import { command, UsageError } from '@rockpool/cli';
 import type { AgentProgress } from '../../agent/control-messages.ts';
@@ -20,7 +20,7 @@ import { FILES } from './requests.ts';
 
 /** Delays the message about waiting, so that it does not appear if a file is ready. */
 const WAITING_MESSAGE_DELAY_MS = 300;
-/** Connected devices say within this time that they have a file. */
+/** Connected devices announce within this time that they have a file. */
 const UNAVAILABLE_MESSAGE_DELAY_MS = 2000;
 
 export const receiveCommand = command({

@@ -1,5 +1,5 @@
-// `agent --receive-into`: saves the files of "My devices" as they come. It asks the agent as `rockpool receive --follow --from me`
-// does, so the two never save the same file.
+// `agent --receive-into`: saves the files of "My devices" as they arrive. It sends the agent the same requests as
+// `rockpool receive --follow --from me`, so the two never save the same file.
 
 import { type Id, Log } from '@rockpool/client-core';
 import { AgentConnection } from '../../agent/control-client.ts';
@@ -18,7 +18,7 @@ export class ReceiveInto {
   readonly #deps: AgentDeps;
   readonly #directory: string;
   readonly #stop = new AbortController();
-  /** The failures that were told, so that a retry does not repeat them. */
+  /** The failures that have been reported, so that a retry does not report them again. */
   readonly #told = new Set<string>();
   #running: Promise<void> | undefined;
 
@@ -31,7 +31,10 @@ export class ReceiveInto {
     this.#running ??= this.#run(pool);
   }
 
-  /** Must be called while the control socket still listens, or a file that was just saved would be saved again after a start. */
+  /**
+   * Must be called while the control socket still listens. Otherwise a file that was just saved would be saved again
+   * after a restart.
+   */
   async stop(): Promise<void> {
     this.#stop.abort();
     await this.#running;
@@ -51,7 +54,10 @@ export class ReceiveInto {
     }
   }
 
-  /** A file that has failed stays reserved for this connection, so it holds up no other. The next connection gets it again. */
+  /**
+   * Saves files over one connection until a retry is due. A file that fails to save stays reserved for this connection,
+   * so it does not block other files. The next connection gets the failed file again.
+   */
   async #saveUntilRetry(pool: Id): Promise<void> {
     const agent = await AgentConnection.open(this.#deps.dataDirectory);
     let end = this.#stop.signal;

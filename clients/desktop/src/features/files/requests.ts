@@ -1,4 +1,4 @@
-// The requests that offer, fetch, list and manage files, the cache and links.
+// Defines the agent's requests that offer, fetch, list and manage files, the file cache and file links.
 
 import type { FileLinkView, FileSource, Id, Rockpool } from '@rockpool/client-core';
 import type { SchemaType } from '@rockpool/protocol';
@@ -53,7 +53,10 @@ const sliceSchema = map(
   { ...file, offset: uint(FILE_BYTES_MAX), length: uint(SLICE_BYTES_MAX) },
   { isEarly: flag },
 );
-/** `pool` applies to `askAboveBytes` and `freeBytes`. Null removes the limit of that pool. */
+/**
+ * If `pool` is given, `askAboveBytes` and `freeBytes` apply only to that pool. An `askAboveBytes` of null removes the
+ * pool's own limit.
+ */
 const cacheSchema = map(
   {},
   {
@@ -79,56 +82,62 @@ const LISTS = {
 const pages = new Pages<unknown>();
 
 export const FILES = requestTable({
-  /** The agent reads slices of the file from the command. */
+  /** Offers a file of known size. The agent reads the file from the command, slice by slice. */
   offer: request(map({ ...offer, size: uint(FILE_BYTES_MAX) }, offerOptions), receiveSlices),
-  /** The agent reads slices until one is short. */
+  /** Offers data of unknown size. The agent reads slices from the command until a slice is shorter than requested. */
   offerPipe: request(map(offer, offerOptions), receivePipe),
-  /** The agent reads slices of the record of an original, then the original itself. Returns null if it cannot. */
+  /**
+   * Offers a file or folder by its location on disk. The agent reads the description of the original from the command,
+   * then reads the original itself. Returns null if the agent cannot read the original.
+   */
   offerOriginal: request(
     map({ ...offer, recordBytes: uint(RECORD_BYTES_MAX), isInPlace: flag }, offerOptions),
     receiveOriginal,
   ),
   /**
-   * Waits until a recipient's device, or the named one of the person, has all of each file, or until an original is lost.
-   * With `orMailbox`, a file in the mailbox counts too.
+   * Waits until each file is complete on a recipient's device (or on the person's own `device`, if given), or until an
+   * original is lost. With `orMailbox`, a file in the mailbox also counts as delivered.
    */
   delivery: request(
     map({ pool: anyId, entries: array(anyId, DELIVERIES_MAX) }, { device: anyId, orMailbox: flag }),
     waitForDelivery,
   ),
   /**
-   * Returns the next file that no command has saved. If there is none, `wait` waits until somebody offers one. With `isOnce`, it
-   * does not wait for files that no connected device sends.
+   * Returns the next file that no command has saved. If there is no such file and `wait` is set, waits until somebody
+   * offers a file. With `isOnce`, the request does not wait for files that no connected device sends.
    */
   next: request(map({ wait: flag }, { pool: anyId, isOnce: flag }), (input, context) =>
     nextFile({ ...context, ...input, onProgress: limitedProgress(context.clock, context.caller) }),
   ),
-  /** Downloads the file of this message, and waits until it is complete. */
+  /** Downloads the file of the given message, and waits until the file is complete. */
   file: request(map({ message: anyId }, { pool: anyId }), async (choice, context) => {
     const onProgress = limitedProgress(context.clock, context.caller);
     return wholeFile(context, await findPresent(context, choice), context.gone, onProgress);
   }),
-  /** With `isEarly`, the file need not be complete, and the agent downloads this slice. */
+  /** Returns a slice of a file. With `isEarly`, the file need not be complete, and the agent downloads the requested slice. */
   slice: request(sliceSchema, readSlice),
   /** Returns the part of a file that can be copied already, or null if the file is complete. */
   verified: request(map(file), async ({ pool, entry }, { rockpool }) => {
     return unwrap(await rockpool.openFile(pool, entry, { isEarly: true })).verified ?? null;
   }),
-  /** With `isOnlyNoted`, the history gets the path, but `next` still returns the file. */
+  /**
+   * Records that a command has saved a file. With `isOnlyNoted`, the path is added to the transfer history, but `next`
+   * still returns the file.
+   */
   saved: request(
     map(file, { path: typedText(PATH_CHARACTERS_MAX), isOnlyNoted: flag }),
     async ({ pool, entry, path, isOnlyNoted }, { rockpool, saved }) => {
       if (!isOnlyNoted) await saved.markSaved(pool, entry);
-      // The file is saved, even if the history cannot note that.
+      // The result is ignored, because the file is saved even if the history cannot record the path.
       if (path) await rockpool.trackSaved(pool, entry, path);
     },
   ),
-  /** Begins a list. A connection has only one list at a time. */
+  /** Opens a list, which the command then reads with `listPage`. A connection has only one open list at a time. */
   list: request(
     map({ of: oneOf('files', 'history', 'cache', 'links', 'lastCopies') }, { pool: anyId }),
     async ({ of, pool }, context) => pages.open(context.caller, await LISTS[of](context, pool)),
   ),
-  /** Returns the next items of that list, and none at its end. */
+  /** Returns the next items of the connection's open list, or an empty array at the end of the list. */
   listPage: request(noInput, (_, { caller }) => pages.next(caller)),
   /** Finds a file by its whole or short id, or by its name. */
   findFile: request(
@@ -136,7 +145,7 @@ export const FILES = requestTable({
     (input, { rockpool, gone }) => findFile(rockpool, gone, input),
   ),
   changeFile: request(changeSchema, changeFile),
-  /** Makes the given changes, and returns the state after them. */
+  /** Applies the given changes to the file cache, and returns the resulting usage and limits. */
   cache: request(cacheSchema, changeCache),
   link: request(
     map({ ...file, lifeMs: uint(), isOnce: flag }),
@@ -160,7 +169,7 @@ export async function listOf<Name extends keyof typeof LISTS>(
   }
 }
 
-/** Caches the file that each connection read last, because opening an original folder checks every file in it. */
+/** Caches the file that each connection read last, because opening an original folder checks every file in the folder. */
 const opened = new WeakMap<Caller, { readonly key: string; readonly file: FileSource }>();
 
 async function readSlice(
@@ -176,7 +185,7 @@ async function readSlice(
     return await file.read(offset, Math.max(0, Math.min(length, file.size - offset)));
   } catch (cause) {
     opened.delete(caller);
-    // If the original is lost, opening the file again throws the error that says so.
+    // If the original is lost, opening the file again throws the specific error for that case.
     await open();
     throw new AgentError(isEarly ? 'FILE_UNAVAILABLE' : 'ENTRY_UNKNOWN', '', { cause });
   }
@@ -195,7 +204,7 @@ async function changeFile(
   if (action === 'retract') return unwrap(await rockpool.retract(pool, entry));
   if (action !== 'delete') return unwrap(await rockpool.keepFile(pool, entry, action === 'keep'));
   unwrap(await rockpool.deleteFileHere(pool, entry, { keepsLastCopy }));
-  // Otherwise the next `receive` would download it again.
+  // The deleted file is marked as saved, because the next `rockpool receive` would otherwise download the file again.
   await saved.markSaved(pool, entry);
 }
 
@@ -225,7 +234,7 @@ async function setAskAbove(rockpool: Rockpool, bytes: number | null, pool: strin
   return unwrap(await rockpool.setFileSettings({ askAboveBytesByPool }));
 }
 
-/** Includes pools without files that have their own limit. */
+/** Returns the cache usage of each pool, including pools that have no files but have their own size limit. */
 async function useByPool(rockpool: Rockpool): Promise<readonly PoolUse[]> {
   const { pools, settings } = unwrap(await rockpool.storage());
   const uses = new Map(pools.map(({ poolId, ...use }) => [poolId, use]));

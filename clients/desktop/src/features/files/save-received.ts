@@ -1,4 +1,4 @@
-// Saves what the agent has received, as a file or as a folder, and tells the agent where.
+// Saves a received file or folder to disk, and reports the path to the agent.
 
 import { open } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
@@ -17,7 +17,7 @@ import type { CompleteFile } from './file-types.ts';
 import { FILES } from './requests.ts';
 
 interface Noting {
-  /** Only notes the path in the history, so that `rockpool receive` still saves the file. */
+  /** If true, the path is only added to the transfer history, so `rockpool receive` still saves the file. */
   readonly isOnlyNoted?: boolean;
 }
 
@@ -49,8 +49,9 @@ export async function trackSaved(
 type Wanted = Pick<CompleteFile, 'pool' | 'entry' | 'name' | 'size' | 'blob'>;
 
 /**
- * Reads the file from its blob if this process may open that, and otherwise in slices over the socket. Without `isEarly` the file
- * must be complete. With it, the agent downloads just what is read.
+ * Calls `use` with a reader for a received file. The reader uses the file's blob if this process may open the blob, and
+ * otherwise requests slices over the socket. Without `isEarly`, the file must be complete. With `isEarly`, the agent
+ * downloads only the ranges that are read.
  */
 export async function withReceivedFile<T>(
   agent: AgentConnection,
@@ -59,7 +60,7 @@ export async function withReceivedFile<T>(
 ): Promise<T> {
   const { name, size, blob } = wanted;
   const path = join(agent.dataDirectory, 'blobs', blob ?? '');
-  // The agent may run as another user, or in a container.
+  // Opening the blob can fail, because the agent may run as another user or in a container.
   const handle = blob === undefined ? undefined : await open(path).catch(() => undefined);
   try {
     const isWhole = handle !== undefined && (await handle.stat()).size === size;

@@ -1,5 +1,5 @@
-// Remembers which files were saved, so that `rockpool receive` saves each file only once. Stored with the engine's rows,
-// under its own prefix.
+// Remembers which files were saved, so that `rockpool receive` saves each file only once. The rows are in the engine's
+// store, under a separate prefix.
 
 import type { Id, StorePort } from '@rockpool/client-core';
 
@@ -9,7 +9,7 @@ const SAVED = new Uint8Array([1]);
 export class SavedFiles {
   readonly #store: StorePort;
   readonly #saved = new Set<string>();
-  /** Files that a command is saving now, with a signal that aborts when it has disconnected. */
+  /** Maps each file that a command is saving (`pool/entry`) to a signal that aborts when the command disconnects. */
   readonly #reserved = new Map<string, AbortSignal>();
 
   private constructor(store: StorePort) {
@@ -22,13 +22,13 @@ export class SavedFiles {
     return files;
   }
 
-  /** Whether the file is neither saved nor reserved. */
+  /** Returns true if the file is neither saved nor reserved by a connected command. */
   isAvailable(pool: Id, entry: Id): boolean {
     const key = `${pool}/${entry}`;
     return !this.#saved.has(key) && this.#reserved.get(key)?.aborted !== false;
   }
 
-  /** No other command gets the file until this one has disconnected. */
+  /** Reserves the file for one command. No other command gets the file until `gone` signals that the command has disconnected. */
   reserve(pool: Id, entry: Id, { gone }: { readonly gone: AbortSignal }): void {
     this.#reserved.set(`${pool}/${entry}`, gone);
   }

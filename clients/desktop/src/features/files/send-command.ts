@@ -1,4 +1,5 @@
-// `rockpool send`: offers files and folders in a pool, and waits until a recipient has all of each.
+// Implements `rockpool send`, which offers files and folders in a pool and waits until a recipient has each file
+// completely.
 
 import { command, UsageError } from '@rockpool/cli';
 import { expandWildcards } from '@rockpool/system/paths';
@@ -54,7 +55,7 @@ export const sendCommand = command({
     const send = async ({ agent, signal }: AgentTask) => {
       const pool = await recipientOf(agent, to);
       await tellOfPause(agent, context.terminal.error);
-      // Checks all files first, so that one wrong path does not leave only some files offered.
+      // All paths are checked before the first offer, so that one wrong path does not leave only some files offered.
       const items = await findFilesToSend(paths, { ...context, signal });
       sender = new FileSender(context.terminal, agent, pool, { ...options, isInPlace });
       try {

@@ -1,4 +1,4 @@
-// The messages of `rockpool send` about the delivery of files.
+// Builds the messages that `rockpool send` prints about the delivery of files.
 
 import { bytesInWords, countInWords } from '@rockpool/client-core/for-commands';
 import type { Recipient } from '../../agent/pool-facts.ts';
@@ -58,7 +58,7 @@ export function noSpaceMessage(file: string, person: string): string {
   return `A device of ${person} has too little free space for ${file}. The file waits until somebody makes room there and asks for it.`;
 }
 
-/** No recipient is online. `awaited`: the names of some recipients. */
+/** Returns the message for when no recipient is online. `awaited` has the names of some of the recipients. */
 export function nobodyOnlineMessage(awaited: readonly string[], pool: Pool): string {
   return plainLine(
     `${whoIsAwaited(awaited, pool)} has to come online. The agent then delivers the file, even if you stop this command with Ctrl-C.`,
@@ -73,7 +73,7 @@ function whoIsAwaited(awaited: readonly string[], { name, members, isOwn, device
     : `Nobody else in ${name} is online. ${joinWithOr(awaited, members - 1)}`;
 }
 
-/** What `rockpool send` has not finished when it is interrupted. */
+/** Returns the message that lists the files that an interrupted `rockpool send` has not offered or delivered. */
 export function unfinishedMessage(
   notOffered: readonly string[],
   notDelivered: readonly string[],

@@ -1,4 +1,4 @@
-// Keeps what the agent knows about files beside the engine, and tells of files that need the person.
+// Keeps the agent's own state about files, outside the engine, and notifies the person of files that need attention.
 
 import type {
   ClientView,
@@ -89,7 +89,7 @@ function cacheFullNotice(excessBytes: number, isStopped: true | undefined): Noti
   };
 }
 
-/** This device's settings for files, kept at hand for the lines that the agent prints. */
+/** Caches this device's file settings, which the agent needs for the lines that it prints. */
 class FileLimits {
   readonly #rockpool: Rockpool;
   #settings: FileSettings | undefined;
@@ -98,13 +98,13 @@ class FileLimits {
     this.#rockpool = rockpool;
   }
 
-  /** Must be called after the sign-in, and after each change. */
+  /** Reloads the settings. Must be called after the sign-in and after each change of the settings. */
   async load(): Promise<void> {
     const settings = await this.#rockpool.fileSettings();
     if (settings.ok) this.#settings = settings.value;
   }
 
-  /** Marks a new file that is not downloaded automatically because of these settings. */
+  /** Sets `onRequest` on the update for a new file if the settings prevent the file's automatic download. */
   mark(update: Update): Update {
     const { pool, entry } = update;
     if (update.kind !== 'entry' || entry.kind !== 'file' || this.#settings === undefined)
@@ -122,12 +122,12 @@ interface FileWithoutSpace {
   readonly entry: FileEntry;
 }
 
-/** Reports each file of this run that does not come because the disk is almost full. */
+/** Reports each file that cannot be downloaded during this run of the agent because the disk is almost full. */
 export class MissingSpaceReport {
   readonly #reported = new Set<Id>();
   readonly #checked = new WeakSet<PoolView['files']>();
 
-  /** Returns the files that are new in this view. */
+  /** Returns the files in the view that lack disk space and have not been reported yet. */
   update(view: ClientView): readonly FileWithoutSpace[] {
     const updates: FileWithoutSpace[] = [];
     for (const pool of allPools(view)) {

@@ -1,4 +1,4 @@
-// Waits until recipients have the files that a command has offered, and watches their originals meanwhile.
+// Waits until recipients have the files that a command has offered, and meanwhile checks that the originals are intact.
 
 import type { FileEntry, Id, PoolView } from '@rockpool/client-core';
 import { deliveryStatus } from '@rockpool/client-core/for-commands';
@@ -11,13 +11,16 @@ import { isRefusing } from '../mailbox/requests.ts';
 import { limitedProgress } from './limited-progress.ts';
 import { checkOriginals } from './lost-originals.ts';
 
-/** The most names in `withoutRoom` of one progress event. */
+/** One progress event has at most this many names in `withoutSpace`. */
 const WITHOUT_SPACE_MAX = 10;
 const CHECK_INTERVAL_MS = 1000;
-/** The check of a large folder takes seconds. The pause after it is this many times as long. */
+/** Checking a large folder takes seconds, so the pause after a check lasts this many times as long as the check. */
 const CHECK_PAUSE_FACTOR = 20;
 
-/** Resolves when a recipient's device has all of each file, or as soon as the original of one is lost. Reports progress. */
+/**
+ * Reports progress, and resolves when each file is complete on a recipient's device, or as soon as the original of a
+ * file is lost.
+ */
 export async function waitForDelivery(
   request: {
     readonly pool: Id;
@@ -64,7 +67,10 @@ export async function waitForDelivery(
   }
 }
 
-/** While no recipient is online, the bytes are those that the mailbox has. */
+/**
+ * Returns the mailbox fields of a progress event. While no recipient is online, `bytes` counts the bytes uploaded to
+ * the mailbox.
+ */
 function inMailbox(entry: FileEntry, pool: PoolView, online: number): Partial<AgentProgress> {
   if (deliveryStatus(entry, pool)?.isUploaded) return { mailbox: 'left' };
   const file = pool.mailbox?.files[entry.id];
@@ -79,9 +85,10 @@ function sent(entry: FileEntry, device?: Id): Omit<AgentProgress, 'online'> {
   const { bytesPerSecond, holders = [], isOriginalLost, withoutSpace } = transfer;
   let { delivery } = transfer;
   if (device !== undefined && holders.includes(device)) delivery = { devices: 1, bytes: size };
-  // The bytes may be those of another device.
+  // The progress is reset, because the delivered bytes may belong to a device other than `device`.
   else if (device !== undefined && delivery.devices > 0) delivery = { devices: 0, bytes: 0 };
-  // Another device of the person may still deliver it.
+  // A lost original is reported only if no other device has the file, because another device of the person could still
+  // deliver the file.
   const lost = isOriginalLost &&
     delivery.devices === 0 &&
     holders.length === 0 && { isOriginalLost };

@@ -1,4 +1,5 @@
-// A window may connect to nothing but its agent, so the agent asks for the list. It never fetches an installer.
+// Fetches the list of installers for a window, because a window may connect only to its agent. The agent never
+// downloads an installer.
 
 import type { InstallerRequests } from '@rockpool/client-core/window';
 import { INSTALLERS_REQUEST, readInstallers } from '@rockpool/protocol';

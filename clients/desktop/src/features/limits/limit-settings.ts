@@ -1,10 +1,13 @@
-// The person's limits for the transfers of this device, and what follows from them at a given moment.
+// Defines the person's limits for this device's transfers, and decides whether transfers are paused at a given moment.
 
 import type { SchemaType } from '@rockpool/protocol';
 import { map, oneOf, tuple, uint } from '@rockpool/protocol/shape';
 
 export const MINUTES_PER_DAY = 24 * 60;
-/** At a lower rate, other devices would think that a source has stopped sending. */
+/**
+ * This is the lowest rate limit, in bytes per second. At a lower rate, other devices would assume that the source has
+ * stopped sending.
+ */
 export const RATE_MIN = 50_000;
 
 const minute = uint(MINUTES_PER_DAY);
@@ -44,7 +47,7 @@ export function pauseOf(
   return pauseBattery && now.isBatteryLow ? 'battery' : undefined;
 }
 
-/** Reads `22:00-07:00`, `22-7` or `22.30 – 7`. */
+/** Parses a range of hours such as `22:00-07:00`, `22-7` or `22.30 – 7`. Returns undefined if the range is invalid. */
 export function parseHours(typed: string): LimitSettings['hours'] | undefined {
   const [from, until, ...more] = typed.split(/[-–]/).map((part) => {
     const [, hour, minutes = '0'] = /^(\d{1,2})(?:[:.]([0-5]\d))?$/.exec(part.trim()) ?? [];

@@ -1,4 +1,4 @@
-// `rockpool limits`: shows and sets how fast and when this device transfers files.
+// Implements `rockpool limits`, which shows and sets how fast and when this device transfers files.
 
 import { command, parseSize, UsageError } from '@rockpool/cli';
 import { bytesInWords } from '@rockpool/client-core/for-commands';
@@ -55,7 +55,7 @@ export const limitsCommand = command({
   },
 });
 
-/** Says why a command that transfers files would wait. */
+/** If transfers are paused, prints the reason, so that the person knows why a command waits. */
 export async function tellOfPause(agent: AgentConnection, tell: (line: string) => void) {
   const summary = await agent.request(LIMITS.limits, { changes: {} });
   const line = pauseInWords(summary);

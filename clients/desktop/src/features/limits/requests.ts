@@ -1,4 +1,4 @@
-// The requests of `rockpool limits`, and of the commands that must obey the limits.
+// Defines the requests of `rockpool limits`, and of the commands that must obey the limits.
 
 import type { Schema } from '@rockpool/protocol';
 import { map, oneOf } from '@rockpool/protocol/shape';
@@ -6,9 +6,9 @@ import { request, requestTable } from '../../agent/request.ts';
 import type { LimitSettings } from './limit-settings.ts';
 import { limitsSchema, NO_LIMITS } from './limit-settings.ts';
 
-/** A grant is what a rate allows in this time. */
+/** One `grant` request returns as many bytes as the rate limit allows in this time. */
 const GRANT_SECONDS = 0.1;
-/** If no rate is set, a command asks again after this many bytes, so that it notices a new limit. */
+/** If no rate is set, a command asks again after this many bytes, so that the command notices a new limit. */
 export const UNLIMITED_GRANT_BYTES = 64 * 1024 * 1024;
 
 const changes: Schema<Partial<LimitSettings>> = (value) =>
@@ -22,8 +22,8 @@ export const LIMITS = requestTable({
     return transferLimits.summary();
   }),
   /**
-   * For a command that moves bytes itself: waits for its turn among the agent's own transfers, and returns how many bytes it may
-   * move. Returns 0 during a pause.
+   * Serves a command that transfers bytes in its own process. The request is queued with the agent's own transfers, and
+   * returns how many bytes the command may transfer, or 0 during a pause.
    */
   grant: request(
     map({ direction: oneOf('up', 'down') }),

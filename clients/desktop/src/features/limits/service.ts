@@ -1,4 +1,4 @@
-// Gives the limits to the engine, and through the platform to the services that start later.
+// Passes the transfer limits to the engine and, through the platform, to the services that start later.
 
 import type { AgentDeps } from '../../agent/running-features.ts';
 import { TransferLimits } from './transfer-limits.ts';

@@ -1,4 +1,4 @@
-// Holds the content of files back, as the person's limits say. Messages are never held back.
+// Throttles and pauses file transfers according to the person's limits. Messages are never delayed.
 
 import type { Platform, TransferLimitPort } from '@rockpool/client-core';
 import { decodeCbor, encodeCbor, map, oneOf } from '@rockpool/protocol';
@@ -16,15 +16,15 @@ type Deps = Pick<Platform, 'clock' | 'network' | 'store'>;
 const ROW = 'agent/limits';
 const ROW_BYTES_MAX = 256;
 const rowSchema = map({ v: oneOf(1), limits: limitsSchema });
-/** No event signals the end of a pause, so it is checked at this interval. */
+/** No event signals the end of a pause, so the pause is polled at this interval. */
 const PAUSE_CHECK_MS = 5_000;
-/** Timers fire late, so a lane may catch up on this much. */
+/** Timers fire late, so each direction may make up for this much lost time. */
 const SLACK_MS = 50;
 
 interface Lane {
-  /** The time at which the rate allows more bytes, given those that have passed so far. */
+  /** This is the time at which the rate allows more bytes, given the bytes transferred so far. */
   freeMs: number;
-  /** They are served in order, so that each connection gets its share. */
+  /** Waiting transfers are served in order, so that each connection gets its share of the rate. */
   readonly waiting: { readonly bytes: number; go(): void }[];
 }
 
@@ -75,7 +75,10 @@ export class TransferLimits implements TransferLimitPort {
     return this.#isPausedInTray;
   }
 
-  /** This pause is not stored, because an agent that starts without a tray could not be resumed. */
+  /**
+   * Pauses or resumes transfers from the tray menu. The pause is not stored, because an agent that starts without a
+   * tray could not be resumed.
+   */
   pauseInTray(isPaused: boolean): void {
     this.#isPausedInTray = isPaused;
     this.#checkAfter(0);
@@ -115,7 +118,7 @@ export class TransferLimits implements TransferLimitPort {
       lane.freeMs = Math.max(lane.freeMs, nowMs - SLACK_MS) + (1000 * bytes) / rate;
       return true;
     }
-    // The clock may have been put back.
+    // The wait is capped at a minute, because the clock may have been put back.
     lane.freeMs = Math.min(lane.freeMs, nowMs + 60_000);
     this.#checkAfter(lane.freeMs - nowMs);
     return false;

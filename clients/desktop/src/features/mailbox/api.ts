@@ -1,29 +1,32 @@
-// The mailbox as programs get it, in JSON lines and from the library.
+// Describes the state of a pool's mailbox, as programs get it in JSON lines and from the library.
 
 import type { Named } from '../../agent/pool-events.ts';
 import type { Choice } from '../../library/api.ts';
 
 export interface MailboxState {
   readonly pool: Named;
-  /** An owner has turned it on. */
+  /** True if an owner has turned the mailbox on. */
   readonly isOn: boolean;
-  /** Omitted if the servers have no mailbox. Larger files than `fileBytesMax` stay direct. */
+  /**
+   * The server's limit and usage, omitted if the servers have no mailbox. Files larger than `fileBytesMax` are only
+   * sent directly between devices.
+   */
   readonly server?: { readonly fileBytesMax: number; readonly usedPercent: number };
   readonly trouble?: 'down' | 'full' | 'emptied' | 'faulty';
-  /** Something waits there that this device cannot open until another device of the pool has come by. */
+  /** Set if the mailbox has messages that this device cannot decrypt until another device of the pool has been online. */
   readonly waitsForKey?: true;
 }
 
 declare module '../../agent/pool-events.ts' {
   interface MessageFacts {
-    /** How far a message of the agent's person has come. `delivered`: at least one recipient has all of it. */
+    /** The delivery status of a message that you wrote. `delivered` means that at least one recipient has the whole message. */
     readonly delivery?: 'here' | 'left' | 'delivered' | 'seen';
   }
 }
 
 declare module '../../library/api.ts' {
   interface Agent {
-    /** The state of the pool's mailbox. An owner changes it with `setMailbox`. */
+    /** Returns the state of the pool's mailbox. An owner turns the mailbox on or off with `setMailbox`. */
     mailbox(pool: Choice): Promise<MailboxState>;
   }
 }

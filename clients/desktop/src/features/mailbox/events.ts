@@ -1,4 +1,4 @@
-// Adds the mark to the person's own messages.
+// Adds the delivery status to the events for the person's own messages.
 
 import { deliveryStatus } from '@rockpool/client-core';
 import type { MessageEvents } from '../../agent/message-events.ts';

@@ -1,4 +1,5 @@
-// Delivery without being online together. Its command is `rockpool pools mailbox`, because `rockpool mailbox` is the server's.
+// Registers the mailbox feature, which delivers between devices that are not online at the same time. The command is
+// `rockpool pools mailbox`, because `rockpool mailbox` runs the server.
 
 export const requests = async () => (await import('./requests.ts')).MAILBOX;
 export const service = () => import('./service.ts');

@@ -1,3 +1,5 @@
+// Implements the library's call that returns the state of a pool's mailbox.
+
 import type { Agent } from '../../library/api.ts';
 import { chosenPool } from '../../library/choices.ts';
 import type { Connections } from '../../library/connections.ts';

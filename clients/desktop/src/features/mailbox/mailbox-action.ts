@@ -1,4 +1,4 @@
-// `rockpool pools mailbox POOL [on|off]`
+// Implements `rockpool pools mailbox POOL [on|off]`, which shows a pool's mailbox and turns it on or off.
 
 import { type Terminal, UsageError } from '@rockpool/cli';
 import { act } from '../../agent/act.ts';

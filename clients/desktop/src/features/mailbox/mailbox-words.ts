@@ -1,4 +1,4 @@
-// What the agent and its commands say about the mailbox.
+// Builds the texts that the agent and its commands print about the mailbox.
 
 import { bytesInWords } from '@rockpool/client-core/for-commands';
 import type { MailboxState } from './api.ts';

@@ -1,4 +1,4 @@
-// The requests that show a pool's mailbox, and wait until a text is in it.
+// Defines the requests that show a pool's mailbox and that wait until a text is uploaded to the mailbox.
 
 import type { ClientView, Id, PoolView } from '@rockpool/client-core';
 import { deliveryStatus } from '@rockpool/client-core/for-commands';
@@ -9,7 +9,7 @@ import { unlessRefused, waitForView, waitForViewUpTo } from '../../agent/wait-fo
 import { AgentError } from '../../platform/agent-errors.ts';
 import type { MailboxState } from './api.ts';
 
-/** A command that has written a text does not wait longer for a mailbox that is slow. */
+/** A command that has sent a text waits at most this long for the upload to the mailbox. */
 const UPLOAD_WAIT_MS = 10_000;
 
 export const MAILBOX = requestTable({
@@ -27,7 +27,10 @@ export const MAILBOX = requestTable({
       ...(waitsForKey && { waitsForKey }),
     };
   }),
-  /** Resolves to true once the text is in the mailbox. False if all have it without that, or the mailbox does not take it soon. */
+  /**
+   * Resolves to true once the text is in the mailbox. Resolves to false if all recipients already have the text, or if
+   * the mailbox does not accept the text in time.
+   */
   textUploaded: request(map({ pool: anyId, entry: anyId }), async (text, context) => {
     const isUploaded = await waitForViewUpTo(UPLOAD_WAIT_MS, context, context.gone, (view) => {
       const pool = poolIn(view, text.pool);
@@ -56,7 +59,7 @@ function statusOf(pool: PoolView, entryId: Id) {
   return entry?.kind === 'text' ? deliveryStatus(entry, pool) : undefined;
 }
 
-/** Whether there is no point in waiting for the mailbox. */
+/** Returns true if the mailbox is off, down or full, so that waiting for an upload is pointless. */
 export function isRefusing({ mailbox }: PoolView): boolean {
   return !mailbox?.isOn || mailbox.error === 'down' || mailbox.error === 'full';
 }

@@ -1,4 +1,4 @@
-// Names the mailbox's troubles in the agent's output and in `rockpool status --agent`.
+// Reports mailbox errors in the agent's output and in `rockpool status --agent`.
 
 import { allPools } from '../../agent/pool-facts.ts';
 import { warningAbout } from '../../agent/pool-warnings.ts';
@@ -8,7 +8,7 @@ import { errorsInWords } from './mailbox-words.ts';
 export function start(): Service {
   return {
     warnings(view) {
-      // The agent says elsewhere that no server answers.
+      // The agent has a separate warning for when no server answers.
       if (view.server.status !== 'online') return [];
       return allPools(view).flatMap((pool) =>
         errorsInWords(pool.mailbox ?? {}).map((words) => warningAbout(view, pool, words, false)),

@@ -1,5 +1,5 @@
-// The messages and events that one command reads: first stored messages, then what happens from that moment on. The
-// command asks for each page, so that a slow reader does not fill the socket's buffer.
+// Feeds messages and events to one command: first the stored messages, then new events from that moment on. The command
+// asks for each page, so that a slow reader does not fill the socket's buffer.
 
 import type { ClientView, Id } from '@rockpool/client-core';
 import type { SchemaType } from '@rockpool/protocol';
@@ -22,18 +22,18 @@ import { UpdateDelay } from '../../agent/update-delay.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
 import { followUpdates, NOTES_WAIT_MS } from './follow-updates.ts';
 
-/** Fits into a frame. A larger event is a page of its own. */
+/** A page of this size fits into one frame. A larger event is sent on a page of its own. */
 const PAGE_BYTES_MAX = 128 * 1024;
-/** The most events that may wait for a command that reads slowly. */
+/** At most this many events are buffered for a command that reads slowly. */
 const UNREAD_EVENTS_MAX = 200_000;
 const WORDS_CHARACTERS_MAX = 1024;
 
 export const feedSchema = map(
-  /** `follow` goes on with what happens later. */
+  /** With `follow`, the feed continues with new events after the stored messages. */
   { follow: flag },
   /**
-   * `after` is the id of the message after which the feed begins. `words` takes only the stored messages that contain them, and
-   * `last` only the newest so many.
+   * `after` is the id of the message after which the feed begins. `words` selects the stored messages that contain
+   * those words, and `last` limits the stored messages to the newest N.
    */
   {
     pool: anyId,
@@ -49,10 +49,13 @@ export type FeedOptions = SchemaType<typeof feedSchema>;
 export class EventFeed {
   readonly #context: RequestContext;
   readonly #options: FeedOptions;
-  /** What is sent next, the last one first. */
+  /** These updates are sent next. The array is in reverse order, so `pop` gives the next update. */
   #sending: Update[] = [];
   #unread: Update[] = [];
-  /** A message that arrives while older ones are searched can be both a hit and news. */
+  /**
+   * The ids of the listed stored messages prevent duplicates: a message that arrives during a search can be both a
+   * search result and an update.
+   */
   #listed: ReadonlySet<Id> = new Set();
   #hasLost = false;
   #wake = () => {};
@@ -62,7 +65,7 @@ export class EventFeed {
     this.#options = options;
   }
 
-  /** Lists old messages and follows new events from one view, so that none is missed or repeated. */
+  /** Lists stored messages and follows new events starting from the same view, so that no message is missed or repeated. */
   static async open(context: RequestContext, options: FeedOptions) {
     const { rockpool, gone } = context;
     const feed = new EventFeed(context, options);
@@ -74,7 +77,10 @@ export class EventFeed {
     return feed;
   }
 
-  /** Empty at the end of a feed that does not follow. Rejects with EVENTS_LOST. */
+  /**
+   * Returns the next events, or an empty page at the end of a feed without `follow`. Rejects with EVENTS_LOST if events
+   * were dropped.
+   */
   async nextPage(): Promise<readonly PoolEvent[]> {
     const { gone, events } = this.#context;
     const isWanted = (update: Update) => !this.#wasListed(update);
@@ -144,7 +150,10 @@ export class EventFeed {
   }
 }
 
-/** Adds what has arrived a moment after a message, except for edits and reactions, which are news of their own. */
+/**
+ * Adds the relations that arrived just after a message, such as its reply reference and mentions. Edits and reactions
+ * are excluded, because they are reported as separate events.
+ */
 function withNotes(update: Update, view: ClientView): Update {
   const { kind, pool, entry } = update;
   if (kind !== 'entry' || (entry.kind !== 'text' && entry.kind !== 'file')) return update;

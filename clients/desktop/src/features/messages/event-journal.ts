@@ -1,5 +1,5 @@
-// Stores the events that resuming programs have not read yet, as one note for each event. A note has the id of its message
-// but not the content, so nothing of a deleted or expired message is kept here.
+// Stores the events that resuming programs have not read yet, as one `Note` per event. A `Note` has the id of its
+// message but not the content, so the journal keeps nothing of a deleted or expired message.
 
 import type { Entry, Platform } from '@rockpool/client-core';
 import { SerialQueue } from '@rockpool/client-core/turns';
@@ -13,9 +13,12 @@ const STATE_ROW = 'agent/readers';
 const NOTE_PREFIX = 'agent/events/';
 const ROW_BYTES_MAX = 65_536;
 const READERS_MAX = 32;
-/** A reader that is further behind loses the oldest. */
+/** A reader that is more than this many events behind loses the oldest events. */
 const NOTES_MAX = 50_000;
-/** Notes that all have read are kept too, because they tell `wasMissed` which recent entries are known. */
+/**
+ * The journal also keeps this many events that all readers have read, because `missedSoFar` needs them to tell which
+ * recent entries are known.
+ */
 const READ_NOTES_KEPT = 1_000;
 
 const word = typedText(NAME_CHARACTERS_MAX);
@@ -36,11 +39,14 @@ export type Note = SchemaType<typeof noteSchema>;
 
 const stateSchema = map({
   v: oneOf(1),
-  /** The position of the oldest note. Positions count from 0 and are never used twice. */
+  /** This is the position of the oldest stored event. Positions count from 0 and are never reused. */
   first: uint(),
-  /** No note was dropped for an entry from this time on. So if such an entry has none, it was missed. */
+  /**
+   * The journal has dropped no event for an entry from this time on. So if such an entry has no event in the journal,
+   * the entry was missed.
+   */
   coversFromMs: uint(),
-  /** Names with the position of the next note to read. The one that was used last is at the end. */
+  /** Each pair has a reader's name and the position of the next event to read. The most recently opened reader is last. */
   readers: array(tuple(word, uint()), READERS_MAX),
 });
 
@@ -54,7 +60,10 @@ export class EventJournal {
   #first = 0;
   #coversFromMs = 0;
   #readers = new Map<string, number>();
-  /** Only those that are on the disk, so that no reader has a position that a crash could give to another note. */
+  /**
+   * The array has only events that are already on disk, so that no reader gets a position that a crash could reassign
+   * to another event.
+   */
   #notes: readonly (Note | undefined)[] = [];
   #grown = Promise.withResolvers<void>();
 
@@ -63,7 +72,7 @@ export class EventJournal {
     this.#notesMax = notesMax;
   }
 
-  /** Skips rows that it cannot decode, such as those that a newer version has written. */
+  /** Loads the journal, and skips rows that cannot be decoded, such as rows written by a newer version. */
   static async load(store: Store, notesMax = NOTES_MAX): Promise<EventJournal> {
     const journal = new EventJournal(store, notesMax);
     const row = await store.get(STATE_ROW);
@@ -88,8 +97,8 @@ export class EventJournal {
   }
 
   /**
-   * Returns a test for entries that the engine stored while no note was made: just before a crash, or under a release without
-   * the journal.
+   * Returns a predicate for entries that the engine stored but the journal did not record, which happens just before a
+   * crash or under a release without the journal.
    */
   missedSoFar(): (entry: Entry) => boolean {
     const fromMs = this.#coversFromMs;
@@ -97,7 +106,10 @@ export class EventJournal {
     return ({ id, kind, timeMs }) => timeMs >= fromMs && !noted.has(kind + id);
   }
 
-  /** A new reader begins with the next note. `fromMs` must be later than all entries that exist. */
+  /**
+   * Registers a reader. A new reader begins with the next event that is added. `fromMs` must be later than all existing
+   * entries.
+   */
   open(name: string, fromMs: number): Promise<void> {
     return this.#queue.run(() => {
       if (!this.hasReaders) this.#coversFromMs = fromMs;
@@ -112,7 +124,7 @@ export class EventJournal {
     return this.#queue.run(() => this.#save(updates.map((it) => ({ ...noteOf(it), notedMs }))));
   }
 
-  /** The reader has handled all notes before this position. */
+  /** Records that the reader has handled all events before `position`. */
   advance(name: string, position: number): Promise<void> {
     return this.#queue.run(async () => {
       const before = this.#readers.get(name);
@@ -122,7 +134,10 @@ export class EventJournal {
     });
   }
 
-  /** Waits for the reader's next note, and does not move past it. Rejects once with EVENTS_LOST if notes were dropped. */
+  /**
+   * Waits for the reader's next event, and does not advance the reader past that event. Rejects once with EVENTS_LOST
+   * if unread events were dropped.
+   */
   async next(name: string, isWanted: (pool: string) => boolean, gone: AbortSignal) {
     for (;;) {
       gone.throwIfAborted();

@@ -1,4 +1,4 @@
-// Passes on what happens in the pools from one view on, each thing once.
+// Reports every update in the pools exactly once, starting from a given view.
 
 import type { ClientView, Entry, Id, PoolView } from '@rockpool/client-core';
 import { type Source, storedMessage } from '../../agent/find-messages.ts';
@@ -10,9 +10,9 @@ import { EntryReport, type Update } from '../../agent/report-entries.ts';
 export const NOTES_WAIT_MS = 250;
 
 export interface Followed {
-  /** Without it, all pools are followed. */
+  /** If `pool` is omitted, all pools are followed. */
   readonly pool?: Id | undefined;
-  /** Also the private chats with those who are members of that pool now. */
+  /** If true, the private chats with the current members of `pool` are followed too. */
   readonly chats?: boolean | undefined;
 }
 
@@ -25,15 +25,18 @@ export function isFollowed({ pool, chats }: Followed, { pools }: ClientView, id:
 
 export interface Follower extends Followed {
   readonly sinceMs?: number | undefined;
-  /** With this function, the first view is news too. It chooses among the entries that earlier runs have stored. */
+  /**
+   * If this predicate is given, the first view also yields updates. The predicate selects which of the entries stored
+   * by earlier runs are reported.
+   */
   readonly wasMissed?: ((entry: Entry) => boolean) | undefined;
   onView(view: ClientView, updates: readonly Update[]): void;
   onLateChanges(updates: readonly Update[]): void;
-  /** A change of an old message could not be read from the store. */
+  /** Called if a change to an old message could not be read from the store. */
   onLost(cause: unknown): void;
 }
 
-/** Ends when `gone` aborts. */
+/** Reports updates to `follower` until `source.gone` aborts. */
 export function followUpdates(
   source: Source & { readonly events: readonly MessageEvents[] },
   follower: Follower,
@@ -69,7 +72,10 @@ export function followUpdates(
   }
 }
 
-/** Edits of and reactions to old messages. The messages are read from the store, so these may follow later news. */
+/**
+ * Returns the edits of and reactions to old messages. The messages must be read from the store, so these updates may be
+ * reported after newer updates.
+ */
 async function lateChangesOf(source: Source, pool: PoolView, sinceMs: number) {
   const updates: Update[] = [];
   for (const { entryId, timeMs, reaction } of pool.lateChanges ?? []) {

@@ -1,3 +1,5 @@
+// Implements the library's calls that read, write and change messages.
+
 import { AGENT, checkedText } from '../../agent/agent-requests.ts';
 import type { AgentConnection } from '../../agent/control-client.ts';
 import type { Message, PoolEvent } from '../../agent/pool-events.ts';
@@ -57,7 +59,10 @@ async function stored(agent: AgentConnection, options: MessageOptions = {}, word
   return messages;
 }
 
-/** Opens the feed before the first event is asked for, so that it has the results of all later calls. */
+/**
+ * Opens the feed at once, before the program asks for the first event, so that the feed includes the effects of all
+ * later calls.
+ */
 function events(connections: Connections, options: EventOptions) {
   let agent: AgentConnection | undefined;
   const release = () => agent && connections.release(agent);

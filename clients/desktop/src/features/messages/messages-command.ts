@@ -1,4 +1,5 @@
-// `rockpool messages` and `search`: print stored messages. The first can go on with what happens in the pools.
+// Implements `rockpool messages` and `rockpool search`, which print stored messages. `rockpool messages` can then
+// follow new events in the pools.
 
 import { command, type Subcommand, UsageError } from '@rockpool/cli';
 import type { MessageEvents } from '../../agent/message-events.ts';
@@ -113,7 +114,7 @@ function readRange(since: string | undefined, last: string | undefined): Partial
   return { ...start, last: Number(last) };
 }
 
-/** An event about a message has the id and the time of that message. */
+/** Formats an event as one line. An event about a message shows the id and the time of that message. */
 function eventLine(event: PoolEvent, events: readonly MessageEvents[]): string {
   const time = localTime(event.timeMs);
   return `${'shortId' in event ? event.shortId : NO_ID}  ${time}  ${eventInWords(event, events)}`;

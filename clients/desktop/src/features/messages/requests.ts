@@ -32,20 +32,23 @@ import { AgentError } from '../../platform/agent-errors.ts';
 import type { FeedOptions } from './event-feed.ts';
 import { EventFeed, feedSchema } from './event-feed.ts';
 
-/** How many messages are listed unless a time or a number is given. */
+/** This many messages are listed unless the caller gives a time or a number. */
 export const LAST_MESSAGES = 20;
 
-/** Only a bound on the length. The engine checks whether the text is an emoji. */
+/** This limit only bounds the length. The engine checks whether the text is an emoji. */
 const EMOJI_CHARACTERS_MAX = 256;
 
 interface SentText {
-  /** Omitted if the text is blank. */
+  /** The id is omitted if the text is blank. */
   readonly entryId?: string;
   readonly shortId?: string;
   readonly whisperTo?: Named;
-  /** Recipients of whom no device is online. */
+  /** Lists the recipients who have no device online. */
   readonly waitsFor?: readonly Delivery[];
-  /** Set while the servers speak another version. It is no failure, because a script would send the stored text again. */
+  /**
+   * The warning is set while the servers use another protocol version. The mismatch is not reported as a failure,
+   * because a script would then send the stored text again.
+   */
   readonly warning?: string;
 }
 
@@ -68,12 +71,12 @@ export const MESSAGES = requestTable({
       ),
     ),
   ),
-  /** Opens a feed; a connection can have only one. */
+  /** Opens an event feed. A connection can have only one feed. */
   feed: request(feedSchema, async (options, context) => {
     if (feeds.has(context.caller)) throw new AgentError('AGENT_VERSION');
     feeds.set(context.caller, await EventFeed.open(context, options));
   }),
-  /** Returns the next events, and none at the end. */
+  /** Returns the feed's next events, or an empty array at the end of the feed. */
   feedPage: request(noInput, (_, { caller }) => feeds.get(caller)?.nextPage() ?? []),
   react: request(
     map({ message: anyId, emoji: typedText(EMOJI_CHARACTERS_MAX), isOn: flag }, inPool),
@@ -95,7 +98,7 @@ export const MESSAGES = requestTable({
   ),
 });
 
-/** Resolves to the copy. */
+/** Forwards a message to a pool, and resolves to the copy. */
 export async function forwardMessage(
   agent: AgentConnection,
   choice: MessageChoice,
@@ -108,7 +111,7 @@ export async function forwardMessage(
   return { pool: { id, name }, entry, shortId: shortMessageId(entry) };
 }
 
-/** Resolves when the feed is open, so that it has everything that happens afterwards. */
+/** Resolves only when the feed is open, so the feed includes every event that happens afterwards. */
 export async function openFeed(agent: AgentConnection, options: FeedOptions) {
   await agent.request(MESSAGES.feed, options);
   return (async function* (): AsyncGenerator<PoolEvent> {

@@ -1,4 +1,5 @@
-// The events of a program that resumes: the agent's side, and the program's, which outlasts restarts of the agent.
+// Implements both sides of a resumable event feed: the agent's requests, and the program's loop, which survives
+// restarts of the agent.
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClientView } from '@rockpool/client-core';
@@ -26,7 +27,7 @@ import { type Followed, isFollowed, NOTES_WAIT_MS } from './follow-updates.ts';
 const RECONNECT_MS = 500;
 const readerName = typedText(100);
 
-/** A name has a position of its own for each pool, because a reader of one pool passes the events of the others. */
+/** A reader's name has a separate position for each pool, because a reader of one pool skips the events of the other pools. */
 const keyOf = (name: string, pool = '') => `${pool}/${name}`;
 
 export const RESUMING = requestTable({
@@ -34,7 +35,7 @@ export const RESUMING = requestTable({
     map({ name: readerName }, { pool: anyId, chats: flag }),
     ({ name, pool }, { journal }) => journal.open(keyOf(name, pool)),
   ),
-  /** `handled` is the position of the event that the program got last. */
+  /** Waits for the reader's next event. `handled` is the position of the last event that the program received. */
   resumedEvent: request(
     map({ name: readerName }, { pool: anyId, chats: flag, handled: uint() }),
     async (
@@ -56,10 +57,13 @@ export const RESUMING = requestTable({
   ),
 });
 
-/** The time of the first event that lacked a name, by `pool/user`. Later ones do not wait anew, because a name may never come. */
+/**
+ * Maps `pool/user` to the time of the first event that lacked the pool's or the author's name. Later events do not
+ * restart the wait, because a name may never arrive.
+ */
 const namelessSinceMs = new WeakMap<RequestContext['journal'], Map<string, number>>();
 
-/** The link of a reply and the names of a new member or pool arrive a moment after the entry. */
+/** Waits briefly, because the reference of a reply and the name of a new member or pool arrive a moment after the entry. */
 async function waitForDetails(note: Note, context: RequestContext): Promise<void> {
   const { clock, gone, journal, rockpool } = context;
   const remainingOf = (waitMs: number, sinceMs: number) =>
@@ -79,7 +83,7 @@ async function waitForDetails(note: Note, context: RequestContext): Promise<void
   );
 }
 
-/** `pool/user`, if the pool or the author of the entry has an invented name. */
+/** Returns the key `pool/user` if the pool or the entry's author still has a placeholder name, and otherwise undefined. */
 function namelessIn({ pools }: ClientView, note: Note): string | undefined {
   const pool = pools.find(({ id }) => id === note.pool);
   const author = pool?.entries.findLast(({ id }) => id === note.entry)?.author;
@@ -87,7 +91,10 @@ function namelessIn({ pools }: ClientView, note: Note): string | undefined {
   return isNameless ? `${note.pool}/${author?.userId}` : undefined;
 }
 
-/** Undefined if the entry was deleted or has expired since, its author is blocked, or the pool was left. */
+/**
+ * Returns undefined if the entry has since been deleted or has expired, if its author is blocked, or if the person has
+ * left the pool.
+ */
 async function updatesOf(note: Note, context: RequestContext): Promise<Update | undefined> {
   const { pool: poolId, entry: id, entryKind } = note;
   const pool = allPools(context.rockpool.view()).find((it) => it.id === poolId);
@@ -102,12 +109,15 @@ async function updatesOf(note: Note, context: RequestContext): Promise<Update | 
 }
 
 export interface Reconnecting {
-  /** Rejects with AGENT_NOT_RUNNING while the agent is away. */
+  /** Connects to the agent. Rejects with AGENT_NOT_RUNNING while the agent is not running. */
   open(): Promise<AgentConnection>;
   release(agent: AgentConnection): void;
 }
 
-/** Resolves when the agent notes events for this reader. The events wait for the agent whenever it is away. */
+/**
+ * Resolves once the agent records events for this reader. Whenever the agent stops, the returned generator waits for
+ * the agent to return.
+ */
 export async function resumeFeed(
   first: AgentConnection,
   reader: Followed & { readonly name: string },
@@ -130,7 +140,8 @@ export async function resumeFeed(
         } catch (error) {
           if (!isAgentAway(error)) throw error;
           if (agent !== undefined) connections.release(agent);
-          // Do not wait before the first attempt, which notices that the program has closed the connection itself.
+          // The first attempt to reconnect has no delay, because that attempt detects whether the program itself has
+          // closed the connection.
           else await sleep(RECONNECT_MS);
           agent = undefined;
         }

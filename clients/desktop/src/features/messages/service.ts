@@ -1,4 +1,4 @@
-// Notes events for the programs that resume, from the moment when the first one asks for that.
+// Records events in the journal for programs that resume, from the moment when the first such program registers.
 
 import { type Entry, Log, type Rockpool } from '@rockpool/client-core';
 import { allPools } from '../../agent/pool-facts.ts';
@@ -35,7 +35,7 @@ export async function start({ platform, events }: RunningDeps, rockpool: Rockpoo
   };
   if (journal.hasReaders) follow(journal.missedSoFar());
   const open = (name: string) => {
-    // The clock of another device may be ahead.
+    // The newest entry can be later than the local time, because the clock of another device may be ahead.
     const newestMs = allPools(rockpool.view()).map(({ entries }) => entries.at(-1)?.timeMs ?? 0);
     const opened = journal.open(name, Math.max(clock.nowMs(), ...newestMs) + 1);
     if (!isFollowing) follow();

@@ -1,4 +1,5 @@
-// `rockpool say`, `reply`, `forward`, `react`, `edit` and `retract`: the commands that write.
+// Implements the commands that write or change messages: `rockpool say`, `reply`, `forward`, `react`, `edit` and
+// `retract`.
 
 import { type CommandContext, command, UsageError } from '@rockpool/cli';
 import { countInWords, deliveryInWords } from '@rockpool/client-core/for-commands';
@@ -95,15 +96,15 @@ interface Saying {
   readonly to: Recipient;
   readonly words: readonly string[];
   readonly json: boolean | undefined;
-  /** Whether to wait until the text is in the mailbox, if somebody is away. Default: yes. */
+  /** If true (the default) and a recipient is offline, the command waits until the text is in the mailbox. */
   readonly waits?: boolean;
-  /** Waits until somebody else has the text. */
+  /** Waits until a recipient or the mailbox has the text. */
   readonly confirmed?: (entry: string) => Promise<unknown>;
   readonly replyTo?: string;
   readonly whisperTo?: string;
 }
 
-/** Sends the text, and prints who gets it. */
+/** Sends the text, and prints who receives it. */
 export async function sayText(
   { terminal }: CommandContext,
   { agent, signal }: AgentTask,
@@ -118,7 +119,8 @@ export async function sayText(
   if (sent.warning !== undefined) terminal.error(sent.warning);
   const awaited = waitsFor.filter((recipient) => recipient.id === (device ?? recipient).id);
   const isAway = awaited.length > 0 || devices === 0 || whisperTo !== undefined;
-  // The text is sent, so an interruption of this wait is no failure: a script would send it again.
+  // The text is already sent, so an interruption of this wait is not a failure. After a failure, a script would send
+  // the text again.
   const isLeft =
     hasMailbox === true &&
     waits &&
@@ -140,7 +142,7 @@ export async function sayText(
   return { ...said, isLeft };
 }
 
-/** The words of the command line, or standard input for `-`. */
+/** Returns the message text: the words of the command line, or standard input if the only word is `-`. */
 export async function textOf(
   words: readonly string[],
   input: AsyncIterable<Uint8Array>,
@@ -169,7 +171,7 @@ function queuedMessage(pool: string): string {
 }
 
 async function readText(input: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<string> {
-  // UTF-16 takes up to twice the bytes of UTF-8, and two for its mark.
+  // UTF-16 takes up to twice as many bytes as UTF-8, plus two for the byte order mark.
   const text = decodeText(await readShortInput(input, 2 * MESSAGE_TEXT_BYTES_MAX + 2, signal));
   if (text === undefined) throw new AgentError('TEXT_ENCODING');
   return text;

@@ -1,4 +1,4 @@
-// `rockpool import-chat` shows what a WhatsApp export has, and imports it into a pool.
+// Implements `rockpool import-chat`, which previews a WhatsApp export and imports the chat into a pool.
 
 import { type FileHandle, open } from 'node:fs/promises';
 import { basename } from 'node:path';
@@ -107,9 +107,11 @@ async function importFile(
     signal.throwIfAborted();
     line.show(progressLine({ name, size, bytes, bytesPerSecond: 0 }, line.columns, 'reading'));
   };
-  // All messages stay alive. V8 would answer that by growing its space for new objects to 128 MiB, and keep that to the end.
+  // All parsed messages survive garbage collection. Without this flag, V8 would respond by growing its young generation
+  // to 128 MiB and never shrinking it.
   setFlagsFromString('--semi-space-growth-factor=1');
-  // Unpacking leaves several bytes of dead buffers for each byte, and V8 would let 80 MiB of them gather.
+  // Unzipping leaves several bytes of garbage buffers for each byte read. Without these flags, V8 would let 80 MiB of
+  // such buffers accumulate.
   setFlagsFromString('--external-memory-accounted-in-global-limit --heap-growing-percent=40');
   const confirmed = async (): Promise<PreparedImport | undefined> => {
     const chat = await openExport(name, file, onProgress);
@@ -128,7 +130,7 @@ async function importFile(
   };
   const prepared = await confirmed();
   if (prepared === undefined) return;
-  // The text and the messages are garbage now, and the agent is about to need memory.
+  // The chat's text and messages are garbage at this point, and the agent is about to need memory.
   await releaseMemory();
   const { entryId, isEarlier = false } = await importChat(prepared, {
     onProgress,
@@ -136,7 +138,8 @@ async function importFile(
       agent.request(
         MOVING_IN.offerImported,
         { pool, name, mediaType, size },
-        // The import has noted why the read failed, and rejects with that.
+        // The error is dropped here, because `importChat` has recorded why the read failed and rejects with that
+        // reason.
         { read: (offset, length) => read(offset, length).catch(() => undefined) },
       ),
     retract: (entry) => agent.request(FILES.changeFile, { pool, entry, action: 'retract' }),

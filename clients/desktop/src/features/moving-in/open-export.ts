@@ -1,4 +1,4 @@
-// Reads an export from the disk, without unpacking it there.
+// Reads a chat export from disk, without extracting any files to disk.
 
 import type { FileHandle } from 'node:fs/promises';
 import type { ArchivedFile, ArchiveReader } from '@rockpool/client-core';
@@ -63,7 +63,7 @@ async function unzip(file: FileHandle, size: number): Promise<readonly ArchivedF
           fail = (cause) => controller.error(cause);
         },
       });
-      // The stream ends only after the checksum has been compared.
+      // The stream is closed only after `getData` has verified the checksum.
       void entry
         .getData(writable, { preventClose: true })
         .then(() => writable.close())

@@ -1,4 +1,5 @@
-// Answers `rockpool import-chat`. The command reads the export, so the permissions of its user apply.
+// Handles the requests of `rockpool import-chat`. The command, not the agent, reads the export, so the permissions of
+// the command's user apply.
 
 import { DEFAULT_RULES } from '@rockpool/client-core/for-commands';
 import {
@@ -18,7 +19,7 @@ export const MOVING_IN = requestTable({
     const { keptDays, history } = found.rules ?? DEFAULT_RULES;
     return { role: found.role, keptDays, history };
   }),
-  /** The agent reads slices of the file from the command. */
+  /** Offers an imported file. The agent reads the file from the command, slice by slice. */
   offerImported: request(
     map({
       pool: anyId,

@@ -1,4 +1,4 @@
-// Finds programs that receive on this network, and lets others find this one (DNS-SD over mDNS, RFC 6763 and 6762).
+// Finds receivers on the local network, and announces this program's receiver (DNS-SD over mDNS, RFC 6763 and 6762).
 
 import { randomBytes } from 'node:crypto';
 import { isIP } from 'node:net';
@@ -9,27 +9,30 @@ import { NAME_CHARACTERS_MAX } from './greeting.ts';
 
 const TYPE = 'rockpool';
 const FOUND_MAX = 200;
-/** Wireless networks lose multicast, so the question is asked several times. */
+/** Wireless networks lose multicast packets, so the mDNS query is sent several times. */
 const QUESTIONS = 3;
 const ANSWER_WAIT_MS = 500;
-/** A string of a TXT record has at most 255 bytes. */
+/** The announced name is truncated, because a string in a TXT record has at most 255 bytes. */
 const NAME_CHARACTERS_SHOWN = 60;
 
 export interface Found {
-  /** The name that it claims to have. */
+  /** The receiver announces this name itself, so the name is unverified. */
   readonly name: string;
   readonly address: string;
   readonly port: number;
-  /** Whether it takes anything from strangers. */
+  /** True if the receiver accepts transfers from strangers. */
   readonly isOpen: boolean;
 }
 
-/** Opens one mDNS instance per network, because multicast uses only one interface, and under a VPN that is the wrong one. */
+/**
+ * Opens one mDNS instance per network interface, because multicast uses only one interface, and under a VPN the default
+ * interface is the wrong one.
+ */
 function openAll(): readonly Bonjour[] {
   return ownAddresses().map((address) => {
     const options = { interface: address, bind: '0.0.0.0' };
     const bonjour = new Bonjour(options as Partial<ServiceConfig>, () => {});
-    // The library lets the process crash if another program holds the port of mDNS for itself.
+    // Without this handler, the library crashes the process if another program has bound the mDNS port exclusively.
     bonjour['server'].mdns.on('error', () => {});
     return bonjour;
   });
@@ -41,7 +44,7 @@ export function ownAddresses(): readonly string[] {
   );
 }
 
-/** Announces this receiver, also in networks that the machine joins later. Returns a function that withdraws it. */
+/** Announces this receiver, also in networks that the machine joins later. Returns a function that withdraws the announcement. */
 export function advertise(
   receiver: Omit<Found, 'address'>,
   watchNetwork: (changed: () => void) => () => void,
@@ -57,10 +60,10 @@ export function advertise(
   };
 }
 
-/** Having no network is not an error. */
+/** Announces the receiver on the current networks. A machine without a network is not an error. */
 function announce({ name, port, isOpen }: Omit<Found, 'address'>): () => void {
   const all = openAll();
-  // Random, so that it never collides with the machine's own name or that of another program.
+  // The id is random, so that it never collides with the machine's host name or with another program's name.
   const id = `rockpool-${randomBytes(6).toString('hex')}`;
   const txt = {
     name: [...name].slice(0, NAME_CHARACTERS_SHOWN).join(''),
@@ -73,12 +76,12 @@ function announce({ name, port, isOpen }: Omit<Found, 'address'>): () => void {
   };
 }
 
-/** Leaves out this machine's own agent. */
+/** Returns the receivers on the local network, except this machine's own agent. */
 export async function findNearby(signal: AbortSignal): Promise<readonly Found[]> {
   const all = openAll();
   const found = new Map<string, Found>();
   const onService = ({ fqdn, txt, port, referer }: Service) => {
-    // [NEAR-4] Uses the address that the answer came from. The addresses that it names could be anybody's.
+    // [NEAR-4] The source address of the answer is used, because the addresses listed in the answer could be anybody's.
     const address = referer?.address ?? '';
     const name = typeof txt?.name === 'string' ? txt.name.slice(0, NAME_CHARACTERS_MAX) : '';
     const isOpen = txt?.open === '1';

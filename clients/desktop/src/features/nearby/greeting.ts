@@ -1,4 +1,5 @@
-// How two programs nearby learn whom they talk to: by six digits that people compare, or by the keys of one person's devices.
+// Authenticates two nearby programs to each other, either by six digits that the two people compare, or by the keys of
+// one person's devices.
 
 import { createHash, randomBytes } from 'node:crypto';
 import { type Bytes, toHex } from '@rockpool/protocol';
@@ -9,19 +10,19 @@ import { textField, type Wire } from './wire.ts';
 export const NAME_CHARACTERS_MAX = 200;
 const PROOF_CHARACTERS_MAX = 2 * (65 + 64);
 
-/** This machine's account. All values are hex. */
+/** Proves and checks that a device belongs to this machine's account. Challenges and proofs are in hex. */
 export interface OwnDevice {
-  /** This device's public key, and its signature of the challenge. */
+  /** Returns this device's public key, followed by its signature of the challenge. */
   prove(challenge: string): Promise<string>;
-  /** The name of the person's device that has made the proof; null if none has. */
+  /** Returns the name of the person's device that made the proof, or null if none of the person's devices made the proof. */
   check(challenge: string, proof: string): Promise<string | null>;
 }
 
 export interface Self {
   readonly name: string;
-  /** Omitted if no agent runs here. */
+  /** The device is omitted if no agent runs on this machine. */
   readonly device?: OwnDevice | undefined;
-  /** Applies the agent's transfer limits. Omitted if no agent runs here. */
+  /** Applies the agent's transfer limits. The function is omitted if no agent runs on this machine. */
   readonly pace?: Pace;
 }
 
@@ -36,12 +37,12 @@ const hashOf = (...parts: readonly (Bytes | string)[]) =>
   parts.reduce((hash, part) => hash.update(part), createHash('sha256')).digest();
 
 /**
- * [NEAR-1] The sender commits to its random number before it sees the receiver's, so somebody in between cannot try values until
- * both sides show the same digits.
+ * [NEAR-1] The sender commits to its nonce before it sees the receiver's nonce, so a man in the middle cannot try
+ * values until both sides show the same digits.
  */
 export async function greet(wire: Wire, role: 'sender' | 'receiver', self: Self): Promise<Other> {
   const nonce = toHex(randomBytes(32));
-  // [NEAR-2] A proof is valid for one role on one connection.
+  // [NEAR-2] The challenge binds a proof to one role on one connection.
   const challengeOf = (prover: string) => toHex(hashOf(wire.exporter, prover));
   const hello = async () => {
     const proof = (await self.device?.prove(challengeOf(role))) ?? '';

@@ -1,4 +1,4 @@
-// Hands files to a machine on the same network, without a server.
+// Sends files to a machine on the same network, without a server.
 
 export const commands = {
   nearby: async () => (await import('./nearby-command.ts')).nearbyCommand,

@@ -1,4 +1,5 @@
-// `rockpool nearby`: hands files and text to another machine on the same network, without a server or an invite.
+// Implements `rockpool nearby`, which sends files and text to another machine on the same network, without a server or
+// an invite.
 
 import { resolve } from 'node:path';
 import type { CommandContext } from '@rockpool/cli';
@@ -36,7 +37,7 @@ export const nearbyCommand = command({
     const { options } = context;
     const [action, ...paths] = context.action('list');
     if (action === 'on' || action === 'off') return switchOwn(context, options, action);
-    // Loaded here, so that other commands start without TLS and mDNS.
+    // These modules are imported lazily, so that other commands start without loading TLS and mDNS.
     if (action === 'receive')
       return (await import('./nearby-receive.ts')).receive(context, options);
     const { list, send } = await import('./nearby-send.ts');

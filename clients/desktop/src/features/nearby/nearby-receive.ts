@@ -1,4 +1,4 @@
-// `rockpool nearby receive`.
+// Implements `rockpool nearby receive`, which waits for a sender on the local network and saves what arrives.
 
 import { type CommandContext, UsageError } from '@rockpool/cli';
 import { bytesInWords, countInWords } from '@rockpool/client-core';
@@ -35,7 +35,7 @@ export function receive(context: CommandContext, options: NearbyOptions): Promis
       ...reports(task, () => done.reject(new AgentError('NEARBY_GUESSING'))),
       onEnd(from, { isAccepted, error }) {
         const failure = failureOf(error);
-        // Somebody who was turned away must not end the wait for the right one.
+        // A sender who was declined must not end the wait for the expected sender.
         const goesOn = options.follow || !isAccepted;
         if (error === undefined) return options.follow ? undefined : done.resolve();
         if (failure === undefined || !goesOn) return done.reject(error);

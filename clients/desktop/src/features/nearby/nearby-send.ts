@@ -1,4 +1,4 @@
-// `rockpool nearby list` and `rockpool nearby send`.
+// Implements `rockpool nearby list` and `rockpool nearby send`.
 
 import { isIP } from 'node:net';
 import { type CommandContext, UsageError } from '@rockpool/cli';
@@ -89,7 +89,10 @@ export async function itemOf(found: ItemToSend): Promise<Sending['items'][number
   return { ...sourceOfOriginal(original, name), kind: 'file', isNameDecoded };
 }
 
-/** By the address or the whole name, else by its beginning. A machine whose agent and command both receive is one choice. */
+/**
+ * Chooses a receiver by its address or whole name, or else by a prefix of its name. If both the agent and a command
+ * receive on one machine, they count as one choice.
+ */
 export function chooseReceiver(all: readonly Found[], typed = ''): Found {
   const wanted = foldText(typed.trim());
   const begun = all.filter(({ name }) => foldText(name).startsWith(wanted));

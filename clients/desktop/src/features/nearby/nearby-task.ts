@@ -1,4 +1,5 @@
-// What sending and receiving nearby share: this machine's identity, the question about the digits, progress, and the exit code.
+// Provides what nearby sending and receiving share: this machine's identity, the prompt about the digits, progress, and
+// the exit code.
 
 import { access, constants, mkdir } from 'node:fs/promises';
 import { isIP } from 'node:net';
@@ -55,7 +56,7 @@ export class NearbyTask {
     this.signal = signal;
   }
 
-  /** Resolves to the exit code. */
+  /** Runs a nearby command, and resolves to the exit code. */
   static run(
     context: CommandContext,
     options: NearbyOptions,
@@ -67,7 +68,7 @@ export class NearbyTask {
     });
   }
 
-  /** Without a running agent, this machine is a stranger to everybody. */
+  /** Returns this machine's identity. Without a running agent, the machine has no device key and is a stranger to everybody. */
   async self(): Promise<Self> {
     const state = await this.#ask(NEARBY.nearby, {});
     const name = this.#options.name?.trim() || state?.name || hostname() || 'Computer';
@@ -80,15 +81,19 @@ export class NearbyTask {
     return { name, device, pace: this.#pace() };
   }
 
-  /** The bytes pass through this process, so it asks the agent for a share of the rates, a little at a time. */
+  /**
+   * The bytes pass through this process instead of the agent, so the process asks the agent for a share of the rate
+   * limits, a little at a time.
+   */
   #pace(): Pace {
     const granted = { up: 0, down: 0 };
     return async (direction, bytes) => {
-      // Each transfer begins with 0 bytes, and must not use what was granted before a change of the limits.
+      // Each transfer begins with a call for 0 bytes. That call discards the remaining allowance, which may predate a
+      // change of the limits.
       if (bytes === 0) granted[direction] = Math.min(0, granted[direction]);
       granted[direction] -= bytes;
       while (granted[direction] <= 0) {
-        // An agent that has stopped sets no limits.
+        // If the agent has stopped, no limit applies.
         const more = (await this.#ask(LIMITS.grant, { direction })) ?? UNLIMITED_GRANT_BYTES;
         if (more === 0) throw new AgentError('NEARBY_PAUSED');
         granted[direction] += more;
@@ -96,7 +101,7 @@ export class NearbyTask {
     };
   }
 
-  /** Undefined if no agent answers. */
+  /** Sends one request to the agent. Returns undefined if no agent answers. */
   async #ask<Input, Result>(request: Request<Input, Result>, input: NoInfer<Given<Input>>) {
     try {
       const agent = await AgentConnection.open(
@@ -108,17 +113,21 @@ export class NearbyTask {
     }
   }
 
-  /** Prints an event as JSON, or else its words as a result or a message. */
+  /** Prints `event` as JSON with `--json`, and otherwise prints `words` as a result or as a message. */
   tell(event: object, words: string, as: 'result' | 'message' = 'message'): void {
     if (this.#options.json) this.line.printResult(jsonLine(event));
     else if (as === 'result') this.line.printResult(words);
     else this.line.printMessage(plainLine(words));
   }
 
-  /** False also if `over` aborts. Rejects with NEARBY_NO_ANSWER once the input has ended. */
+  /**
+   * Asks a yes-or-no question. Returns false for no, and also if `over` aborts. Rejects with NEARBY_NO_ANSWER once the
+   * input has ended.
+   */
   async confirm(question: string, over: AbortSignal): Promise<boolean> {
     const isTyped = this.#context.terminal.askSecret !== undefined;
-    // What a person has typed earlier was meant for another question. A script writes its answers in advance.
+    // Input that a person typed earlier was meant for another question, so it is discarded. A script's input is kept,
+    // because a script writes its answers in advance.
     while (isTyped && (await this.#input.next(AbortSignal.timeout(TYPED_AHEAD_MS))) !== undefined);
     for (;;) {
       // The question is printed as a message, because a narrow terminal would cut off the live line.
@@ -141,7 +150,7 @@ export class NearbyTask {
   };
 }
 
-/** Fails now, rather than after somebody has begun to send. */
+/** Creates the directory and checks that it is writable, so that a failure shows before anybody has begun to send. */
 export async function prepareDirectory(directory: string): Promise<void> {
   try {
     await mkdir(directory, { recursive: true });
@@ -153,7 +162,7 @@ export async function prepareDirectory(directory: string): Promise<void> {
 
 export const spacedDigits = (digits: string) => `${digits.slice(0, 3)} ${digits.slice(3)}`;
 
-/** Reads `192.0.2.7:4000`, `[2001:db8::7]:4000` or `desk.lan:4000`. */
+/** Parses an address with a port, such as `192.0.2.7:4000`, `[2001:db8::7]:4000` or `desk.lan:4000`. */
 export function parseAddress(typed: string): { address: string; port: number } | undefined {
   const [, v6, host, port] = /^(?:\[(.+)\]|([\w.-]+)):(\d{1,5})$/.exec(typed.trim()) ?? [];
   const address = v6 ?? host ?? '';

@@ -1,4 +1,5 @@
-// The agent's receiver for the person's own devices, which `rockpool nearby on` turns on for good.
+// Runs the agent's receiver for the person's own devices. `rockpool nearby on` turns the receiver on, and the setting
+// survives restarts.
 
 import type { Platform, Rockpool } from '@rockpool/client-core';
 import { Log, loadAccount } from '@rockpool/client-core';
@@ -30,9 +31,9 @@ type NearbyUpdate = { readonly from: string } & (
 );
 
 interface NearbyState {
-  /** The name of this device. */
+  /** This is the name under which other devices see this device. */
   readonly name: string;
-  /** Both are set while the agent receives. */
+  /** `directory` and `port` are set while the receiver runs. */
   readonly directory?: string;
   readonly port?: number;
 }
@@ -54,7 +55,7 @@ export class OwnReceiver {
     this.#tell = tell;
   }
 
-  /** To be called after the sign-in. */
+  /** Starts the receiver if the stored setting is on. Must be called after the sign-in. */
   async load(): Promise<void> {
     const row = await this.#platform.store.get(ROW);
     const decoded = row && decodeCbor(row, rowSchema, ROW_BYTES_MAX);
@@ -65,7 +66,10 @@ export class OwnReceiver {
     return this.#use(null);
   }
 
-  /** Receives into `directory` from now on, or ends that if it is null. Without it, nothing changes. */
+  /**
+   * Starts receiving into `directory`, or stops receiving if `directory` is null, and returns the resulting state. If
+   * `directory` is omitted, nothing changes.
+   */
   async answer({ directory }: { readonly directory?: string | null }): Promise<NearbyState> {
     if (directory !== undefined) {
       const row = directory === null ? undefined : { v: 1, directory };
@@ -80,7 +84,7 @@ export class OwnReceiver {
     };
   }
 
-  /** This device as the other side of a hand-over meets it. */
+  /** Returns the identity that this device presents to the other side of a transfer. */
   self(): Self {
     const { transferLimits } = this.#platform;
     const pace: Pace = async (direction, bytes) => {
@@ -106,7 +110,7 @@ export class OwnReceiver {
   }
 
   async #start(directory: string) {
-    // Loaded here, because most agents never need them.
+    // These modules are imported lazily, because most agents never need them.
     const { OWN_PORT, startReceiver } = await import('./receiver.ts');
     const { advertise } = await import('./discovery.ts');
     const self = this.self();
@@ -133,7 +137,10 @@ export class OwnReceiver {
 
 const POINT_BYTES = 65;
 
-/** Proves that this agent is a device of its person, and checks that of others. Neither needs a server. */
+/**
+ * Returns functions that prove that this agent is one of its person's devices, and that check such proofs from other
+ * devices. Neither function needs a server.
+ */
 export function ownDevice({ store, keys, crypto, clock }: Platform, rockpool: Rockpool): OwnDevice {
   const inputOf = (challenge: string) =>
     signInput('nearby', fromHex(challenge) ?? new Uint8Array(0));

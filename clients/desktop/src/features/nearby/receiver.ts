@@ -1,5 +1,5 @@
-// Listens for programs nearby, and saves what they hand over. The agent uses it for the person's own devices, and
-// `rockpool nearby receive` also for strangers.
+// Listens for nearby programs, and saves what they send. The agent uses this receiver for the person's own devices, and
+// `rockpool nearby receive` also uses it for strangers.
 
 import { once } from 'node:events';
 import { rm } from 'node:fs/promises';
@@ -25,7 +25,10 @@ import {
   Wire,
 } from './wire.ts';
 
-/** The TCP ports that a firewall rule can name: one for the person's own devices, and one for a wait for anybody. */
+/**
+ * The TCP ports are fixed so that a firewall rule can name them. `OWN_PORT` is for the person's own devices, and
+ * `OPEN_PORT` is for receiving from anybody.
+ */
 export const OWN_PORT = 7621;
 export const OPEN_PORT = 7622;
 
@@ -45,24 +48,24 @@ export interface Offer {
 export interface Receiving {
   readonly self: Self;
   readonly directory: string;
-  /** Used if no `port` is given. If another program has it, any free port is taken. */
+  /** This port is used if no `port` is given. If another program uses this port, any free port is chosen. */
   readonly usualPort?: number;
-  /** Where to listen. Default: on all addresses. */
+  /** `port` and `host` say where to listen. By default, the receiver listens on all addresses. */
   readonly port?: number | undefined;
   readonly host?: string | undefined;
-  /** If this is omitted, only the person's own devices are served. Strangers are served one at a time. */
+  /** If `strangers` is omitted, only the person's own devices are served. Strangers are served one at a time. */
   readonly strangers?: {
     onStranger(other: Other): void;
-    /** `over` aborts when the answer is not needed any more. */
+    /** Asks the person whether to accept the offer. `over` aborts when the answer is no longer needed. */
     confirm(other: Other, offer: Offer, over: AbortSignal): Promise<boolean>;
     /** Called when somebody may be trying to guess the digits. No stranger is served after that. */
     onGuessing(): void;
   };
-  /** Without it, a text is saved as a file. */
+  /** If this callback is omitted, a text is saved as a file. */
   onText?(text: string, from: Other): void;
   onProgress?(item: Item, bytes: number): void;
   onSaved(item: Item, path: string, from: Other): void;
-  /** A sender that had greeted is done, or has failed. */
+  /** Called when a sender that completed the handshake has finished or failed. */
   onEnd(from: Other, end: { readonly isAccepted: boolean; readonly error?: unknown }): void;
 }
 
@@ -95,7 +98,7 @@ export async function startReceiver(receiving: Receiving) {
   await (port === undefined ? listen(usualPort).catch(() => listen(0)) : listen(port));
   return {
     port: (server.address() as AddressInfo).port,
-    /** Resolves once incomplete files are removed. */
+    /** Stops listening, and resolves once incomplete files are removed. */
     async close() {
       server.close();
       for (const socket of sockets) socket.destroy();
@@ -106,22 +109,23 @@ export async function startReceiver(receiving: Receiving) {
 
 interface Strangers {
   isServingOne: boolean;
-  /** Greetings whose digits nobody has been shown. */
+  /** Counts the handshakes whose digits were never shown to the person. */
   unseen: number;
 }
 
-/** [NEAR-3] Never rejects. */
+/** [NEAR-3] Serves one sender's connection, and never rejects. */
 async function serve(wire: Wire, receiving: Receiving, state: Strangers) {
   const { strangers } = receiving;
-  // A sender that has gone needs no refusal.
+  // A failure to send is ignored, because a sender that has disconnected needs no refusal.
   const refuse = (reason: string) => wire.send('refusal', { reason }).catch(() => {});
   state.unseen++;
   const other = await greet(wire, 'receiver', receiving.self)
     .then((greeted) => wire.receive('ask').then(() => greeted))
-    // Anybody on the network can connect and then fail to greet.
+    // A failed handshake is not reported, because anybody on the network can connect and then break off.
     .catch(() => undefined);
   if (other === undefined) return wire.abort();
-  // [NEAR-1] Somebody in between could connect again and again, until the digits are those that the sender shows.
+  // [NEAR-1] Handshakes whose digits were never shown are limited, because a man in the middle could reconnect until
+  // the digits match those that the sender shows.
   const isGuessed = state.unseen > UNSEEN_GREETINGS_MAX;
   state.unseen--;
   if (!other.isOwn && (strangers === undefined || state.isServingOne || isGuessed)) {
@@ -173,7 +177,7 @@ function offerOf(fields: Fields): Offer {
   };
 }
 
-/** Its size may not exceed what is left of the offer that the person has accepted. */
+/** Parses an item's header. The item's size may not exceed the remaining bytes of the offer that the person has accepted. */
 function itemOf(fields: Fields, remainingBytes: number): Item {
   const [kind, name] = [kindOf(fields), textField(fields, 'name', NAME_CHARACTERS_MAX)];
   const bytesMax = kind === 'text' ? MESSAGE_TEXT_BYTES_MAX : FILE_BYTES_MAX;
@@ -196,7 +200,7 @@ async function receiveItem(wire: Wire, item: Item, from: Other, receiving: Recei
     const path = await saveFile({ ...item, read }, { ...options, isNameDecoded });
     receiving.onSaved(item, path, from);
   } else {
-    // Unpacking reads an archive out of order.
+    // The archive is saved to disk first, because unpacking reads an archive out of order.
     const archive = await saveFile({ ...item, name: `${name}.part`, read }, options);
     const { path, notUnpacked } = await withLocalFile(archive, `${name}.tar`, (file) =>
       unpackOrSave(file, name, { directory }),

@@ -1,4 +1,4 @@
-// The requests of `rockpool nearby`. Challenges and proofs are in hex, as greeting.ts describes.
+// Defines the requests of `rockpool nearby`. Challenges and proofs are in hex, as greeting.ts describes.
 
 import { map } from '@rockpool/protocol';
 import {
@@ -12,7 +12,10 @@ import {
 } from '../../agent/request.ts';
 
 export const NEARBY = requestTable({
-  /** With `directory`, the agent first begins to receive from the person's devices. With null, it ends that. */
+  /**
+   * Returns the state of the agent's receiver. Given a `directory`, the agent first starts receiving from the person's
+   * devices. Given null, the agent first stops receiving.
+   */
   nearby: request(
     map({}, { directory: orNull(typedText(PATH_CHARACTERS_MAX)) }),
     (input, { nearby }) => nearby.answer(input),

@@ -1,4 +1,4 @@
-// Hands files, folders or a text to a program nearby.
+// Sends files, folders or a text to a nearby program.
 
 import { once } from 'node:events';
 import { connect } from 'node:tls';
@@ -15,7 +15,7 @@ export interface Item {
   readonly kind: 'file' | 'folder' | 'text';
   readonly name: string;
   readonly size: number;
-  /** The name stands for bytes that are not UTF-8. */
+  /** True if the name was decoded from bytes that are not UTF-8. */
   readonly isNameDecoded?: boolean;
 }
 
@@ -23,7 +23,10 @@ export interface Sending {
   readonly self: Self;
   readonly items: readonly (Item & Pick<FileSource, 'read' | 'isUnchanged'>)[];
   readonly signal: AbortSignal;
-  /** Asked unless the receiver is a device of the same person. `over` aborts when the receiver has gone. */
+  /**
+   * Asks the person to confirm the digits, unless the receiver is a device of the same person. `over` aborts when the
+   * receiver has disconnected.
+   */
   confirm(other: Other, over: AbortSignal): Promise<boolean>;
   onProgress(item: Item, bytes: number): void;
   onSaved(item: Item, to: Other): void;
@@ -32,7 +35,7 @@ export interface Sending {
 /** Resolves when the receiver has saved everything. */
 export async function sendNearby(to: { address: string; port: number }, sending: Sending) {
   const { self, items, signal } = sending;
-  // Nobody should compare digits for a transfer that cannot begin.
+  // The transfer limits are checked first, so that nobody compares digits for a transfer that is paused.
   if (items.some(({ kind }) => kind !== 'text')) await self.pace?.('up', 0);
   const wire = await dial(to, signal);
   const abort = () => wire.abort();
@@ -68,7 +71,8 @@ export async function sendNearby(to: { address: string; port: number }, sending:
 async function sendItem(wire: Wire, item: Sending['items'][number], { self, onProgress }: Sending) {
   const { kind, name, size, isNameDecoded } = item;
   await wire.send('item', { kind, name, size, isNameDecoded });
-  // A receiver that cannot save says so at once, and this side must hear it although its writes fail.
+  // The answer is awaited from the start, because a receiver that cannot save reports the failure at once, and the
+  // sender must read that report even though its writes fail.
   const saved = wire.receive('saved', 2 ** 31 - 1);
   saved.catch(() => wire.abort());
   for (let offset = 0; offset < size; offset += SLICE_BYTES_MAX) {

@@ -1,4 +1,4 @@
-// Runs the receiver for the person's own devices, and prints what it gets.
+// Runs the receiver for the person's own devices, and prints a line for each received item or failure.
 
 import type { Rockpool } from '@rockpool/client-core';
 import type { AgentDeps, Service } from '../../agent/running-features.ts';

@@ -1,4 +1,4 @@
-// Hands files to a machine nearby for a window, and takes them from one.
+// Sends files to a nearby machine, and receives files from a nearby machine, on behalf of a window.
 
 import type { NearbyQuestion, NearbyRequests, OnProgress } from '@rockpool/client-core/window';
 import { array, map } from '@rockpool/protocol';
@@ -21,7 +21,7 @@ type Confirm = (question: NearbyQuestion) => unknown;
 
 const handOver = { confirm: pageFunction<Confirm>(), onProgress: pageFunction<OnProgress>() };
 
-/** The receivers that were found for each window. A page can reach no other address through the agent. */
+/** Stores the receivers that were found for each window. A page can reach no other address through the agent. */
 const found = new WeakMap<Caller, Map<string, Found>>();
 const running = new WeakMap<Caller, AbortController>();
 
@@ -60,7 +60,7 @@ export const WINDOW_NEARBY = windowRequests<NearbyRequests>({
   nearbyCancel: request(noInput, (_, { caller }) => running.get(caller)?.abort(cancellation())),
 });
 
-/** A window has one hand-over at a time. */
+/** Starts a transfer and cancels the window's previous transfer, because a window has only one transfer at a time. */
 function begin({ caller, clock, gone }: RequestContext, onProgress: OnProgress): WindowTask {
   const cancelled = new AbortController();
   running.get(caller)?.abort(cancellation());
@@ -68,7 +68,7 @@ function begin({ caller, clock, gone }: RequestContext, onProgress: OnProgress):
   return windowTask({ clock, gone: AbortSignal.any([gone, cancelled.signal]) }, onProgress);
 }
 
-/** Resolves to the path of the last item. */
+/** Receives from one sender, and resolves to the path of the last saved item. */
 async function receive({ nearby }: RequestContext, task: WindowTask, confirm: Confirm) {
   const [self, done] = [nearby.self(), Promise.withResolvers<void>()];
   let lastPath: string | undefined;
@@ -95,7 +95,10 @@ async function receive({ nearby }: RequestContext, task: WindowTask, confirm: Co
   return lastPath;
 }
 
-/** A window that has gone, or that does not answer before `over`, has not agreed. */
+/**
+ * Resolves to true only if the window agrees. A window that has closed, or that does not answer before `over` aborts,
+ * counts as declining.
+ */
 function answerOf(answer: unknown, over: AbortSignal): Promise<boolean> {
   return new Promise((resolve) => {
     over.addEventListener('abort', () => resolve(false));

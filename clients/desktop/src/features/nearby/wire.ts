@@ -1,5 +1,5 @@
-// The connection between two programs nearby: TLS 1.3 without certificates, and on it the frames of the control socket, whose
-// messages are checked here. docs/internals/protocol/nearby.md has the rules.
+// Implements the connection between two nearby programs: TLS 1.3 without certificates, carrying the frame format of the
+// control socket. This file also validates the messages. The rules are in docs/internals/protocol/nearby.md.
 
 import { createHash } from 'node:crypto';
 import type { TLSSocket } from 'node:tls';
@@ -8,21 +8,24 @@ import type { Bytes } from '@rockpool/protocol';
 import { AgentError } from '../../platform/agent-errors.ts';
 import { encodeMessage, encodeSlice, type Frame, FrameReader } from '../../platform/frames.ts';
 
-/** Everybody knows this key. It only lets TLS run without a certificate; the secrecy comes from its key exchange. */
+/** This pre-shared key is public. The key only lets TLS run without a certificate; secrecy comes from the TLS key exchange. */
 export const OPEN_KEY = createHash('sha256').update('rockpool/nearby/v1').digest();
 export const TLS = { minVersion: 'TLSv1.3', ciphers: 'TLS_AES_128_GCM_SHA256' } as const;
-/** How long a side waits for a person's answer, for a large folder to be saved, or for a slice to leave. */
+/** This timeout applies to waiting for a person's answer, for a large folder to be saved, or for a slice to be written out. */
 export const LONG_WAIT_MS = 5 * 60_000;
-/** How long a side waits for anything else. */
+/** This timeout applies to every wait that does not use `LONG_WAIT_MS`. */
 export const SILENCE_MS = 30_000;
 
-/** Resolves when the person's limits let these bytes of a file move. Rejects with NEARBY_PAUSED, because the other side would not wait. */
+/**
+ * Resolves when the person's limits allow the transfer of this many bytes of a file. During a pause, rejects with
+ * NEARBY_PAUSED, because the other side would not wait.
+ */
 export type Pace = (direction: 'up' | 'down', bytes: number) => Promise<void>;
 
 export type Fields = Readonly<Record<string, unknown>>;
 
 export class Wire {
-  /** Equal on both sides, unless somebody is in between. */
+  /** The TLS exporter value is equal on both sides, unless there is a man in the middle. */
   readonly exporter: Bytes;
   readonly closed: AbortSignal;
   readonly #socket: TLSSocket;
@@ -51,11 +54,12 @@ export class Wire {
     const outlet = { send, bufferedBytes: () => this.#socket.writableLength };
     const sender = new Sender(outlet, { acquire: (...args) => this.#paced(pace?.(...args)) });
     await sender.send(encodeSlice(bytes));
-    // This resolves when the slice has left. A receiver with a low rate empties the system's buffers only slowly.
+    // The empty write resolves when the slice has been written out. The timeout is long, because a receiver with a low
+    // rate limit drains the system's buffers slowly.
     await this.#write(new Uint8Array(0), LONG_WAIT_MS);
   }
 
-  /** Rejects with the reason if the other side has sent `refusal`. */
+  /** Waits for a message of the given type. Rejects with the other side's reason if a `refusal` arrives instead. */
   async receive(type: string, waitMs = SILENCE_MS): Promise<Fields> {
     const frame = await this.#next(waitMs);
     const fields = fieldsOf(frame);
@@ -63,7 +67,7 @@ export class Wire {
     throw errorOf(fields);
   }
 
-  /** At a low rate a slice takes long, so the timeout applies to each silence and not to the whole slice. */
+  /** At a low rate a slice takes a long time, so the timeout applies to each gap in the data and not to the whole slice. */
   async receiveSlice(pace?: Pace): Promise<Bytes> {
     while (this.#frames.length === 0) {
       const bytes = await this.#within(SILENCE_MS, () => this.#readChunk());
@@ -74,7 +78,7 @@ export class Wire {
     throw errorOf(fieldsOf(frame));
   }
 
-  /** What was sent still leaves, and what the other side sends meanwhile is dropped. */
+  /** Closes the connection gracefully: buffered data is still sent, and incoming data is dropped. */
   close(): void {
     this.#socket.setTimeout(1_000, () => this.#socket.destroy());
     this.#socket.end();
@@ -101,7 +105,7 @@ export class Wire {
     });
   }
 
-  /** Resolves to the number of bytes that have arrived. */
+  /** Reads one chunk from the socket, and resolves to the chunk's size in bytes. */
   async #readChunk(): Promise<number> {
     const { value, done } = await this.#chunks.next();
     const frames = done ? undefined : this.#reader.push(value as Bytes & Buffer);
@@ -110,7 +114,7 @@ export class Wire {
     return value.length;
   }
 
-  /** Stops waiting when the connection ends. The next read or write then fails. */
+  /** Waits for the rate limiter, but stops waiting when the connection ends. The next read or write then fails. */
   #paced(queued: Promise<void> | undefined): Promise<void> | undefined {
     if (queued === undefined) return undefined;
     const { promise, resolve, reject } = Promise.withResolvers<void>();

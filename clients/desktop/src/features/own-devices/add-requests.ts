@@ -1,4 +1,4 @@
-// The two steps of `rockpool devices add`. Between them, the person compares the digits.
+// Defines the requests for the two steps of `rockpool devices add`. Between the steps, the person compares the digits.
 
 import type { ActionResult, LinkingView, Rockpool } from '@rockpool/client-core';
 import { map } from '@rockpool/protocol/shape';
@@ -15,11 +15,17 @@ const attempts = new WeakMap<
 const digitsOf = (linking?: LinkingView) =>
   linking?.step === 'comparing' ? linking.digits : undefined;
 
-/** A window or another command may have begun to add another device meanwhile. */
+/**
+ * Returns true if the engine still shows these digits. A window or another command may have begun to add another device
+ * meanwhile.
+ */
 const shows = (rockpool: Rockpool, digits: string) => digitsOf(rockpool.view().linking) === digits;
 
 export const ADDING = requestTable({
-  /** Finds the new device by its code, and returns the digits. Nothing is added without `confirmDevice` on the same connection. */
+  /**
+   * Finds the new device by its code, and returns the digits. The device is added only after `confirmDevice` on the
+   * same connection.
+   */
   findDevice: request(map({ code: anyId }), async ({ code }, { rockpool, view, caller, gone }) => {
     const added = rockpool.addDevice(code);
     const ended = new AbortController();

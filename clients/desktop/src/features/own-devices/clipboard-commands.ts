@@ -1,4 +1,5 @@
-// `rockpool copy` and `paste`: one clipboard for all of a person's devices, by standard input and output.
+// Implements `rockpool copy` and `rockpool paste`, which share one clipboard among a person's devices through standard
+// input and output.
 
 import { isUtf8 } from 'node:buffer';
 import { command, UsageError } from '@rockpool/cli';
@@ -38,7 +39,7 @@ export const copyCommand = command({
         if (!isUtf8(bytes)) throw new AgentError('COPY_NOT_UTF8');
         const copy = await agent.request(CLIPBOARD.copy, { text: bytes.toString() });
         unfinished = 'The text is copied, and the agent delivers it later.';
-        // The computer may be shut right after the command.
+        // The command waits for the upload, because the computer may be shut down right after the command ends.
         await agent.request(MAILBOX.textUploaded, copy);
         const isOut = await agent.request(CLIPBOARD.copyDelivered, { entry: copy.entry });
         terminal.error(isOut ? 'Copied.' : `No other device has it yet. ${unfinished}`);

@@ -1,4 +1,4 @@
-// The requests of `rockpool copy` and `paste`.
+// Defines the requests of `rockpool copy` and `rockpool paste`.
 
 import type { ClientView } from '@rockpool/client-core';
 import { deliveryStatus } from '@rockpool/client-core/for-commands';
@@ -8,9 +8,9 @@ import { anyId, noInput, request, requestTable, typedText, unwrap } from '../../
 import { waitForViewUpTo } from '../../agent/wait-for-view.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
 
-/** An agent that has just started needs this long to connect, and to fetch what the others have. */
+/** An agent that has just started needs this long to connect and to fetch what the other devices have. */
 const CATCH_UP_MS = 8_000;
-/** Not all that ends a doubt changes the view, so the clipboard is read again after this time. */
+/** The clipboard is polled at this interval, because its `doubt` can end without a change of the view. */
 const READ_AGAIN_MS = 500;
 
 export const CLIPBOARD = requestTable({
@@ -21,12 +21,15 @@ export const CLIPBOARD = requestTable({
       return { pool, entry: unwrap(await rockpool.copyText(pool, text)).entryId };
     },
   ),
-  /** Whether another device or the servers have the copy. It waits a moment for a device that is online. */
+  /**
+   * Returns true if another device or the servers have the copied text. If another device is online, the request waits
+   * briefly for the delivery.
+   */
   copyDelivered: request(map({ entry: anyId }), async ({ entry: id }, context) => {
     const isOut = await waitForViewUpTo(CATCH_UP_MS, context, context.gone, (view) => {
       const pool = ownPoolOf(view);
       const entry = pool.entries.findLast((it) => it.id === id);
-      // A newer copy has replaced it.
+      // A retracted entry needs no delivery, because a newer copy has replaced the entry.
       if (entry?.kind === 'retracted') return true;
       if (entry?.kind !== 'text') return undefined;
       if (deliveryStatus(entry, pool)?.state !== 'here') return true;

@@ -1,5 +1,5 @@
-// `rockpool devices`: lists the devices of your account, and changes them. A passkey must confirm some changes, so the
-// command prints a link to the web client, and waits until the change is made there.
+// Implements `rockpool devices`, which lists and changes the account's devices. Some changes need a passkey, so the
+// command prints a link to the web client and waits until the change is made there.
 
 import { type CommandContext, command, confirm, UsageError } from '@rockpool/cli';
 import { countInWords } from '@rockpool/client-core/for-commands';
@@ -43,7 +43,7 @@ export const devicesCommand = command({
     const [word, ...given] = positionals;
     if (word === 'add') {
       if (given.length === 0) throw new UsageError('rockpool devices add takes CODE');
-      // The new device shows its code with spaces.
+      // The arguments are joined, because the new device shows its code with spaces.
       return withAgent(context, options, (task) => add(context, options, task, given.join('')));
     }
     const takes = { rename: 'NAME', remove: 'DEVICE', passkeys: '' }[word ?? ''];
@@ -135,7 +135,10 @@ async function chooseDevice(task: AgentTask, choice: string): Promise<Device> {
   return device;
 }
 
-/** Shows where to make the change, and resolves once it is made. Without a device, the passkeys change. */
+/**
+ * Returns a function that prints a link to the web client, and resolves once the change is made there. The function
+ * waits for the removal of `device`, or, without a device, for a change of the passkeys.
+ */
 function withBrowser({ terminal }: CommandContext, options: AgentOptions) {
   return async ({ agent, server }: AgentTask, device?: Device): Promise<void> => {
     const link = `${server}/#account=${device?.id ?? 'devices'}`;
@@ -157,7 +160,7 @@ function withBrowser({ terminal }: CommandContext, options: AgentOptions) {
   };
 }
 
-/** Closing the account ends the agent, and with it this command. */
+/** Adds a hint to AGENT_STOPPED, because closing the account stops the agent and so ends this command. */
 function explainEnd(error: unknown): never {
   const hasEnded = error instanceof AgentError && error.code === 'AGENT_STOPPED';
   if (!hasEnded) throw error;

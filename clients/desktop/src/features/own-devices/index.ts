@@ -1,4 +1,4 @@
-// Lists and changes the person's devices and passkeys, and shares a clipboard between them.
+// Lists and changes the person's devices and passkeys, and shares a clipboard between the devices.
 
 export const commands = {
   devices: async () => (await import('./devices-command.ts')).devicesCommand,

@@ -1,4 +1,4 @@
-// The requests about the account and its devices.
+// Defines the requests about the account and its devices.
 
 import type { ClientView, DeviceView } from '@rockpool/client-core';
 import { FULL_NAME_BYTES_MAX } from '@rockpool/protocol/limits';
@@ -16,12 +16,12 @@ export interface AccountSummary {
     readonly online: boolean;
     readonly addedMs: number;
     readonly lastSeenMs?: number;
-    /** When its sign-in expired, if it has. */
+    /** This is the time at which the device's sign-in expired. The field is omitted if the sign-in is still valid. */
     readonly expiredMs?: number;
   }[];
-  /** The ids of the passkeys. */
+  /** The strings are passkey ids. */
   readonly passkeys: readonly string[];
-  /** When the paper key was made; omitted if there is none. */
+  /** This is the time at which the paper key was made. The field is omitted if the account has no paper key. */
   readonly paperKeyMs?: number;
 }
 
@@ -29,8 +29,8 @@ export const DEVICES = requestTable({
   account: request(noInput, (_, { view }) => accountSummary(view)),
   renameDevice: passOn('renameDevice', ['name', typedText(FULL_NAME_BYTES_MAX)]),
   /**
-   * Waits for a change that needs a passkey, which the person makes in the web client: `device` is removed, or a
-   * passkey or paper key changes.
+   * Waits for a change that needs a passkey, which the person makes in the web client: either `device` is removed, or a
+   * passkey or the paper key changes.
    */
   accountChange: request(
     map({ change: oneOf('device', 'passkeys') }, { device: anyId }),

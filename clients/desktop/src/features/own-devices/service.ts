@@ -1,16 +1,18 @@
-// Warns that the paper key was used, because a bot has no browser that would say so, and keeps copies out of the agent's log.
+// Warns when the paper key was used, because a bot has no browser that would show the warning. Also keeps clipboard
+// texts out of the agent's log.
 
 import { warningAbout } from '../../agent/pool-warnings.ts';
 import type { AgentDeps, Service } from '../../agent/running-features.ts';
 
-/** Nobody answers an agent that the use was their own, so the warning ends by itself. */
+/** The warning expires by itself, because a person cannot tell an agent that the use of the paper key was their own. */
 const WARNING_LIFE_MS = 7 * 24 * 3600 * 1000;
 
 const IN_PLACE_OF_COPY = '(a copy, which `rockpool paste` prints)';
 
 export function start({ platform }: AgentDeps): Service {
   return {
-    // A copy is often a password, and nothing deletes it from a log.
+    // A clipboard text is replaced in the output, because the text is often a password and would stay in a log for
+    // ever.
     markUpdate: (update) =>
       update.kind === 'entry' && update.entry.kind === 'text' && update.entry.clipboard
         ? { ...update, entry: { ...update.entry, text: IN_PLACE_OF_COPY } }

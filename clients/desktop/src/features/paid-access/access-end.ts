@@ -1,4 +1,4 @@
-// Reads the date of an end, and decides what is due at it.
+// Parses the date on which an invite's access ends, and decides what must be done on that date.
 
 import type { PoolView } from '@rockpool/client-core';
 
@@ -12,15 +12,21 @@ export interface AccessEnd {
   readonly untilMs: number;
 }
 
-/** A day lasts until its midnight in this computer's zone. Undefined if the text is no date. */
+/**
+ * Parses a day or a time. A day lasts until the following midnight in this computer's time zone. Returns undefined if
+ * the text is not a date.
+ */
 export function parseUntil(typed: string): number | undefined {
   const [, day, time = '24:00'] = DATE.exec(typed.trim()) ?? [];
   const [dayMs, timeMs] = [Date.parse(`${day}T00:00Z`), Date.parse(`${day}T${time}`)];
-  // Date.parse takes the 31st of June for the 1st of July.
+  // The day is compared with the parsed date, because Date.parse turns 31 June into 1 July.
   return timeMs > 0 && new Date(dayMs).toISOString().startsWith(`${day}`) ? timeMs : undefined;
 }
 
-/** Whoever has been made an owner stays, because that was a later decision of a person. */
+/**
+ * Returns whether to withdraw the invite, and which members to remove. A member who has been made an owner stays,
+ * because a person made that decision later.
+ */
 export function dueAt({ invite }: AccessEnd, { members, invites }: PoolView) {
   return {
     withdraws: invites.some(({ id }) => id === invite),

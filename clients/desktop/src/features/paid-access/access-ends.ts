@@ -1,4 +1,5 @@
-// The ends of invites in the agent's store. None is deleted, because this device may learn of a join at any later time.
+// Keeps the end dates of invites in the agent's store. No end date is ever deleted, because this device may learn of a
+// join at any later time.
 
 import type { StorePort } from '@rockpool/client-core';
 import { decodeCbor, encodeCbor, map, oneOf, uint } from '@rockpool/protocol';
@@ -10,7 +11,7 @@ const rowSchema = map({ v: oneOf(1), untilMs: uint() });
 export class AccessEnds {
   onChanged: (() => void) | undefined;
   readonly #store: StorePort;
-  /** By the key of their row. */
+  /** The map's keys are the keys of the rows in the store. */
   readonly #all = new Map<string, AccessEnd>();
 
   private constructor(store: StorePort) {
@@ -32,12 +33,12 @@ export class AccessEnds {
     return [...this.#all.values()];
   }
 
-  /** Whether it has not been changed since it was listed. */
+  /** Returns true if `end` has not been replaced since `all` returned it. */
   isCurrent(end: AccessEnd): boolean {
     return this.#all.get(keyOf(end)) === end;
   }
 
-  /** Resolves once it is durable. */
+  /** Stores the end date, and resolves once the write is durable. */
   async set(end: AccessEnd): Promise<void> {
     await this.#store.write([[keyOf(end), encodeCbor({ v: 1, untilMs: end.untilMs })]]);
     this.#all.set(keyOf(end), end);

@@ -1,4 +1,4 @@
-// Ends the memberships that an invite has begun, at a date that the inviting agent keeps.
+// Ends the memberships that came from an invite, on a date that the inviting agent stores.
 
 export const requests = async () => (await import('./requests.ts')).PAID_ACCESS;
 export const service = () => import('./service.ts');

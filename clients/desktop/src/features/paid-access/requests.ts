@@ -1,4 +1,5 @@
-// The requests that set and list the ends of invites, and the steps that commands and library share.
+// Defines the requests that set and list the end dates of invites, and the steps that the commands and the library
+// share.
 
 import { map, uint } from '@rockpool/protocol/shape';
 import { AGENT } from '../../agent/agent-requests.ts';
@@ -23,7 +24,10 @@ export const PAID_ACCESS = requestTable({
   ),
 });
 
-/** `choice` names a member or an invite that has an end. Resolves with that invite, and the names of all who came with it. */
+/**
+ * Changes the end date of an invite. `choice` names an invite that has an end date, or a member who joined with such an
+ * invite. Resolves with the invite and the names of all members who joined with it.
+ */
 export async function extend(
   agent: AgentConnection,
   pool: string,

@@ -1,4 +1,5 @@
-// Withdraws each invite at its end, and removes those who came with it. What falls due while the agent is off is done at its next start.
+// Withdraws each invite on its end date, and removes the members who joined with that invite. Anything that falls due
+// while the agent is off is done at the agent's next start.
 
 import { type ActionResult, Log, type Rockpool } from '@rockpool/client-core';
 import type { AgentDeps, Service } from '../../agent/running-features.ts';
@@ -12,7 +13,10 @@ declare module '../../agent/request.ts' {
   }
 }
 
-/** A timer does not count the time for which a computer sleeps. This is also the pause after a failure. */
+/**
+ * The end dates are checked at least this often, because a timer does not count the time that a computer sleeps. The
+ * same interval is the pause after a failure.
+ */
 const CHECK_MS = 60_000;
 
 export async function start({ platform, tell }: AgentDeps, rockpool: Rockpool): Promise<Service> {
@@ -25,7 +29,7 @@ export async function start({ platform, tell }: AgentDeps, rockpool: Rockpool): 
     const pool = rockpool.view().pools.find(({ id }) => id === end.pool);
     if (pool === undefined) return;
     const { withdraws, leaving } = dueAt(end, pool);
-    // The invite goes first, so that nobody comes back with it.
+    // The invite is withdrawn first, so that no removed member can rejoin with it.
     if (withdraws && accessEnds.isCurrent(end))
       check(await rockpool.withdrawInvite(end.pool, end.invite));
     for (const { userId: user, name } of leaving) {
@@ -40,7 +44,7 @@ export async function start({ platform, tell }: AgentDeps, rockpool: Rockpool): 
   };
 
   const run = async () => {
-    // Only a server can confirm this computer's clock.
+    // Memberships are ended only while online, because only a server can confirm this computer's clock.
     const isOnline = rockpool.view().server.status === 'online';
     if (isRunning || isStopped) return;
     isRunning = true;

@@ -1,4 +1,4 @@
-// Polls as programs get them, in JSON lines and from the library.
+// Describes polls as programs get them, in JSON lines and from the library.
 
 import type { Named, TextMessage } from '../../agent/pool-events.ts';
 
@@ -7,17 +7,20 @@ export interface Poll {
   readonly options: readonly {
     readonly text: string;
     readonly votes: number;
-    /** The first 40 people who have chosen it. */
+    /** The first 40 people who have chosen this option. */
     readonly voters: readonly Named[];
-    /** The agent's person has chosen it. */
+    /** True if you have chosen this option. */
     readonly isMine: boolean;
   }[];
-  /** A person may choose several options. */
+  /** True if a person may choose several options. */
   readonly isMultiple: boolean;
   readonly isClosed: boolean;
-  /** The number of people who have chosen anything. */
+  /** The number of people who have chosen at least one option. */
   readonly voterCount: number;
-  /** The newest text, if the author has edited it with 0.2.0, which knew no polls. The votes stay with the options above. */
+  /**
+   * The newest text of the message, if the author has edited it with release 0.2.0, which has no polls. The votes still
+   * refer to `options`.
+   */
   readonly editedText?: string;
 }
 
@@ -29,7 +32,7 @@ interface PollChanged extends Omit<TextMessage, 'event'> {
 
 declare module '../../agent/pool-events.ts' {
   interface MessageFacts {
-    /** Only a text can have one. */
+    /** The poll, if the message is one. Only a text message can be a poll. */
     readonly poll?: Poll;
   }
   interface ChangeEvents {

@@ -4,7 +4,7 @@ import { countInWords } from '@rockpool/client-core/for-commands';
 import type { MessageEvents } from '../../agent/message-events.ts';
 import type { Poll } from './api.ts';
 
-/** A message must fit into a frame of the control socket, however large its pool is. */
+/** The list of voters is truncated, because a message must fit into a frame of the control socket however large its pool is. */
 const VOTERS_MAX = 40;
 
 export const events: MessageEvents = {
@@ -19,7 +19,8 @@ export const events: MessageEvents = {
   },
 
   changeOf(before, now) {
-    // The view also changes when a voter gets another name, which is no event of the poll.
+    // Only the voters' ids are compared, because the view also changes when a voter is renamed, and a rename is not a
+    // poll event.
     const stateOf = ({ poll }: typeof now) =>
       JSON.stringify([
         poll?.isClosed,
@@ -39,7 +40,7 @@ export const events: MessageEvents = {
   },
 };
 
-/** Such as `closed poll, 3 have voted`. */
+/** Returns a text such as `closed poll, 3 have voted`. */
 export function stateInWords({ isClosed, isMultiple, voterCount }: Poll): string {
   const voted = voterCount === 0 ? 'no votes' : `${countInWords(voterCount, 'has', 'have')} voted`;
   return `${isClosed ? 'closed ' : ''}poll${isMultiple ? ' with several answers' : ''}, ${voted}`;

@@ -1,4 +1,5 @@
-// Asks questions on which the members vote. The engine declares the actions for programs, so polls need no requests or calls here.
+// Registers polls, in which members vote on a question. The engine declares the actions for programs, so this feature
+// needs no requests or library calls.
 
 export const commands = {
   polls: async () => (await import('./polls-command.ts')).pollsCommand,

@@ -1,4 +1,4 @@
-// `rockpool polls`: asks a question, votes, closes a poll, and shows its result.
+// Implements `rockpool polls`, which creates a poll, votes, closes a poll, and shows the result.
 
 import { command, UsageError } from '@rockpool/cli';
 import { act } from '../../agent/act.ts';
@@ -63,7 +63,7 @@ export const pollsCommand = command({
   },
 });
 
-/** People count from 1, and the engine from 0. */
+/** People number the options from 1, and the engine numbers the options from 0. */
 function readChoice(typed: string): number {
   if (/^[1-9]\d{0,2}$/.test(typed)) return Number(typed) - 1;
   throw new UsageError('rockpool polls vote takes the numbers of options, from 1');

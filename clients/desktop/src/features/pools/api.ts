@@ -1,17 +1,17 @@
-// The library's calls for pools.
+// Declares the library's calls for pools.
 
 import type { Connection, Named, ReportSummary } from '../../agent/pool-events.ts';
 import type { Choice } from '../../library/api.ts';
 
 export interface Pool extends Named {
   readonly members: number;
-  /** Other members who are online. */
+  /** The number of other members who are online. */
   readonly online: number;
-  /** Other devices that are online, including the person's own. */
+  /** The number of other devices that are online, including your own. */
   readonly devices: number;
-  /** The pool's mailbox is on. */
+  /** Set if the pool's mailbox is on. */
   readonly hasMailbox?: true;
-  /** For owners: devices that have provably broken the rules. Omitted if there are none. */
+  /** Reports about devices that have provably broken the rules. Only owners get them. Omitted if there are no reports. */
   readonly reports?: readonly ReportSummary[];
 }
 
@@ -19,33 +19,40 @@ export interface Member extends Named {
   readonly role: 'owner' | 'member';
   readonly isMe: boolean;
   readonly online: boolean;
-  /** The servers say that the account is deleted. It cannot be made an owner. */
+  /** Set if the servers say that the member's account is deleted. Such a member cannot be made an owner. */
   readonly isDeleted?: true;
-  /** An owner has silenced them. */
+  /** Set if an owner has silenced this member. */
   readonly isSilenced?: true;
-  /** The id of the invite with which they joined. */
+  /** The id of the invite with which this member joined. */
   readonly invite?: string;
-  /** How this device reaches the member's devices that are its neighbours. Omitted if there are none. */
+  /**
+   * How this device is connected to those of the member's devices that are its neighbours. Omitted if there are no such
+   * devices.
+   */
   readonly connections?: readonly Connection[];
 }
 
 export interface Invite {
   readonly id: string;
-  /** Whoever has it can join. */
+  /** The invite link. Anybody who has the link can join. */
   readonly link: string;
   readonly expiryMs: number;
 }
 
 declare module '../../library/api.ts' {
   interface Agent {
-    /** Leaves out "My devices", which other calls know as `me`. */
+    /** Returns your pools, except "My devices", which other calls accept as `me`. */
     pools(): Promise<Pool[]>;
     members(pool: Choice): Promise<Member[]>;
-    /** The private chat with a member of this pool, which is made if there is none. They learn of it with its first message. */
+    /**
+     * Returns your private chat with a member of this pool, and creates the chat if it does not exist. The member
+     * learns of a new chat with its first message.
+     */
     startChat(pool: Choice, member: Choice): Promise<Named>;
     /**
-     * For owners. The link admits one person, or `people`, for 7 days, or up to 30 `days`. With `until`, a day such as `2027-06-30` or a time
-     * in ISO 8601, this agent removes them after it.
+     * Creates an invite link (owners only). The link admits `people` people (default: 1) for `days` days (default: 7,
+     * at most 30). With `until`, a day such as `2027-06-30` or a time in ISO 8601, this agent removes the invited
+     * people after that date.
      */
     invite(
       pool: Choice,
@@ -55,17 +62,23 @@ declare module '../../library/api.ts' {
         readonly until?: string | undefined;
       },
     ): Promise<Invite>;
-    /** Gives another `until` to an invite that has one, or to the invite with which this member came. */
+    /** Changes the `until` of an invite that has such a date, or of the invite with which the given member joined. */
     extend(pool: Choice, memberOrInvite: Choice, until: string): Promise<void>;
-    /** For owners. Makes the link of an invite useless. */
+    /** Withdraws an invite, so that its link no longer works (owners only). */
     withdraw(pool: Choice, invite: Choice): Promise<void>;
-    /** For owners. The member gets nothing new, and keeps what they have. Open invites stay valid. `withMessages` deletes their texts and files for everybody. */
+    /**
+     * Removes a member (owners only). The member gets nothing new, but keeps what they already have. Open invites stay
+     * valid. `withMessages` deletes the member's texts and files for everybody.
+     */
     remove(
       pool: Choice,
       member: Choice,
       options?: { readonly withMessages?: boolean | undefined },
     ): Promise<void>;
-    /** For owners. The member only reads, votes, and whispers to owners, until this is called with `false`. */
+    /**
+     * Silences a member (owners only). The member can only read, vote, and whisper to owners, until you call `silence`
+     * with `false`.
+     */
     silence(pool: Choice, member: Choice, isSilenced?: boolean): Promise<void>;
   }
 }

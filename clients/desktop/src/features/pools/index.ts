@@ -1,4 +1,4 @@
-// Makes, joins and changes pools, and tells owners of reports.
+// Creates, joins and changes pools, and notifies owners of reports about devices that broke the rules.
 
 export const commands = {
   pools: async () => (await import('./pools-command.ts')).poolsCommand,

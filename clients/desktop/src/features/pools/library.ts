@@ -1,3 +1,5 @@
+// Implements the library's calls for pools, members and invites.
+
 import { INVITE_DAYS_MAX, INVITE_USES_MAX } from '@rockpool/protocol';
 import { AGENT } from '../../agent/agent-requests.ts';
 import type { Agent } from '../../library/api.ts';

@@ -1,4 +1,5 @@
-// Describes paths through members, reports, and the cost of leaving. The names in these texts come from other people.
+// Builds the texts about connections to members, about reports, and about what leaving a pool would lose. The names in
+// these texts come from other people.
 
 import type { StorageUse } from '@rockpool/client-core';
 import { bytesInWords, countInWords, deviceInWords } from '@rockpool/client-core/for-commands';
@@ -21,13 +22,13 @@ const FAULTS: Readonly<Record<ReportSummary['kind'], string>> = {
     'has signed a message in the name of another device, so it runs a changed program. Nobody was shown that message.',
 };
 
-/** The cells of a table: the device, and how it is reached. */
+/** Returns a table row with the device and how the device is reached. */
 export function connectionRow({ device, path, through, roundTripMs }: Connection): string[] {
   const way = through === undefined ? PATHS[path] : `connected through ${deviceInWords(through)}`;
   return [deviceInWords(device), roundTripMs === undefined ? way : `${way}, ${roundTripMs} ms`];
 }
 
-/** What the device has done, and the commands that this person can use. */
+/** Describes what the reported device has done, and lists the commands with which the person can respond. */
 export function faultInWords(pool: Named, report: ReportSummary): string {
   const { kind, from, device, deviceName = shortId(device), isMine, isRemovable } = report;
   const who = isMine ? 'Your device' : `A device of ${from.name}`;

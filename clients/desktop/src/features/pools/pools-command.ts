@@ -1,4 +1,4 @@
-// `rockpool pools`: lists the pools that other commands accept for --to and --from, and changes them.
+// Implements `rockpool pools`, which changes pools and lists the pools that other commands accept for --to and --from.
 
 import { type CommandContext, command, UsageError } from '@rockpool/cli';
 import { countInWords } from '@rockpool/client-core/for-commands';
@@ -183,16 +183,16 @@ interface PoolOptions extends AgentOptions {
 
 interface Use {
   readonly agent: AgentConnection;
-  /** The address of the account's server. */
+  /** This is the origin of the account's server. */
   readonly server: string | undefined;
   readonly terminal: CommandContext['terminal'];
   readonly signal: AbortSignal;
 }
 
 interface PoolAction {
-  /** The names of its arguments. One in brackets may be left out. */
+  /** Lists the names of the action's arguments. A name in brackets is optional. */
   readonly takes: readonly string[];
-  /** Throws UsageError if the arguments are wrong. Returns what to do with the agent. */
+  /** Returns the function that runs the action against the agent. Throws UsageError if the arguments are wrong. */
   prepare(given: readonly string[], options: PoolOptions): (use: Use) => Promise<void>;
 }
 
@@ -202,7 +202,7 @@ const REPORTED_WORDS = {
   all: 'there are reports about ',
 };
 
-/** An action on the pool that the first argument names. */
+/** Builds an action whose first argument names a pool. */
 function inPool(
   takes: readonly string[],
   run: (use: Use, pool: PoolSummary, other: string, options: PoolOptions) => Promise<void>,
@@ -438,7 +438,7 @@ async function keepOnServer(use: Use, { id, name }: Named, options: PoolOptions)
   report(use, options, { event: 'keptOnServer', id, name }, text);
 }
 
-/** Resolves to false if the servers have no mailbox. */
+/** Prints how to turn the pool's mailbox on. Resolves to false, and prints nothing, if the servers have no mailbox. */
 async function mentionMailbox({ agent, terminal }: Use, pool: string): Promise<boolean> {
   const state = await agent.request(MAILBOX.mailbox, { pool });
   if (state.server === undefined) return false;
@@ -455,7 +455,7 @@ async function mentionServerAnchor({ agent, terminal }: Use, pool: string): Prom
   );
 }
 
-/** The part of the link that joins a pool. A link names its server. */
+/** Returns the fragment of an invite link. Rejects if the link's origin is not the account's server. */
 async function inviteOf(link: string, server: string | undefined): Promise<string> {
   const url = URL.parse(link.trim());
   if (url === null || url.hash === '') throw new UsageError('give the whole invite link');

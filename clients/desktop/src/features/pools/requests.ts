@@ -1,4 +1,4 @@
-// The requests that make and change pools.
+// Defines the requests that create and change pools.
 
 import { INVITE_DAYS_MAX, INVITE_USES_MAX, POOL_NAME_BYTES_MAX } from '@rockpool/protocol/limits';
 import { map, oneOf, uint } from '@rockpool/protocol/shape';
@@ -19,7 +19,7 @@ const poolName = typedText(POOL_NAME_BYTES_MAX);
 
 export const POOLS = requestTable({
   newPool: passOn('createPool', ['name', poolName]),
-  /** `invite` is the fragment of the link. */
+  /** `invite` is the fragment of the invite link. */
   join: passOn('acceptInvite', ['invite', typedText(URL_CHARACTERS_MAX)]),
   renamePool: passOn('renamePool', ['pool', anyId], ['name', poolName]),
   invite: request(
@@ -37,7 +37,7 @@ export const POOLS = requestTable({
   silence: passOn('setSilenced', ['pool', anyId], ['user', anyId], ['isSilenced', flag]),
   keep: passOn('keepPool', ['pool', anyId], ['isKept', flag]),
   startChat: passOn('startChat', ['pool', anyId], ['user', anyId]),
-  /** Returns whether the server's always-on device offers itself. */
+  /** Returns true if the server's operator offers an always-on device. */
   hasServerAnchor: request(noInput, (_, { rockpool }) => rockpool.hasServerAnchor()),
   addServerAnchor: passOn('addServerAnchor', ['pool', anyId]),
   /** Dismisses the reports about the devices of this member. */

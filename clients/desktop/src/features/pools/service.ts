@@ -1,4 +1,4 @@
-// Tells an owner of each report once while the agent runs.
+// Notifies an owner of each report, once per run of the agent.
 
 import type { ClientView } from '@rockpool/client-core';
 import { reportsOf } from '../../agent/pool-facts.ts';
@@ -6,7 +6,7 @@ import type { AgentDeps, Service } from '../../agent/running-features.ts';
 import { faultInWords } from './pool-words.ts';
 
 export function start({ tell }: Pick<AgentDeps, 'tell'>): Service {
-  /** The reports of the last view, as `pool/report`. */
+  /** The set has the reports of the previous view, as `pool/report`. */
   let known = new Set<string>();
   const onView = ({ pools }: ClientView) => {
     const before = known;

@@ -1,4 +1,4 @@
-// Shows and limits what this device passes on between other members.
+// Shows and limits how much this device relays between other members.
 
 export const commands = {
   relaying: async () => (await import('./relaying-command.ts')).relayingCommand,

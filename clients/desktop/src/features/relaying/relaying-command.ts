@@ -1,4 +1,4 @@
-// `rockpool relaying`: shows what this device relays for other members, and sets its quota.
+// Implements `rockpool relaying`, which shows what this device relays for other members, and sets the quota.
 
 import { command, parseSize, UsageError } from '@rockpool/cli';
 import { bytesInWords, deviceInWords } from '@rockpool/client-core/for-commands';
@@ -36,7 +36,7 @@ export const relayingCommand = command({
   },
 });
 
-/** `none` is refused: for the other sizes it means no limit, and here it reads like the opposite. */
+/** The word `none` is refused, because it means no limit for other size options but would read as the opposite here. */
 function readQuota(typed: string): number {
   const bytes = ['off', 'no', '0'].includes(typed.trim().toLowerCase()) ? 0 : parseSize(typed);
   if (bytes !== undefined) return bytes;

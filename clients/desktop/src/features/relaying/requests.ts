@@ -1,4 +1,4 @@
-// The request of `rockpool relaying`.
+// Defines the request of `rockpool relaying`.
 
 import type { ClientView, Relaying } from '@rockpool/client-core';
 import { findMemberDevice } from '@rockpool/client-core/for-commands';
@@ -9,7 +9,7 @@ import { request, requestTable, unwrap } from '../../agent/request.ts';
 
 export interface RelayingSummary {
   readonly bytesPerDay: number;
-  /** What was relayed since the day began in UTC. */
+  /** Counts the bytes relayed since midnight UTC. */
   readonly usedBytes: number;
   readonly resetMs: number;
   readonly pause?: 'off' | 'usedUp' | 'metered' | 'battery';
@@ -20,7 +20,7 @@ export interface RelayingSummary {
 }
 
 export const RELAYING = requestTable({
-  /** Sets the quota first, if one is given. */
+  /** Returns the state of relaying. If `bytesPerDay` is given, the quota is set first. */
   relaying: request(
     map({}, { bytesPerDay: uint() }),
     async ({ bytesPerDay }, { rockpool, view }) => {

@@ -1,4 +1,4 @@
-// The types of `agent.folders`. docs/using/shared-folders.md explains them.
+// Declares the types of `agent.folders`, which docs/using/shared-folders.md explains.
 
 import type { Choice } from '../../library/api.ts';
 import type {
@@ -27,14 +27,14 @@ export interface FolderStatus {
 }
 
 export interface ShareFolderOptions {
-  /** Default: "My devices". */
+  /** The pool in which the folder is shared. Default: "My devices". */
   readonly pool?: Choice | undefined;
   readonly name?: string | undefined;
-  /** Who may write beside this person. Default: all members. */
+  /** The members who may write besides you. Default: all members. */
   readonly writers?: readonly Choice[] | undefined;
-  /** Whether the pool's backup keeps the folder. Default: true, if the pool has one. */
+  /** Whether the pool's backup keeps the folder. Default: true, if the pool has a backup. */
   readonly backup?: boolean | undefined;
-  /** Whether it leaves out `.git` and what its `.gitignore` files name. Default: true. */
+  /** Whether the folder excludes `.git` and everything that its `.gitignore` files match. Default: true. */
   readonly gitignore?: boolean | undefined;
   readonly binBytes?: number | undefined;
 }
@@ -50,13 +50,16 @@ export interface JoinFolderOptions {
 export interface RestoreOptions {
   /** A version number that `versions` returns. */
   readonly version?: number | undefined;
-  /** Makes the path as it was at this time, on all devices. */
+  /** Restores the path to its state at this time, on all devices. */
   readonly asOf?: Date | undefined;
   /** With `asOf`, the call only lists what it would change. */
   readonly dryRun?: boolean | undefined;
 }
 
-/** The calls do what the `rockpool folders` commands of the same name do. A `path` is inside the folder; the default is all of it. */
+/**
+ * Each call does what the `rockpool folders` command of the same name does. A `path` is relative to the folder, and
+ * defaults to the whole folder.
+ */
 export interface Folders {
   list(): Promise<SharedFolder[]>;
   share(directory: string, options?: ShareFolderOptions): Promise<SharedFolder>;
@@ -67,7 +70,7 @@ export interface Folders {
   wait(folder: Choice, options?: Waiting): Promise<FolderStatus>;
   get(folder: Choice, path?: string, options?: Waiting): Promise<FolderStatus>;
   free(folder: Choice, path: string): Promise<FreedFiles>;
-  /** The oldest first. Without `since`, all that the devices remember. */
+  /** Returns the changes to files, oldest first. Without `since`, returns all changes that the devices remember. */
   changes(
     folder: Choice,
     path?: string,
@@ -88,15 +91,15 @@ export interface Folders {
     settings: { readonly binBytes?: number | undefined; readonly backup?: boolean | undefined },
   ): Promise<FolderStatus>;
   leave(folder: Choice): Promise<void>;
-  /** Ends a folder that only the backup has. Only the person who started it or an owner may. */
+  /** Ends a folder that only the backup has. Only an owner or the person who started the folder may end it. */
   end(folder: Choice): Promise<void>;
-  /** Undoes `end`, for 30 days. */
+  /** Undoes `end`, which is possible for 30 days. */
   bringBack(folder: Choice): Promise<void>;
 }
 
 declare module '../../library/api.ts' {
   interface Agent {
-    /** Shared folders. */
+    /** The calls for shared folders. */
     readonly folders: Folders;
   }
 }

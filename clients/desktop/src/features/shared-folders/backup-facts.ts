@@ -1,4 +1,4 @@
-// What the pool's backup means for a shared folder.
+// Answers questions about a shared folder's state in the pool's backup.
 
 import type { FolderMail } from '@rockpool/client-core/folders';
 import type { FolderHere } from '@rockpool/client-core/window';
@@ -7,7 +7,7 @@ import type { Folder } from './folder.ts';
 import type { BackupFit } from './folder-rows.ts';
 import type { OfferedFolder, SharedFolders } from './shared-folders.ts';
 
-/** Undefined unless the backup keeps the folder. */
+/** Returns undefined unless the pool's backup keeps the folder. */
 export function backupOf(folders: SharedFolders, folder: Folder): ComputerBackup | undefined {
   const backup = folders.bundlesOf(folder)?.backup;
   return backup?.isOn && isInBackup(folders, folder.settings) ? backup : undefined;
@@ -21,24 +21,30 @@ export function isInBackup(
   return mail?.records.isBackedUp(id) === true && hasBackup(mail);
 }
 
-/** False also if an owner has paused the backup, or the operator has ended it. */
+/** Returns false if the backup is off, and also if an owner has paused the backup or the operator has ended it. */
 function hasBackup({ backup, openPool }: FolderMail): boolean {
   return backup.isOn && !['paused', 'absent'].includes(openPool.view().backup?.error ?? '');
 }
 
-/** Whether this device has all changes of the backup. Undefined unless that keeps the folder. */
+/**
+ * Returns how far this device has read the folder's changes from the backup, or undefined if the backup does not keep
+ * the folder.
+ */
 export function readingOf(folders: SharedFolders, folder: Folder) {
   if (!isInBackup(folders, folder.settings)) return undefined;
   const state = backupOf(folders, folder)?.state();
   return state?.error === 'unreachable' ? 'unreachable' : (state?.reading ?? 'coming');
 }
 
-/** Whether an empty device would find all that this one shares. */
+/** Returns true if a new device would find in the backup everything that this device shares. */
 export function isAllInBackup(folders: SharedFolders, folder: Folder): boolean {
   return readingOf(folders, folder) === 'done' && backupOf(folders, folder)?.lacked()?.size === 0;
 }
 
-/** [FOLD-23] What this person may say about the backup. `asked`: they have shared the folder, and nobody has chosen yet. */
+/**
+ * [FOLD-23] Returns whether this person may choose if the backup keeps the folder. `asked` means that this person has
+ * shared the folder and nobody has chosen yet.
+ */
 export function backupChoiceOf(folders: SharedFolders, folder: Folder): FolderHere['backupChoice'] {
   const { settings, context } = folder;
   const mail = folders.mailOf(settings.pool);
@@ -47,13 +53,14 @@ export function backupChoiceOf(folders: SharedFolders, folder: Folder): FolderHe
   if (!records.mayBackUp(settings.id)) return 'notTheirs';
   const mayEnd = records.mayEnd(settings.id, settings.definition);
   if (records.backupOf(settings.id) && !mayEnd) return undefined;
-  // The answer may be among the records that are still to come.
+  // The choice counts as open only once the backup is read, because the answer may be in records that have not arrived
+  // yet.
   const isOpen =
     backup.isRead && !folder.isBeingShared && records.backupOf(settings.id) === undefined;
   return isOpen && mayEnd && records.sharerOf(settings.id) === openPool.userId ? 'asked' : 'theirs';
 }
 
-/** Undefined if the servers do not tell their room. */
+/** Returns undefined if the servers do not report their free space. */
 export async function backupFit(
   folders: SharedFolders,
   pool: string,

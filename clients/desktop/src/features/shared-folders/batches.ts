@@ -1,5 +1,5 @@
-// The signed batches of a shared folder. Of those that the index needs, only a summary is in memory. Replaced ones stay in the store
-// for a while, as the folder's history.
+// Stores the signed batches of a shared folder. For the batches that the index needs, only a summary is kept in memory.
+// Replaced batches stay in the store for a while, as the folder's history.
 
 import { decoded } from '@rockpool/client-core/folders';
 import { type Bytes, toHex } from '@rockpool/protocol';
@@ -13,7 +13,7 @@ import type { Rows } from './rows.ts';
 const [CURRENT, REPLACED, TIMES] = ['b/', 'r/', 't/'];
 export const BATCH_ROWS = [CURRENT, REPLACED, TIMES];
 
-/** A batch has no field for a time. `madeMs` is the earliest time at which a device is known to have had it. */
+/** A batch has no time field. `madeMs` is the earliest time at which any device is known to have had the batch. */
 export interface Times {
   readonly madeMs: number;
   readonly replacedMs?: number | undefined;
@@ -26,18 +26,18 @@ export interface ReplacedBatch extends Times {
 
 export interface Summary {
   readonly size: number;
-  /** The device (hex) that signed the batch. */
+  /** This is the id, in hex, of the device that signed the batch. */
   readonly author: string;
 }
 
-/** Numbers the batches of all folders, so that a folder that is left and joined again repeats no number. */
+/** One counter numbers the batches of all folders, so that a folder that is left and joined again repeats no number. */
 let lastSeq = 1;
 
 export class Batches {
-  /** The number of the batch that came last. */
+  /** This is the sequence number of the most recently added batch. */
   newestSeq = 0;
   readonly #rows: Rows;
-  /** By id, with rising `seq`. */
+  /** The map's keys are batch ids, and the entries are in order of rising `seq`. */
   readonly #current = new Map<string, Summary & { seq: number; madeMs: number }>();
   #storedSeq = 0;
 
@@ -45,7 +45,7 @@ export class Batches {
     this.#rows = rows;
   }
 
-  /** Yields the current batches from the store. Those that 0.2.0 stored have no time. */
+  /** Yields the current batches from the store. Batches stored by release 0.2.0 have no time. */
   async *stored(): AsyncGenerator<{ bytes: Bytes; madeMs: number | undefined }> {
     const times = new Map(await this.#rows.listJson(TIMES, timesSchema));
     for (const [id, bytes] of await this.#rows.list(CURRENT)) {
@@ -53,7 +53,7 @@ export class Batches {
     }
   }
 
-  /** Takes these as the current batches, without reading them. */
+  /** Registers the given ids as the current batches, without reading the batches themselves. */
   async load(ids: Iterable<string>): Promise<void> {
     const times = new Map(await this.#rows.listJson(TIMES, timesSchema));
     for (const id of ids) {
@@ -75,7 +75,7 @@ export class Batches {
     return this.has(id) ? this.#rows.require(CURRENT + id) : undefined;
   }
 
-  /** It is the same object while the batch is current. */
+  /** Returns the same object for as long as the batch is current. */
   summaryOf(id: string): Summary | undefined {
     return this.#current.get(id);
   }
@@ -92,19 +92,19 @@ export class Batches {
     return (this.#current.get(id)?.seq ?? Infinity) <= this.#storedSeq;
   }
 
-  /** The device (hex) that signed the batch. */
+  /** Returns the id, in hex, of the device that signed the batch. */
   authorOf(id: string | undefined): string | undefined {
     return this.#current.get(id ?? '')?.author || undefined;
   }
 
-  /** `unused` lists the batches that the index no longer needs. It may include the batch that is being added. */
+  /** `unused` lists the batches that the index no longer needs, and may include the batch that is being added. */
   add(id: string, bytes: Bytes, unused: readonly string[], times: Times & { isStored?: boolean }) {
     const { madeMs, replacedMs = madeMs, isStored } = times;
     const [read, size] = [readFolderBatch(bytes), bytes.length];
     const author = read.ok ? toHex(read.value.author) : '';
     this.#current.set(id, { size, author, seq: ++lastSeq, madeMs });
     if (!unused.includes(id)) this.newestSeq = lastSeq;
-    // The caller's bytes may be a part of a buffer that it uses again.
+    // The bytes are copied, because they may be a view of a buffer that the caller reuses.
     if (!isStored) this.#rows.put(CURRENT + id, new Uint8Array(bytes));
     this.#rows.putJson(TIMES + id, { madeMs, size, author });
     for (const old of unused) {
@@ -125,7 +125,10 @@ export class Batches {
     this.#rows.putJson(TIMES + id, { madeMs, size: batch.size, author: batch.author });
   }
 
-  /** Returns the function to call once the batches that are here now are stored. */
+  /**
+   * Returns a function that marks all batches added so far as stored. The caller must call that function once the save
+   * has finished.
+   */
   beginSaving(): () => void {
     const seq = lastSeq;
     return () => {
@@ -133,7 +136,10 @@ export class Batches {
     };
   }
 
-  /** Only stored batches are listed: a device that forgot one of its own would use its counters again. */
+  /**
+   * Lists only stored batches, because a device that lost one of its own batches after announcing it would reuse that
+   * batch's counters.
+   */
   list(after: number, max: number) {
     const [ids, times]: [string[], number[]] = [[], []];
     for (const [id, { seq, madeMs }] of this.#current) {
@@ -146,7 +152,7 @@ export class Batches {
     return { ids, times, upTo: this.#storedSeq, isCut: false };
   }
 
-  /** The replaced batches. Those that have not been written to the store yet are missing. */
+  /** Returns the replaced batches, except those that have not been written to the store yet. */
   async replaced(): Promise<ReadonlyMap<string, ReplacedBatch>> {
     const times = new Map(await this.#rows.listJson(TIMES, timesSchema));
     const rows = (await this.#rows.list(REPLACED)).map(([id, bytes]) => {
@@ -156,7 +162,7 @@ export class Batches {
     return new Map(rows);
   }
 
-  /** All batches, the oldest first. Those that are replaced but not stored yet are missing. */
+  /** Returns all batches, oldest first, except replaced batches that have not been written to the store yet. */
   async history(stop = new AbortController().signal): Promise<readonly DatedBatch[]> {
     const current = Array.from(this.#current, ([id, { madeMs }]) => {
       return [id, { madeMs, bytes: this.#rows.require(CURRENT + id) }] as const;
@@ -179,7 +185,8 @@ export class Batches {
     for (const [id, { replacedMs, size = 0 }] of replaced.sort(
       (a, b) => lifeOf(b[1]) - lifeOf(a[1]),
     )) {
-      // The batch was replaced while the rows were read, or by 0.2.0, which does not update this row.
+      // A row has no `replacedMs` if the batch was replaced while the rows were being read, or by release 0.2.0, which
+      // does not update the row.
       if (replacedMs === undefined) continue;
       const isYoung = nowMs === undefined || nowMs - replacedMs < BIN_DAYS * DAY_MS;
       if (isYoung) [count, bytes] = [count + 1, bytes + size];

@@ -17,11 +17,14 @@ export const BIN_ROWS = 'n/';
 
 export interface BinnedFile {
   readonly path: string;
-  /** When it was put into the bin, in milliseconds. */
+  /** The version is the time at which the file was put into the bin, in milliseconds. */
   readonly version: number;
   readonly size: number;
   readonly modifiedMs: number;
-  /** The content's hash. It is known only for files that were shared, and not if 0.2.0 put the file here. */
+  /**
+   * This is the hash of the content. The hash is unknown if the file was never shared, or if release 0.2.0 put the file
+   * into the bin.
+   */
   readonly data?: string | undefined;
   readonly hashes?: string | undefined;
 }
@@ -43,7 +46,7 @@ export class Bin {
   readonly #tree: Tree;
   readonly #ledger: Ledger;
   readonly #clock: BinClock;
-  /** By their place in the bin. */
+  /** The map's keys are the files' paths in the bin. */
   readonly #files = new Map<string, BinnedFile>();
   readonly #byData = new Map<string, Set<BinnedFile>>();
   #isRead = false;
@@ -56,7 +59,7 @@ export class Bin {
     this.#clock = clock;
   }
 
-  /** The size of the bin as it counts against the limit: each file counts as at least `BINNED_BYTES_MIN`. */
+  /** Returns the size of the bin as counted against its limit. Each file counts as at least `BINNED_BYTES_MIN`. */
   get bytes(): number {
     return this.#bytes;
   }
@@ -66,7 +69,7 @@ export class Bin {
     this.#version = Math.max(Math.floor(this.#clock.nowMs()), this.#version + 1);
   }
 
-  /** Moves the file, or its copy at `from`, into the bin, and returns its entry there. */
+  /** Moves the file, or its copy at `from`, into the bin, and returns the bin's entry for the file. */
   add(path: string, facts: Omit<BinnedFile, 'path' | 'version'>, from = path): BinnedFile {
     const file = { ...facts, path, version: this.#version };
     this.#tree.makeFolders(parentOf(binPathOf(file)));
@@ -85,7 +88,7 @@ export class Bin {
     this.#ledger.rows.put(rowOf(file), undefined);
   }
 
-  /** Finds a file by its hash. It checks the disk, because a person or a restored backup may have emptied the bin. */
+  /** Finds a file by its hash. The disk is checked too, because a person or a restored backup may have emptied the bin. */
   find(data: string): BinnedFile | undefined {
     const isThere = (file: BinnedFile) => {
       try {
@@ -98,18 +101,18 @@ export class Bin {
     return this.#byData.get(data)?.values().find(isThere);
   }
 
-  /** Whether this content has come in moments ago, so that another copy would hardly stay longer. */
+  /** Returns true if the bin received this content only moments ago, so that a second copy would hardly be kept any longer. */
   hasJustGot(data: string): boolean {
     const sinceMs = this.#clock.nowMs() - BIN_WATCH_MS;
     return (this.find(data)?.version ?? 0) > sinceMs;
   }
 
-  /** Reads the bin once. */
+  /** Reads the bin from disk, unless the bin has been read already. */
   async load(stop: AbortSignal): Promise<void> {
     if (!this.#isRead) await this.list('', stop);
   }
 
-  /** Lists the files, newest first. It reads the bin's directory, because a person may have deleted something there. */
+  /** Lists the files, newest first. The bin's directory is read each time, because a person may have deleted something there. */
   async list(top: string, stop: AbortSignal): Promise<readonly BinnedFile[]> {
     const stored = this.#isRead ? [] : await this.#ledger.rows.listJson(BIN_ROWS, binnedSchema);
     for (const [, file] of stored) if (!this.#files.has(binPathOf(file))) this.#remember(file);
@@ -132,7 +135,10 @@ export class Bin {
     return [...found.values()].filter(({ path }) => isWithin(path, top)).reverse();
   }
 
-  /** Whether a program has written to the file since it was put into the bin. Allows for times rounded by copying the bin. */
+  /**
+   * Returns true if a program has written to the file since the file was put into the bin. The check tolerates times
+   * that were rounded when the bin was copied.
+   */
   hasChanged(file: BinnedFile): boolean {
     const stat = this.#tree.stat(binPathOf(file));
     if (stat === undefined) return false;
@@ -146,15 +152,18 @@ export class Bin {
     return [...this.#files.values().filter(({ version }) => version > sinceMs)];
   }
 
-  /** How many more bytes fit into the bin. Only files of these worths count, because the others are dropped first. */
+  /**
+   * Returns how many more bytes fit into the bin. Only files whose `Worth` is in `worths` count as using space, because
+   * the other files are deleted first.
+   */
   spaceBytes(limitBytes: number, worths: readonly Worth[] = ['last']): number {
     const kept = this.#weighed().filter(({ worth }) => worths.includes(worth));
     return kept.reduce((freeBytes, { bytes }) => freeBytes - bytes, limitBytes);
   }
 
   /**
-   * [FOLD-15] Deletes what is too old, and what is beyond the limit. What came within the last `keptMs` stays, since a rename may
-   * need it. Returns the worth of each file that has left early.
+   * [FOLD-15] Deletes files that are too old or that exceed the size limit. Files added within the last `keptMs` stay,
+   * because a rename may need them. Returns the `Worth` of each file that was deleted early.
    */
   async prune(limitBytes: number, keptMs: number, stop: AbortSignal): Promise<readonly Worth[]> {
     await this.load(stop);

@@ -14,7 +14,10 @@ export function sha256(data: Uint8Array): string {
 
 let scratch = Buffer.alloc(0);
 
-/** The result is valid until the next call. It is shorter than the block if the file has shrunk. */
+/**
+ * Returns a view of a shared buffer, which is valid until the next call. The view is shorter than the block if the file
+ * has shrunk.
+ */
 export function readBlock(file: number, size: number, block: number): Buffer {
   const length = lengthOf(size, block);
   if (scratch.length < length) scratch = Buffer.allocUnsafeSlow(blockBytesOf(size));
@@ -23,12 +26,13 @@ export function readBlock(file: number, size: number, block: number): Buffer {
 
 export interface Hashed {
   readonly data: string;
-  /** The hashes of the blocks, in hex. Omitted if the file has only one block. */
+  /** The string has the concatenated hashes of the blocks, in hex. The field is omitted if the file has only one block. */
   readonly hashes?: string;
 }
 
 export async function hashFile(file: number, size: number, stop: AbortSignal): Promise<Hashed> {
-  // A read of a file that OneDrive or iCloud keeps online waits for its download, which must not hold up the agent.
+  // The first read is asynchronous, because reading a file that OneDrive or iCloud keeps online waits for the download,
+  // which must not block the agent.
   if (HAS_ONLINE_FILES) await promisify(read)(file, Buffer.alloc(1), 0, 1, 0);
   const all = [];
   for (let block = 0; block < blockCountOf(size); block++) {

@@ -1,5 +1,6 @@
-// Answers the requests of one device: batches first, then the beginnings of files, so that small files pass large ones,
-// then further blocks. All of it leaves through `send`. Small parts share a frame.
+// Answers one device's requests for batches and file content. Batches go first, then the first chunks of files, so that
+// small files overtake large files, then further blocks. All data goes out through `send`, and small chunks share a
+// frame.
 
 import { type ProgramTopicDeps, Sender, type TransferLimitPort } from '@rockpool/client-core';
 import { BLOCK_FRAME_PAYLOAD_BYTES, type Bytes } from '@rockpool/protocol';
@@ -18,7 +19,7 @@ type Connection = Pick<AnswersDeps['files'], 'sendBulk' | 'bulkOpen' | 'bulkBuff
 export interface AnswersDeps {
   readonly files: ReturnType<ProgramTopicDeps['files']>;
   readonly limits: TransferLimitPort | undefined;
-  /** The result need only be valid until the next call. */
+  /** The returned bytes need only be valid until the next call. */
   read(folder: Bytes, hash: Bytes, chunk: number): Bytes | undefined;
 }
 
@@ -29,7 +30,7 @@ interface Answer {
 }
 
 const NOTHING = new Uint8Array(0);
-/** Shared by all devices: a connection copies what it is given. */
+/** One buffer serves all devices, because a connection copies the bytes that it is given. */
 const frame = new Uint8Array(BLOCK_FRAME_PAYLOAD_BYTES);
 frame.set(FOLDER_PIECES_MARK);
 
@@ -38,7 +39,7 @@ export class ChunkAnswers {
   readonly #batches: Asked[] = [];
   readonly #beginnings: Asked[] = [];
   readonly #further: Asked[] = [];
-  /** The rest of an answer that the bandwidth limit has interrupted. */
+  /** This is the remainder of an answer that the bandwidth limit has interrupted. */
   #held: Answer | undefined;
   #filled = FOLDER_PIECES_MARK.length;
   #isSending = false;
@@ -63,7 +64,7 @@ export class ChunkAnswers {
     this.#held = undefined;
   }
 
-  /** Sends as much as the connection takes and the limits allow. */
+  /** Sends as much as the connection accepts and the limits allow. */
   send(): void {
     if (this.#isSending) return;
     this.#isSending = true;
@@ -85,7 +86,7 @@ export class ChunkAnswers {
     this.#isSending = false;
   }
 
-  /** False if nothing more can be sent now. */
+  /** Sends the next answer. Returns false if nothing more can be sent at the moment. */
   #sendNext(via: Connection, sender: Sender): boolean {
     const batch = this.#batches.shift();
     if (batch !== undefined) return this.#write(via, this.#answerTo(batch)) === undefined;
@@ -94,7 +95,7 @@ export class ChunkAnswers {
     const answer = asked === undefined ? this.#held : this.#answerTo(asked);
     if (answer === undefined) return false;
     const rest = this.#write(via, answer, sender);
-    // What was read is valid only until the next reading.
+    // The content is copied, because the result of `read` is valid only until the next read.
     this.#held = rest && asked ? { ...rest, content: Buffer.from(rest.content) } : rest;
     return rest === undefined;
   }
@@ -103,7 +104,10 @@ export class ChunkAnswers {
     return { request, content: this.#deps.read(...names) ?? NOTHING, offset: 0 };
   }
 
-  /** Returns the rest of the answer if the sender's limits hold it back. Batches have no sender, because no limit applies to them. */
+  /**
+   * Writes an answer, and returns its remainder if the limits of `sender` interrupt the write. Batches are written
+   * without a `sender`, because no limit applies to batches.
+   */
   #write(via: Connection, answer: Answer, sender?: Sender): Answer | undefined {
     const { request, content } = answer;
     let { offset } = answer;

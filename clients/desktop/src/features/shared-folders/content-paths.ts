@@ -1,5 +1,6 @@
-// The paths of a folder's held files, by the beginning of their hash. Hashes lie anywhere in a sorted map, so that each new file would
-// rewrite a page. One path of a hash therefore has a row of its own, and only the others are in a map.
+// Maps a prefix of a content hash to the paths of the folder's stored files. Hashes are spread evenly over a sorted
+// map, so each new file would rewrite a page. The first path of a hash therefore has its own row, and only further
+// paths are in a sorted map.
 
 import { pathSchema } from './row-schemas.ts';
 import type { Rows } from './rows.ts';
@@ -17,7 +18,7 @@ export class ContentPaths {
     this.#twins = twins;
   }
 
-  /** The caller must compare the whole hash. */
+  /** Yields the paths whose hash has the same prefix as `data`. The caller must compare the whole hash. */
   *of(data: string): Generator<string> {
     const key = keyOf(data);
     const first = this.#rows.getJson(key, pathSchema);
@@ -25,7 +26,7 @@ export class ContentPaths {
     for (const it of this.#twins.keys(`${key} `)) yield it.slice(key.length + 1);
   }
 
-  /** For a path that is not listed. */
+  /** The caller must ensure that the path is not listed yet. */
   add(data: string, path: string): void {
     const key = keyOf(data);
     if (this.#rows.get(key) === undefined) this.#rows.putJson(key, path);

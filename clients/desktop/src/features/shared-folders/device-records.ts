@@ -1,4 +1,4 @@
-// What this device remembers about the progress of a folder's other devices.
+// Stores what this device knows about the sync progress of a folder's other devices.
 
 import type { Ledger } from './ledger.ts';
 import { PROGRESS_SAVE_MS } from './limits.ts';
@@ -11,18 +11,18 @@ export interface Lacked {
   readonly bytes: number;
 }
 
-/** What another device lacked at a moment when it had the same index as this device. */
+/** Describes what another device lacked at a moment when that device had the same index as this device. */
 export interface DeviceRecord extends Lacked {
   readonly atMs: number;
-  /** This device's generation then. */
+  /** This is the generation that this device had at `atMs`. */
   readonly generation: number;
-  /** When it last lacked nothing. */
+  /** This is the last time at which the other device lacked nothing. */
   readonly inStepMs?: number | undefined;
 }
 
 export class DeviceRecords {
   readonly #ledger: Ledger;
-  /** By device (hex). */
+  /** The map's keys are device ids in hex. */
   readonly #records = new Map<string, DeviceRecord>();
   readonly #stored = new Map<string, DeviceRecord>();
 
@@ -37,7 +37,7 @@ export class DeviceRecords {
     }
   }
 
-  /** The oldest first. */
+  /** Returns all records, oldest first. */
   all(): readonly (readonly [device: string, DeviceRecord])[] {
     return [...this.#records].sort(([, a], [, b]) => a.atMs - b.atMs);
   }
@@ -60,7 +60,10 @@ export class DeviceRecords {
     }
   }
 
-  /** What the device has reported, unless files have changed here since. They may have come from that very device. */
+  /**
+   * Returns what the other device reported as lacking, or undefined if files have changed here since the report. The
+   * changed files may have come from that same device.
+   */
   stillLacked(record: DeviceRecord): Lacked | undefined {
     return this.#ledger.generation.isAt(record.generation) ? record : undefined;
   }

@@ -1,4 +1,4 @@
-// Builds one version of a file under a temporary name, from blocks that are on this disk and blocks of other devices.
+// Builds one version of a file under a temporary name, from blocks on this disk and blocks from other devices.
 
 import {
   closeSync,
@@ -43,7 +43,10 @@ export interface Downloaded {
 
 type Wanted = Pick<FolderChange, 'kind' | 'size' | 'data'>;
 
-/** A local file that may contain blocks of the target. Without `blocks`, they are expected at the same offsets. */
+/**
+ * Describes a local file that may contain blocks of the target. If `blocks` is omitted, each block is expected at the
+ * same offset as in the target.
+ */
 interface Donor {
   readonly file: number;
   readonly size: number;
@@ -73,7 +76,8 @@ export async function download(
   const { tree } = context;
   const path = unfinishedPathOf(target.path);
   let left = tree.stat(path);
-  // After a crash in `place`, the leftover file is a hard link to the person's file.
+  // A leftover file with several links is discarded, because after a crash in `place` the leftover is a hard link to
+  // the person's file.
   if (left !== undefined && (left.nlink > 1 || (left.mode & 0o600) !== 0o600)) {
     unlinkSync(tree.at(path));
     left = undefined;
@@ -103,7 +107,7 @@ export async function download(
   await fill(context, target, { open, donors, hashes: hashes ?? target.data }, onFilled);
   const file = open();
   if (!isByThisPerson(context, target)) await markAsDownloaded([tree.at(path)]);
-  // A private file stays private when it is replaced.
+  // The replaced file's permissions are kept, so that a private file stays private.
   const before =
     context.ledger.held(target.path)?.kind === 'file' ? tree.stat(target.path) : undefined;
   const { mode } = before?.isFile() ? before : fstatSync(file);
@@ -118,7 +122,10 @@ export async function download(
   return { target, hashes };
 }
 
-/** The mark of a download makes office programs open a file for reading only, which a person's own documents do not deserve. */
+/**
+ * Returns true if one of this person's devices wrote the version. Such files are not marked as downloaded, because
+ * office programs open marked files read-only.
+ */
 function isByThisPerson({ ledger, pool }: FolderContext, target: FolderChange): boolean {
   const { knownDevice, self } = pool().deps;
   const version = ledger.index.versions(target.path).find((it) => isSameContent(it, target));
@@ -126,7 +133,7 @@ function isByThisPerson({ ledger, pool }: FolderContext, target: FolderChange): 
   return author !== undefined && me !== undefined && equalRefs(author.user, me.user);
 }
 
-/** Whether this device, a connected one or the backup has the content. */
+/** Returns true if this device, a connected device or the backup has the content. */
 export async function isAvailable(context: FolderContext, target: Wanted): Promise<boolean> {
   const { kind, size, data } = target;
   if (kind !== 'file' || size === 0 || context.ledger.has(data) || context.bin.find(data))
@@ -230,7 +237,7 @@ async function fetchChunk(
   { hash, length }: { readonly hash: string; readonly length: number },
 ): Promise<Bytes> {
   for (const bundle of [...bundles]) {
-    // It may have been withdrawn a moment ago.
+    // A failed read is ignored, because the bundle may have just been withdrawn.
     const content = await bundle.get(target.data, chunk, length).catch(() => undefined);
     if (content?.length === length && sha256(content) === hash) return new Uint8Array(content);
   }

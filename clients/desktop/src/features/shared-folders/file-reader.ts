@@ -1,4 +1,4 @@
-// Reads a changed path once it has stopped changing.
+// Reads a changed path once the path has stopped changing.
 
 import { closeSync, fstatSync, readlinkSync, type Stats } from 'node:fs';
 import { parentOf } from '@rockpool/client-core/folder-paths';
@@ -14,12 +14,15 @@ import { hasExecuteBit, stampOf } from './tree.ts';
 
 export class FileReader {
   readonly large: LargeFiles;
-  /** Changed paths whose reading is put off until their time in `#resting`. */
+  /** The set has the changed paths that are not read until their time in `#resting` has passed. */
   readonly deferred = new Set<string>();
   readonly #context: FolderContext;
-  /** Until when a path is not read again. */
+  /** Maps each path to the time before which the path is not read again. */
   readonly #resting = new Map<string, number>();
-  /** For files that have changed too often to be read: since when, and their size then. */
+  /**
+   * Tracks the files that have changed too often to be read. Each value has the time when tracking began, and the
+   * file's size at that time.
+   */
   readonly #restless = new Map<string, { readonly sinceMs: number; readonly size: number }>();
   #results: ReadonlyMap<string, LargeResult> = new Map();
 
@@ -28,12 +31,12 @@ export class FileReader {
     this.large = new LargeFiles(context);
   }
 
-  /** Changed paths that are not read yet. */
+  /** Returns the changed paths that have not been read yet. */
   unread(): readonly string[] {
     return [...this.deferred, ...this.large.pending().map(([path]) => path)];
   }
 
-  /** Begins a scan. Returns the paths that can be read now. */
+  /** Returns the paths that are due to be read. Called at the start of a scan. */
   takeDue(): readonly string[] {
     const due = [];
     for (const path of this.#restless.keys()) {
@@ -49,7 +52,7 @@ export class FileReader {
     return [...due, ...this.#results.keys()];
   }
 
-  /** Ends a scan. */
+  /** Schedules a wake-up for each deferred path. Called at the end of a scan. */
   wakeForDeferred(): void {
     for (const path of this.deferred) {
       this.#context.wake((this.#resting.get(path) ?? 0) - performance.now());
@@ -69,7 +72,7 @@ export class FileReader {
   /** Returns undefined if the path will be read later. */
   async read(path: string): Promise<Finding | undefined> {
     const { tree } = this.#context;
-    // A folder above it may have become a link since the walk.
+    // The parent is checked, because a directory above the path may have become a symbolic link since the walk.
     const stat = tree.isFolder(parentOf(path)) ? tree.stat(path) : undefined;
     if (stat === undefined) throw new Problem('changing');
     const disk = { stamp: stampOf(stat), hasExecuteBit: false };
@@ -106,7 +109,7 @@ export class FileReader {
     }
   }
 
-  /** Whether the file has grown slowly for a long time, as a log does. */
+  /** Returns true if the file has grown slowly for a long time, as a log file does. */
   #isGrowing(path: string, { size }: Stats): boolean {
     const first = this.#restless.get(path) ?? { sinceMs: performance.now(), size };
     this.#restless.set(path, first);

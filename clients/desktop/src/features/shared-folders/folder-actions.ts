@@ -164,7 +164,10 @@ async function setBackedUp(
   );
 }
 
-/** [FOLD-23] A folder that a computer has would go on without the backup, so this is only for those that have none. */
+/**
+ * [FOLD-23] Ends a folder by turning off its backup. Only a folder without computers can be ended, because a computer
+ * would carry on without the backup.
+ */
 async function end({ folders }: Context, choice: string): Promise<readonly FolderRow[]> {
   const joined = [...folders.joined.values()].map(({ settings }) => settings);
   const all = new Map([...joined, ...folders.offered()].map((it) => [it.id, it]));
@@ -210,13 +213,13 @@ async function move(folders: SharedFolders, folder: Folder, to: string): Promise
   return moved;
 }
 
-/** For `share` and `join`. */
+/** Joins this device to a folder. Handles both `share`, which creates the folder, and `join`. */
 export async function join(
   { rockpool, folders }: Context,
   request: FolderRequest,
 ): Promise<Folder> {
   const { path: root = '', isReadOnly = false, binBytes = BIN_BYTES } = request;
-  // `join` creates the directory. For `share`, a missing one is most likely a typing error.
+  // `join` creates a missing directory. For `share`, a missing directory is most likely a typing error.
   const stat = await statOf(root).catch(() => undefined);
   if (stat ? !stat.isDirectory() : request.action === 'share')
     throw new AgentError('SHARED_FOLDER_NO_DIRECTORY', root);
@@ -226,7 +229,8 @@ export async function join(
   const mail = folders.mailOf(pool);
   const refusal = chosen ? undefined : mail?.records.refusalToStart();
   if (refusal) unwrap(refusal);
-  // Without the index, old copies of the folder's files would count as the newest.
+  // Joining with existing files is refused while no device or backup can supply the index, because old copies of the
+  // folder's files would then count as the newest.
   const isInBackup = chosen && mail?.records.isBackedUp(chosen.id) && mail.backup.isReachable;
   const isBlind =
     chosen?.devices.length === 0 && !isInBackup && !isReadOnly && !folders.joined.has(chosen.id);

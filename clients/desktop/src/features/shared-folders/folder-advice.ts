@@ -1,11 +1,11 @@
-// The sentences about a shared folder that both the agent's warnings and `rockpool folders` use.
+// Builds the sentences about a shared folder that both the agent's warnings and `rockpool folders` use.
 
 import { countInWords } from '@rockpool/client-core/for-commands';
 import type { FolderState, UnsentChanges } from './folder-rows.ts';
 
 const command = (words: string) => `\`rockpool folders ${words}\``;
 
-/** `id` is the folder's short id. */
+/** Gives the advice for each state in which a folder is paused. `id` is the folder's short id. */
 export const PAUSE_ADVICE: Readonly<Partial<Record<FolderState, (id: string) => string>>> = {
   paused: (id) => `Nothing is sent or fetched until ${command(`resume ${id}`)}.`,
   emptied: (id) =>
@@ -18,7 +18,7 @@ export const PAUSE_ADVICE: Readonly<Partial<Record<FolderState, (id: string) => 
     `This device is not in the folder's pool. ${command(`leave ${id}`)} keeps the files.`,
 };
 
-/** Advice for the problems that do not go away by themselves. */
+/** Gives the advice for the problems that do not go away by themselves. */
 export const PROBLEM_ADVICE: Readonly<Record<string, (id: string) => string>> = {
   unavailable: (id) =>
     `If the device that has these files is gone for good, run ${command(`give-up ${id}`)}.`,
@@ -44,7 +44,7 @@ export function reasonInWords(reason: string): string {
   return REASONS[reason] ?? reason;
 }
 
-/** Why changes stay, and what helps. */
+/** Explains why changes are not sent, and what the person can do. */
 export function obstacleInWords({ reason, isForBackup }: UnsentChanges): string {
   const place = isForBackup ? 'backup' : 'mailbox';
   if (reason === 'noRoom' && isForBackup)

@@ -1,4 +1,4 @@
-// What the parts of a running folder share.
+// Defines the state and functions that the components of a running shared folder share.
 
 import type { ProgramTopicDeps } from '@rockpool/client-core';
 import type { FolderBackup } from '@rockpool/client-core/folders';
@@ -13,26 +13,29 @@ import type { Timing } from './limits.ts';
 import type { Spares } from './spares.ts';
 import type { Tree } from './tree.ts';
 
-/** What is at a path now. A deletion has no `disk`. */
+/** Describes what a scan has found at a path. A deletion has no `disk`. */
 export interface Finding {
   readonly path: string;
   readonly found: FolderContent;
   readonly disk?: Pick<Held, 'stamp' | 'hasExecuteBit' | 'hashes' | 'birth'>;
 }
 
-/** A connected device that has joined the folder. */
+/** Represents a connected device that has joined the folder. */
 export interface Source {
-  /** Empty if the device lacks the part, undefined if it sends more than `bytesMax` or nothing. The caller must check the hash. */
+  /**
+   * Requests one chunk. Resolves to empty bytes if the device lacks the chunk, and to undefined if the device sends
+   * more than `bytesMax` or nothing. The caller must check the hash.
+   */
   get(hash: string, part: number, bytesMax: number): Promise<Bytes | undefined>;
-  /** Whether this device has all batches that the other one has named. */
+  /** True if this device has all batches that the other device has listed. */
   readonly hasCaughtUp: boolean;
-  /** Fetches the replaced batches that the other one has. Never resolves if it does not answer. */
+  /** Fetches the other device's replaced batches. Never resolves if the other device does not answer. */
   recall(): Promise<void>;
 }
 
 type Named = { readonly settings: FolderSettings };
 
-/** What a folder needs from its pool. */
+/** Describes what a folder needs from its pool. */
 export interface FolderPool {
   readonly deps: Pick<
     ProgramTopicDeps,
@@ -41,9 +44,9 @@ export interface FolderPool {
   mayWrite(folder: Named): boolean;
   /** Returns the signed batch. */
   sign(folder: Named, changes: Bytes): Promise<Bytes>;
-  /** The folder has new batches or files. */
+  /** Called when the folder has stored new batches or files. */
   onStored(folder: Named): void;
-  /** Called after each turn, because the folder's state may have changed. */
+  /** Called after each pass of the folder's work loop, because the folder's state may have changed. */
   onTurnEnded(folder: Named): void;
 }
 
@@ -53,32 +56,38 @@ export interface FolderContext {
   readonly bin: Bin;
   readonly spares: Spares;
   readonly timing: Timing;
-  /** The servers' time, as far as it is known. */
+  /** This clock gives the servers' time, as far as that time is known. */
   readonly clock: BinClock;
   readonly stop: AbortSignal;
-  /** The connected devices, in the order in which downloads ask them. A device that fails to deliver moves to the end. */
+  /**
+   * The set has the connected devices, in the order in which downloads ask them. A device that fails to deliver moves
+   * to the end.
+   */
   readonly sources: Set<Source>;
-  /** The parcels that are here and not confirmed yet. Downloads ask them first. */
+  /**
+   * The set has the bundles that are downloaded but not confirmed yet. A file download looks for content in these
+   * bundles first.
+   */
   readonly bundles: Set<Pick<Source, 'get'>>;
-  /** Downloads ask it last. Undefined until the pool's records are read. */
+  /** A file download asks the backup last. The field is undefined until the pool's records are read. */
   backup?: Pick<FolderBackup, 'get' | 'isOn' | 'reading' | 'state' | 'stored'>;
-  /** Undefined unless the folder obeys its `.gitignore` files. */
+  /** The field is undefined unless the folder obeys its `.gitignore` files. */
   gitignores?: Gitignores;
   settings(): FolderSettings;
   change(settings: Partial<FolderSettings>): Promise<void>;
   /** Throws a Problem while the folder has no pool. */
   pool(): FolderPool;
   mayWrite(): boolean;
-  /** [FOLD-9] Throws a Problem unless the directory is the one that the store knows. */
+  /** [FOLD-9] Throws a Problem unless the directory on disk is the directory that the store describes. */
   requireDirectory(): void;
-  /** Stores what was found, and tells the other devices what is new. */
+  /** Stores the findings of a scan, and tells the other devices about the changes. */
   record(findings: readonly Finding[]): Promise<void>;
-  /** Signs changes and adds them to the ledger. What `alongside` changes in the ledger is stored in the same write. */
+  /** Signs changes and adds them to the ledger. Any ledger changes that `alongside` makes are stored in the same write. */
   publish(changes: readonly FolderChange[], alongside?: () => void): Promise<void>;
   save(): Promise<void>;
   /** Asks for a scan of this path. */
   suspect(path: string): void;
-  /** Asks for another turn of work. */
+  /** Schedules another pass of the folder's work loop. */
   wake(delayMs?: number): void;
   /** Stops the folder after an unexpected error. */
   fail(error: unknown): void;

@@ -1,4 +1,4 @@
-// What a person should hear about shared folders without looking at them.
+// Finds the shared-folder errors that a person should be notified of without having to check the folders.
 
 import type { FolderQuestion } from '@rockpool/client-core/window';
 import type { Folder } from './folder.ts';
@@ -17,7 +17,7 @@ export interface FolderError {
   readonly id: string;
   readonly name: string;
   readonly kind: 'stopped' | 'diskFull' | 'conflicts' | 'noSecondCopy' | 'otherTool';
-  /** The trouble is news again when this rises. */
+  /** The person is notified of the error again when this count rises. */
   readonly count: number;
 }
 
@@ -46,7 +46,7 @@ export function questionOf({ folders, folder }: Subject): FolderQuestion | undef
   return (['diskFull', 'binFull'] as const).find((it) => folder.upkeep.lasting.has(it));
 }
 
-/** This device has changes that have not left it, and no other one has had all its files for days. */
+/** Returns true if this device has unsent changes, and no other device has had all of this device's files for days. */
 function hasLongUnsent({ folders, folder }: Subject): boolean {
   const { settings, context } = folder;
   const { ledger, clock } = context;
@@ -57,7 +57,7 @@ function hasLongUnsent({ folders, folder }: Subject): boolean {
   if (!isLongAgo(inStepMs)) return false;
   const batches = onlyHere(folders, folder);
   if (batches.length === 0) return false;
-  // The next pause ends, and the next network comes, long before a person could do anything.
+  // These reasons are transient: the pause ends, or a network returns, long before a person could do anything.
   const isPassing = ({ reason }: UnsentChanges) => reason === undefined || reason === 'unreachable';
   if (!unsentOf(folders, folder).some(isPassing)) return true;
   return batches.some((id) => isLongAgo(ledger.batches.madeMsOf(id)));

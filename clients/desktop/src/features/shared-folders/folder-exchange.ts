@@ -1,4 +1,4 @@
-// The exchange with one connected device about all shared folders of a pool.
+// Exchanges batches, file content and progress with one connected device, for all shared folders of a pool.
 
 import type { LivePeer, ProgramTopicDeps, TransferLimitPort } from '@rockpool/client-core';
 import { ChunkRequests, type ComputerConnection } from '@rockpool/client-core/folders';
@@ -23,7 +23,7 @@ interface Recalled {
 
 const bytesOf = (hex: string) => Buffer.from(hex, 'hex');
 
-/** A timer takes at least a millisecond, for which a fast connection would stand still. */
+/** A delay of 0 uses setImmediate, because a timer takes at least a millisecond, during which a fast connection would be idle. */
 export function after(delayMs: number, run: () => void): () => void {
   if (delayMs === 0) return clearImmediate.bind(undefined, setImmediate(run));
   return clearTimeout.bind(undefined, setTimeout(run, delayMs));
@@ -32,15 +32,15 @@ export function after(delayMs: number, run: () => void): () => void {
 export class FolderExchange implements ComputerConnection {
   readonly requests: ChunkRequests;
   readonly answers: ChunkAnswers;
-  /** The folders that both devices have joined. Like the other maps, it is keyed by folder id. */
+  /** The map has the folders that both devices have joined. All maps of this class are keyed by folder id. */
   readonly following = new Map<string, Following>();
   readonly #deps: ProgramTopicDeps;
   readonly #peer: LivePeer;
   readonly #folders: ReadonlyMap<string, Folder>;
-  /** The other device's `list` that has no answer yet. */
+  /** Buffers the other device's `list` requests that have not been answered yet. */
   readonly #lists = new Map<string, Frame<'list'>>();
   readonly #progress = new Map<string, Frame<'progress'>>();
-  /** The history that the other device has asked for. Undefined while it is read. */
+  /** Caches the history that the other device has asked for. A value is undefined while the history is being read. */
   readonly #recalled = new Map<string, Recalled | undefined>();
   readonly #limits: TransferLimitPort | undefined;
   readonly #onNewer: (folder: Folder) => void;
@@ -73,7 +73,7 @@ export class FolderExchange implements ComputerConnection {
     return this.#peer.device;
   }
 
-  /** Follows the folders that both devices have joined, and no others. */
+  /** Follows the folders that both devices have joined, and stops following all other folders. */
   update(announced: ReadonlySet<string>): void {
     for (const [id, following] of this.following) {
       if (announced.has(id) && this.#folders.get(id) === following.folder) continue;
@@ -176,7 +176,10 @@ export class FolderExchange implements ComputerConnection {
     this.send({ type: 'ids', folder: bytesOf(id), after, upTo, hasMore, ...listed });
   }
 
-  /** [FOLD-14] The batches stay in memory for a while, because parts are answered without waiting for the store. */
+  /**
+   * [FOLD-14] Lists the replaced batches for the other device. The batches stay in memory for a while, because chunk
+   * requests are answered without waiting for the store.
+   */
   async #answerRecall(id: string, folder: Folder): Promise<void> {
     if (this.#recalled.has(id) && this.#recalled.get(id) === undefined) return;
     clearTimeout(this.#recalled.get(id)?.timer);
@@ -213,7 +216,7 @@ export class FolderExchange implements ComputerConnection {
         readChunk(folder.context, name, part) ?? this.#recalled.get(id)?.batches.get(name)?.bytes
       );
     }
-    // While paused, this device answers that it lacks the content, so that the other device asks a third one.
+    // While paused, this device answers that it lacks the content, so that the other device asks a third device.
     const isPaused = this.#isPaused(id);
     const content = isPaused ? undefined : readChunk(folder.context, name, part);
     if (content === undefined) (isPaused ? this.#wasPausedFor : this.#lackedContent).add(id);

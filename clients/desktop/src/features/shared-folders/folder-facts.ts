@@ -1,4 +1,4 @@
-// Describes shared folders for commands.
+// Derives the state and the status rows of shared folders, which the commands show.
 
 import type { ClientView, PoolView } from '@rockpool/client-core';
 import { isWithin } from '@rockpool/client-core/folder-paths';
@@ -19,7 +19,10 @@ import { NAMED_FILES_MAX } from './limits.ts';
 import type { OfferedFolder, SharedFolders } from './shared-folders.ts';
 import { unsentOf } from './unsent.ts';
 
-/** How long the status offers to undo losses sent before a pause. Any later, that would undo too much other work. */
+/**
+ * For this long, the status offers to undo file losses that were sent before a pause. A later undo would revert too
+ * much other work.
+ */
 const TOLD_SHOWN_MS = 3_600_000;
 
 export const STOPPED: readonly FolderState[] = [
@@ -91,7 +94,10 @@ export function loosenedOf({ context: { gitignores } }: Folder): Pick<SharedFold
   return { loosened: { files, withheld } };
 }
 
-/** The one state that window, tray and commands show. `state` leaves out what has not left this device, as programs expect of it. */
+/**
+ * Returns the `overall` state that the window, the tray and the commands show. `state` ignores unsent changes, because
+ * programs expect that.
+ */
 export function standingOf(folders: SharedFolders, folder: Folder): Standing {
   const [state, own] = [stateOf(folders, folder), stateWithoutBackup(folders, folder)];
   const [unsent] = STOPPED.includes(state) ? [] : unsentOf(folders, folder);
@@ -138,7 +144,10 @@ function isMailUnread(folders: SharedFolders, { settings }: Folder): boolean {
   return mail !== undefined && (!mail.bundles.isRead || mail.mailbox().isUnread);
 }
 
-/** [FOLD-19] Whether there are changes in parcels that this device lacks. `away`: they come only when their senders are on. */
+/**
+ * [FOLD-19] Returns undefined unless bundles have changes that this device lacks. `away` means that those bundles can
+ * arrive only when their senders are online.
+ */
 function awaitedBundles(folders: SharedFolders, folder: Folder) {
   const awaited = folders.bundlesOf(folder)?.receiver.awaited() ?? [];
   if (awaited.length === 0 || folders.hasNewerChanges(folder)) return undefined;
@@ -158,7 +167,7 @@ export function needsWriter(folders: SharedFolders, folder: Folder): boolean {
   return folders.followings(folder).some((it) => it.hasRefused);
 }
 
-/** [FOLD-13] Only the backup and current reports of connected devices count, because a device that is away may have lost its disk. */
+/** [FOLD-13] Only the backup and current reports of connected devices count, because an offline device may have lost its disk. */
 export function hasSecondCopy(folders: SharedFolders, folder: Folder): boolean {
   const isAtRest = AT_REST.includes(stateWithoutBackup(folders, folder));
   const isElsewhere =
@@ -167,7 +176,7 @@ export function hasSecondCopy(folders: SharedFolders, folder: Folder): boolean {
   return isAtRest && isElsewhere && folder.context.ledger.counts.unshared === 0;
 }
 
-/** The other devices that are connected, online or remembered, as far as they still have the folder. */
+/** Returns the other devices that are connected, online or remembered, and that still have the folder. */
 export function devicesOf(folders: SharedFolders, folder: Folder): readonly FolderDevice[] {
   const deps = folders.depsOf(folder);
   if (deps === undefined) return [];
@@ -202,7 +211,7 @@ export function devicesOf(folders: SharedFolders, folder: Folder): readonly Fold
   });
 }
 
-/** Resuming does not undo the losses that were sent before the pause, so the status goes on showing them. */
+/** Resuming does not undo the file losses that were sent before the pause, so this map keeps those losses for the status. */
 const toldBeforePause = new WeakMap<Folder, FolderCounts['toldBefore']>();
 
 export function trackToldBefore(folder: Folder): void {
@@ -233,7 +242,7 @@ export function countsOf(folder: Folder): FolderCounts {
   };
   const { isBusy } = puller;
   for (const path of ledger.lackedPaths()) {
-    // Planning reads the index, and a computer may leave out most of a large folder.
+    // Unwanted paths are skipped, because planning reads the index, and a computer may exclude most of a large folder.
     if (!(isBusy || isWanted(settings, path) || ledger.held(path))) continue;
     const plan = puller.plan(path);
     if (!('target' in plan) || plan.action === 'adopt' || plan.target.kind !== 'file') continue;
@@ -261,7 +270,7 @@ export function unsharedOf({ context: { ledger } }: Folder) {
   return paths.sort().map((path) => ({ event: 'unshared', path }) as const);
 }
 
-/** The paths in the index, whether or not their content is on this device. */
+/** Returns the paths in the index, whether or not their content is on this device. */
 export function pathsOf({ context: { ledger } }: Folder, top: string) {
   const paths = [...ledger.index.paths(top)];
   return paths.sort().flatMap((path) => {

@@ -1,4 +1,4 @@
-// The requests about a shared folder's past.
+// Handles the requests that list a shared folder's history and restore earlier versions.
 
 import { isWithin } from '@rockpool/client-core/folder-paths';
 import { AgentError } from '../../platform/agent-errors.ts';
@@ -29,7 +29,7 @@ import {
 
 const TRYING_MS = 3_000;
 
-/** Includes what the connected devices remember. */
+/** Returns the folder's batches, including the history that connected devices have. */
 export async function historyOf(folder: Folder): Promise<readonly DatedBatch[]> {
   const { context } = folder;
   await recallHistory(context, false);
@@ -75,14 +75,14 @@ export async function restoreFiles(
   );
 }
 
-/** Makes the version with this hash the present one, on all devices. */
+/** Makes the version with this hash the current version, on all devices. */
 export async function restoreVersion(task: FolderTask, path: string, hash: string) {
   const { context } = task.folder;
   requireWriter(task);
   await scanAndTell(task);
   const versions = filesOf(await historyOf(task.folder)).get(path);
   const change = versions?.findLast(({ data }) => data === hash);
-  // A directory that has taken the file's name would keep it.
+  // The restore is refused if a directory has taken the file's name, because the directory would keep the name.
   if (change === undefined || context.ledger.index.target(path)?.kind === 'folder')
     throw new AgentError('SHARED_PATH_UNKNOWN', path);
   return apply(task, path, [{ change, isAvailable: await isAvailable(context, change) }]);
@@ -95,7 +95,10 @@ async function restoreFromBin(folder: Folder, top: string, version?: number) {
   );
 }
 
-/** This device's bin may lack what was written or deleted here, so the history says which version is the previous one. */
+/**
+ * The previous version is taken from the history, because this device's bin may lack versions that were overwritten or
+ * deleted on this device.
+ */
 async function restorePrevious(task: FolderTask, top: string): Promise<readonly FolderRow[]> {
   const { folder } = task;
   const { context } = folder;
@@ -121,7 +124,7 @@ async function restorePrevious(task: FolderTask, top: string): Promise<readonly 
   return rows.map((row) => (outdated.has(row.path) ? { ...row, hasLater: true } : row));
 }
 
-/** The paths whose file was renamed rather than deleted. */
+/** Returns the paths whose file was renamed rather than deleted. */
 function renamedAway(history: readonly DatedBatch[]): ReadonlySet<string> {
   const paths = new Set<string>();
   for (const { path, from } of changesIn(history)) {
@@ -154,7 +157,7 @@ export async function giveUp(task: FolderTask, top: string): Promise<readonly Fo
   const { context, puller } = task.folder;
   requireWriter(task);
   const history = await historyOf(task.folder);
-  // A file that is still being fetched after this wait is taken to be arriving, and is not given up.
+  // A file that is still being fetched after this wait is assumed to be arriving, and is not given up.
   await waitUntilFollowed(task, top, TRYING_MS);
   const waiting = [...puller.problems].flatMap(([path, reason]) => {
     return reason === 'unavailable' && isWithin(path, top) ? path : [];
@@ -180,10 +183,10 @@ async function apply(task: FolderTask, top: string, rewound: readonly Rewound[])
   return rows;
 }
 
-/** Leaves out folders. */
+/** Builds the result rows of a restore. Directories get no row. */
 function rowsFor({ folder }: FolderTask, rewound: readonly Rewound[]) {
   return rewound.flatMap(({ change, isAvailable }) => {
-    // A folder that comes back removes the file in its place.
+    // A restored directory removes the file that has taken its path.
     const present = folder.context.ledger.index.target(change.path);
     const isRemoved = ['deleted', 'folder'].includes(change.kind) && present?.kind !== 'deleted';
     const { kind, size } = (isRemoved && present) || change;

@@ -1,4 +1,4 @@
-// What `rockpool folders` and the library ask the agent.
+// Defines the request about shared folders that `rockpool folders` and the library send to the agent.
 
 import type { SchemaType } from '@rockpool/protocol';
 import { array, map, oneOf, uint } from '@rockpool/protocol';
@@ -44,25 +44,31 @@ export const folderRequestSchema = map(
   {
     /** Names the folder, as a person has typed it. */
     folder: typedText(PATH_CHARACTERS_MAX),
-    /** A path in the folder. For `share`, `join` and `move`, it is the absolute path of the folder's directory. */
+    /** The path is relative to the folder. For `share`, `join` and `move`, it is the absolute path of the folder's directory. */
     path: typedText(PATH_CHARACTERS_MAX),
     pool: anyId,
     name: typedText(NAME_CHARACTERS_MAX),
-    /** The members who may write beside this person, as they were typed. Without it, everybody may. */
+    /**
+     * Names the members who may write besides this person, as the person typed them. If the list is omitted, all
+     * members may write.
+     */
     writers: array(typedChoice, FOLDER_WRITERS_MAX),
     isReadOnly: flag,
     isOnDemand: flag,
-    /** For `join`: the paths whose files are not fetched. */
+    /** For `join`, lists the paths whose files are not fetched. */
     leftOut: array(typedText(PATH_CHARACTERS_MAX), WANTED_PATHS_MAX),
-    /** For `share` and `set`: whether always-on devices keep a copy. */
+    /** For `share` and `set`, says whether always-on devices keep a copy. */
     isKept: flag,
-    /** For `share` and `set`: whether the pool's backup keeps the folder. A new folder goes there unless this is false. */
+    /**
+     * For `share` and `set`, says whether the pool's backup keeps the folder. A new folder is backed up unless this
+     * flag is false.
+     */
     isBackedUp: flag,
-    /** For `share`: the folder obeys its `.gitignore` files unless this is false. */
+    /** For `share`, the folder obeys its `.gitignore` files unless this flag is false. */
     obeysGitignore: flag,
     binBytes: uint(),
     version: uint(),
-    /** For `restore`, the time to go back to. For `changes`, the time from which they are listed. */
+    /** For `restore`, this is the time to go back to. For `changes`, this is the time from which changes are listed. */
     timeMs: uint(),
     isDryRun: flag,
     how: oneOf('fetch', 'delete'),

@@ -1,4 +1,4 @@
-// What the agent answers about shared folders.
+// Defines the rows with which the agent answers requests about shared folders.
 
 export type FolderState =
   | 'offered'
@@ -15,35 +15,36 @@ export type FolderState =
   | 'failed';
 
 /**
- * `sending`, `unsent` and `notBackedUp` take the place of `upToDate`, `waiting` and `alone` while there are unsent changes.
- * `unchecked`: the backup cannot be reached, and may have changes that this device lacks.
+ * `sending`, `unsent` and `notBackedUp` replace `upToDate`, `waiting` and `alone` while there are unsent changes.
+ * `unchecked` means that the backup cannot be reached, and may have changes that this device lacks.
  */
 export type OverallFolderState = FolderState | 'sending' | 'unsent' | 'notBackedUp' | 'unchecked';
 
 /**
- * `noRoom`, `tooLarge` and `unreachable` are about the mailbox or the backup. `needsComputer`: another computer must be on.
+ * `noRoom`, `tooLarge` and `unreachable` refer to the mailbox or the backup. `needsComputer` means that another
+ * computer must be online.
  */
 export type UnsentReason = 'noRoom' | 'tooLarge' | 'unreachable' | 'needsComputer';
 
 export interface UnsentChanges {
-  /** The files and directories that were added, changed or deleted. */
+  /** Counts the files and directories that were added, changed or deleted. */
   readonly changes: number;
-  /** Omitted while they are being sent. */
+  /** The reason is omitted while the changes are being sent. */
   readonly reason?: UnsentReason;
-  /** It is the pool's backup that lacks them. */
+  /** Set if the changes are missing from the pool's backup. */
   readonly isForBackup?: true;
 }
 
 export interface BackupFit {
-  /** The size of the folder's files. */
+  /** This is the total size of the folder's files. */
   readonly bytes: number;
-  /** What folders could still add to the pool's backup before. */
+  /** This is the space that the pool's backup had free for folders before this folder was added. */
   readonly roomBytes: number;
 }
 
 export interface SomePaths {
   readonly count: number;
-  /** The first of them, in order. */
+  /** Lists the first few paths, in sorted order. */
   readonly first: readonly string[];
 }
 
@@ -52,62 +53,68 @@ export interface SharedFolder {
   readonly name: string;
   readonly pool: { readonly id: string; readonly name: string };
   readonly state: FolderState;
-  /** The state that the app shows, which also counts what has not left this device. */
+  /** The app shows this state, which also takes this device's unsent changes into account. */
   readonly overall?: OverallFolderState;
   readonly unsent?: UnsentChanges;
-  /** Other devices of the folder that are online. */
+  /** Counts the folder's other devices that are online. */
   readonly devices: number;
-  /** Omitted if all members may write. */
+  /** The list is omitted if all members may write. */
   readonly writers?: readonly { readonly id: string; readonly name: string }[];
-  /** The folder's directory on this device. */
+  /** This is the folder's directory on this device. */
   readonly path?: string;
   readonly isReadOnly?: boolean;
   readonly isOnDemand?: boolean;
   readonly binBytes?: number;
-  /** Another connected device, or the pool's backup, has everything that this device shares. */
+  /** True if another connected device, or the pool's backup, has everything that this device shares. */
   readonly hasSecondCopy?: boolean;
   readonly failure?: string;
-  /** It has changes that only a newer version can read. */
+  /** Set if the folder has changes that only a newer release can read. */
   readonly needsUpdate?: true;
-  /** A connected device has changes that count only if they come from a writer. */
+  /** Set if a connected device has changes that are accepted only from a device that may write. */
   readonly needsWriter?: true;
-  /** A device has sent changes that the mailbox or the backup lacks, and is off. */
+  /** Set if a device has sent changes that the mailbox or the backup lacks, and that device is offline. */
   readonly needsSender?: true;
-  /** Always-on devices keep a copy. */
+  /** Set if always-on devices keep a copy of the folder. */
   readonly isKept?: true;
-  /** The pool's backup keeps it. */
+  /** Set if the pool's backup keeps the folder. */
   readonly isBackedUp?: true;
-  /** This person has shared it, and has not said yet whether the backup may keep it. */
+  /** Set if this person has shared the folder, and has not yet said whether the backup may keep the folder. */
   readonly needsBackupChoice?: true;
-  /** Only in the answer to `share`, if the backup keeps the folder. */
+  /** The field is present only in the answer to `share`, and only if the backup keeps the folder. */
   readonly backupFit?: BackupFit;
-  /** It leaves out `.git` and what its `.gitignore` files name. */
+  /** Set if the folder excludes `.git` and everything that its `.gitignore` files match. */
   readonly obeysGitignore?: true;
-  /** Only in the answer to `share`: what it leaves out for that reason. Directories end with `/`. */
+  /** Lists the paths that are excluded as in git, but only in the answer to `share`. Directories end with `/`. */
   readonly ignored?: SomePaths;
-  /** Another device has loosened these `.gitignore` files. The former rules hold until `confirm`, which would share `withheld`. */
+  /**
+   * `files` are the `.gitignore` files that another device has loosened. The former rules apply until `confirm`, which
+   * would share the paths in `withheld`.
+   */
   readonly loosened?: { readonly files: SomePaths; readonly withheld: SomePaths };
 }
 
 export interface FolderCounts {
-  /** The files that are on this device. */
+  /** Counts the files that are on this device. */
   readonly files: number;
   readonly bytes: number;
-  /** The files that are still to be fetched. */
+  /** Counts the files that still have to be fetched. */
   readonly neededFiles: number;
   readonly neededBytes: number;
   readonly conflicts: number;
-  /** The files that were changed on a device that may only read. */
+  /** Counts the files that were changed on this device although the device may only read. */
   readonly unshared: number;
-  /** The files that are gone or overwritten here, and whose loss has not been sent to other devices. */
+  /** Counts the files that were deleted or overwritten on this device, and whose loss has not been sent to other devices. */
   readonly heldBack: number;
   /**
-   * How many lost files were sent to other devices before the folder paused, and since when. It is set while the state is
-   * `emptied`, and afterwards until an hour after `sinceMs`.
+   * Says how many file losses were sent to other devices before the folder paused, and since when. The field is set
+   * while the state is `emptied`, and afterwards until an hour after `sinceMs`.
    */
   readonly toldBefore?: { readonly files: number; readonly sinceMs: number };
   readonly binUsedBytes: number;
-  /** Versions that have lately left the bin early, and how many of them were the last or previous one of their file. */
+  /**
+   * `versions` counts the versions that were recently deleted from the bin early. `files` counts those among them that
+   * were the last or the previous version of their file.
+   */
   readonly binLoss?: { readonly versions: number; readonly files: number; readonly atMs: number };
 }
 
@@ -116,15 +123,15 @@ export interface FolderDevice {
   readonly name?: string;
   readonly person: string;
   readonly isConnected: boolean;
-  /** Omitted if unknown, as for a device that is away while files change here. */
+  /** The field is omitted if unknown, for example if files have changed here while the other device was offline. */
   readonly lacks?: { readonly files: number; readonly bytes: number };
-  /** When it last lacked nothing. */
+  /** This is the last time at which the device lacked nothing. */
   readonly inStepMs?: number;
-  /** Its folder is paused, or has not compared its files yet. */
+  /** Set if the device's copy of the folder is paused, or has not compared its files yet. */
   readonly isStopped?: true;
-  /** The changes of this device that it lacks wait in the mailbox or the backup. */
+  /** Set if the changes that the other device lacks from this device are waiting in the mailbox or the backup. */
   readonly isInMailbox?: true;
-  /** It fetches only some files. */
+  /** Set if the device fetches only some of the folder's files. */
   readonly isOnDemand?: true;
 }
 
@@ -149,7 +156,7 @@ export interface FolderVersion {
 export interface FolderFileChange {
   readonly path: string;
   readonly action: 'added' | 'changed' | 'deleted' | 'renamed';
-  /** The path before a rename. */
+  /** For a rename, this is the previous path. */
   readonly from?: string;
   readonly size: number;
   readonly timeMs: number;
@@ -159,9 +166,9 @@ export interface FolderFileChange {
 
 export interface RewoundPath {
   readonly path: string;
-  /** `unavailable`: no connected device has the content, so the path stays as it is. */
+  /** `unavailable` means that no connected device has the content, so the path stays unchanged. */
   readonly action: 'restored' | 'removed' | 'unavailable';
-  /** There was a later version, which no connected device has. */
+  /** Set if there was a later version, which no connected device has. */
   readonly hasLater?: true;
   readonly size: number;
 }
@@ -169,7 +176,7 @@ export interface RewoundPath {
 export interface FreedFiles {
   readonly files: number;
   readonly bytes: number;
-  /** The files that were kept, because they have changed or are in use. */
+  /** Counts the files that were kept because they have changed or are in use. */
   readonly keptFiles: number;
 }
 
@@ -184,7 +191,7 @@ export type FolderRow =
   | Row<'device', FolderDevice>
   | Row<'path', FolderPath>
   | Row<'version', FolderVersion>
-  /** `hasLater`: there was a later version, which no connected device has. */
+  /** `hasLater` is set if there was a later version, which no connected device has. */
   | Row<'restored', FolderVersion & { readonly hasLater?: true }>
   | Row<'change', FolderFileChange>
   | Row<'rewound', RewoundPath>

@@ -1,4 +1,4 @@
-// What a device has chosen for each shared folder that it has joined.
+// Stores this device's settings for each shared folder that the device has joined.
 
 import { randomBytes } from 'node:crypto';
 import type { StorePort } from '@rockpool/client-core';
@@ -18,46 +18,64 @@ export interface FolderSettings {
   readonly pool: string;
   readonly definition: FolderDefinition;
   readonly root: string;
-  /** A random number, drawn at each join. It is part of the marker's name, and this device's first id in version vectors. */
+  /**
+   * This random number is drawn at each join. The number is part of the marker file's name, and is this device's first
+   * id in version vectors.
+   */
   readonly writer: number;
   readonly isReadOnly: boolean;
-  /** The paths that are fetched with all below them. The empty path is everything. */
+  /** These paths are fetched, with everything below them. The empty path stands for the whole folder. */
   readonly wanted: readonly string[];
-  /** Paths inside `wanted` that the person has freed. They are not fetched. */
+  /** Lists the paths inside `wanted` that the person has freed. Freed paths are not fetched. */
   readonly freed?: readonly string[];
   readonly binBytes: number;
   readonly binLoss?: BinLoss | undefined;
-  /** Many files were gone or overwritten, and the person has not yet said what that means. */
+  /** True if many files were deleted or overwritten, and the person has not yet said whether that was intended. */
   readonly isEmptied: boolean;
-  /** The person has paused the folder. */
+  /** True if the person has paused the folder. */
   readonly isPaused?: boolean;
-  /** The directory may hold old copies and lack files. The next scan does not treat either as a change by the person. */
+  /**
+   * True if the directory may contain old copies and may lack files. The next scan then treats neither as a change by
+   * the person.
+   */
   readonly isRecovering?: boolean;
-  /** Whether files such as `.DS_Store` are ignored. Not set for folders joined with 0.2.0, which may share them. */
+  /**
+   * True if files such as `.DS_Store` are ignored. The flag is not set for folders joined with release 0.2.0, which may
+   * share such files.
+   */
   readonly ignoresLitter?: boolean;
-  /** The history has true times from this time on, as recorded by this device or by a device that it has asked. */
+  /**
+   * The times in the history are accurate from this time on, as recorded by this device or by a device that supplied
+   * its history.
+   */
   readonly historySinceMs?: number;
-  /** An always-on device has joined it by itself. Since `poolLostMs` it is not in the folder's pool. */
+  /**
+   * `isKept` is set if this always-on device has joined the folder automatically. `poolLostMs` is the time since which
+   * the device has not been in the folder's pool.
+   */
   readonly isKept?: boolean;
   readonly poolLostMs?: number | undefined;
-  /** A copy of `.rockpool/ignore`, for when that vanishes together with the marker. */
+  /** This copy of `.rockpool/ignore` is used if that file vanishes together with the marker file. */
   readonly ignoreRules?: string;
-  /** [FOLD-30] States of the `.gitignore` files that hold until the person confirms the present one. */
+  /** [FOLD-30] These earlier states of the `.gitignore` files still apply until the person confirms the current state. */
   readonly heldRules?: readonly (readonly (readonly [
     directory: string,
     patterns: readonly string[],
   ])[])[];
 }
 
-/** Counts the versions that were dropped from the bin early. The last was dropped at `atMs`. */
+/** Counts the versions that were deleted from the bin early. The last such deletion was at `atMs`. */
 export interface BinLoss {
   readonly atMs: number;
   readonly versions: number;
-  /** Those among them that were the last or the previous version of their file. */
+  /** Counts the deleted versions that were the last or the previous version of their file. */
   readonly files: number;
 }
 
-/** The longest of the wanted and freed paths above a path decides. Rules that the folder obeys are always wanted. */
+/**
+ * Returns true if the path is fetched. The longest wanted or freed path above `path` decides. The `.gitignore` files of
+ * a folder that obeys them are always fetched.
+ */
 export function isWanted(
   { wanted, freed = [], definition }: FolderSettings,
   path: string,
@@ -72,7 +90,10 @@ export function isOnDemand({ wanted, freed = [] }: FolderSettings): boolean {
   return !wanted.includes('') || freed.length > 0;
 }
 
-/** Returns `wanted` and `freed`, changed so that everything below `top` is fetched (`isIn`) or nothing below it is. */
+/**
+ * Returns `wanted` and `freed`, changed so that everything below `top` is fetched if `isIn` is true, and nothing below
+ * `top` otherwise.
+ */
 export function withWanted(settings: FolderSettings, top: string, isIn: boolean) {
   const others = (tops: readonly string[] = []) => tops.filter((it) => !isWithin(it, top));
   const lists = { wanted: others(settings.wanted), freed: others(settings.freed) };
@@ -94,7 +115,10 @@ export function saveSettings(store: StorePort, settings: FolderSettings): Promis
   return store.write([[settingsKey(settings.id), row]]);
 }
 
-/** Rejects with AgentError before any folder is opened, if one has rows of a newer version. */
+/**
+ * Loads the settings of all folders. If any folder has rows from a newer release, rejects with AgentError before a
+ * folder is opened.
+ */
 export async function loadSettings(store: StorePort): Promise<readonly FolderSettings[]> {
   const rows = await store.list(PREFIX);
   for (const [key] of rows) await new Rows(store, key.slice(PREFIX.length)).requireKnownVersion();

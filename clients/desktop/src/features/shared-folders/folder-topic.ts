@@ -1,4 +1,5 @@
-// The shared folders of one pool as a live topic: announces them, and links them with the devices that have them too.
+// Runs the shared folders of one pool as a live topic, which announces the folders and connects each folder to the
+// other devices that have joined it.
 
 import type {
   LivePeer,
@@ -29,17 +30,20 @@ import { LISTED_PAST_KEPT_MS, WANTED_DEVICES_MAX } from './limits.ts';
 
 export class FolderTopic implements ProgramTopic, FolderPool {
   readonly deps: ProgramTopicDeps;
-  /** What the other devices have joined, by device and folder. */
+  /** Maps device id and then folder id to the definitions of the folders that other devices have joined. */
   readonly announced = new Map<string, ReadonlyMap<string, FolderDefinition>>();
   readonly connections = new Map<LivePeer, FolderExchange>();
-  /** The devices that announce a folder whose definition only a newer version can read. */
+  /** The set has the devices that announce a folder whose definition only a newer release can read. */
   readonly newerDevices = new Set<string>();
-  /** Folders with a batch that only a newer version can read. They lack its changes, also after its sender has gone. */
+  /**
+   * The set has the folders that were sent a batch that only a newer release can read. Such a folder still lacks the
+   * batch's changes after the sender has disconnected.
+   */
   readonly newerFolders = new WeakSet<Folder>();
   readonly bundles = new Map<Folder, BundleExchange>();
-  /** Set right after the topic is made. */
+  /** The field is set right after the topic is constructed. */
   mail: FolderMail | undefined;
-  /** The folder that the person thinks of joining. */
+  /** This is the listing of the folder that the person is considering joining. */
   #preview: { readonly index: OnDemandIndex; readonly end: NodeJS.Timeout } | undefined;
   readonly #onChanged: () => void;
   readonly #joined: () => readonly Folder[];
@@ -87,7 +91,7 @@ export class FolderTopic implements ProgramTopic, FolderPool {
     return this.#isStopped;
   }
 
-  /** One for each connected device of the folder. */
+  /** Returns one `Following` for each connected device that has the folder. */
   followings(id: string): readonly Following[] {
     return [...this.connections.values()].flatMap(
       (connection) => connection.following.get(id) ?? [],
@@ -111,7 +115,10 @@ export class FolderTopic implements ProgramTopic, FolderPool {
     }
   }
 
-  /** Lists a folder that this device has not joined, as a guest does. That ends a while after the last call. */
+  /**
+   * Lists a folder that this device has not joined, as an on-demand device does. The listing ends a while after the
+   * last call.
+   */
   preview(id: string, definition: FolderDefinition): OnDemandIndex {
     if (this.#preview?.index.id !== id) this.#endPreview();
     this.#preview ??= {
@@ -177,7 +184,8 @@ export class FolderTopic implements ProgramTopic, FolderPool {
   }
 
   onPeer(peer: LivePeer): void {
-    // [CHAT-7] Nothing says when a folder was shared, so each may be from the time of the chat.
+    // [CHAT-7] A device that is new to a former private chat gets no folders, because nothing records when a folder was
+    // shared, so any folder may date from the time of the chat.
     if (this.deps.isNewToChat?.(peer.device)) return;
     const onNewer = (folder: Folder) => this.#onNewer(folder);
     const limits = this.#limits;
@@ -225,7 +233,10 @@ export class FolderTopic implements ProgramTopic, FolderPool {
     this.update();
   }
 
-  /** The devices to connect to: for each folder, the next online devices after this one by id, so that all form a ring. */
+  /**
+   * Returns the devices to connect to. For each folder, these are the online devices that follow this device in id
+   * order, so that all devices form a ring.
+   */
   wanted(): readonly string[] {
     const { self, isOnline } = this.deps;
     const devices = [...this.announced.keys()].filter(isOnline).sort();

@@ -1,4 +1,4 @@
-// The requests about a shared folder that wait for other devices.
+// Handles the requests about a shared folder that must wait for other devices.
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isWithin } from '@rockpool/client-core/folder-paths';
@@ -15,17 +15,17 @@ import { WANTED_PATHS_MAX } from './limits.ts';
 import type { SharedFolders } from './shared-folders.ts';
 
 const POLL_MS = 50;
-/** How long to wait for the other devices to report their progress. */
+/** A request waits at most this long for the other devices to report their progress. */
 const REPORT_WAIT_MS = 2_000;
 const TELLING_WAIT_MS = 5_000;
 const CONFIRMATION_WAIT_MS = 120_000;
-/** Problems that go away without the person doing anything. */
+/** These problems go away without any action by the person. */
 const PASSING = ['unavailable', 'changing', 'inUse'];
 
 export interface FolderTask {
   readonly folders: SharedFolders;
   readonly folder: Folder;
-  /** Aborts when nobody waits for the answer any more. */
+  /** The signal aborts when nobody is waiting for the answer any more. */
   readonly gone: AbortSignal;
 }
 
@@ -86,7 +86,10 @@ export async function want({ folders, folder, gone }: FolderTask, path: string):
   await setWanted(folder, path, true);
 }
 
-/** Waits for another device if none is connected, and the backup does not have the folder. */
+/**
+ * Waits until the files below `top` are on this device. If no device is connected and the backup does not have the
+ * folder, the function first waits for another device.
+ */
 export async function waitUntilHere(task: FolderTask, top: string): Promise<void> {
   const { folders, folder } = task;
   await until(task, () => {
@@ -108,12 +111,13 @@ export async function waitUntilHere(task: FolderTask, top: string): Promise<void
 
 function failIfLasting(folder: Folder, problems: readonly (readonly [string, string])[]): void {
   const lasting = problems.find(([, reason]) => !PASSING.includes(reason));
-  // A path can be blocked by a file that is not scanned yet.
+  // A problem is not final while the folder is busy, because a path can be blocked by a file that has not been scanned
+  // yet.
   if (lasting === undefined || folder.isBusy) return;
   throw new AgentError('SHARED_PATH_FAILED', `${lasting[0]}: ${reasonInWords(lasting[1])}`);
 }
 
-/** Waits until the disk has followed the index as far as it can. */
+/** Waits until the disk has been brought in line with the index, as far as that is possible. */
 export async function waitUntilFollowed(task: FolderTask, top: string, maxMs?: number) {
   await until(task, () => !task.folder.puller.isBusyWith(top), maxMs);
 }
@@ -123,7 +127,7 @@ export async function scan(task: FolderTask): Promise<void> {
   await task.folder.scanNow();
 }
 
-/** Makes sure that the index has the person's latest changes. A file that keeps changing delays this only briefly. */
+/** Makes sure that the index has the person's latest changes. A file that keeps changing causes only a brief delay. */
 export async function scanAndTell(task: FolderTask): Promise<void> {
   await scan(task);
   await until(task, () => !task.folder.scanner.isBusy, TELLING_WAIT_MS);
@@ -132,7 +136,8 @@ export async function scanAndTell(task: FolderTask): Promise<void> {
 export async function waitForSecondCopy(task: FolderTask): Promise<void> {
   const { folders, folder } = task;
   await scan(task);
-  // The last listing may be half an hour old. This makes a new one, unless the backup does not answer.
+  // `freeBytes` is called to refresh the listing of the backup, which may be half an hour old. The listing stays old if
+  // the backup does not answer.
   const mail = backupOf(folders, folder) && folders.mailOf(folder.settings.pool);
   await mail?.backup.freeBytes();
   const asked = new Set<Following>();
@@ -157,15 +162,16 @@ export async function waitForSecondCopy(task: FolderTask): Promise<void> {
       others.some((it) => it.isAnswered && it.progress?.files === 0) ||
       isAllInBackup(folders, folder);
     if (isConfirmed && hasSecondCopy(folders, folder)) return true;
-    // Ending the pause may begin a turn, during which the answer would deny the copy.
+    // The pause is ended only after the check, because ending the pause may start a pass of the folder, during which
+    // the status would report no second copy.
     if (others.length === 0) backupOf(folders, folder)?.endPause();
     return false;
   });
 }
 
 /**
- * [FOLD-13] Frees files only if another device has all files and keeps them all. This device first reports that it no longer
- * keeps them all, so that two devices cannot each rely on the other.
+ * [FOLD-13] Frees files only if another device has all files and keeps all files. This device first reports that it no
+ * longer keeps all files, so that two devices cannot each rely on the other.
  */
 export async function freeFiles(task: FolderTask, top: string) {
   const { folders, folder } = task;

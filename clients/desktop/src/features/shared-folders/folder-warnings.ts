@@ -1,4 +1,5 @@
-// Warnings about a shared folder. A warning is printed whenever its text changes, so none contains a count or a path.
+// Builds the agent's warnings about shared folders. A warning is printed whenever its text changes, so no warning
+// contains a count or a path.
 
 import { type ClientView, countInWords, type PoolView } from '@rockpool/client-core';
 import { shortId } from '../../agent/choose.ts';
@@ -47,7 +48,7 @@ export function folderWarnings(folders: SharedFolders, folder: Folder): readonly
   return [...problems, ...others.filter((it) => it !== false)];
 }
 
-/** For a folder whose changes stay behind as the agent stops. */
+/** Returns the warning for a folder that still has unsent changes when the agent stops. */
 export function stayingWarning(
   view: ClientView,
   folders: SharedFolders,
@@ -62,7 +63,7 @@ export function stayingWarning(
   return { pool, message, needsUpdate: false };
 }
 
-/** For all shared folders, and for what only a newer version can read. */
+/** Returns the warnings for all shared folders, including folders and changes that only a newer release can read. */
 export function allFolderWarnings(
   view: ClientView,
   folders: SharedFolders,
@@ -76,7 +77,7 @@ export function allFolderWarnings(
 function ofFolders(view: ClientView, folders: SharedFolders): readonly PoolWarning[] {
   return [...folders.joined.values()].flatMap((folder) => {
     const { pool } = offeredRow(view, { ...folder.settings, devices: [] });
-    // At the start, a folder gets its pool a moment after the view does.
+    // No warning is given yet, because at start-up a folder gets its pool a moment after the pool appears in the view.
     const isOpening = () =>
       poolWith(view, pool.id) !== undefined || view.server.status !== 'online';
     if (!folder.hasPool && isOpening()) return [];

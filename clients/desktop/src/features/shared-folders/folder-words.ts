@@ -1,4 +1,4 @@
-// Shows the rows of `rockpool folders` to a person.
+// Formats the rows of `rockpool folders` as text for a person.
 
 import { bytesInWords, countInWords } from '@rockpool/client-core/for-commands';
 import { shortId } from '../../agent/choose.ts';
@@ -48,7 +48,7 @@ const STATES: Readonly<Record<OverallFolderState, string>> = {
 
 const filesInWords = (count: number) => countInWords(count, 'file', 'files');
 
-/** Such as `2026-12-26T09:14:05`, which --as-of takes. */
+/** Returns a time such as `2026-12-26T09:14:05`, which --as-of accepts. */
 function exactTime(timeMs: number): string {
   const seconds = String(new Date(timeMs).getSeconds()).padStart(2, '0');
   return `${localTime(timeMs).replace(' ', 'T')}:${seconds}`;

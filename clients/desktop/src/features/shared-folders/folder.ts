@@ -1,5 +1,5 @@
-// Runs one shared folder. It works in turns, one after another: scan, follow the index, store. Only downloads and the
-// reading of large files go on beside them.
+// Runs one shared folder. The work runs in passes, one at a time: each pass scans the disk, applies the index to the
+// disk, and saves. Only downloads and the reading of large files run concurrently with the passes.
 
 import { setImmediate } from 'node:timers/promises';
 import type { StorePort } from '@rockpool/client-core';
@@ -37,9 +37,9 @@ export interface FolderDeps {
 }
 
 /**
- * The estimate of the servers' time lags by as long as their hello was on its way. If that explains the difference, this
- * computer's clock counts. Otherwise a change would be dated before a moment that a program took just before making it, and going
- * back to that moment would keep the change.
+ * The estimate of the servers' time lags by the transit time of their hello. If that lag explains the difference, the
+ * local clock is used. Otherwise a change could be dated before a timestamp that a program took just before making the
+ * change, and a restore to that timestamp would keep the change.
  */
 function exactMs(serverMs: number, localMs: number): number {
   return localMs - serverMs <= SERVER_TIME_LAG_MAX_MS ? Math.max(serverMs, localMs) : serverMs;
@@ -53,24 +53,27 @@ export class Folder {
   readonly upkeep: Upkeep;
   readonly devices: DeviceRecords;
   halt: Halt | undefined;
-  /** The first scan has not ended, so the index may lack most files of this device. */
+  /** True until the first scan has ended. Until then, the index may lack most files of this device. */
   isStarting = true;
   /** True while the options of `share`, such as the backup, are still being recorded. */
   isBeingShared = false;
-  /** Why the last turn ended early, or why the folder has stopped. */
+  /** Says why the last pass ended early, or why the folder has stopped. */
   failure: string | undefined;
   readonly #store: StorePort;
   readonly #stop = new AbortController();
   #pool: FolderPool | undefined;
   readonly #queue = new SerialQueue();
-  /** Keeps its value after the pool has closed, because a turn may still be running then. */
+  /** The flag keeps its value after the pool has closed, because a pass may still be running then. */
   #isWriter = false;
-  /** Like `#isWriter`, it outlasts the pool: the progress of other devices is noted when their connections close. */
+  /**
+   * The function stays set after the pool has closed, because the progress of other devices is recorded, with a time,
+   * when their connections close.
+   */
   #serverMs = () => Date.now();
   #turnsOpen = 0;
   #isTurnWaiting = false;
   #alarm: { readonly atMs: number; readonly timer: NodeJS.Timeout } | undefined;
-  /** When the last full scan and the last retry happened. */
+  /** Records the times of the last full scan and the last retry. */
   readonly #lastMs = { rescan: performance.now(), retry: performance.now() };
 
   private constructor(
@@ -136,7 +139,7 @@ export class Folder {
     );
   }
 
-  /** The folder runs no turns while it has no pool. */
+  /** The folder runs no passes while it has no pool. */
   setPool(pool: FolderPool | undefined): void {
     this.#pool = pool;
     if (pool !== undefined) {
@@ -146,7 +149,7 @@ export class Folder {
     this.#wake();
   }
 
-  /** Runs a job between two turns. */
+  /** Queues a job, which then runs between two passes. */
   enqueue<T>(job: () => Promise<T>): Promise<T> {
     this.#turnsOpen++;
     return this.#queue.run(job).finally(() => this.#turnsOpen--);
@@ -160,7 +163,7 @@ export class Folder {
     this.#wake();
   }
 
-  /** Resolves when a turn has compared all files. Some may still have to be read. */
+  /** Resolves when a pass has compared all files. Some changed files may still have to be read. */
   scanNow(): Promise<void> {
     return this.enqueue(() => {
       this.#lastMs.rescan = -Infinity;
@@ -170,7 +173,7 @@ export class Folder {
     });
   }
 
-  /** Ends a pause. `fetch` brings back what the disk has lost; `delete` takes the disk as it is, for all devices. */
+  /** Ends a pause. `fetch` brings back the files that the disk has lost. `delete` accepts the disk as it is, for all devices. */
   resume(how: 'fetch' | 'delete'): Promise<void> {
     const { context, scanner } = this;
     return this.enqueue(async () => {
@@ -194,7 +197,7 @@ export class Folder {
     });
   }
 
-  /** What is not stored yet is found again at the next start. */
+  /** Stops the folder without saving, because the next start finds the unsaved changes again. */
   async close(): Promise<void> {
     this.#stop.abort();
     clearTimeout(this.#alarm?.timer);
@@ -225,7 +228,7 @@ export class Folder {
     }
   }
 
-  /** Each turn asks again for the later turns that it needs, because only the earliest alarm is kept. */
+  /** Runs one pass. Each pass must schedule again all later passes that it needs, because only the earliest timer is kept. */
   async #turn(): Promise<void> {
     if (this.#pool === undefined || this.#stop.signal.aborted) return;
     try {
@@ -268,7 +271,7 @@ export class Folder {
     const isEmptied = wasEmptied ? scanner.hasLostFiles() : losses === 'tooMany';
     if (isEmptied !== wasEmptied) {
       this.#requireDirectory();
-      // The pause is stored before it is shown, so that a pause which the person has seen survives a power failure.
+      // The pause is stored before it is shown, so that a pause that the person has seen survives a power failure.
       await saveSettings(this.#store, { ...this.settings, isEmptied });
       await this.change({ isEmptied });
     }

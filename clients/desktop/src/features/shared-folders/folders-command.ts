@@ -1,4 +1,4 @@
-// `rockpool folders`: keeps directories the same on several devices.
+// Implements `rockpool folders`, which keeps directories in sync on several devices.
 
 import { realpathSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
@@ -193,7 +193,7 @@ export const foldersCommand = command({
   },
 });
 
-/** Asks before sharing files that exist already. */
+/** Asks the person before `join` shares files that are already in the directory. */
 async function agreeToExisting(
   { terminal }: CommandContext,
   { agent, signal }: AgentTask,
@@ -211,7 +211,10 @@ async function agreeToExisting(
     throw new AgentError('SHARED_FOLDER_NOT_EMPTY', path);
 }
 
-/** Warns if another device offers a folder of this name. People run `share` on each computer and expect one common folder. */
+/**
+ * Warns if another device offers a folder of the same name, because people tend to run `share` on each computer and
+ * expect one common folder.
+ */
 async function warnOfNamesake(
   { terminal }: CommandContext,
   agent: AgentConnection,
@@ -247,7 +250,7 @@ async function requirePaused(
 }
 
 async function poolFor(agent: AgentConnection, to: string | undefined) {
-  // A pool's name could begin with "me".
+  // The default does not use the choice `me`, because another pool's name could begin with "me".
   if (to !== undefined) return sourceOf(agent, to);
   return { pool: await agent.request(AGENT.ownPool, {}) };
 }

@@ -1,4 +1,4 @@
-// Follows the batches that one connected device has of one folder, and exchanges progress with it.
+// Follows one connected device's batches for one folder, and exchanges progress reports with that device.
 
 import type { ProgramTopicDeps } from '@rockpool/client-core';
 import { acceptedChanges, BATCHES_AT_ONCE_MAX, isWriter } from '@rockpool/client-core/folders';
@@ -15,13 +15,13 @@ export type Frame<T extends FolderFrame['type']> = Extract<FolderFrame, { type: 
 
 export interface FollowingDeps {
   readonly topic: ProgramTopicDeps;
-  /** The other device (hex). */
+  /** This is the other device's id in hex. */
   readonly device: string;
   send(frame: FolderFrame): void;
   get(folder: Bytes, hash: string, part: number, bytesMax: number): Promise<Bytes | undefined>;
-  /** Whether the other device's first `list` has arrived. */
+  /** Returns true once the other device's first `list` has arrived. */
   hasAsked(): boolean;
-  /** The other device's latest progress report for the folder. */
+  /** Returns the other device's latest progress report for the folder. */
   progress(): Frame<'progress'> | undefined;
   onNewer(): void;
 }
@@ -34,11 +34,14 @@ export class Following implements Source {
   readonly folder: Folder;
   readonly id: Bytes;
   readonly #deps: FollowingDeps;
-  /** The `after` of the `list` that has no answer yet. */
+  /** This is the `after` value of the `list` request that has not been answered yet. */
   #awaited: number | undefined = 0;
   #listedUpTo = 0;
   #isListed = false;
-  /** Batches to request again. `lost`: it did not arrive. `refused`: it may be accepted later. `void`: it is invalid. */
+  /**
+   * The map has the batches to request again. A `lost` batch did not arrive, a `refused` batch may be accepted later,
+   * and a `void` batch is invalid.
+   */
   readonly #missed = new Map<string, Listed & { readonly is: 'lost' | 'refused' | 'void' }>();
   #retry: NodeJS.Timeout | undefined;
   #retryMs: number;
@@ -67,17 +70,17 @@ export class Following implements Source {
     return this.#isListed && !this.#lacks('lost');
   }
 
-  /** Whether the other device has changes that this one may not take from it. */
+  /** Returns true if the other device has changes that this device may not accept from that sender. */
   get hasRefused(): boolean {
     return this.#lacks('refused');
   }
 
-  /** Whether the refusal has lasted for several retries, so that the cause is not just an author who is not known yet. */
+  /** Returns true if the refusal has lasted for several retries, so that the cause is not just an author who is not known yet. */
   get hasLongRefused(): boolean {
     return this.hasRefused && this.#retryMs > this.folder.context.timing.lastingMs;
   }
 
-  /** [FOLD-13] The other device's progress, if both have the same index. */
+  /** [FOLD-13] Returns the other device's progress, but only if both devices have the same index. */
   get progress(): Frame<'progress'> | undefined {
     const progress = this.#deps.progress();
     if (progress === undefined || this.#listedUpTo < progress.newest) return undefined;
@@ -86,12 +89,15 @@ export class Following implements Source {
     return isCurrent && !this.#lacks('lost') && !this.hasRefused ? progress : undefined;
   }
 
-  /** Whether the other device has said that it cannot tell what it has, as while its folder is paused. */
+  /**
+   * Returns true if the other device has reported that it cannot tell which files it has, for example while its folder
+   * is paused.
+   */
   get isStopped(): boolean {
     return this.#deps.progress()?.upTo === 0;
   }
 
-  /** Whether the other device has compared its disk since the last `ask`, or cannot. */
+  /** Returns true if the other device has scanned its disk since the last `ask`, or has answered that it cannot scan. */
   get isAnswered(): boolean {
     const isTold = this.progress !== undefined || this.isStopped;
     return isTold && this.#deps.progress()?.answer === this.#question;
@@ -147,19 +153,23 @@ export class Following implements Source {
     this.#isAnswering = false;
   }
 
-  /** Called when the other device starts following. It knows no earlier report, so the report is sent again. */
+  /** Called when the other device starts following. That device knows no earlier report, so the report is sent again. */
   reportAgain(): void {
     this.#lastSent = '';
     this.#answer = 0;
     this.folder.context.wake();
   }
 
-  /** [FOLD-13] To be called at the end of a turn, when all that the ledger says is durable. */
+  /**
+   * [FOLD-13] Sends this device's progress if it has changed. Must be called at the end of a pass, when the whole
+   * ledger is durable.
+   */
   report(): void {
     if (!this.#deps.hasAsked()) return;
     const { context, scanner, puller, halt, failure, settings, isStarting } = this.folder;
     const { lacked, batches } = context.ledger;
-    // A paused folder does not look at its disk either, which may have been gone for days.
+    // A paused folder also counts as not knowing its disk, because the folder does not scan and the disk may have been
+    // gone for days.
     const knowsDisk = halt === undefined && !failure && !isStarting && !settings.isRecovering;
     const isWhole = !this.#lacks('lost') && !this.hasRefused;
     const isStopped = halt !== undefined || settings.isEmptied;
@@ -169,7 +179,8 @@ export class Following implements Source {
       files: lacked.files + scanner.doubtfulFiles(),
       bytes: lacked.bytes,
       isBehind: isStopped || puller.isBusy || puller.problems.size > 0 ? 1 : 0,
-      // Nobody may free files because of a copy that a switch can end.
+      // An automatically kept copy is reported as on-demand, because a setting can end that copy, so no device may rely
+      // on the copy to free its own files.
       isOnDemand: isOnDemand(settings) || settings.isKept ? 1 : 0,
       question: this.#question,
       answer: this.#answer,
@@ -218,7 +229,10 @@ export class Following implements Source {
     return this.#missed.values().some((it) => it.is === is && !batches.has(it.id));
   }
 
-  /** Times decide what a restore brings back, so they are accepted only from writers, who could make those changes anyway. */
+  /**
+   * Returns true if the other device's batch times are accepted. Times decide what a restore brings back, so they are
+   * accepted only from writers, who could make those changes anyway.
+   */
   #isTrusted(): boolean {
     return isWriter(this.#deps.topic, this.folder.settings.definition, this.device);
   }
@@ -228,7 +242,10 @@ export class Following implements Source {
     return { id: toHex(id), ...(hasTimes && { madeMs, replacedMs }) };
   }
 
-  /** Fetches the missing batches. Returns true if the other device has dropped one for newer batches, which it lists next. */
+  /**
+   * Fetches the missing batches. Returns true if the other device has replaced one of the batches with newer batches,
+   * which its next listing names.
+   */
   async #fetchAll(listed: readonly Listed[]): Promise<boolean> {
     const { ledger, wake } = this.folder.context;
     let isOvertaken = false;
@@ -248,7 +265,7 @@ export class Following implements Source {
     return isOvertaken;
   }
 
-  /** Returns what to do with the batch, or undefined if the other device has dropped it. */
+  /** Fetches one batch. Returns a function that applies the outcome, or undefined if the other device has dropped the batch. */
   async #fetch(listed: Listed): Promise<(() => void) | undefined> {
     const { settings, context } = this.folder;
     const miss = (is: 'lost' | 'refused' | 'void') => () => {
@@ -268,7 +285,7 @@ export class Following implements Source {
     return () => context.ledger.addBatch(bytes, changes, { madeMs, replacedMs });
   }
 
-  /** The pauses grow, because a batch that is refused may never be accepted. */
+  /** Retries with a growing delay, because a refused batch may never be accepted. */
   #fetchMissed(): void {
     this.#retry = undefined;
     this.#retryMs = Math.min(2 * this.#retryMs, RESCAN_MS);

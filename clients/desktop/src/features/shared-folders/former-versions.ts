@@ -1,6 +1,6 @@
-// Remembers the content that paths have had. This recognises old files that a scan sees for the first time: files that were
-// ignored for a while, and those in a directory that joins or is restored. Such a file does not count as a new change, and is
-// brought up to date instead.
+// Remembers the content that paths have had, in order to recognise old files that a scan sees for the first time: files
+// that were ignored for a while, and files in a directory that joins or is restored. Such a file does not count as a
+// new change, and is brought up to date instead.
 
 import type { FolderContent } from '@rockpool/protocol/live';
 import { sha256 } from './blocks.ts';
@@ -44,7 +44,10 @@ export class FormerVersions {
     if (this.#byPath.delete(path)) this.#rows.put(rowOf(path), undefined);
   }
 
-  /** Forgets all paths but the unread ones, so that a file which a person brings back later, as from the trash, counts as new. */
+  /**
+   * Forgets all paths except the unread paths, so that a file that a person brings back later, for example from the
+   * trash, counts as new.
+   */
   keepOnly(isUnread: (path: string, isFolder: boolean) => boolean): void {
     for (const [path, keys] of this.#byPath) {
       if (!isUnread(path, keys.includes('folder'))) this.delete(path);

@@ -12,12 +12,13 @@ import { pace } from './pace.ts';
 import { Problem, reasonOf } from './problem.ts';
 import { stampOf } from './tree.ts';
 
-/** The caller must have made sure, in the same turn, that another device has all files of the index. */
+/** The caller must have made sure, in the same queued job, that another device has all files of the index. */
 export async function free(context: FolderContext, top: string) {
   const { ledger, tree, stop } = context;
   context.requireDirectory();
   const freed = { files: 0, bytes: 0, keptFiles: 0 };
-  // The files are chosen at once, because batches keep arriving and no device has confirmed that it has their files.
+  // The files are chosen before the first await, because batches keep arriving, and no device has confirmed that it has
+  // the files of those batches.
   const files = [top, ...ledger.below(top)].flatMap((path) => {
     const [held, target] = [ledger.held(path), ledger.index.target(path)];
     if (held?.kind !== 'file' || (context.gitignores && isGitignore(path))) return [];
@@ -26,7 +27,8 @@ export async function free(context: FolderContext, top: string) {
     if (!isElsewhere) freed.keptFiles++;
     return isElsewhere ? { path, held } : [];
   });
-  // Stored first: after a crash, a known file that is missing would count as deleted.
+  // The ledger forgets the files before they are deleted, because after a crash a known file that is missing would
+  // count as deleted by the person.
   for (const { path } of files) ledger.forget(path);
   await context.save();
   for (const { path, held } of files) {
@@ -49,7 +51,10 @@ export async function free(context: FolderContext, top: string) {
   return freed;
 }
 
-/** A directory that is left out here stays so if another device renames it. To be called before the disk follows the index. */
+/**
+ * Keeps an excluded directory excluded when another device renames the directory. Must be called before the index is
+ * applied to the disk.
+ */
 export async function followFreed({ ledger, settings, change }: FolderContext): Promise<void> {
   const { freed = [] } = settings();
   const renamed = new Set<string>();
@@ -59,7 +64,7 @@ export async function followFreed({ ledger, settings, change }: FolderContext): 
     const below = from.slice(top?.length);
     if (top === undefined || !path.endsWith(below)) continue;
     const to = path.slice(0, path.length - below.length);
-    // A directory that is here already has only received some files.
+    // If the destination directory already exists on this device, files were only moved into it, which is not a rename.
     if (to !== '' && !ledger.held(to) && isWanted(settings(), to)) renamed.add(to);
   }
   ledger.goneUnfetched.clear();

@@ -1,5 +1,6 @@
-// [FOLD-12] Keeps the mark by which a directory or a store from an earlier time is recognised: `.rockpool/state-WRITER-NUMBER`.
-// Its content names the computer and the directory, because another sync tool may copy the marks of other devices beside it.
+// [FOLD-12] Maintains the marker file `.rockpool/state-WRITER-NUMBER`, which reveals a directory or a store from an
+// earlier time. The file's content identifies the computer and the directory, because another sync tool may copy other
+// devices' marker files into the same place.
 
 import { closeSync, readdirSync, readSync, unlinkSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
@@ -28,7 +29,10 @@ export class Generation {
   #marker: Marker;
   #step = 0;
   #isLabelled = false;
-  /** The former ones too, since a backup may be from before the directory moved or the computer was renamed. */
+  /**
+   * The list includes former labels, because a backup may date from before the directory was moved or the computer was
+   * renamed.
+   */
   readonly #labels: readonly string[];
 
   private constructor(tree: Tree, rows: Rows, { labels = [], ...marker }: Stored) {
@@ -52,7 +56,7 @@ export class Generation {
     return this.#marker.generation;
   }
 
-  /** Whether nothing has changed since this generation, stored or not. */
+  /** Returns true if there has been no change, stored or unstored, since the given generation. */
   isAt(number: number): boolean {
     return this.number === number && this.#step === 0;
   }
@@ -61,7 +65,10 @@ export class Generation {
     return continuityOf(this.#marker, this.#ownMarkers());
   }
 
-  /** Whether the mark of another device has arrived in the last day, and after the join. */
+  /**
+   * Returns true if another device's marker file has appeared in the last day and after the join, which shows that
+   * another tool syncs the directory.
+   */
   hasOtherTool(): boolean {
     const tree = this.#tree;
     const sinceMs = Math.max(tree.markedMs, Date.now() - DAY_MS);
@@ -70,26 +77,26 @@ export class Generation {
     });
   }
 
-  /** Called when what is known of the disk has changed. The next save then begins a new generation. */
+  /** Called when the ledger's knowledge of the disk has changed. The next save then begins a new generation. */
   trackChange(): void {
     this.#step = Math.max(this.#step, 1);
   }
 
   /**
-   * Called when files are forgotten. An older copy of the store would take them for deleted. Advancing by two generations makes
-   * such a store count as `doubtful` instead of `interrupted`.
+   * Called when the ledger forgets files, which an older copy of the store would treat as deleted. Advancing by two
+   * generations makes such a store count as `doubtful` instead of `interrupted`.
    */
   trackForgetting(): void {
     this.#step = 2;
   }
 
-  /** To be called just before the rows are written, and only while the directory is there. */
+  /** Must be called just before the rows are written, and only while the directory exists. */
   advance(): void {
     if (this.#step === 0 || this.continuity() !== 'unbroken') return;
     this.#moveTo(this.writer, this.number + this.#step);
   }
 
-  /** Accepts the directory as it is. With a new writer, no later version can be taken for one that was forgotten. */
+  /** Accepts the directory as it is. A new writer number ensures that no later version is mistaken for a forgotten version. */
   beginAnew(): void {
     const numbers = this.#ownMarkers().map(({ generation }) => generation);
     this.#moveTo(drawWriter(), Math.max(this.number, ...numbers) + 1);
@@ -118,7 +125,7 @@ export class Generation {
   }
 }
 
-/** Removes old marks from a directory that joins a folder. */
+/** Removes old marker files from a directory that joins a folder. */
 export function removeMarkers(tree: Tree): void {
   for (const marker of markersIn(tree))
     if (!hasOtherLabel(tree, marker, [labelOf(tree)])) unlinkSync(tree.at(pathOf(marker)));
@@ -132,7 +139,7 @@ function labelOf({ root }: Tree): string {
   return sha256(Buffer.from(`${hostname()}:${root}`));
 }
 
-/** False on a full disk, which has room for a mark without content. */
+/** Writes the label into the marker file. Returns false on a full disk, which still has space for an empty marker file. */
 function label(tree: Tree, path: string): boolean {
   try {
     writeFileSync(tree.at(path), labelOf(tree));
@@ -143,7 +150,7 @@ function label(tree: Tree, path: string): boolean {
   }
 }
 
-/** Releases up to 0.3.0 stored empty marks. */
+/** An empty marker file does not count as another device's, because releases up to 0.3.0 wrote empty marker files. */
 function hasOtherLabel(tree: Tree, marker: Marker, own: readonly string[]): boolean {
   const found = Buffer.alloc(2 * HASH_BYTES);
   try {
@@ -151,7 +158,7 @@ function hasOtherLabel(tree: Tree, marker: Marker, own: readonly string[]): bool
     const length = readSync(files.adopt(tree.open(pathOf(marker)), closeSync), found);
     return length === found.length && !own.includes(found.toString());
   } catch (error) {
-    // The other tool may have renamed it just now.
+    // A missing file counts as another device's, because the other sync tool may have just renamed the file.
     return reasonOf(error) === 'ENOENT';
   }
 }

@@ -1,4 +1,5 @@
-// The `.gitignore` files of a running folder. They are synced, so any writer can change them, and must not get private files that way.
+// Tracks the `.gitignore` files of a running folder. Those files are synced, so any writer can change the rules, but a
+// writer must not be able to obtain private files that way.
 
 import { closeSync, existsSync, readFileSync } from 'node:fs';
 import { ancestorsOf, childOf, parentOf } from '@rockpool/client-core/folder-paths';
@@ -21,19 +22,22 @@ interface Deps {
 
 export class Gitignores {
   readonly #deps: Deps;
-  /** The rules on the disk. */
+  /** These are the rules that are currently on the disk. */
   #current = new GitRules();
-  /** [FOLD-30] The rules from before other devices changed them. */
+  /** [FOLD-30] These rules are from before other devices changed the `.gitignore` files, and still apply. */
   #held: readonly GitRules[];
-  /** Earlier rules hold for a moment, since an editor or git may have removed a file only to write it again. */
+  /**
+   * Replaced rules still apply for a moment, because an editor or git may have removed a `.gitignore` file only to
+   * write the file again.
+   */
   #recent: readonly { readonly rules: GitRules; readonly atMs: number }[] = [];
-  /** Like the next two, this is by directory. */
+  /** `#stamps`, `#unreadable` and `#awaited` are keyed by directory. */
   readonly #stamps = new Map<string, string>();
   readonly #unreadable = new Map<string, Reason>();
   #awaited: ReadonlySet<string> = new Set();
   readonly #withheld = new Set<string>();
   #hasChanged = false;
-  /** The files whose loosened rules the person has not confirmed. */
+  /** Lists the `.gitignore` files whose loosened rules the person has not confirmed. */
   loosened: readonly string[] = [];
 
   constructor(deps: Deps) {
@@ -55,12 +59,15 @@ export class Gitignores {
     );
   }
 
-  /** Whether every computer with the same index leaves the file out. */
+  /** Returns true if every computer with the same index excludes the file. */
   isIgnoredByAll(path: string): boolean {
     return this.#awaited.size === 0 && this.#current.ignores(path, false);
   }
 
-  /** [FOLD-29] What is new on this disk waits while rules above it are not here or cannot be read. */
+  /**
+   * [FOLD-29] Returns true if a new path on this disk must wait, because a `.gitignore` file above the path has not
+   * arrived or cannot be read.
+   */
   #lacksRules(path: string, isFolder: boolean): boolean {
     if (this.#awaited.size + this.#unreadable.size === 0 || isGitignore(path)) return false;
     const { ledger, tree } = this.#deps;
@@ -76,14 +83,14 @@ export class Gitignores {
     }
   }
 
-  /** Reads the directory's file, if that has changed. */
+  /** Reads the directory's `.gitignore` file if the file has changed. */
   read(directory: string): void {
     const { tree } = this.#deps;
     const path = childOf(directory, GITIGNORE);
     const wasUnreadable = this.#unreadable.delete(directory);
     try {
       const stat = tree.stat(path);
-      // Git follows no link here either.
+      // A symbolic link is not followed, because git does not follow a linked `.gitignore` either.
       const stamp = stat?.isFile() && tree.isFolder(directory) ? stampOf(stat) : undefined;
       if (stamp === undefined) this.#set(directory, undefined);
       else if (stamp !== this.#stamps.get(directory)) {
@@ -115,7 +122,10 @@ export class Gitignores {
       this.#recent = [...this.#recent, { rules, atMs: performance.now() }];
   }
 
-  /** Reads the known files and those above these paths. Returns true if other paths may be ignored than at the last call. */
+  /**
+   * Reads the known `.gitignore` files and those above `paths`. Returns true if the set of ignored paths may have
+   * changed since the last call.
+   */
   update(isComing: (path: string) => boolean, paths: readonly string[] = []): boolean {
     const { ledger, timing, wake } = this.#deps;
     const known = [...this.#current.patterns.keys(), ...this.#unreadable.keys()];
@@ -133,7 +143,7 @@ export class Gitignores {
     return hasChanged;
   }
 
-  /** A scan reports each path that it compares. Throws for a `.gitignore` that cannot be read. */
+  /** Called by a scan for each path that the scan compares. Throws for a `.gitignore` file that cannot be read. */
   onCompared(path: string, isFolder: boolean): void {
     const isWithheld =
       this.#held.some((it) => it.ignores(path, isFolder)) && !this.#current.ignores(path, isFolder);
@@ -143,13 +153,16 @@ export class Gitignores {
     if (reason !== undefined) throw new Problem(reason);
   }
 
-  /** What confirming the loosened rules would share. */
+  /** Returns the paths that would be shared if the person confirmed the loosened rules. */
   get withheld(): readonly string[] {
     const { tree } = this.#deps;
     return [...this.#withheld].filter((it) => existsSync(tree.at(it))).sort();
   }
 
-  /** [FOLD-30] Makes a change that another device has caused. The rules are stored first, so that they outlast a crash. */
+  /**
+   * [FOLD-30] Applies a change that another device has caused. The rules from before the change are stored first, so
+   * that they survive a crash.
+   */
   async follow(paths: readonly string[], change: () => Promise<void> | void): Promise<void> {
     const directories = paths.filter(isGitignore).map(parentOf);
     const { isReadOnly, definition } = this.#deps.settings();
@@ -166,10 +179,13 @@ export class Gitignores {
     }
   }
 
-  /** Drops the held rules that add nothing to the current ones. It must follow a scan, which finds all files. */
+  /**
+   * Drops the retained earlier rules that exclude nothing beyond the current rules. Must be called after a scan,
+   * because the scan finds all `.gitignore` files.
+   */
   async release(): Promise<void> {
     const { ledger } = this.#deps;
-    // A directory that keeps ignored files stays, so one that is gone has nothing to protect.
+    // A directory with ignored files is never removed, so a directory that no longer exists has nothing to protect.
     const exists = (it: string) => it === '' || !!ledger.held(it) || this.ignores(it, true);
     const loosened = this.#held.map((it) => it.loosenedIn(this.#current).filter(exists));
     const needed = this.#held.filter((_, at) => loosened[at]?.length);
@@ -178,7 +194,7 @@ export class Gitignores {
     this.loosened = settled.map((it) => childOf(it, GITIGNORE)).sort();
   }
 
-  /** The person accepts the rules as they are on the disk. */
+  /** Accepts the rules that are on the disk, after the person has confirmed them. */
   async confirm(): Promise<void> {
     await this.#hold([]);
     [this.loosened, this.#hasChanged] = [[], true];
@@ -191,7 +207,7 @@ export class Gitignores {
   }
 }
 
-/** Makes a change of these paths that another device has caused. */
+/** Applies another device's change to these paths. If a path is a `.gitignore` file, the earlier rules are retained first. */
 export function followOthers(
   { gitignores }: { readonly gitignores?: Gitignores },
   paths: readonly string[],

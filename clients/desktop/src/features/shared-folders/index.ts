@@ -1,4 +1,4 @@
-// Keeps directories the same on several devices.
+// Keeps directories in sync on several devices.
 
 export const commands = {
   folders: async () => (await import('./folders-command.ts')).foldersCommand,

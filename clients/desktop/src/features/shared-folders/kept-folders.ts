@@ -1,4 +1,5 @@
-// [FOLD-17] An always-on device keeps the folders whose writers allow that. It only reads, and has them in its data directory.
+// [FOLD-17] Makes an always-on device keep the folders whose writers allow that. The device joins each folder
+// read-only, and stores the folder in its data directory.
 
 import { rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
@@ -9,7 +10,7 @@ import { BIN_BYTES, FREE_BYTES_MIN, KEPT, KEPT_SHARE } from './limits.ts';
 import { resolved, type SharedFolders } from './shared-folders.ts';
 import { Tree } from './tree.ts';
 
-/** As for its other files. */
+/** Kept folders leave as much of the disk free as the device's other files do. */
 const DISK_RESERVED_BYTES = 10 ** 9;
 const NOT_KEPT = 'A shared folder was not joined or deleted.';
 
@@ -18,7 +19,7 @@ export class KeptFolders {
   readonly #limitBytes: number;
   readonly #log: Log;
   readonly #queue = new SerialQueue();
-  /** The folders that could not be joined since the last check. */
+  /** The set has the ids of the folders that could not be joined since the last check. */
   readonly #failed = new Set<string>();
   #folders: SharedFolders | undefined;
   #timer: NodeJS.Timeout | undefined;
@@ -29,7 +30,7 @@ export class KeptFolders {
     this.#log = log;
   }
 
-  /** What they take on the disk. */
+  /** Returns the disk space that the kept folders use, including their bins. */
   get bytes(): number {
     return this.#all().reduce(
       (sum, { context }) => sum + context.ledger.counts.bytes + context.bin.bytes,
@@ -37,7 +38,7 @@ export class KeptFolders {
     );
   }
 
-  /** A kept folder sees a disk that is as small as its share of the limit. */
+  /** For a kept folder, the reported free space is capped by the folders' share of the disk limit. */
   readonly openTree = (root: string, writer: number): Tree => {
     const tree = new Tree(root, writer);
     const onDisk = tree.freeBytes.bind(tree);
@@ -85,7 +86,8 @@ export class KeptFolders {
       const { settings, hasPool } = folder;
       const poolLostMs = hasPool ? undefined : (settings.poolLostMs ?? Date.now());
       if (poolLostMs !== settings.poolLostMs) await folder.change({ poolLostMs });
-      // It may have the last copy of a file.
+      // A folder is dropped only if another device has all its files, because this device may have the last copy of a
+      // file.
       const isSpare = () => folders.followings(folder).some((it) => it.progress?.files === 0);
       const isForgotten = Date.now() - (poolLostMs ?? Infinity) > KEPT.withoutPoolMs;
       if (isForgotten || (isKept(settings) === false && isSpare()))

@@ -1,7 +1,8 @@
-// Hashes large files outside the turns of their folder, block by block and the smallest first. It changes nothing: the scan
-// takes the results, and uses one only if the file still has the same stamp.
+// Hashes large files outside the folder's work loop, block by block and the smallest file first. This class changes no
+// state of the folder: the scan collects the results, and uses a result only if the file still has the same stamp.
 //
-// A file that never stops growing is read twice, up to the size that it had. If both readings agree, that is a version of it.
+// A file that never stops growing is read twice, up to the size that it had at the start. If both reads agree, that
+// content counts as a version of the file.
 
 import { closeSync, fstatSync, type Stats } from 'node:fs';
 import { blockCountOf } from '@rockpool/client-core/folders';
@@ -29,7 +30,7 @@ export class LargeFiles {
   readonly #context: FolderContext;
   readonly #jobs = new Map<string, Job>();
   #results = new Map<string, LargeResult>();
-  /** The job with the smallest file. Undefined if it must be chosen again. */
+  /** Caches the job with the smallest file. The field is undefined if the job must be chosen again. */
   #smallest: Job | undefined;
   #running: Promise<void> | undefined;
 
@@ -37,7 +38,7 @@ export class LargeFiles {
     this.#context = context;
   }
 
-  /** Whether a file is still to be read, or a result is still to be taken by the scan. */
+  /** Returns true if a file still has to be read, or if the scan still has to collect a result. */
   get isBusy(): boolean {
     return this.#jobs.size + this.#results.size > 0;
   }
@@ -46,7 +47,7 @@ export class LargeFiles {
     return this.#jobs.has(path) || this.#results.has(path);
   }
 
-  /** The paths and sizes of the files that are still to be read, or whose result the scan has not taken yet. */
+  /** Returns the paths and sizes of the files that still have to be read, or whose result the scan has not collected yet. */
   pending(): readonly (readonly [string, { readonly size: number }])[] {
     return [...this.#jobs, ...this.#results];
   }
@@ -87,7 +88,7 @@ export class LargeFiles {
     this.#running = undefined;
   }
 
-  /** Opens the file each time, so that the reading ends as soon as it changes or moves. */
+  /** Opens the file anew for each block, so that reading stops as soon as the file changes or moves. */
   #readNextBlock({ path, size, stamp, isGrowing, hashes }: Job): Hashed | Reason | undefined {
     const count = blockCountOf(size);
     try {

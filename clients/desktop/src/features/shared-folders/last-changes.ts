@@ -1,4 +1,5 @@
-// Sends the last changes of all shared folders before the agent stops, and finds out what stays behind.
+// Sends the last changes of all shared folders before the agent stops, and finds the folders whose changes remain
+// unsent.
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { backupOf } from './backup-facts.ts';
@@ -8,7 +9,7 @@ import { LAST_CHANGES } from './limits.ts';
 import type { SharedFolders } from './shared-folders.ts';
 import { onlyHere, unsentOf } from './unsent.ts';
 
-/** Resolves once nothing is on its way any more, or after `maxMs`, to the folders with changes that would stay behind. */
+/** Waits until nothing is being sent any more, or for at most `maxMs`. Resolves to the folders that still have unsent changes. */
 export async function sendLastChanges(
   folders: SharedFolders,
   maxMs = LAST_CHANGES.waitMs,
@@ -22,25 +23,28 @@ export async function sendLastChanges(
   for (const folder of running()) backupOf(folders, folder)?.hurry();
   while (running().length > 0 && performance.now() < endMs) {
     hurry(folders);
-    // The watcher also needs this moment to report the last save.
+    // The sleep comes before the check, because the watcher needs a moment to report the last saved file.
     await sleep(LAST_CHANGES.pollMs);
     if (!running().some((it) => isSending(folders, it))) break;
   }
   return withStayingChanges(folders);
 }
 
-/** What waits for a pause goes now. */
+/** Ends the pauses of all folders, so that delayed bundles are sent at once. */
 export function hurry(folders: SharedFolders): void {
   for (const folder of folders.joined.values()) folders.bundlesOf(folder)?.hurry();
 }
 
-/** A folder that has stopped does not look at its disk, so it may have such changes. */
+/**
+ * Returns the folders that have, or may have, unsent changes. A stopped folder is included, because such a folder does
+ * not scan its disk.
+ */
 export function withStayingChanges(folders: SharedFolders): readonly Folder[] {
   return writing(folders).filter((folder) => {
     if (STOPPED.includes(stateOf(folders, folder)) || isReading(folder)) return true;
     const unsent = unsentOf(folders, folder);
     if (unsent.some(({ reason, isForBackup }) => reason === undefined && !isForBackup)) return true;
-    // What another computer has, that one can bring to the backup.
+    // Changes that another computer has do not count, because that computer can upload them to the backup.
     return unsent.length > 0 && onlyHere(folders, folder).length > 0;
   });
 }
@@ -49,7 +53,10 @@ function writing(folders: SharedFolders): readonly Folder[] {
   return [...folders.joined.values()].filter((it) => it.hasPool && it.context.mayWrite());
 }
 
-/** A turn may be reading files. While it only fetches, the person need not wait. */
+/**
+ * Returns true if the folder may be reading changed files. A folder that is only downloading does not count, because
+ * the person need not wait for downloads.
+ */
 function isReading({ isStarting, isBusy, scanner, puller }: Folder): boolean {
   return isStarting || scanner.isBusy || (isBusy && !puller.isBusy);
 }

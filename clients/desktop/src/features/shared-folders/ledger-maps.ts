@@ -1,4 +1,5 @@
-// [FOLD-31] The stored maps of a ledger. A value is stored as a list of its fields, because their names would take a third of a page.
+// [FOLD-31] Defines the stored maps of a ledger. Each value is stored as a list of its fields, because the field names
+// would take up a third of a page.
 
 import type { Version } from '@rockpool/client-core/folders';
 import type { Schema } from '@rockpool/protocol';
@@ -9,13 +10,13 @@ import { type Codec, StoredMap } from './stored-map.ts';
 
 export interface Held extends Known {
   readonly stamp: string;
-  /** Differs from `isExecutable` on a file system that cannot keep the bit. */
+  /** This flag differs from `isExecutable` on a file system that cannot store the execute bit. */
   readonly hasExecuteBit: boolean;
-  /** The hashes of the blocks, in hex. Omitted if the file has only one block. */
+  /** The string has the concatenated hashes of the blocks, in hex. The field is omitted if the file has only one block. */
   readonly hashes?: string | undefined;
-  /** Identifies a folder on the disk. It stays the same after a rename. */
+  /** Identifies a directory on the disk. The value stays the same after a rename. */
   readonly birth?: string | undefined;
-  /** The generation with which this content came. The ledger sets it. */
+  /** This is the generation in which the content arrived. The ledger sets the field. */
   readonly since?: number | undefined;
 }
 
@@ -82,7 +83,7 @@ const HELD: Codec<Held, Of<typeof storedHeldSchema>> = {
   bytesOf: (it) => 120 + it.data.length + 27 * it.vector.length + (it.hashes?.length ?? 0),
 };
 
-/** The value as it is after its page has been read again. */
+/** Returns the value as it would be after being stored and read back. */
 export function asStored(held: Held): Held {
   return HELD.decode(HELD.encode(held), '');
 }
@@ -94,10 +95,10 @@ export function ledgerMaps(rows: Rows) {
     versions: map('versions', VERSIONS),
     below: map('below', COUNT),
     uses: map('uses', COUNT),
-    /** By directory and name. */
+    /** The map is keyed by directory and name. */
     held: map('held', HELD),
     twins: map('twins', COUNT),
-    /** The files and links of the index whose content is not at their path. */
+    /** The map has the files and symbolic links of the index whose content is not at their path on disk. */
     lacked: map('lacked', COUNT),
     gitignores: map('gitignores', COUNT),
   };

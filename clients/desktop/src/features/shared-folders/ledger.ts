@@ -1,5 +1,5 @@
-// [FOLD-31] What a device stores of a shared folder: the signed batches, the index that follows from them, and what it last saw at
-// each path of its disk. Only totals and the pages in use are in memory.
+// [FOLD-31] Stores this device's state of a shared folder: the signed batches, the index derived from the batches, and
+// what the device last saw at each path of its disk. Only totals and the pages in use are in memory.
 
 import {
   ancestorsOf,
@@ -26,20 +26,23 @@ const TOTALS_ROW = 'totals';
 
 export class Ledger {
   readonly index: FolderIndex;
-  /** Paths at which the index or the disk has changed. Whoever acts on them takes them out. */
+  /** The set has the paths at which the index or the disk has changed. The code that handles a path removes it from the set. */
   readonly touched = new Set<string>();
-  /** All paths count as touched, although `touched` does not list them. */
+  /** If true, all paths count as touched, although `touched` does not list them. */
   isAllTouched = false;
-  /** The deleted paths whose content was not here, by its hash. Whoever acts on them takes them out. */
+  /**
+   * Maps content hashes to deleted paths whose content was never fetched to this device. The code that handles the
+   * entries removes them.
+   */
   readonly goneUnfetched = new Map<string, string>();
-  /** Totals of what this device holds on its disk. */
+  /** These totals count what this device has on its disk. */
   readonly counts = { files: 0, bytes: 0, conflicts: 0, unshared: 0 };
   readonly rows: Rows;
   readonly generation: Generation;
   readonly batches: Batches;
   readonly former: FormerVersions;
   readonly owed: Owed;
-  /** Called with the hash of a file that a path no longer holds. */
+  /** Called with a file's hash when a path no longer has that content. */
   onReleased = (_data: string) => {};
   readonly #maps: ReturnType<typeof ledgerMaps>;
   readonly #content: ContentPaths;
@@ -64,14 +67,15 @@ export class Ledger {
     Object.assign(this.#lacked, totals?.lacked);
   }
 
-  /** `undatedMs` is the time of the batches that have none. */
+  /** `undatedMs` is the time given to stored batches that have no time. */
   static async load(rows: Rows, generation: Generation, undatedMs: number): Promise<Ledger> {
     const ledger = new Ledger(rows, generation);
     if (ledger.#hasMaps) await ledger.batches.load(ledger.#maps.uses.keys());
     else await ledger.#buildMaps(undatedMs);
     await ledger.former.load();
     await ledger.owed.load();
-    // A release that stored no such rows may have replaced batches.
+    // Owed batches that no longer exist are settled, because a release that did not track owed batches may have
+    // replaced them.
     for (const copy of ledger.owed.copies()) {
       const replaced = [...ledger.owed.to(copy)].filter((id) => !ledger.batches.has(id));
       ledger.owed.settle(copy, replaced);
@@ -82,14 +86,14 @@ export class Ledger {
   }
 
   /**
-   * Reads the rows of version 1, or the batches that stay when a folder is left. The next save stores the maps, and deletes the rows
-   * that they replace, in one write.
+   * Builds the maps from version 1 rows, or from the batches that remain after a folder was left. The next save stores
+   * the maps and deletes the replaced rows in one write.
    */
   async #buildMaps(undatedMs: number): Promise<void> {
     for await (const { bytes, madeMs = undatedMs } of this.batches.stored())
       this.addBatch(bytes, decoded(bytes).changes, { madeMs, isStored: true });
     const rows = await this.rows.listJson('h/', heldRowSchema);
-    // In the order of their paths, they fill one page after another.
+    // The rows are sorted by path, so that they fill one page after another.
     for (const [key, [path, held]] of rows.sort(([, [a]], [, [b]]) => (a < b ? -1 : 1))) {
       this.#remember(path, held);
       this.rows.put(`h/${key}`, undefined);
@@ -101,11 +105,12 @@ export class Ledger {
     this.isAllTouched = this.index.size > 0 || this.holdsAny;
   }
 
-  /** Returns the touched paths, which then no longer count as touched. */
+  /** Returns the touched paths, and clears the set. */
   takeTouched(): readonly string[] {
     if (this.isAllTouched) {
       for (const path of this.index.paths()) this.touched.add(path);
-      // Such a directory need not have a version of its own.
+      // A directory that has paths below it in the index need not have a version of its own, so such directories are
+      // added separately.
       for (const path of this.#maps.below.keys()) this.touched.add(path);
       for (const [path] of this.allHeld()) this.touched.add(path);
     }
@@ -115,17 +120,20 @@ export class Ledger {
     return paths;
   }
 
-  /** The paths of the index that are named `.gitignore`. */
+  /** Returns the paths in the index that are named `.gitignore`. */
   gitignores(): Iterable<string> {
     return this.#maps.gitignores.keys();
   }
 
-  /** The paths of `lacked`, and the excused ones and litter too. */
+  /** Returns the paths that `lacked` counts, plus the excused paths and system files such as `.DS_Store`. */
   lackedPaths(): Iterable<string> {
     return this.#maps.lacked.keys();
   }
 
-  /** The files and links of the index whose content is not at their path, whether it is wanted or not. */
+  /**
+   * Counts the files and symbolic links of the index whose content is not at their path on disk, whether or not the
+   * content is wanted.
+   */
   get lacked(): { readonly files: number; readonly bytes: number } {
     const lacked = { ...this.#lacked };
     for (const path of this.#excused) {
@@ -137,7 +145,10 @@ export class Ledger {
     return lacked;
   }
 
-  /** [FOLD-29] A path that all computers leave out does not count as lacked, or none would ever have a complete copy. */
+  /**
+   * [FOLD-29] A path that all computers exclude does not count as lacked, because otherwise no computer would ever have
+   * a complete copy.
+   */
   excuse(path: string, isExcused: boolean): void {
     if (isExcused && !isLitter(path)) this.#excused.add(path);
     else this.#excused.delete(path);
@@ -159,12 +170,12 @@ export class Ledger {
     return Array.from(this.#maps.held.keys(`${path}\0`), pathOfHeldKey);
   }
 
-  /** The held paths below this one, each before its parent. */
+  /** Returns the ledger's on-disk paths below `path`, with each child before its parent. */
   below(path: string): readonly string[] {
     return this.childrenOf(path).flatMap((child) => [...this.below(child), child]);
   }
 
-  /** The paths of the files with this hash. */
+  /** Yields the paths of the files that have this hash. */
   *pathsOf(data: string): Generator<string> {
     for (const path of this.#content.of(data)) if (this.held(path)?.data === data) yield path;
   }
@@ -214,9 +225,12 @@ export class Ledger {
     for (const copy of this.owed.copies()) this.owed.settle(copy, unused);
   }
 
-  /** Writes all changes at once, after `first` has made durable what they describe. False if there were none. */
+  /**
+   * Writes all changes atomically, after `first` has made the files that the changes describe durable. Returns false if
+   * there were no changes.
+   */
   async save(first: () => Promise<void>): Promise<boolean> {
-    // A later write has pages that depend on those of an earlier one.
+    // Writes must not overlap, because the pages of a later write depend on the pages of an earlier write.
     while (this.#saving !== undefined) await this.#saving;
     if (this.#haveMapsChanged) {
       for (const map of Object.values(this.#maps)) map.flush();
@@ -233,7 +247,7 @@ export class Ledger {
     return true;
   }
 
-  /** Resolves when no write is under way. Nothing is read or written afterwards. */
+  /** Resolves when no write is in progress. No row is read or written afterwards. */
   async close(): Promise<void> {
     this.rows.close();
     await this.#saving;
@@ -278,7 +292,7 @@ export class Ledger {
   }
 }
 
-/** No path has a zero byte, so the keys of a directory's children have a prefix of their own. */
+/** No path contains a zero byte, so the keys of a directory's children share a prefix that no other key has. */
 function heldKey(path: string): string {
   return `${parentOf(path)}\0${nameOf(path)}`;
 }

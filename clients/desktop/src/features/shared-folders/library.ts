@@ -1,4 +1,4 @@
-// The calls of `agent.folders`, as requests to the agent.
+// Implements the library's `agent.folders` calls as requests to the agent.
 
 import { resolve } from 'node:path';
 import { AGENT } from '../../agent/agent-requests.ts';

@@ -1,4 +1,4 @@
-// Finds files that a program has locked. Only Linux lists them. Windows refuses by itself to move a file that is open.
+// Finds files that a program has locked. Only Linux lists file locks. Windows itself refuses to move an open file.
 
 import { readFileSync, type Stats } from 'node:fs';
 import { LISTS_FILE_LOCKS } from '@rockpool/system/abilities';
@@ -6,17 +6,20 @@ import { LOCKS_KEPT_MS } from './limits.ts';
 import { reasonOf } from './problem.ts';
 import type { Tree } from './tree.ts';
 
-/** SQLite keeps these beside a database. They are valid only together with it. */
+/** SQLite keeps files with these suffixes beside a database. Those files are valid only together with the database. */
 const COMPANION = /-(wal|shm|journal)$/;
 
 let read: { readonly atMs: number; readonly locks: ReadonlySet<string> } | undefined;
 
-/** Whether another device's change of the path must wait. */
+/** Returns true if another device's change to the path must wait, because a program is using the file. */
 export function isInUse(tree: Tree, path: string): boolean {
   return isLocked(tree.stat(path)) || (COMPANION.test(path) && isOpenDatabase(tree, path));
 }
 
-/** Whether the path belongs to a database that a program has open. Its parts, read one by one, would not fit together. */
+/**
+ * Returns true if the path belongs to a database that a program has open. The files of such a database would be
+ * inconsistent if read one by one.
+ */
 export function isOpenDatabase(tree: Tree, path: string): boolean {
   if (!LISTS_FILE_LOCKS) return false;
   const database = path.replace(COMPANION, '');
@@ -24,7 +27,7 @@ export function isOpenDatabase(tree: Tree, path: string): boolean {
   const hasSpace = Buffer.byteLength(path.slice(path.lastIndexOf('/') + 1)) < 248;
   const has = (suffix: string) => hasSpace && tree.stat(path + suffix) !== undefined;
   if (database === path && !has('-wal') && !has('-journal')) return false;
-  // The cached list is dropped, because the lock may be newer than it.
+  // The cached list of locks is dropped, because the lock may be newer than the list.
   read = undefined;
   return isLocked(tree.stat(database));
 }
@@ -43,7 +46,7 @@ function readLocks(): ReadonlySet<string> {
   try {
     text = readFileSync('/proc/locks', 'latin1');
   } catch (error) {
-    // A container may hide it.
+    // A container may hide /proc/locks, in which case no file counts as locked.
     reasonOf(error);
   }
   const files = text.matchAll(/ ([0-9a-f]+):([0-9a-f]+):(\d+) /g);

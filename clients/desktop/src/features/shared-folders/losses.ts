@@ -1,4 +1,4 @@
-// [FOLD-9] Holds back what a scan has found deleted or overwritten, until it is clear how much that is.
+// [FOLD-9] Delays the deletions and overwrites that a scan has found, until it is clear how many files are affected.
 
 import { parentOf } from '@rockpool/client-core/folder-paths';
 import { isSameContent } from '@rockpool/client-core/folders';
@@ -6,7 +6,7 @@ import type { Finding, FolderContext } from './folder-context.ts';
 import { BURST, DELETION_WAIT_MAX_MS } from './limits.ts';
 import { reasonOf } from './problem.ts';
 
-/** Losses that follow each other closely. Losing content that arrived after the burst began does not count. */
+/** Describes a run of file losses in quick succession. The loss of content that arrived after the burst began does not count. */
 interface Burst {
   readonly generation: number;
   readonly files: number;
@@ -16,9 +16,9 @@ interface Burst {
 }
 
 export class Losses {
-  /** Known paths that are gone. */
+  /** The set has the known paths that no longer exist on disk. */
   readonly vanished = new Set<string>();
-  /** By path: what has taken the place of a known file, or of a folder with files. */
+  /** Maps each path to the finding that has replaced a known file, or a directory with files, at that path. */
   readonly overwritten = new Map<string, Finding>();
   readonly #context: FolderContext;
   #burst: Burst | undefined;
@@ -32,12 +32,12 @@ export class Losses {
     return this.vanished.size + this.overwritten.size;
   }
 
-  /** The files of the present burst that the other devices were told of. */
+  /** Returns how many lost files of the current burst were already reported to the other devices. */
   get toldFiles(): number {
     return this.#burst?.toldFiles ?? 0;
   }
 
-  /** When the present burst began, by the folder's clock. */
+  /** Returns the time at which the current burst began, by the folder's clock. */
   get beganAtMs(): number {
     const nowMs = performance.now();
     return Math.floor(this.#context.clock.nowMs() - (nowMs - (this.#burst?.beganMs ?? nowMs)));
@@ -49,13 +49,14 @@ export class Losses {
     this.vanished.add(path);
   }
 
-  /** Holds the finding back if it overwrites known content. Returns false if it destroys nothing. */
+  /** Buffers the finding if it overwrites known content. Returns false if the finding destroys nothing. */
   addIfOverwriting(finding: Finding): boolean {
     const { ledger } = this.#context;
     const { path, found } = finding;
     const isKnown = ledger.index.versions(path).some((it) => isSameContent(it, found));
     const held = ledger.held(path);
-    // A folder that replaces a file must be known before the files in it.
+    // A directory that replaces a file is never delayed, because the directory must be known before the files inside
+    // it.
     if (held === undefined || found.kind === 'folder' || isSameContent(held, found)) return false;
     if (isKnown || ledger.former.has(path, found) || !this.#context.mayWrite()) return false;
     this.#endBurstIfOver();
@@ -65,7 +66,10 @@ export class Losses {
     return true;
   }
 
-  /** Forgets the findings whose path has another kind by now, or is no longer in a directory. They must never be signed. */
+  /**
+   * Forgets the findings whose path has changed its kind, or is no longer inside a directory. Such findings must never
+   * be signed.
+   */
   dropOutdated(): void {
     for (const finding of this.overwritten.values()) {
       if (this.#isStillThere(finding)) continue;
@@ -74,7 +78,7 @@ export class Losses {
     }
   }
 
-  /** The known files that are gone or overwritten. */
+  /** Returns the known files that are gone or overwritten. */
   files(): readonly string[] {
     const { ledger } = this.#context;
     const vanished = [...this.vanished].filter((it) => ledger.held(it)?.kind === 'file');
@@ -82,20 +86,20 @@ export class Losses {
     return [...new Set([...vanished, ...overwritten])];
   }
 
-  /** Whether the burst is still small, even if `unread` more files turn out to be overwritten. */
+  /** Returns true if the burst is still small, even if `unread` more files turn out to be overwritten. */
   areFew(unread: number): boolean {
     const space = BURST.fewFiles - unread - this.toldFiles;
     return this.size <= space && this.files().length <= space;
   }
 
-  /** Whether the burst takes a large share of the folder. Files that were moved or copied are not lost. */
+  /** Returns true if the burst affects a large share of the folder. Files that were moved or copied do not count as lost. */
   areMany(unread = 0): boolean {
     const lost = this.#lostFiles() + this.toldFiles + unread;
     const least = Math.max(BURST.manyFiles, BURST.share * (this.#burst?.files ?? 0));
     return this.#context.mayWrite() && lost >= least;
   }
 
-  /** How much longer to wait for further losses. */
+  /** Returns how much longer to wait for further losses. */
   waitMs(): number {
     const quietMs = (this.#burst?.lastMs ?? 0) + this.#context.timing.deletionQuietMs;
     return Math.min(quietMs, this.#waitingSinceMs + DELETION_WAIT_MAX_MS) - performance.now();
@@ -111,7 +115,10 @@ export class Losses {
     return findings;
   }
 
-  /** Removes and returns the vanished paths, each before its parent. The caller sends them to the other devices. */
+  /**
+   * Removes and returns the vanished paths, with each child before its parent. The caller sends the deletions to the
+   * other devices.
+   */
   takeVanished(): readonly string[] {
     const paths = [...this.vanished].sort().reverse();
     if (this.#burst) this.#burst.toldFiles += this.#lostFiles();
@@ -132,7 +139,7 @@ export class Losses {
       const stat = tree.isFolder(parentOf(path)) ? tree.stat(path) : undefined;
       return (found.kind === 'link' ? stat?.isSymbolicLink() : stat?.isFile()) ?? false;
     } catch (error) {
-      // The next scan reports the problem.
+      // The error is dropped here, because the next scan reports the problem.
       reasonOf(error);
       return false;
     }

@@ -1,12 +1,13 @@
-// Shared folders use synchronous calls of the file system: they are several times faster for small files, and nothing that
-// another device sends can come between a check and the act that relies on it. Long work pauses here.
+// Lets long synchronous work yield to the event loop. Shared folders use synchronous file system calls, because those
+// are several times faster for small files, and because no message from another device can then come between a check
+// and the action that relies on the check.
 
 import { setImmediate } from 'node:timers/promises';
 import { TURN_MS } from './limits.ts';
 
 let turnBeganMs = 0;
 
-/** Lets other work run if it is time. Rejects once `stop` has aborted. */
+/** Yields to the event loop if the time slice is used up. Rejects once `stop` has aborted. */
 export async function pace(stop: AbortSignal): Promise<void> {
   if (performance.now() - turnBeganMs > TURN_MS) {
     await setImmediate();

@@ -1,6 +1,6 @@
-// The only code that changes a person's files on behalf of other devices. Each function checks that the disk still has
-// what is known of it, and acts in the same turn of the event loop. After a crash between two calls, a path is at worst
-// missing; that counts as a deletion of the old version, which loses against the new one.
+// This file has the only code that changes a person's files on behalf of other devices. Each function checks that the
+// disk still matches the ledger, and acts in the same turn of the event loop. After a crash between two calls, a path
+// is at worst missing, which counts as a deletion of the old version and loses against the new version.
 
 import {
   chmodSync,
@@ -30,11 +30,15 @@ import { isInUse } from './locks.ts';
 import { Problem, reasonOf } from './problem.ts';
 import { hasExecuteBit, identityOf, stampOf } from './tree.ts';
 
-/** [FOLD-8] Returns what is at the path. Throws unless that is what is known, in a known folder that is no link. */
+/**
+ * [FOLD-8] Returns the path's stats. Throws unless the path matches the ledger and lies in a known directory that is
+ * not a symbolic link.
+ */
 function checked(context: FolderContext, path: string): Stats | undefined {
   const { tree, ledger } = context;
   const parent = parentOf(path);
-  // A known folder has exactly this name. Another spelling could lead into a different one, or into `.rockpool`.
+  // The parent must be known under exactly this name. Another spelling could lead into a different directory, or into
+  // `.rockpool`.
   if (parent !== '' && ledger.held(parent)?.kind !== 'folder') throw new Problem('blocked');
   const isSound = tree.isFolder(parent);
   const [stat, held] = [isSound ? tree.stat(path) : undefined, ledger.held(path)];
@@ -43,20 +47,24 @@ function checked(context: FolderContext, path: string): Stats | undefined {
   throw new Problem(held === undefined ? 'blocked' : 'changing');
 }
 
-/** Like `checked`, for a path that is about to be replaced or moved. */
+/**
+ * Works like `checked`, but also throws if a program is using the file. Called for a path that is about to be replaced
+ * or moved.
+ */
 export function unused(context: FolderContext, path: string): Stats | undefined {
   const stat = checked(context, path);
   if (isInUse(context.tree, path)) throw new Problem('inUse');
   return stat;
 }
 
-/** Files go to the bin. A folder must be empty but for litter. */
+/** Removes a path. A file goes to the bin. A directory must be empty except for system files such as `.DS_Store`. */
 export function remove(context: FolderContext, path: string): void {
   const { tree, ledger, bin } = context;
   const [stat, held] = [unused(context, path), ledger.held(path)];
   if (stat === undefined || held === undefined) return;
   if (held.kind === 'folder') {
-    // The deletion of its children must be recorded first, or they would stay in the ledger without a parent folder.
+    // The deletion of the directory's children must be recorded first, or the children would stay in the ledger without
+    // a parent.
     if (ledger.childrenOf(path).length > 0) throw new Problem('blocked');
     binLitter(context, path);
     rmdirSync(tree.at(path));
@@ -65,7 +73,7 @@ export function remove(context: FolderContext, path: string): void {
     const { size, data, hashes } = held;
     const file = bin.add(path, { size, data, hashes, modifiedMs: stat.mtimeMs });
     const moved = tree.stat(binPathOf(file));
-    // A program saved the file between the check and the move.
+    // A changed identity means that a program saved the file between the check and the move.
     if (moved !== undefined && identityOf(moved) !== identityOf(stat)) {
       takeBack(context, file, tree.stat(path) === undefined);
       throw new Problem('changing');
@@ -75,7 +83,7 @@ export function remove(context: FolderContext, path: string): void {
   ledger.hold(path, undefined);
 }
 
-/** Whether a deleted folder stays, because it has files that this device ignores. */
+/** Returns true if a deleted directory must stay because it contains files that this device ignores. */
 export function keepsIgnored(context: FolderContext, path: string): boolean {
   const { tree, ledger } = context;
   const isKept = (child: string): boolean => {
@@ -96,7 +104,7 @@ function binLitter({ tree, bin }: FolderContext, folder: string): void {
   }
 }
 
-/** Brings a file out of the bin that a program has written to, under its own name or as a conflict copy. */
+/** Moves a file that a program has written to out of the bin, either under the file's own name or as a conflict copy. */
 export function takeBack(context: FolderContext, file: BinnedFile, isNameFree = false): void {
   const { tree, bin } = context;
   const path = tree.isFolder(parentOf(file.path)) ? file.path : nameOf(file.path);
@@ -120,7 +128,7 @@ export function setAside(context: FolderContext, path: string): void {
   context.suspect(copy);
 }
 
-/** Like `setAside`, for a file that a scan has just read and that is not in the ledger. */
+/** Works like `setAside`, for a file that a scan has just read and that is not in the ledger. */
 export function setAsideFound(context: FolderContext, { path, found, disk }: Finding): void {
   const { tree } = context;
   try {
@@ -131,7 +139,7 @@ export function setAsideFound(context: FolderContext, { path, found, disk }: Fin
     context.suspect(copy);
     context.ledger.touched.add(path);
   } catch (error) {
-    // The puller reports the path as blocked, and has it scanned with each try.
+    // Other errors are dropped, because the puller reports the path as blocked and requests a scan on each retry.
     if (reasonOf(error) === 'changing') context.suspect(path);
   }
 }
@@ -152,8 +160,9 @@ export function freeConflictPath(
 }
 
 /**
- * Renames what is new in a folder, if only the Unicode form tells its name from one in the index: macOS and other systems store
- * accents differently. `names` is the folder's listing, and follows.
+ * Renames each new entry of a directory whose name differs from a name in the index only in its Unicode normalisation,
+ * because macOS and other systems store accents differently. `names` is the directory's listing, and is updated to
+ * match.
  */
 export function respell(
   { tree, ledger, suspect }: FolderContext,
@@ -173,16 +182,17 @@ export function respell(
       names.add(other).delete(name);
       suspect(childOf(folder, other));
     } catch (error) {
-      // It is then shared under the name that it has.
+      // If the rename fails, the path is shared under its current name.
       reasonOf(error);
     }
   }
 }
 
-/** Creates a folder or a symbolic link. */
+/** Creates a directory or a symbolic link. */
 export function create(context: FolderContext, target: FolderChange): void {
   const { tree } = context;
-  // The disk may have been unmounted during this turn. Files need no such check: they come from within `.rockpool`.
+  // The disk may have been unmounted during this pass. Files need no such check, because they are moved from inside
+  // `.rockpool`.
   if (!tree.hasMarker()) throw new Problem('changing');
   if (tree.freeBytes() < FREE_BYTES_MIN) throw new Problem('diskFull');
   remove(context, target.path);
@@ -190,7 +200,7 @@ export function create(context: FolderContext, target: FolderChange): void {
   else symlinkSync(Buffer.from(target.data, 'hex'), tree.at(target.path));
   tree.trackChange(target.path);
   hold(context, target);
-  // The scan of this path starts a watcher if it is a folder.
+  // For a directory, the scan of this path starts a watcher.
   context.suspect(target.path);
 }
 
@@ -206,7 +216,10 @@ export function placeFile(
   hold(context, target, { hashes, expected: stat });
 }
 
-/** Moves the file at `from` to the target's path. `from` has the target's content, and is deleted in the index. */
+/**
+ * Moves the file at `from` to the target's path. The file at `from` must have the target's content, and be deleted in
+ * the index.
+ */
 export function rename(context: FolderContext, from: string, target: FolderChange): void {
   const { tree, ledger } = context;
   const [stat, held] = [unused(context, from), ledger.held(from)];
@@ -214,7 +227,8 @@ export function rename(context: FolderContext, from: string, target: FolderChang
   remove(context, target.path);
   tree.move(from, target.path);
   ledger.hold(from, undefined);
-  // Files with equal content may have changed places. The scan reads this one again, since a save could hide behind the new time.
+  // The time can differ if files with equal content have changed places. The scan then reads the file again, because
+  // setting the time could hide a concurrent save.
   if (held.modifiedMs !== target.modifiedMs) setTime(context, target);
   hold(context, target, { hashes: held.hashes, expected: stat });
 }
@@ -223,12 +237,12 @@ function setTime({ tree }: FolderContext, { path, modifiedMs }: FolderChange): v
   try {
     utimesSync(tree.at(path), new Date(), modifiedMs / 1000);
   } catch (error) {
-    // Some file systems keep no times.
+    // Some file systems store no times.
     reasonOf(error);
   }
 }
 
-/** Records the target as held, for a path that has the target's content already. */
+/** Records the target in the ledger, for a path that already has the target's content. */
 export function adopt(context: FolderContext, target: FolderChange): void {
   const [stat, held] = [checked(context, target.path), context.ledger.held(target.path)];
   if (stat === undefined || held === undefined) return;
@@ -245,7 +259,7 @@ function hold(
   { hashes, expected }: { readonly hashes?: string | undefined; readonly expected?: Stats } = {},
 ): void {
   const stat = context.tree.stat(path);
-  // If somebody has written to it already, no stamp matches, and the scan reads it.
+  // If a program has already written to the file, the stamp is left empty, so that the scan reads the file.
   const isIntact =
     stat && (kind !== 'file' || (expected && identityOf(stat) === identityOf(expected)));
   const disk = {

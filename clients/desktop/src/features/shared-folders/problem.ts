@@ -1,12 +1,15 @@
-// Why a path is not in step.
+// Defines the reasons why a path is not in sync.
 
 import { isOpenElsewhere } from '@rockpool/system/files';
 import { isDiskFull } from '../../platform/disk-full.ts';
 
 /**
- * `changing`: the path is being changed on this disk. `blocked`: something else is in its place. `inUse`: a program has locked
- * it. `binFull`: it was deleted elsewhere, and the bin could not keep it. `ignoreRules`: the ignore rules cannot be read. A
- * reason that begins with `E` is the code of a system error.
+ * `changing`: the path is being changed on this disk.
+ * `blocked`: something else occupies the path.
+ * `inUse`: a program has locked the file.
+ * `binFull`: the file was deleted elsewhere, and the bin has no space for the file.
+ * `ignoreRules`: the ignore rules cannot be read.
+ * A reason that begins with `E` is the code of a system error.
  */
 export type Reason =
   | 'changing'

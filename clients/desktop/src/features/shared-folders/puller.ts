@@ -1,4 +1,4 @@
-// Makes the disk follow the index: starts downloads, and has each path changed when its content is here.
+// Applies the index to the disk: starts downloads, and changes each path once its content has arrived.
 
 import { rmSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
@@ -26,26 +26,32 @@ import {
 import { Problem, type Reason, reasonOf } from './problem.ts';
 import { UNFINISHED_PATH } from './tree.ts';
 
-/** How many paths with the same content are checked to find the former path of a renamed file. */
+/** At most this many paths with the same content are checked to find the former path of a renamed file. */
 const TWINS_MAX = 64;
 
 export class Puller {
   readonly problems = new Map<string, Reason>();
-  /** How much the running downloads have of their files. */
+  /** Counts the bytes that the running downloads have obtained so far. */
   arrivedBytes = 0;
   readonly #context: FolderContext;
   readonly #queued = new Set<string>();
   readonly #running = new Map<string, Promise<void>>();
   readonly #ready = new Map<string, Downloaded>();
-  /** Paths whose old content was set aside, and which are wanted for that reason. */
+  /**
+   * The set has the paths whose old content became a conflict copy. Their new content is fetched even if the path is
+   * not wanted.
+   */
   readonly #replacing = new Set<string>();
-  /** Deletions that the person has allowed, although the bin cannot keep them. */
+  /** The set has the paths whose deletion the person has allowed, although the bin cannot keep the files. */
   readonly #allowed = new Set<string>();
   readonly #promised = { bytes: 0 };
   /** Counts the calls of `retry('unavailable')`, so that a call during a download is not missed. */
   #retries = 0;
   #passing: readonly string[] = [];
-  /** Set by the first download. Until then the unfinished files of an earlier run are kept, since a download may reuse them. */
+  /**
+   * The first download sets this flag. Until then, the unfinished files of an earlier run are kept, because a download
+   * may reuse those files.
+   */
   #hasUnfinished = false;
 
   constructor(context: FolderContext) {
@@ -62,13 +68,13 @@ export class Puller {
     return all.some((paths) => Iterator.from(paths).some((path) => isWithin(path, top)));
   }
 
-  /** Whether the path is being tried again. */
+  /** Returns true if the path is being retried. */
   isTrying(path: string): boolean {
     const { isAllTouched, touched } = this.#context.ledger;
     return isAllTouched || touched.has(path) || this.#queued.has(path) || this.#running.has(path);
   }
 
-  /** Lets the deletions happen that wait for room in the bin. */
+  /** Allows the deletions that are waiting for space in the bin. */
   allowDeletions(): void {
     for (const [path, reason] of this.problems) if (reason === 'binFull') this.#allowed.add(path);
     this.retry('binFull');
@@ -79,7 +85,7 @@ export class Puller {
     await Promise.all(this.#running.values());
   }
 
-  /** Without reasons, tries everything again. */
+  /** Retries the paths that failed for one of the given reasons, or all failed paths if no reason is given. */
   retry(...reasons: readonly Reason[]): void {
     if (reasons.includes('unavailable')) this.#retries++;
     for (const [path, reason] of this.problems) {
@@ -103,10 +109,10 @@ export class Puller {
     return isIgnored || isLeftOut ? { action: 'nothing' } : plan;
   }
 
-  /** True if a path has changed. */
+  /** Applies the index to all touched paths. Returns true if a path has changed. */
   async pass(): Promise<boolean> {
     const { ledger, bin, tree, gitignores } = this.#context;
-    // Each folder comes before what it contains.
+    // Sorting puts each directory before its contents.
     const paths = ledger.takeTouched().toSorted();
     this.#passing = paths;
     bin.nextVersion();
@@ -131,7 +137,7 @@ export class Puller {
     return hasChanged;
   }
 
-  /** [FOLD-15] A file stays if the bin could not keep it, unless the person wants no bin. */
+  /** [FOLD-15] A file is not removed if the bin has no space for it, unless the person has turned the bin off. */
   async #removeAll(paths: readonly string[]): Promise<void> {
     const context = this.#context;
     const { ledger, bin } = context;
@@ -141,7 +147,7 @@ export class Puller {
       await this.#attempt(path, async ({ action }) => {
         const held = ledger.held(path);
         if (action !== 'remove' || held === undefined) return;
-        // The removal of each child touches its folder again.
+        // The directory is retried later, because the removal of each child touches the directory again.
         if (held.kind === 'folder' && this.#hasReasonToStay(path)) return;
         const [, twin] = ledger.pathsOf(held.data);
         const bytes = held.kind === 'file' && twin === undefined ? countedBytes(held) : 0;
@@ -154,7 +160,10 @@ export class Puller {
     }
   }
 
-  /** Whether a deleted folder waits for a child that has a problem of its own, or has ignored files. */
+  /**
+   * Returns true if a deleted directory must stay, because a child has a problem of its own or because the directory
+   * has ignored files.
+   */
   #hasReasonToStay(folder: string): boolean {
     const below = this.#context.ledger.below(folder);
     return below.some((path) => this.problems.has(path)) || keepsIgnored(this.#context, folder);
@@ -198,7 +207,10 @@ export class Puller {
     }
   }
 
-  /** A path that has the content of the target, and should be removed. */
+  /**
+   * Returns a path that has the target's content and is due to be removed, so that the file can be renamed instead of
+   * downloaded.
+   */
   #oldPathOf(target: FolderChange): string | undefined {
     const { ledger, mayWrite } = this.#context;
     if (target.kind !== 'file') return undefined;

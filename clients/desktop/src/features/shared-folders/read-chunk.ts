@@ -1,4 +1,4 @@
-// Finds what another device asks for.
+// Reads the batch, hash list or block that another device has requested.
 
 import { closeSync } from 'node:fs';
 import { blockCountOf, hashAt } from '@rockpool/client-core/folders';
@@ -18,7 +18,7 @@ interface Copy {
   readonly stamp?: string;
 }
 
-/** [FOLD-10] Content is named by its hash. The result is valid until the next block is read. */
+/** [FOLD-10] Content is requested by its hash. The returned bytes are valid until the next block is read. */
 export function readChunk(context: FolderContext, hash: string, chunk: number): Bytes | undefined {
   if (chunk === FOLDER_CHUNK.batch) return context.ledger.batches.get(hash);
   const block = chunk - FOLDER_CHUNK.firstBlock;
@@ -42,7 +42,8 @@ function* copiesOf({ ledger, bin, suspect }: FolderContext, hash: string): Gener
     const { size, hashes, stamp } = held;
     yield { path, size, hashes, stamp };
     suspect(path);
-    // A file that grows still has its earlier blocks.
+    // The changed file is tried again without its stamp, because a file that has only grown still has its earlier
+    // blocks.
     yield { path, size, hashes };
   }
   const binned = bin.find(hash);

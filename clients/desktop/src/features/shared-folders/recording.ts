@@ -1,4 +1,4 @@
-// Enters what a scan has found into the ledger, and signs what the other devices must be told.
+// Records a scan's findings in the ledger, and signs the changes for the other devices.
 
 import { ancestorsOf } from '@rockpool/client-core/folder-paths';
 import { DELETED, inBatches, overruling } from '@rockpool/client-core/folders';
@@ -46,7 +46,8 @@ export async function publish(
     return [await context.pool().sign(folder, encodeFolderChanges(batch)), batch] as const;
   });
   const signed = await Promise.all(signing);
-  // The batches and what is known enter the ledger together, so that they are stored together.
+  // The batches and the state of the disk enter the ledger without an await between them, so that both are stored in
+  // one write.
   const madeMs = Math.floor(context.clock.nowMs());
   for (const [bytes, batch] of signed) {
     context.ledger.owed.add(sha256(bytes));
@@ -56,7 +57,10 @@ export async function publish(
   await context.save();
 }
 
-/** Files that this device does not fetch move with their directory. `renames` has the new path by the old one. */
+/**
+ * Moves the files that this device does not fetch along with their renamed directory. `renames` maps each old path to
+ * its new path.
+ */
 export async function followRenames(context: FolderContext, renames: ReadonlyMap<string, string>) {
   if (renames.size === 0 || !context.mayWrite()) return;
   const { ledger, tree } = context;
@@ -76,8 +80,8 @@ export async function followRenames(context: FolderContext, renames: ReadonlyMap
       const [target, to] = [ledger.index.target(path), moved(path)];
       const isTaken = (ledger.index.target(to)?.kind ?? 'deleted') !== 'deleted';
       if (!target || target.kind === 'deleted' || isTaken || ledger.held(path)) return [];
-      // Only files that are not fetched move. A file being fetched may be replaced before it arrives, and then no device would have
-      // it for the new path.
+      // Only files that this device does not fetch are moved. A file that is being fetched may be replaced before it
+      // arrives, and then no device would have the content for the new path.
       const isLeftOut = !isWanted(settings, path) || tree.isIgnored(path, target.kind === 'folder');
       if (!isLeftOut || !isFolderPath(to)) return [];
       return [

@@ -1,4 +1,5 @@
-// [FOLD-12] What a folder does when its directory or the store may be from an earlier time, and when a person resumes it.
+// [FOLD-12] Recovers a folder when its directory or the store may be from an earlier time, and when a person resumes
+// the folder.
 
 import { readdirSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -7,7 +8,7 @@ import { drawWriter } from './folder-settings.ts';
 import { Problem } from './problem.ts';
 import type { Scanner } from './scanner.ts';
 
-/** Why a folder does nothing. */
+/** Lists the reasons why a folder does no work. */
 export type Halt = 'missing' | 'setBack' | 'paused';
 
 const POLL_MS = 10;
@@ -26,7 +27,10 @@ export async function findHalt(context: FolderContext): Promise<Halt | undefined
   return context.settings().isPaused ? 'paused' : undefined;
 }
 
-/** Takes the directory as if it joined again: what it lacks is fetched, and its files replace nothing. */
+/**
+ * Treats the directory as if it had just joined: missing files are fetched, and the directory's files replace no shared
+ * version.
+ */
 export async function startOver(context: FolderContext): Promise<void> {
   const { tree, ledger, change } = context;
   // The files are forgotten before the directory is accepted, because afterwards missing files would count as deleted.
@@ -34,19 +38,22 @@ export async function startOver(context: FolderContext): Promise<void> {
   await context.save();
   await change({ isRecovering: true });
   if (!tree.hasMarker()) {
-    // The marker gets a new name, so that the old disk is not accepted if it comes back.
+    // The marker file gets a new name, so that the old disk is not accepted if it comes back.
     await change({ writer: drawWriter() });
     await tree.writeMarker(context.settings().writer, context.settings().ignoreRules);
   }
   ledger.generation.beginAnew();
-  // The bin is inside the directory, so it must be read again too.
+  // The bin is inside the directory, so the bin must be read again too.
   await context.bin.list('', context.stop);
   await context.save();
 }
 
-/** Lets the other devices' versions replace what was deleted or overwritten here. Files that are replaced go to the bin. */
+/**
+ * Lets the other devices' versions replace the files that were deleted or overwritten here. Files that are replaced go
+ * to the bin.
+ */
 export async function undoLosses({ ledger, spares }: FolderContext, { losses }: Scanner) {
-  // No other device may have them.
+  // The spare copies of the lost files go to the bin first, because perhaps no other device has those files.
   await spares.moveToBin(new Set(losses.files()));
   losses.dropOutdated();
   for (const path of losses.vanished) ledger.forget(path);
@@ -56,18 +63,18 @@ export async function undoLosses({ ledger, spares }: FolderContext, { losses }: 
   }
 }
 
-/** [FOLD-29] Only the whole index tells which `.gitignore` files there are. */
+/** [FOLD-29] Returns true if this device has the whole index, which alone tells which `.gitignore` files exist. */
 function knowsIndex({ sources, backup, ledger }: FolderContext): boolean {
   if (sources.size > 0) return [...sources].some((it) => it.hasCaughtUp);
   return ledger.index.size > 0 || (backup?.isOn === true && backup.reading === 'done');
 }
 
-/** Lets the next scan recognise old copies. */
+/** Loads the versions that each path has had, so that the next scan recognises old copies. */
 export async function learnFormerVersions(context: FolderContext): Promise<void> {
   const { tree, ledger } = context;
   if (readdirSync(tree.root).length === 1) return;
   await recallHistory(context, true);
-  // Without the index, old copies would count as the newest. A later turn tries again.
+  // The scan must wait for the index, because old copies would otherwise count as the newest. A later pass tries again.
   const isBlind = context.backup?.isOn && context.backup.reading === 'coming';
   if (isBlind && context.sources.size === 0) throw new Problem('changing');
   if (context.gitignores && context.mayWrite() && !ledger.holdsAny && !knowsIndex(context))
@@ -79,8 +86,8 @@ export async function learnFormerVersions(context: FolderContext): Promise<void>
 }
 
 /**
- * Fetches the replaced batches of the connected devices, for a limited time. With `awaitsDevice`, it first waits for a device
- * or the backup if none is connected.
+ * Fetches the replaced batches of the connected devices, for a limited time. With `awaitsDevice`, if no device is
+ * connected, first waits for a device or the backup.
  */
 export async function recallHistory(context: FolderContext, awaitsDevice: boolean): Promise<void> {
   const { sources, timing, stop } = context;

@@ -1,4 +1,4 @@
-// Brings files back from this device's bin. The next scan shares them like any other change.
+// Restores files from this device's bin. The next scan shares the restored files like any other change.
 
 import { constants, rmSync } from 'node:fs';
 import { copyFile, utimes } from 'node:fs/promises';
@@ -11,7 +11,7 @@ import { stampOf, UNFINISHED_PATH } from './tree.ts';
 
 const COPY = `${UNFINISHED_PATH}/restored`;
 
-/** Restores the newest or the given version of a file, or of each missing file below a folder. Returns what it restored. */
+/** Restores the newest or the given version of a file, or of each missing file below a directory. Returns the restored files. */
 export async function restore(
   context: FolderContext,
   top: string,
@@ -23,7 +23,8 @@ export async function restore(
   const chosen = all.filter((file) => version === undefined || file.version === version);
   const newest = new Map(chosen.reverse().map((file) => [file.path, file]));
   const restored = [];
-  // Where a name was once a file and once a folder, the later one comes back.
+  // The newest files are restored first, so that if a name was once a file and once a directory, the later of the two
+  // comes back.
   for (const file of [...newest.values()].sort((a, b) => b.version - a.version)) {
     const { path } = file;
     const isBlocked = ancestorsOf(path)
@@ -43,7 +44,7 @@ async function putBack({ tree, bin, ledger, suspect }: FolderContext, file: Binn
   tree.makeFolders(UNFINISHED_PATH);
   rmSync(tree.at(COPY), { force: true });
   await copyFile(tree.at(binPathOf(file)), tree.at(COPY), constants.COPYFILE_FICLONE);
-  // Some file systems keep no times.
+  // Some file systems store no times.
   await utimes(tree.at(COPY), new Date(), file.modifiedMs / 1000).catch(reasonOf);
   await syncFile(tree.at(COPY));
   const [present, held] = [tree.stat(path), ledger.held(path)];

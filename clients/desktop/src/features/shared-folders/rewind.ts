@@ -1,5 +1,5 @@
-// [FOLD-14] Brings former versions back by the folder's history. It only changes the index: each device then fetches the content
-// like any other, from whichever bin has it.
+// [FOLD-14] Restores former versions from the folder's history. A restore only changes the index. Each device then
+// fetches the content as usual, from whichever bin has it.
 
 import {
   DELETED,
@@ -16,20 +16,23 @@ import { type DatedBatch, filesOf, indexAt } from './folder-index/past.ts';
 import { drawWriter } from './folder-settings.ts';
 import { BIN_DAYS, BLOCKS_AT_ONCE_MAX, DAY_MS } from './limits.ts';
 
-/** What a path is to become, and whether a device has that content. */
+/** Describes the version that a path is restored to, and whether any device has that content. */
 export interface Rewound {
   readonly change: FolderChange;
   readonly isAvailable: boolean;
-  /** The present version, if it is to be outranked and not replaced, so that it becomes a conflict copy where it exists. */
+  /**
+   * This is the vector of the current version, if that version must be outranked instead of replaced. An outranked
+   * version becomes a conflict copy on the devices that have it.
+   */
   readonly rival?: VersionVector;
 }
 
-/** The earliest time for which the history is complete. */
+/** Returns the earliest time from which the history is complete. */
 export function historyStartMs({ settings, clock }: FolderContext): number {
   return Math.max(settings().historySinceMs ?? Infinity, clock.nowMs() - BIN_DAYS * DAY_MS);
 }
 
-/** The changes that return everything below `top` to its state at `timeMs`. */
+/** Returns the changes that restore everything below `top` to its state at `timeMs`. */
 export async function rewoundTo(
   context: FolderContext,
   history: readonly DatedBatch[],
@@ -44,12 +47,13 @@ export async function rewoundTo(
   const all = await inGroups(changes, async (change) => {
     return { change, isAvailable: await isAvailable(context, change) };
   });
-  // Later files are kept unless all former ones can be restored, because one of them may be the only copy.
+  // Later files are kept unless all former files can be restored, because a later file may be the only copy of its
+  // content.
   const isWhole = all.every((it) => it.isAvailable);
   return all.filter(({ change }) => isWhole || change.kind !== 'deleted');
 }
 
-/** The version before the present one of the file `top`, or the last one of each deleted file below it. */
+/** Returns the previous version of the file `top`, or the last version of each deleted file below the directory `top`. */
 export async function previousVersions(
   context: FolderContext,
   history: readonly DatedBatch[],
@@ -76,7 +80,7 @@ export async function givenUp(
   const changes = await inGroups(paths, async (path): Promise<Rewound[]> => {
     const target = ledger.index.target(path);
     if (target === undefined || (await isAvailable(context, target))) return [];
-    // The backup has it, and only does not answer now.
+    // The file is not given up if the backup has the content and is only unavailable for the moment.
     const isAway = backup?.isOn && backup.reading === 'coming';
     if (isAway && backup.stored.items().has(target.data)) return [];
     const former =

@@ -1,4 +1,4 @@
-// Reads the shared folders' rows, which are JSON, in the forms that all releases have stored.
+// Defines the schemas of the shared folders' JSON rows, in the forms that all releases have stored.
 
 import { array, type Bytes, map, oneOf, type Schema, tuple } from '@rockpool/protocol';
 import { AgentError } from '../../platform/agent-errors.ts';
@@ -7,7 +7,7 @@ const ofType =
   <T>(type: string): Schema<T> =>
   (value) =>
     typeof value === type ? undefined : `must be a ${type}`;
-// Paths and times come from file systems, so the protocol's rules for texts and integers do not hold for them.
+// Paths and times come from file systems, so the protocol's rules for texts and integers do not apply to those values.
 const [text, number, flag] = [
   ofType<string>('string'),
   ofType<number>('number'),
@@ -15,14 +15,21 @@ const [text, number, flag] = [
 ];
 const paths = array(text, Infinity);
 
-/** A map that may have further fields, as releases have stored whole objects. A field that matters needs a new version. */
+/**
+ * Builds the schema of a map that tolerates unknown fields, because releases have stored whole objects. Adding a field
+ * that matters requires a new version.
+ */
 const fields: typeof map = (required, optional) => {
   const schema = map(required, optional);
-  // `known` makes a copy, which is slow for a folder of many files.
+  // `known` is called only if the strict check fails, because `known` makes a copy, which is slow for a folder of many
+  // files.
   return (value) => schema(value) && schema(schema.known?.(value));
 };
 
-/** The version of all rows of one folder. Releases up to 0.3.0 stored none, which means version 1. Version 2 has stored maps. */
+/**
+ * This version covers all rows of one folder. Releases up to 0.3.0 stored no version, which means version 1. Version 2
+ * has stored maps.
+ */
 export const INDEX_VERSION = 2;
 export const versionSchema = map({ v: oneOf(1, INDEX_VERSION) });
 
@@ -120,7 +127,7 @@ export const deviceSchema = fields(
   { inStepMs: number },
 );
 
-/** Throws AgentError, because a row that was skipped could count as a deleted file. */
+/** Throws AgentError for an invalid row, because a skipped row could count as a deleted file. */
 export function decodeRow<T>(key: string, row: Bytes, schema: Schema<T>): T {
   let value: unknown;
   try {

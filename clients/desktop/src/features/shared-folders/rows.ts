@@ -1,4 +1,4 @@
-// The rows of one shared folder in the agent's store. Changes are gathered, and written together.
+// Reads and writes the rows of one shared folder in the agent's store. Changes are buffered, and written together.
 
 import type { StorePort } from '@rockpool/client-core';
 import type { Bytes, Schema } from '@rockpool/protocol';
@@ -14,7 +14,7 @@ export class Rows {
   readonly #prefix: string;
   #unwritten = new Map<string, Bytes | undefined>();
   #writing: ReadonlyMap<string, Bytes | undefined> | undefined;
-  /** Why no row is read or written any more. */
+  /** Once this error is set, every read and write throws the error. */
   #refusal: unknown;
 
   constructor(store: StorePort, folder: string) {
@@ -22,7 +22,7 @@ export class Rows {
     this.#prefix = `shared-folder/${folder}/`;
   }
 
-  /** Rejects with AgentError if a newer version has written the rows. To be called before anything is read or changed. */
+  /** Rejects with AgentError if a newer release has written the rows. Must be called before any row is read or changed. */
   async requireKnownVersion(): Promise<void> {
     await this.listJson(VERSION_ROW, versionSchema);
   }
@@ -31,7 +31,7 @@ export class Rows {
     return this.#unwritten.size > 0;
   }
 
-  /** Undefined deletes the row. */
+  /** A value of undefined deletes the row. */
   put(key: string, value: Bytes | undefined): void {
     this.#unwritten.set(key, value);
   }
@@ -40,7 +40,7 @@ export class Rows {
     this.put(key, value === undefined ? undefined : Buffer.from(JSON.stringify(value)));
   }
 
-  /** The row as it is with all changes, written or not. */
+  /** Returns the row with all changes applied, including changes that are not written yet. */
   get(key: string): Bytes | undefined {
     return this.#reading(() => {
       if (this.#unwritten.has(key)) return this.#unwritten.get(key);
@@ -50,7 +50,7 @@ export class Rows {
     });
   }
 
-  /** For a row that another one names. */
+  /** Reads a row that another row refers to. Throws if the row is missing. */
   require(key: string): Bytes {
     return this.#reading(() => {
       const row = this.get(key);
@@ -68,7 +68,10 @@ export class Rows {
     return this.#reading(() => decodeRow(this.#prefix + key, this.require(key), schema));
   }
 
-  /** [FOLD-31] A read that fails may have interrupted a change of several rows, which must never be stored. */
+  /**
+   * [FOLD-31] A failed read blocks all further access, because the failure may have interrupted a change of several
+   * rows, and a partial change must never be stored.
+   */
   #reading<T>(read: () => T): T {
     if (this.#refusal !== undefined) throw this.#refusal;
     try {
@@ -79,12 +82,12 @@ export class Rows {
     }
   }
 
-  /** From now on the rows may be erased, or belong to the same folder in another directory. */
+  /** Blocks all further access, because the rows may then be erased, or may belong to the same folder in another directory. */
   close(): void {
     this.#refusal ??= new Problem('changing');
   }
 
-  /** Stored rows only, by their key after `prefix`. */
+  /** Lists only the rows that are already written. The returned keys omit `prefix`. */
   async list(prefix: string): Promise<(readonly [string, Bytes])[]> {
     const whole = this.#prefix + prefix;
     return (await this.#store.list(whole)).map(([key, row]) => [key.slice(whole.length), row]);
@@ -96,8 +99,8 @@ export class Rows {
   }
 
   /**
-   * Writes the present changes at once, after `first` has made durable what they describe. They are kept if that fails. Must not run
-   * twice at once.
+   * Writes the buffered changes atomically, after `first` has made the files that the changes describe durable. If the
+   * write fails, the changes stay buffered. Calls must not overlap.
    */
   async write(first: () => Promise<void>): Promise<void> {
     if (this.#refusal !== undefined) throw this.#refusal;
@@ -114,7 +117,10 @@ export class Rows {
     }
   }
 
-  /** Deletes the folder's rows, except its version and those with a prefix in `kept`. Also deletes the store's rows `also`. */
+  /**
+   * Deletes the folder's rows, except the version row and rows with a prefix in `kept`. Also deletes the rows whose
+   * full store keys are in `also`.
+   */
   async erase(kept: readonly string[], ...also: readonly string[]): Promise<void> {
     const keys = (await this.list('')).map(([key]) => key);
     const gone = keys.filter(

@@ -1,4 +1,4 @@
-// Turns what has changed on the disk into changes of the index.
+// Turns changes on the disk into changes of the index.
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parentOf } from '@rockpool/client-core/folder-paths';
@@ -38,12 +38,15 @@ export class Scanner {
   }
 
   suspect(path: string): void {
-    // Changes inside `.rockpool` are not scanned, because each save renames the mark there.
+    // Changes inside `.rockpool` are not scanned, because each save renames the marker file there.
     if (parentOf(path) !== FOLDER_OWN_NAME) this.#suspects.add(path);
     this.#context.wake(this.#context.timing.gatherMs);
   }
 
-  /** Records and sends all changes except losses. Returns true if something has changed. */
+  /**
+   * Records and sends all changes except deletions and overwrites, which `losses` delays. Returns true if something has
+   * changed.
+   */
   async scan(): Promise<boolean> {
     const { ledger, tree } = this.#context;
     for (const path of this.#reader.takeDue()) this.#suspects.add(path);
@@ -60,7 +63,10 @@ export class Scanner {
     return walk?.changed.keys().some((path) => !this.large.has(path)) ?? false;
   }
 
-  /** Makes one attempt to read the known files that a scan has put off, because the person's decision covers them too. */
+  /**
+   * Makes one attempt to read the known files that a scan has deferred, because the person's decision about the losses
+   * covers those files too.
+   */
   async readUnread(): Promise<void> {
     if (this.#unreadKnownFiles() === 0) return;
     const { timing, stop } = this.#context;
@@ -72,7 +78,7 @@ export class Scanner {
     await this.scan();
   }
 
-  /** Counts the files that the ledger lists as held, but that are gone, overwritten, changed and unread, or not readable. */
+  /** Counts the files that the ledger lists as on disk, but that are gone, overwritten, changed and unread, or not readable. */
   doubtfulFiles(): number {
     const { ledger } = this.#context;
     const hidden = [...this.problems.keys()].flatMap((path) => [path, ...ledger.below(path)]);
@@ -83,12 +89,12 @@ export class Scanner {
     }).length;
   }
 
-  /** Whether some known file is gone or overwritten, or may be. */
+  /** Returns true if a known file is, or may be, gone or overwritten. */
   hasLostFiles(): boolean {
     return this.losses.files().length + this.#unreadKnownFiles() > 0;
   }
 
-  /** Sends the losses to the other devices once no more follow. `tooMany` means that the person must decide. */
+  /** Sends the losses to the other devices once no more losses follow. `tooMany` means that the person must decide. */
   async tellLosses(): Promise<'told' | 'waiting' | 'tooMany'> {
     const { losses } = this;
     if (losses.size === 0) return 'waiting';
@@ -100,7 +106,7 @@ export class Scanner {
       return 'told';
     }
     if (losses.areMany()) return 'tooMany';
-    // The result of each reading asks for the next turn.
+    // No timer is needed here, because each finished read schedules the next pass.
     if (unread > 0 && losses.areMany(unread)) return 'waiting';
     await this.tellAllLosses();
     return 'told';
@@ -118,7 +124,7 @@ export class Scanner {
       .length;
   }
 
-  /** Whether the folder looks as it would after `rm -r *`. */
+  /** Returns true if the folder looks as it would after `rm -r *`. */
   #looksEmptied(): boolean {
     const { ledger, tree } = this.#context;
     const { vanished } = this.losses;
@@ -131,11 +137,12 @@ export class Scanner {
     return visible.length > 0 && visible.every((path) => vanished.has(path));
   }
 
-  /** Whether the losses can be sent now. If it is too early, this asks for a later turn. */
+  /** Returns true if the losses can be sent. If it is too early, a later pass is scheduled. */
   #areLossesDue(): boolean {
     if (this.#mayBeRenaming()) return false;
     const { deletionQuietMs } = this.#context.timing;
-    // While many files were read, the folder may have been emptied, or a file may have come back. The next turn checks that.
+    // While many files were being read, the folder may have been emptied, or a file may have come back. The next pass
+    // checks that.
     if (this.#suspects.size > 0 && performance.now() - this.#walkedMs > deletionQuietMs)
       return false;
     const waitMs = this.losses.waitMs();
@@ -143,7 +150,10 @@ export class Scanner {
     return waitMs <= 0;
   }
 
-  /** Whether a large file that is not read yet may be one that has vanished. Its result asks for the next turn. */
+  /**
+   * Returns true if an unread large file may be a vanished file under a new name. The result of reading the file
+   * schedules the next pass.
+   */
   #mayBeRenaming(): boolean {
     const sizes = new Set(this.large.pending().map(([, { size }]) => size));
     const { vanished } = this.losses;
@@ -211,7 +221,7 @@ export class Scanner {
       if (content.kind === 'folder') for (const old of from) renamedFolders.set(old, path);
       const replaced = content.kind === 'folder' ? [] : ledger.below(path);
       if (replaced.length > 0) this.watcher.remove(path);
-      // Both ends of a rename go into one batch, so that the other devices rename too.
+      // The old and the new path of a rename go into one batch, so that the other devices also rename the file.
       for (const gone of [...replaced, ...(content.kind === 'file' ? from : [])]) {
         vanished.delete(gone);
         this.watcher.remove(gone);

@@ -1,4 +1,5 @@
-// Keeps the shared folders of the agent. They speak with other devices through a topic that the engine opens in each pool.
+// Runs the agent's shared folders. The folders talk to other devices through a topic that the engine opens in each
+// pool.
 
 import { type ClientView, Log, type Rockpool } from '@rockpool/client-core';
 import type { PoolWarning } from '../../agent/pool-warnings.ts';
@@ -19,9 +20,9 @@ declare module '../../agent/request.ts' {
     readonly sharedFolders: SharedFolders;
     folderStates(): readonly { readonly id: string; readonly state: OverallFolderState }[];
     folderErrors(): readonly FolderError[];
-    /** Sends for a few seconds at most. Resolves to a warning for each folder with changes that stay behind. */
+    /** Sends pending changes for at most a few seconds. Resolves to a warning for each folder that still has unsent changes. */
     sendLastChanges(rockpool: Rockpool): Promise<readonly PoolWarning[]>;
-    /** Provided as a service, because commands load requests.ts and should not load all the code behind this function. */
+    /** This function is a service, because commands load requests.ts and should not load all the code behind the function. */
     folderRows(
       rockpool: Rockpool,
       request: FolderRequest,

@@ -1,4 +1,4 @@
-// Settles a conflict on this disk, as a person would in a file manager. The next scan shares the result.
+// Resolves a conflict on this disk, as a person would in a file manager. The next scan shares the result.
 
 import { numberedFileName } from '@rockpool/client-core';
 import { childOf, nameOf, parentOf } from '@rockpool/client-core/folder-paths';
@@ -11,7 +11,7 @@ import { Problem, reasonOf } from './problem.ts';
 
 type Kept = 'original' | 'copy' | 'both';
 
-/** The version that is not kept goes to the bin. With `both`, the copy gets an ordinary name. */
+/** The version that is not kept goes to the bin. With `both`, the conflict copy gets an ordinary name. */
 export async function settleConflict(task: FolderTask, copy: string, keep: Kept): Promise<void> {
   const { folder } = task;
   const { context } = folder;
@@ -43,7 +43,10 @@ function settle(context: FolderContext, copy: string, keep: Kept): void {
   suspect(copy);
 }
 
-/** Throws if the file has changed since the last scan, because the person has then not seen what they give up. */
+/**
+ * Throws if the file has changed since the last scan, because the person has then not seen the content that they are
+ * discarding.
+ */
 function putIntoBin(context: FolderContext, path: string): void {
   const [stat, held] = [unused(context, path), context.ledger.held(path)];
   if (stat === undefined || held === undefined) return;

@@ -1,4 +1,5 @@
-// All shared folders of an agent: those that it has joined, and those that other devices offer.
+// Manages all shared folders of an agent: the folders that the agent has joined, and the folders that other devices
+// offer.
 
 import { existsSync, mkdirSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, sep } from 'node:path';
@@ -37,7 +38,7 @@ export interface SharedFoldersOptions {
   readonly store: StorePort;
   /** A shared folder may neither contain this directory nor lie inside it, except in `keptDirectory`. */
   readonly dataDirectory: string;
-  /** Where an always-on device has the folders that it has joined by itself. */
+  /** An always-on device stores its automatically joined folders in this directory. */
   readonly keptDirectory?: string;
   readonly transferLimits?: TransferLimitPort;
   readonly timing?: Timing;
@@ -50,7 +51,7 @@ export interface OfferedFolder {
   readonly id: string;
   readonly pool: string;
   readonly definition: FolderDefinition;
-  /** The other devices that have it and are online. */
+  /** Lists the other devices that have the folder and are online. */
   readonly devices: string[];
 }
 
@@ -58,17 +59,20 @@ type Named = Pick<OfferedFolder, 'definition'>;
 
 export class SharedFolders {
   readonly joined = new Map<string, Folder>();
-  /** Called when something may need the person, or need them no more. */
+  /** Called when a folder may have started or stopped needing the person's attention. */
   onChanged: (() => void) | undefined;
-  /** Called when the records of a pool may say something new about its folders. */
+  /** Called when a pool's records about its folders may have changed. */
   onRecords: (() => void) | undefined;
   readonly #options: SharedFoldersOptions;
   readonly #unwatch: (() => void) | undefined;
-  /** By pool. */
+  /** The map's keys are pool ids in hex. */
   readonly #topics = new Map<string, FolderTopic>();
-  /** Joining and leaving happen one after another, so that their checks hold. */
+  /** Joining and leaving are serialised, so that their checks stay valid until each operation ends. */
   readonly #changes = new SerialQueue();
-  /** By folder: the number of the copy that this run has last told of, or undefined for its leaving. */
+  /**
+   * Maps each folder id to the copy number that this run last reported to the pool. The value is undefined if the run
+   * reported leaving the folder.
+   */
   readonly #told = new Map<string, number | undefined>();
   #isClosed = false;
 
@@ -86,7 +90,7 @@ export class SharedFolders {
     return folders;
   }
 
-  /** For `PlatformWithTopics`. */
+  /** This member implements `PlatformWithTopics`. */
   readonly topics = {
     folders: (deps: ProgramTopicDeps): ProgramTopic => {
       const pool = toHex(deps.pool);
@@ -100,7 +104,7 @@ export class SharedFolders {
     },
   };
 
-  /** For `PlatformWithFolders`. */
+  /** This member implements `PlatformWithFolders`. */
   readonly onFolderMail = (mail: FolderMail) => {
     const topic = this.#topics.get(mail.pool);
     if (topic !== undefined) topic.mail = mail;
@@ -125,12 +129,13 @@ export class SharedFolders {
       const folder = this.joined.get(id);
       const number = folder?.settings.writer;
       const said = recorded.get(id)?.computers.find(({ device }) => device === deps.self)?.number;
-      // A device whose records do not count, such as a borrowed one, must not repeat them for ever.
+      // Each report is sent once per run, because a device whose records do not count, such as a borrowed device, would
+      // otherwise repeat the report for ever.
       if (said === number || (this.#told.has(id) && this.#told.get(id) === number)) continue;
       await mail.records.tell(definition, folder && copyOf(folder));
       this.#told.set(id, number);
     }
-    // Nobody takes a parcel from a computer that has left its folder.
+    // Bundles of folders that this computer has left are withdrawn, because no device accepts such bundles.
     const { bundles } = mail;
     const orphans = bundles.all().filter((it) => bundles.isOwn(it) && !this.joined.has(it.folder));
     await Promise.all(orphans.map((it) => bundles.withdraw(it)));
@@ -149,7 +154,7 @@ export class SharedFolders {
     return this.#topics.get(pool)?.preview(id, definition);
   }
 
-  /** The folders that the backup or other devices have, whether those are on or not. */
+  /** Returns the folders that the backup or other devices have, whether or not those devices are online. */
   offered(): readonly OfferedFolder[] {
     const offered = new Map<string, OfferedFolder>();
     for (const [pool, { announced, deps }] of this.#topics) {
@@ -179,7 +184,7 @@ export class SharedFolders {
     return this.#topics.get(folder.settings.pool)?.newerFolders.has(folder) === true;
   }
 
-  /** One for each connected device of the folder. */
+  /** Returns one `Following` for each connected device that has the folder. */
   followings({ settings }: Folder): readonly Following[] {
     return this.#topics.get(settings.pool)?.followings(settings.id) ?? [];
   }
@@ -199,7 +204,7 @@ export class SharedFolders {
       const id = toHex(folderIdOf(Buffer.from(pool, 'hex'), definition));
       const present = this.joined.get(id)?.settings.root;
       if (present !== undefined) throw new AgentError('SHARED_FOLDER_JOINED', present);
-      // The index stays when a folder is left.
+      // The folder may already have rows, because the index stays when a folder is left.
       await new Rows(this.#options.store, id).requireKnownVersion();
       const all = [...this.#inPool(pool).map(({ settings }) => settings.definition), definition];
       if (!readAnnouncedFolders(encodeCbor(all)).ok)
@@ -221,7 +226,10 @@ export class SharedFolders {
     });
   }
 
-  /** Keeps the files and the bin. It also keeps the index, so that a later join recognises the files that were here. */
+  /**
+   * Leaves the folder, but keeps the files and the bin. The index is kept too, so that a later join recognises the
+   * files that were here.
+   */
   leave(folder: Folder): Promise<void> {
     return this.#changes.run(async () => {
       const { id } = folder.settings;
@@ -233,7 +241,7 @@ export class SharedFolders {
     });
   }
 
-  /** Moves the directory, unless the person has moved or copied it there. Rejects with AgentError. */
+  /** Moves the directory to `to`, unless the person has already moved or copied the directory there. Rejects with AgentError. */
   move(folder: Folder, to: string): Promise<Folder> {
     return this.#changes.run(async () => {
       const root = this.#checkedRoot(to, folder);
@@ -258,7 +266,7 @@ export class SharedFolders {
     this.joined.delete(folder.settings.id);
     this.#topics.get(folder.settings.pool)?.update();
     await closed;
-    // The next start finds again whatever this fails to store.
+    // A failed save is ignored, because the next start finds the unsaved changes again.
     if (folder.failure === undefined) await folder.context.save().catch(reasonOf);
     await folder.context.ledger.close();
   }
@@ -326,7 +334,7 @@ function moveDirectory(tree: Tree, to: string): void {
 
 /** Resolves the symbolic links in a path, even if its last parts do not exist yet. */
 export function resolved(path: string): string {
-  // On Windows even the root may be missing: the letter of a drive that is not there.
+  // On Windows even the root may be missing, if the drive letter does not exist.
   if (dirname(path) === path) return path;
   return existsSync(path)
     ? realpathSync.native(path)

@@ -1,5 +1,6 @@
-// [FOLD-16] A person overwrites or deletes a file before any scan can move it to the bin. So a device copies the small files that
-// it shares to `.rockpool/spare/HASH`, and the copy goes to the bin in their place.
+// [FOLD-16] Keeps spare copies, because a person overwrites or deletes a file before any scan can move the file to the
+// bin. A device copies each small file that it shares to `.rockpool/spare/HASH`, and the copy goes to the bin in place
+// of the lost file.
 
 import {
   closeSync,
@@ -33,9 +34,9 @@ interface Deps {
 
 export class Spares {
   readonly #deps: Deps;
-  /** The counted bytes of each copy by its hash, the oldest first. */
+  /** Maps each copy's hash to its counted bytes, oldest copy first. */
   readonly #copies = new Map<string, number>();
-  /** The copies whose file may be gone. */
+  /** The set has the hashes of the copies whose original file may be gone. */
   readonly #doubtful = new Set<string>();
   #bytes = 0;
   #isRead = false;
@@ -51,7 +52,10 @@ export class Spares {
     return this.#bytes;
   }
 
-  /** Copies the held file, if there is room. The file is shared in any case, and a window marks a version that nobody has. */
+  /**
+   * Makes a spare copy of the file if there is space. The file is shared even without a copy, and a window marks any
+   * version that no device has.
+   */
   async add(path: string): Promise<void> {
     const { tree, ledger, binBytes, stop } = this.#deps;
     await this.#load();
@@ -59,7 +63,8 @@ export class Spares {
     const held = ledger.held(path);
     if (held?.kind !== 'file' || held.size === 0 || this.#copies.has(held.data)) return;
     if (held.size > SPARES.fileBytesMax || tree.freeBytes() < SPARES.freeBytesMin) return;
-    // Files that were only moved in must leave room for those on which the person works.
+    // Old files that were only moved into the folder get half of the limit, so that space remains for the files on
+    // which the person works.
     const isRecent = Date.now() - held.modifiedMs < DAY_MS;
     const share = isRecent ? 1 : 0.5;
     const freeBytes = share * SPARES.shareOfBin * binBytes() - countedBytes(held);
@@ -74,14 +79,17 @@ export class Spares {
     }
   }
 
-  /** To be called before the ledger forgets what it holds at these paths. Content that `stays` is only moving. */
+  /**
+   * Moves the spare copies of these paths to the bin. Must be called before the ledger forgets the paths' content.
+   * Hashes in `stays` are skipped, because that content is only moving to another path.
+   */
   async moveToBin(paths: ReadonlySet<string>, stays?: ReadonlySet<string>): Promise<void> {
     const { ledger, bin, binBytes } = this.#deps;
     await this.#load();
     const copied = [...paths].filter((path) => this.#copies.has(ledger.held(path)?.data ?? ''));
     if (copied.length === 0) return;
     bin.nextVersion();
-    // [FOLD-15] They must not push out what is left of files that others have deleted.
+    // [FOLD-15] Spare copies must not push the last versions of files that others have deleted out of the bin.
     const isTight = bin.bytes + this.#bytes > binBytes();
     let freeBytes = isTight ? bin.spaceBytes(binBytes()) : Infinity;
     for (const [data, [path = '']] of Map.groupBy(copied, (it) => ledger.held(it)?.data ?? '')) {
@@ -96,7 +104,7 @@ export class Spares {
     }
   }
 
-  /** Deletes the copies of files that are gone, and the oldest ones beyond the limit. */
+  /** Deletes the copies of files that are gone, and the oldest copies beyond the limit. */
   async prune(limitBytes: number): Promise<void> {
     await this.#load();
     for (const data of this.#doubtful) {
@@ -119,7 +127,10 @@ export class Spares {
     this.#remember(held.data, held);
   }
 
-  /** Copies are not synced when they are made, which would slow down a scan. So a power failure may have damaged this one. */
+  /**
+   * Verifies the copy and moves it to the bin. A power failure may have damaged the copy, because copies are made
+   * without fsync, which would slow down a scan.
+   */
   async #bin(path: string, { size, data, hashes, modifiedMs }: Held): Promise<void> {
     const { tree, bin, stop } = this.#deps;
     const copy = `${SPARE_PATH}/${data}`;
@@ -166,7 +177,7 @@ export class Spares {
     try {
       if (tree.isFolder(SPARE_PATH)) rmSync(tree.at(`${SPARE_PATH}/${data}`), { force: true });
     } catch (error) {
-      // It must not stop the folder, and the next start finds it again.
+      // A failed deletion must not stop the folder. The next start finds the copy again.
       reasonOf(error);
     }
     this.#bytes -= this.#copies.get(data) ?? 0;

@@ -1,31 +1,35 @@
-// A sorted map in a folder's rows: a B+ tree with one row for each page. A lookup or a change reads only the pages on its way.
-// LevelDB can read one row synchronously but cannot list rows that way, and a folder decides without awaiting.
+// Implements a sorted map in a folder's rows, as a B+ tree with one row per page. A lookup or a change reads only the
+// pages on its path. The tree is needed because a folder makes its decisions synchronously, and LevelDB can read one
+// row synchronously but cannot list rows that way.
 
 import type { Schema } from '@rockpool/protocol';
 import { CACHED_PAGES_MAX, PAGE_BYTES } from './limits.ts';
 import { pageSchema } from './row-schemas.ts';
 import type { Rows } from './rows.ts';
 
-/** How the values of a map are stored. */
+/** Defines how the values of a map are stored. */
 export interface Codec<V, Stored> {
   readonly shape: Schema<Stored>;
   encode(value: V): Stored;
   decode(stored: Stored, key: string): V;
-  /** About how long its JSON is. */
+  /** Returns the approximate length of the value's JSON. */
   bytesOf(value: V): number;
 }
 
-/** A leaf has a value for each key. A branch has a child for each, with the keys from that one on; its first key counts as the lowest. */
+/**
+ * A leaf has one value per key. A branch has one child per key, and that child contains the keys from that key on. The
+ * first key of a branch counts as lower than all keys.
+ */
 interface Page<V> {
   readonly id: number;
   keys: string[];
   values: V[];
-  /** Undefined in a leaf. */
+  /** `children` is undefined in a leaf. */
   children: number[] | undefined;
 }
 
 const ROOT = 0;
-/** Each half of a branch must have two children, or long keys would make the tree grow without end. */
+/** Each half of a split branch must have two children, or long keys would make the tree grow without end. */
 const SPLIT_KEYS_MIN = 4;
 const CHILD_BYTES = 8;
 
@@ -41,7 +45,7 @@ export class StoredMap<V, Stored = V> {
   readonly #shape: ReturnType<typeof pageSchema<Stored>>;
   readonly #cached = new Map<number, Page<V>>();
   readonly #changed = new Set<Page<V>>();
-  /** The root's row has it. */
+  /** The highest page id is stored in the root's row. */
   #lastId = ROOT;
 
   constructor({ rows, prefix }: MapPlace, codec: Codec<V, Stored>) {
@@ -83,7 +87,7 @@ export class StoredMap<V, Stored = V> {
     }
   }
 
-  /** A page goes when it is empty. Pages are not merged. */
+  /** A page is deleted when it becomes empty. Pages are never merged. */
   delete(key: string): void {
     const { leaf, branches } = this.#find(key);
     let [page, at] = [leaf, countUpTo(leaf.keys, key) - 1];
@@ -99,7 +103,7 @@ export class StoredMap<V, Stored = V> {
     }
   }
 
-  /** Those whose key has this prefix, ascending. A change during the iteration may be missed. */
+  /** Yields the entries whose key has this prefix, in ascending order. A change during the iteration may be missed. */
   *entries(prefix = ''): Generator<readonly [string, V]> {
     for (let from: string | undefined = prefix; from?.startsWith(prefix); ) {
       const { leaf, branches } = this.#find(from);
@@ -117,7 +121,7 @@ export class StoredMap<V, Stored = V> {
     return this.entries(prefix).map(([key]) => key);
   }
 
-  /** Hands the changed pages to the rows. */
+  /** Passes the changed pages to `Rows`, which writes them with the next save. */
   flush(): void {
     for (const { id, keys, values, children } of this.#changed) {
       const row = {
@@ -135,9 +139,12 @@ export class StoredMap<V, Stored = V> {
     this.#cached.clear();
   }
 
-  /** The leaf for the key, and the branches above it, each with the place of the next page in it. */
+  /**
+   * Returns the leaf for the key, and the branches above the leaf. Each branch comes with the index of the child that
+   * was followed.
+   */
   #find(key: string) {
-    // Pages leave the cache only here, because no operation holds one yet.
+    // Pages are evicted from the cache only here, because at this point no operation has a reference to a page.
     if (this.#cached.size > CACHED_PAGES_MAX) this.dropCache();
     const branches: [Page<V>, number][] = [];
     let page = this.#page(ROOT);
@@ -168,7 +175,7 @@ export class StoredMap<V, Stored = V> {
     return keys.length >= SPLIT_KEYS_MIN && bytes > PAGE_BYTES;
   }
 
-  /** Moves the root's content to a new page, which becomes its only child. */
+  /** Moves the root's content to a new page, which becomes the root's only child. */
   #lowerRoot(root: Page<V>): Page<V> {
     const child = this.#create(root);
     Object.assign(root, { keys: [''], values: [], children: [child.id] });
@@ -183,7 +190,7 @@ export class StoredMap<V, Stored = V> {
   }
 }
 
-/** How many of the sorted keys are at most `key`. The first `least` count in any case. */
+/** Returns how many of the sorted keys are at most `key`. The first `least` keys always count. */
 function countUpTo(keys: readonly string[], key: string, least = 0): number {
   let [low, high] = [least, keys.length];
   while (low < high) {

@@ -1,4 +1,4 @@
-// The directory of a shared folder on this disk. Nothing here follows a symbolic link or replaces a file.
+// Gives access to the directory of a shared folder on this disk. No method follows a symbolic link or replaces a file.
 
 import {
   closeSync,
@@ -29,16 +29,16 @@ import { Problem, reasonOf } from './problem.ts';
 /** Without O_NONBLOCK, opening a named pipe would wait for a writer. */
 const READ_FLAGS = constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK;
 const IGNORE_PATH = `${FOLDER_OWN_NAME}/ignore`;
-/** Notepad adds the extension, and Windows hides it. */
+/** `ignore.txt` is accepted too, because Notepad adds that extension and Windows hides it. */
 const IGNORE_TEXT_PATH = `${IGNORE_PATH}.txt`;
 export const UNFINISHED_PATH = `${FOLDER_OWN_NAME}/unfinished`;
 
-/** Identifies a version of a file. It stays the same after a rename. */
+/** Identifies a version of a file. The value stays the same after a rename. */
 export function identityOf(stat: Stats): string {
   return `${stat.ino}:${stat.size}:${stat.mtimeMs}`;
 }
 
-/** Changes whenever the content may have changed. */
+/** Returns a value that changes whenever the content may have changed. */
 export function stampOf(stat: Stats): string {
   return stat.isDirectory() ? 'folder' : `${identityOf(stat)}:${stat.ctimeMs}`;
 }
@@ -54,21 +54,24 @@ function markerOf(writer: number): string {
 export class Tree {
   readonly root: string;
   ignoresLitter = false;
-  /** Set if the folder obeys its `.gitignore` files. */
+  /** This predicate is set if the folder obeys its `.gitignore` files. */
   alsoIgnores: ((path: string, isFolder: boolean) => boolean) | undefined;
   #marker: string;
   readonly #changedFolders = new Set<string>();
   #fileSystem: number | undefined;
-  /** The newest first. */
+  /** The rule sets are sorted newest first. */
   #rules: readonly { text: string; matcher: ignore.Ignore; readMs: number }[] = [];
 
-  /** `writer` is part of the marker's name, so that the directory of another device or of an earlier join is not accepted. */
+  /**
+   * `writer` is part of the marker file's name, so that the directory of another device or of an earlier join is not
+   * accepted.
+   */
   constructor(root: string, writer: number) {
     this.root = root;
     this.#marker = markerOf(writer);
   }
 
-  /** The path for calls of the file system. */
+  /** Returns the absolute path, for calls to the file system. */
   at(path: string): string {
     if (!isPossiblePath(path)) throw new Problem('unsupported');
     return `${this.root}/${path}`;
@@ -78,7 +81,10 @@ export class Tree {
     return lstatSync(this.at(path), { throwIfNoEntry: false });
   }
 
-  /** Writes the ignore rules before the marker, unless they exist. A folder with a marker and no rules would share everything. */
+  /**
+   * Writes the ignore rules first, unless the rules file exists, because a folder with a marker file and no rules would
+   * share everything.
+   */
   async writeMarker(writer: number, ignoreRules = ''): Promise<void> {
     this.#marker = markerOf(writer);
     mkdirSync(this.root, { recursive: true });
@@ -95,7 +101,7 @@ export class Tree {
     if (this.hasMarker()) unlinkSync(this.at(this.#marker));
   }
 
-  /** When the directory has joined, by the disk's clock. */
+  /** Returns the time at which the directory joined the folder, by the disk's clock. */
   get markedMs(): number {
     return this.stat(this.#marker)?.ctimeMs ?? Infinity;
   }
@@ -110,7 +116,7 @@ export class Tree {
     }
   }
 
-  /** Whether the path and all its ancestors are directories on the folder's file system, and not symbolic links. */
+  /** Returns true if the path and all its ancestors are directories on the folder's file system, and not symbolic links. */
   isFolder(path: string): boolean {
     const outermostFirst = path === '' ? [] : [path, ...ancestorsOf(path)].reverse();
     return outermostFirst.every((it) => {
@@ -127,7 +133,7 @@ export class Tree {
     }
   }
 
-  /** The caller must close the file. Throws if it has another stamp than the given one. */
+  /** Opens a file for reading, which the caller must close. Throws if the file's stamp differs from `stamp`. */
   open(path: string, stamp?: string): number {
     const file = openSync(this.at(path), READ_FLAGS);
     const stat = fstatSync(file);
@@ -136,13 +142,16 @@ export class Tree {
     throw new Problem('changing');
   }
 
-  /** Throws if something is at `to`. A rename would replace what a person has saved there a moment ago. */
+  /**
+   * Moves a file by hard-linking it, and throws if something exists at `to`. A rename would replace a file that a
+   * person has just saved there.
+   */
   place(from: string, to: string): void {
     try {
       linkSync(this.at(from), this.at(to));
     } catch (error) {
       if (reasonOf(error) === 'blocked') throw error;
-      // The file system has no hard links.
+      // A plain move is the fallback for a file system without hard links.
       this.move(from, to);
       return;
     }
@@ -150,7 +159,10 @@ export class Tree {
     this.trackChange(to);
   }
 
-  /** Moves whatever is at `from` at this moment. It does not wait for a file that is open, because the check would grow old. */
+  /**
+   * Moves whatever is at `from` at this moment. The method does not wait for an open file, because the preceding check
+   * would then be out of date.
+   */
   move(from: string, to: string): void {
     if (this.stat(to) !== undefined) throw new Problem('blocked');
     renameSync(this.at(from), this.at(to));
@@ -158,7 +170,7 @@ export class Tree {
     this.trackChange(to);
   }
 
-  /** Like `move`, for two names that the file system may take for the same. */
+  /** Works like `move`, for two names that the file system may treat as the same name. */
   respell(from: string, to: string): void {
     const other = this.stat(to);
     if (other !== undefined && other.ino !== this.stat(from)?.ino) throw new Problem('blocked');
@@ -170,13 +182,17 @@ export class Tree {
     this.#changedFolders.add(parentOf(path));
   }
 
-  /** Must precede storing what is known: after a power failure, a known file that is missing would count as deleted. */
+  /**
+   * Flushes the changed directories to disk. Must be called before the ledger is stored, because after a power failure
+   * a known file that is missing would count as deleted.
+   */
   async sync(): Promise<void> {
     const folders = [...this.#changedFolders];
     this.#changedFolders.clear();
     for (const path of folders) {
       try {
-        // It may be gone by now, or be a link to a named pipe, whose opening would never end.
+        // The path may be gone by now, or may have become a symbolic link to a named pipe, whose opening would block
+        // for ever.
         if (this.isFolder(path)) await syncDirectory(this.at(path));
       } catch (error) {
         // Some file systems cannot sync a directory.
@@ -190,7 +206,7 @@ export class Tree {
     return bavail * bsize;
   }
 
-  /** The newest rules that hold and are not empty. */
+  /** Returns the newest rules that still apply and are not empty. */
   get ignoreRules(): string {
     return this.#rules.find(({ text }) => text !== '')?.text ?? '';
   }
@@ -200,8 +216,9 @@ export class Tree {
   }
 
   /**
-   * True if the rules have changed. Private files must not be shared by accident. So this throws if the file cannot be read,
-   * and former rules hold for `formerMs` more, since an editor may have emptied the file for a moment.
+   * Reads the ignore rules, and returns true if they have changed. Private files must not be shared by accident, so the
+   * method throws if the rules cannot be read. Former rules also apply for `formerMs` more, because an editor may have
+   * emptied the file for a moment.
    */
   readIgnoreRules(formerMs: number): boolean {
     const text = this.savedIgnoreRules();
@@ -222,7 +239,7 @@ export class Tree {
     return texts.filter((it) => it !== '').join('\n');
   }
 
-  /** At no moment are there fewer rules than both before and after. */
+  /** Replaces the rules atomically, so that any rule that exists both before and after the save applies at every moment. */
   async saveIgnoreRules(text: string): Promise<void> {
     if (!this.hasMarker()) throw new Problem('changing');
     const unfinished = this.at(`${IGNORE_PATH}.new`);
@@ -243,7 +260,7 @@ export class Tree {
     return text;
   }
 
-  /** A rule that begins with `!` can include litter, such as `.DS_Store`, which is otherwise ignored. */
+  /** System files such as `.DS_Store` are ignored unless a rule that begins with `!` includes them. */
   isIgnored(path: string, isFolder: boolean): boolean {
     if (this.alsoIgnores?.(path, isFolder)) return true;
     const isLeftOut = this.ignoresLitter && isLitter(path);

@@ -1,4 +1,4 @@
-// Which changes of a shared folder have not left this device, and why.
+// Finds out which changes of a shared folder have not left this device, and why.
 
 import { backupOf } from './backup-facts.ts';
 import type { Delivery } from './bundles/sender.ts';
@@ -9,10 +9,13 @@ import type { SharedFolders } from './shared-folders.ts';
 
 type Deliveries = ReadonlyMap<string, ReadonlyMap<string, Delivery>>;
 
-/** If changes stay for several reasons, the first of these is named. */
+/** If changes are unsent for several reasons, the first reason in this list is reported. */
 const REASONS = ['unreachable', 'noRoom', 'needsComputer', 'tooLarge'] as const;
 
-/** What the backup lacks comes first. While that keeps the folder, it alone decides whether changes count as staying here. */
+/**
+ * Returns the unsent changes, first those that the backup lacks. While the backup keeps the folder, only the backup
+ * decides whether changes count as stuck on this device.
+ */
 export function unsentOf(folders: SharedFolders, folder: Folder): readonly UnsentChanges[] {
   const [saved, toComputers] = [
     backupOf(folders, folder)?.state(),
@@ -27,8 +30,8 @@ export function unsentOf(folders: SharedFolders, folder: Folder): readonly Unsen
 }
 
 /**
- * The changes that are being sent now or, if there are none, those that no other computer has. A change that has reached one other
- * computer is safe, so the person is not warned of it.
+ * Returns the changes that are being sent or, if there are none, the changes that no other computer has. A change that
+ * has reached one other computer is safe, so the person gets no warning about it.
  */
 function unsentToComputers(folders: SharedFolders, folder: Folder): UnsentChanges | undefined {
   const sender = folders.bundlesOf(folder)?.sender;
@@ -42,7 +45,7 @@ function unsentToComputers(folders: SharedFolders, folder: Folder): UnsentChange
     ...all.flatMap((each) => [...each.keys().filter((id) => each.get(id) === 'sending')]),
   ]);
   if (sending.size > 0) return { changes: countOf(sending) };
-  // A connected computer that rests has all that it wants.
+  // A connected computer that is not fetching has all the files that it wants.
   if (followings.some((it) => it.progress !== undefined && !isFetching(it))) return undefined;
   const stuck = here.map((id) => {
     const reasons = all.map((each) => each.get(id));
@@ -55,7 +58,10 @@ function unsentToComputers(folders: SharedFolders, folder: Folder): UnsentChange
   return reason && { changes: stuck.reduce((sum, { changes }) => sum + changes, 0), reason };
 }
 
-/** The batches of this device, or of a guest who has handed them to it, that no other computer and no server is known to have. */
+/**
+ * Returns the batches that no other computer and no server is known to have. The batches are this device's own, or were
+ * handed to this device by an on-demand device.
+ */
 export function onlyHere(
   folders: SharedFolders,
   folder: Folder,
@@ -71,7 +77,8 @@ export function onlyHere(
   const [all, sinceMs] = [[...deliveries], inStepMsOf(folders, folder)];
   const isOwn = (id: string) => deps.describe(batches.authorOf(id) ?? '').id === deps.self;
   const isOwedToAll = (id: string) => all.length > 0 && all.every(([, each]) => each.has(id));
-  // A computer also confirms changes whose content it has not got, or does not want.
+  // A confirmation counts only if the computer lacks no files, because a computer also confirms changes whose content
+  // it has not received or does not want.
   const hasLeft = (id: string) =>
     all.some(([device, each]) =>
       each.has(id) ? each.get(id) === 'left' : !records.get(device)?.files,
@@ -81,7 +88,10 @@ export function onlyHere(
   return recent.filter((id) => !hasLeft(id) && (isOwedToAll(id) || isOwn(id)));
 }
 
-/** When a device that is still in the pool last had all files of this one; 0 if never. */
+/**
+ * Returns the last time at which a device that is still in the pool had all files of this device, or 0 if that never
+ * happened.
+ */
 export function inStepMsOf(folders: SharedFolders, folder: Folder): number {
   const deps = folders.depsOf(folder);
   const records = folder.devices.all().filter(([id]) => !deps?.describe(id).isRemoved);
@@ -92,7 +102,7 @@ function deliveriesOf(folders: SharedFolders, folder: Folder): Deliveries {
   return folders.bundlesOf(folder)?.sender.deliveries() ?? new Map();
 }
 
-/** A computer that only lacks what this one cannot get either has nothing to fetch from here. */
+/** A computer that only lacks files that this device cannot get either has nothing to fetch from this device. */
 function isFetching({ isStopped, progress, folder }: Following): boolean {
   if (isStopped) return false;
   if (progress === undefined) return true;

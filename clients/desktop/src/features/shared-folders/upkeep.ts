@@ -1,4 +1,4 @@
-// What a folder looks after from time to time: its bin, its history, and problems that do not pass.
+// Runs a folder's periodic maintenance of its bin, its history, and its persistent problems.
 
 import { outranking } from '@rockpool/client-core/folders';
 import type { FolderContext } from './folder-context.ts';
@@ -12,9 +12,9 @@ import type { Puller } from './puller.ts';
 import type { Scanner } from './scanner.ts';
 
 export class Upkeep {
-  /** The reasons of problems that have lasted, and that need a person. */
+  /** The set has the reasons of the problems that have persisted and need the person's attention. */
   lasting: ReadonlySet<Reason> = new Set();
-  /** Another program syncs the directory with that of another device. */
+  /** True if another program syncs the directory with the directory of another device. */
   hasOtherTool = false;
   readonly #context: FolderContext;
   readonly #scanner: Scanner;
@@ -28,7 +28,7 @@ export class Upkeep {
     this.#puller = puller;
   }
 
-  /** The next run does everything. */
+  /** Makes all maintenance jobs due on the next run. */
   hurry(): void {
     Object.assign(this.#lastMs, { problems: -Infinity, bin: -Infinity, whole: -Infinity });
   }
@@ -46,7 +46,7 @@ export class Upkeep {
     const { bin, spares, settings } = this.#context;
     const { binBytes } = settings();
     await spares.prune(SPARES.shareOfBin * binBytes);
-    // A spare copy is a future previous version, so only older versions give way to it.
+    // A spare copy will become a previous version, so spare copies may displace only older versions from the bin.
     if (spares.bytes > 0 && bin.bytes + spares.bytes > binBytes)
       await spares.prune(bin.spaceBytes(binBytes, ['last', 'previous']));
     await this.#prune(binBytes - spares.bytes, 2 * timing.retryMs);
@@ -71,10 +71,11 @@ export class Upkeep {
     const [lasting, orphans] = [new Set<Reason>(), [] as string[]];
     const isRemoved = this.#removedAuthors();
     for (const [path, { reason, sinceMs }] of this.#problems) {
-      // No event tells that a program has given up its lock.
+      // The path is scanned again, because no event signals that a program has released its lock.
       if (reason === 'inUse') this.#scanner.suspect(path);
       if (reason === 'changing' || nowMs - sinceMs < this.#context.timing.lastingMs) continue;
-      // A device that is only away will bring the content.
+      // Missing content counts as a problem only if its author was removed, because a device that is merely offline
+      // will deliver the content later.
       if (reason === 'unavailable' && !isRemoved(path)) continue;
       if (reason === 'unavailable' && !this.#puller.isTrying(path)) orphans.push(path);
       lasting.add(reason);
@@ -118,7 +119,10 @@ export class Upkeep {
     this.#context.wake();
   }
 
-  /** On a full disk, deletes spare copies and then files from the bin, if that frees enough room for the smallest waiting file. */
+  /**
+   * On a full disk, deletes spare copies and then files from the bin, if that frees enough space for the smallest
+   * waiting file.
+   */
   async #makeSpace(): Promise<void> {
     const { ledger, tree, bin, spares } = this.#context;
     let smallest = Infinity;

@@ -1,4 +1,4 @@
-// Compares paths on the disk with what is known of them, without reading files.
+// Compares paths on the disk with the ledger, without reading any file's content.
 
 import { readdirSync } from 'node:fs';
 import { childOf, nameOf, parentOf } from '@rockpool/client-core/folder-paths';
@@ -13,9 +13,12 @@ import { stampOf } from './tree.ts';
 import type { Watcher } from './watcher.ts';
 
 export class Walk {
-  /** The changed paths with their stamps. Each folder comes before what it contains. */
+  /** Maps each changed path to its stamp. Each directory comes before its contents. */
   readonly changed = new Map<string, string>();
-  /** Known paths that are missing from their directory's listing. A read error never makes a path count as absent. */
+  /**
+   * The set has the known paths that are missing from their directory's listing. A read error never makes a path count
+   * as absent.
+   */
   readonly absent = new Set<string>();
   readonly visited = new Set<string>();
   readonly problems = new Map<string, Reason>();
@@ -30,14 +33,15 @@ export class Walk {
     this.#watcher = watcher;
   }
 
-  /** Visits these paths and all below them. */
+  /** Visits the given paths and everything below them. */
   async run(paths: readonly string[]): Promise<void> {
     const { ledger, tree } = this.#context;
     const isSound = (folder: string) =>
       folder === '' ||
       this.#listings.has(folder) ||
       (ledger.held(folder)?.kind === 'folder' && tree.isFolder(folder));
-    // Most events come from this device's own downloads, and listing a large directory for each would be slow.
+    // Unchanged files are skipped, because most events come from this device's own downloads, and listing a large
+    // directory for each event would be slow.
     const groups = [...Map.groupBy(paths, parentOf).values()];
     const doubtful = groups.filter((group) => !group.every((path) => this.#isUnchangedFile(path)));
     for (let path of doubtful.flat().sort()) {
@@ -80,11 +84,12 @@ export class Walk {
     }
   }
 
-  /** True for a folder whose content is shared. */
+  /** Compares one path with the ledger. Returns true if the path is a directory whose contents are shared. */
   #compare(path: string): boolean {
     const { ledger, tree } = this.#context;
     const held = ledger.held(path);
-    // Only the listing has the exact name: where case is ignored, `a` can still be opened after a rename to `A`.
+    // Only the listing has the exact name. On a case-insensitive file system, `a` can still be opened after a rename to
+    // `A`.
     const isListed = this.#list(parentOf(path)).has(nameOf(path));
     const stat = isListed ? tree.stat(path) : undefined;
     const isIgnored = tree.isIgnored(path, stat?.isDirectory() ?? held?.kind === 'folder');
@@ -100,7 +105,8 @@ export class Walk {
     }
     if (held === undefined && !isFolderPath(path)) throw new Problem('unsupported');
     if (stat === undefined) throw new Problem('changing');
-    // Another file system has no marker, so its files would count as deleted while it is not mounted.
+    // A directory on another file system is unsupported, because it has no marker file, so its files would count as
+    // deleted while it is not mounted.
     const isSupported = stat.isDirectory()
       ? tree.isFolder(path)
       : stat.isSymbolicLink() || (stat.isFile() && stat.size <= FOLDER_FILE_BYTES_MAX);
@@ -122,7 +128,7 @@ export class Walk {
     if (listed !== undefined) return listed;
     const { ledger, tree } = this.#context;
     const names = new Set(readdirSync(tree.at(folder)));
-    // Some file systems list a name in another Unicode form than it was given in.
+    // Some file systems list a name in a different Unicode normalisation than the name was created with.
     for (const name of [...names]) {
       const given = name.normalize('NFC');
       const path = childOf(folder, given);

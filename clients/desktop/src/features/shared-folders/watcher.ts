@@ -7,7 +7,7 @@ import { reasonOf } from './problem.ts';
 import type { Tree } from './tree.ts';
 
 export class Watcher {
-  /** False if the system has refused to watch a directory. */
+  /** This flag is false if the system has refused to watch a directory. */
   isComplete = true;
   readonly #onChanged: (path: string) => void;
   readonly #directories: DirectoryWatcher;
@@ -18,7 +18,7 @@ export class Watcher {
     this.#onChanged = onChanged;
   }
 
-  /** Replaces an earlier watcher of the path, whose directory may have been moved or deleted. */
+  /** Replaces any earlier watcher of the path, because that watcher's directory may have been moved or deleted. */
   add(path: string): void {
     try {
       this.#directories.add(path);

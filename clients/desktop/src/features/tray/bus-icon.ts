@@ -1,5 +1,5 @@
-// The tray on Linux. The agent itself speaks with the panel and the notification service over the session bus, so it needs no
-// second process and no library of the system.
+// Implements the tray on Linux. The agent itself talks to the panel and the notification service over the D-Bus session
+// bus, so no second process and no system library is needed.
 
 import { markup } from '@rockpool/system/notifications';
 import { createClient, type MessageBus } from 'dbus-native';
@@ -11,13 +11,13 @@ const serviceOf = (name: string, path: string) => ({ destination: name, interfac
 const BUS = serviceOf('org.freedesktop.DBus', '/org/freedesktop/DBus');
 const PANEL = serviceOf('org.kde.StatusNotifierWatcher', '/StatusNotifierWatcher');
 const NOTIFICATIONS = serviceOf('org.freedesktop.Notifications', '/org/freedesktop/Notifications');
-/** A click on a notification is reported only if that has an action of this name. */
+/** A click on a notification is reported only if the notification has an action named `default`. */
 const CLICK = ['default', 'Rockpool'];
 const USUAL_DURATION = -1;
 
 interface Shown {
   readonly place: string;
-  /** Missing until the service has answered. */
+  /** The id is missing until the notification service has answered. */
   id?: number;
 }
 
@@ -25,11 +25,11 @@ export class BusIcon implements Icon {
   readonly #deps: IconDeps;
   readonly #bus: MessageBus;
   readonly #tellPanel: () => void;
-  /** By tag. */
+  /** The map's keys are the tags of the notifications. */
   readonly #shown = new Map<string, Shown>();
   #menu: Menu;
 
-  /** Throws if the session has no usable address of a bus. */
+  /** Throws if the session has no usable bus address. */
   constructor(deps: IconDeps, menu: Menu, env = process.env) {
     this.#deps = deps;
     this.#menu = menu;
@@ -55,7 +55,7 @@ export class BusIcon implements Icon {
 
   show(notice: Notice): void {
     const { tag, title, body, place } = notice;
-    // A notification that only replaces another one would not sound.
+    // The old notification is closed first, because a notification that only replaces another would make no sound.
     this.close(tag);
     const shown: Shown = { place };
     this.#shown.set(tag, shown);
@@ -76,7 +76,7 @@ export class BusIcon implements Icon {
   }
 
   stop(): void {
-    // A click on one of them would lead nowhere.
+    // All notifications are closed, because a click on a notification would do nothing once the agent has stopped.
     for (const tag of this.#shown.keys()) this.close(tag);
     void this.#bus.close();
   }
@@ -84,14 +84,15 @@ export class BusIcon implements Icon {
   #listen(): void {
     const on = (from: typeof BUS, member: string, hear: (values: unknown[]) => void) => {
       const rule = `type='signal',sender='${from.destination}',member='${member}'`;
-      // This fails only together with the connection, and the library repeats it for the next one.
+      // `addMatch` fails only if the connection fails, and the library repeats the call on the next connection.
       this.#bus.addMatch(rule, () => {});
       this.#bus.signals.on(this.#bus.mangle(from.path, from.interface, member), hear);
     };
     const withId = (id: unknown) => [...this.#shown].filter(([, it]) => it.id === id);
     on(BUS, 'NameOwnerChanged', ([name, former, owner]) => {
       if (name === PANEL.destination && owner !== '') this.#register();
-      // The next service gives the same ids to the notifications of other programs.
+      // The ids are forgotten, because the next notification service gives the same ids to the notifications of other
+      // programs.
       if (name === NOTIFICATIONS.destination && former !== '') this.#shown.clear();
     });
     on(NOTIFICATIONS, 'ActionInvoked', ([id]) => {
@@ -111,7 +112,7 @@ export class BusIcon implements Icon {
 
   #withdraw(id: number): void {
     const call = { ...NOTIFICATIONS, member: 'CloseNotification', signature: 'u', body: [id] };
-    // This fails if the notification is gone already.
+    // The error is ignored, because the call fails if the notification is already gone.
     void this.#bus.invoke(call, () => {});
   }
 }

@@ -1,5 +1,5 @@
-// Offers the tray's icon and menu on the session bus of Linux, where the panel draws them: as a StatusNotifierItem, and by the
-// protocol com.canonical.dbusmenu.
+// Exports the tray's icon as a StatusNotifierItem, and its menu as com.canonical.dbusmenu, on the Linux session bus.
+// The desktop's panel draws both.
 
 import { defineInterface, type MessageBus, Variant } from 'dbus-native';
 import { drawIcon, ICON_PIXELS } from './draw-icon.ts';
@@ -8,7 +8,7 @@ import { ACTIONS, type Action, type Menu } from './icon-messages.ts';
 export const ITEM_PATH = '/StatusNotifierItem';
 const MENU_PATH = '/MenuBar';
 const ROOT_ID = 0;
-/** An action keeps its id, so that a click in a menu that is out of date does what its label says. */
+/** Each action has a fixed id, so that a click in an outdated menu still does what its label says. */
 const FIRST_ACTION_ID = 1;
 const SEPARATOR_ID = FIRST_ACTION_ID + ACTIONS.length;
 const LAYOUT = '(ia{sv}av)';
@@ -19,7 +19,7 @@ type Item = [id: number, properties: Record<string, Variant>];
 const fixed = (type: string, value: unknown) => ({ type, access: 'read', value }) as const;
 const changing = (type: string, get: () => unknown) => ({ type, access: 'read', get }) as const;
 
-/** Returns the function that tells the panel of a change of `menu()`. */
+/** Returns a function that tells the panel that `menu()` has changed. */
 export function offerMenu(bus: MessageBus, menu: () => Menu, onChosen: (action: Action) => void) {
   let revision = 1;
   const item = iconInterface(menu, () => onChosen('open'));
@@ -29,14 +29,14 @@ export function offerMenu(bus: MessageBus, menu: () => Menu, onChosen: (action: 
   return () => {
     for (const signal of Object.values(item.emit)) signal();
     list.emit['LayoutUpdated']?.(++revision, ROOT_ID);
-    // Some panels ask only for the properties of items that are new to them.
+    // All properties are sent too, because some panels request only the properties of items that are new to them.
     list.emit['ItemsPropertiesUpdated']?.(itemsOf(menu()), []);
   };
 }
 
 function iconInterface(menu: () => Menu, open: () => void) {
   const image = () => {
-    // The protocol has the opacity of a pixel first.
+    // The protocol expects ARGB, so each pixel is converted from RGBA.
     const pixels = drawIcon(menu().appearance);
     for (let at = 0; at < pixels.length; at += 4) {
       const rgba = pixels.readUInt32BE(at);

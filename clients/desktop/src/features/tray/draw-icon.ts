@@ -1,5 +1,5 @@
-// Draws the tray's icon: the logo with fewer details, grey while offline, with two bars while paused, with a dot for news,
-// and with a badge for the state of shared folders.
+// Draws the tray's icon, which is a simplified logo. The icon is grey while offline, has two bars while paused, a dot
+// for unread messages or warnings, and a badge for the state of shared folders.
 
 import type { Appearance } from './icon-messages.ts';
 import type { SyncState } from './sync-state.ts';
@@ -7,7 +7,7 @@ import type { SyncState } from './sync-state.ts';
 export const ICON_PIXELS = 64;
 
 type Colour = readonly [red: number, green: number, blue: number];
-/** The distance of a point from the shape's edge, which is negative inside. */
+/** Returns the signed distance of a point from the shape's edge, which is negative inside the shape. */
 type Shape = (x: number, y: number) => number;
 
 const TEAL: Colour = [15, 118, 110];
@@ -41,7 +41,7 @@ type Badge = readonly [Colour, ...Shape[]];
 const EXCLAMATION: Badge = [AMBER, stroke(46, 37, 46, 47), circle(46, 54, 2.6)];
 const ROUND_ARROW: Badge = [BLUE, openRing, stroke(46, 34, 51, 38), stroke(51, 38, 46, 42)];
 const CLOCK: Badge = [GREY, stroke(45, 37, 45, 47), stroke(45, 47, 53, 50)];
-/** Each has a shape of its own, for those who cannot tell the colours apart. */
+/** The badges differ in shape as well as colour, for people who cannot tell the colours apart. */
 const BADGES: Readonly<Record<SyncState, Badge>> = {
   upToDate: [GREEN, stroke(38, 47, 44, 52), stroke(44, 52, 54, 40)],
   syncing: ROUND_ARROW,
@@ -55,7 +55,7 @@ const BADGES: Readonly<Record<SyncState, Badge>> = {
   needsYou: EXCLAMATION,
 };
 
-/** Four bytes a pixel: red, green, blue and opacity. */
+/** Returns the pixels as RGBA, four bytes per pixel. */
 export function drawIcon({ isOnline, isPaused, hasUpdates, sync }: Appearance): Buffer {
   const marks = isPaused
     ? [box(20, 12, 22, 31, 3), box(33, 12, 35, 31, 3)]

@@ -1,17 +1,21 @@
-// Notifies of a shared folder's troubles, each once. It does so with a window open too, which may not be in sight for days.
+// Shows one notification for each error of a shared folder. The notification appears even if a window is open, because
+// that window may be out of sight for days.
 
 import type { Clock } from '@rockpool/client-core';
 import type { FolderError } from '../shared-folders/folder-errors.ts';
 import { type Screen, shortened, type Wishes } from './notifier.ts';
 
-/** After a login, a disk may be mounted and other computers connected a little later. */
+/**
+ * An error is shown only after it has lasted this long, because after a login a disk may be mounted, and other
+ * computers may connect, a little later.
+ */
 export const ERROR_LASTS_MS = 20_000;
 
 export class ErrorNotifier {
   readonly #clock: Clock;
   readonly #screen: Screen;
   readonly #wishes: () => Wishes;
-  /** By tag. */
+  /** The map's keys are the tags of the notifications. */
   readonly #known = new Map<string, { readonly count: number; cancel(): void }>();
 
   constructor(clock: Clock, screen: Screen, wishes: () => Wishes) {

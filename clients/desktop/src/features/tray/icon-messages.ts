@@ -1,4 +1,5 @@
-// What the agent and its icon tell each other. Both are the same program, so there is no version.
+// Defines the messages between the agent and its tray icon. Both sides are the same program, so the messages have no
+// version.
 
 import type { Log } from '@rockpool/client-core';
 import type { SyncState } from './sync-state.ts';
@@ -15,21 +16,21 @@ export interface Appearance {
 
 export interface Menu {
   readonly appearance: Appearance;
-  /** Stands beside the icon, where the system can show that. */
+  /** This text is shown beside the icon, on systems that support that. */
   readonly count: string;
-  /** They say how things are, above the actions and as the tooltip. */
+  /** These status lines appear above the actions, and as the tooltip. */
   readonly lines: readonly string[];
   readonly actions: readonly { readonly id: Action; readonly label: string }[];
 }
 
 export interface Notice {
-  /** It replaces the notification with the same tag. */
+  /** A new notification replaces the notification with the same tag. */
   readonly tag: string;
   readonly title: string;
   readonly body: string;
-  /** The body without names or text. */
+  /** This variant of the body contains no names and no message text. */
   readonly publicBody: string;
-  /** The fragment of the address that a click opens, without `#`. */
+  /** A click opens the address with this fragment, which is given without `#`. */
   readonly place: string;
 }
 
@@ -37,7 +38,7 @@ export interface IconDeps {
   readonly log: Log;
   onChosen(action: Action): void;
   onClicked(place: string): void;
-  /** Notifies through a program of the system. Such a notification cannot be closed. */
+  /** Shows a notification through a program of the operating system. Such a notification cannot be closed. */
   showBySystem(notice: Notice): void;
 }
 

@@ -1,5 +1,5 @@
-// Runs the process of the tray's icon on Windows and macOS. Its library does not notify: on macOS it may hang, and on Windows
-// its notifications open no link.
+// Runs the process of the tray's icon on Windows and macOS. The icon's library is not used for notifications, because
+// on macOS the library may hang, and on Windows its notifications open no link.
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
@@ -32,7 +32,8 @@ export class IconProcess implements Icon {
     child.once('close', (code) => {
       this.#isReady = false;
       if (this.#isStopped) return;
-      // The person has quit the icon's process by the system's means, such as the Dock of a Mac.
+      // Exit code 0 means that the person has quit the icon's process through the system, for example in the Dock of a
+      // Mac.
       if (code === 0) deps.onChosen('quit');
       else deps.log.warn('There is no tray icon.', new Error(errors));
     });

@@ -15,7 +15,7 @@ export interface TrayFacts {
 
 export function menuOf(facts: TrayFacts, texts: Texts): Menu {
   const { view, isPaused, needsAttention } = facts;
-  // The pause of all transfers has its own line and look.
+  // A pause of all transfers has its own status line and icon, so the folders' paused state is not shown as well.
   const sync = isPaused && facts.sync === 'paused' ? undefined : facts.sync;
   const { status } = view.server;
   const unread = unreadCount(view);

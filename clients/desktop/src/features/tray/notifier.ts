@@ -1,4 +1,4 @@
-// Decides which notifications the agent shows while no window is open, by the same rules as the page.
+// Decides which notifications the agent shows while no window is open, by the same rules as the web page.
 
 import {
   type ClientView,
@@ -22,9 +22,12 @@ import { allPools } from '../../agent/pool-facts.ts';
 import type { Notice } from './icon-messages.ts';
 import type { Texts } from './texts.ts';
 
-/** News waits this long, so that a burst of messages rings once, and one that is being read on another device not at all. */
+/**
+ * A notification is delayed this long, so that a burst of messages sounds only once, and a message that is being read
+ * on another device does not sound at all.
+ */
 export const GATHER_MS = 2_000;
-/** A notification sounds once and soon leaves the screen, so that of a call is shown again after this time. */
+/** A notification sounds once and soon disappears, so the notification for a call is shown again after this time. */
 export const RING_AGAIN_MS = 8_000;
 const CALL_TAG = 'call';
 const TEXT_CHARACTERS_MAX = 300;
@@ -32,7 +35,7 @@ const TEXT_CHARACTERS_MAX = 300;
 const UNSAFE = /[\u202a-\u202e\u2066-\u2069\ufffe\uffff]|[^\P{Cc}\n]/gu;
 
 export interface Wishes {
-  /** It is false while a window is open, because that has notifications of its own. */
+  /** This flag is false while a window is open, because a window shows its own notifications. */
   readonly notifies: boolean;
   readonly showsText: boolean;
   readonly texts: Texts;
@@ -49,7 +52,7 @@ export class Notifier {
   readonly #clock: Clock;
   readonly #screen: Screen;
   readonly #watcher = new UpdateWatcher();
-  /** Both are kept by tag: one item for each pool, and one for downloads. */
+  /** `#waiting` and `#shown` are keyed by tag. Each has at most one item per pool, and one item for downloads. */
   readonly #waiting = new Map<string, Item>();
   readonly #shown = new Map<string, Item>();
   #showWaiting = () => {};
@@ -61,7 +64,7 @@ export class Notifier {
     this.#screen = screen;
   }
 
-  /** Call this after each change of the view or the wishes. */
+  /** Must be called after each change of the view or of the notification settings. */
   update(view: ClientView, wishes: Wishes): void {
     const nowMs = this.#clock.nowMs();
     const { messages, downloads } = this.#watcher.next(view, nowMs);
@@ -113,7 +116,7 @@ export class Notifier {
   }
 }
 
-/** Undefined unless a call rings now. */
+/** Returns undefined unless a call is ringing. */
 function callNotice(view: ClientView, wishes: Wishes): Notice | undefined {
   const pool = view.pools.find((it) => it.incomingCall);
   const entry = pool?.entries.findLast(({ id }) => id === pool.incomingCall?.entryId);
@@ -121,7 +124,10 @@ function callNotice(view: ClientView, wishes: Wishes): Notice | undefined {
   return noticeOf(CALL_TAG, { pool, entry, isDownload: false }, view, wishes);
 }
 
-/** The item as it is now. Undefined if it was read anywhere, withdrawn, has expired, or is not wanted any more. */
+/**
+ * Returns the item's current state. Returns undefined if the message was read on any device, was withdrawn, has
+ * expired, or should no longer cause a notification.
+ */
 function stillUpdate(item: Item, view: ClientView, nowMs: number): Item | undefined {
   const { id, timeMs, author } = item.entry;
   const pool = allPools(view).find((it) => it.id === item.pool.id);
@@ -159,7 +165,7 @@ function bodyOf({ pool, entry, isDownload }: Item, texts: Texts): string {
   return isDownload ? texts.downloaded(name) : texts.file(author, name);
 }
 
-/** The line of an event gets the time of this computer, and a sign that needs no translation. */
+/** A message about a calendar event is shown with this computer's local time, and with an emoji, which needs no translation. */
 function wordsOf(text: string): string {
   const line = (sign: string) => `${sign} {title} · {time}`;
   const templates = {

@@ -1,4 +1,4 @@
-// Chooses how the tray reaches this system's desktop.
+// Chooses the implementation of the tray icon for this operating system.
 
 import { HAS_SESSION_BUS } from '@rockpool/system/abilities';
 import { showNotification } from '@rockpool/system/notifications';
@@ -6,13 +6,13 @@ import { ICON_PATH } from '../window/desktop-entries.ts';
 import type { Icon, IconDeps, Menu, Notice } from './icon-messages.ts';
 
 interface Deps extends Omit<IconDeps, 'showBySystem'> {
-  /** The address of the servers, for links. */
+  /** The servers' origin is used to build the links of notifications. */
   readonly origin: string;
 }
 
 export type OpenIcon = (menu: Menu, deps: Deps) => Icon;
 
-/** Loads only the code for this system. */
+/** Loads only the icon code for this operating system. */
 export async function iconOpener(): Promise<OpenIcon> {
   const Kind = HAS_SESSION_BUS
     ? (await import('./bus-icon.ts')).BusIcon

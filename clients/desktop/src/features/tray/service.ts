@@ -1,4 +1,4 @@
-// Starts the tray for an agent that `rockpool open` has started. Other agents load none of its code.
+// Starts the tray for an agent that `rockpool open` has started. Other agents load none of the tray's code.
 
 import type { Rockpool } from '@rockpool/client-core';
 import type { RunningDeps, Service } from '../../agent/running-features.ts';

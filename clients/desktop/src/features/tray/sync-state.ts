@@ -1,9 +1,9 @@
-// Sums up all shared folders in one state.
+// Combines the states of all shared folders into one state for the tray.
 
 import type { FolderError } from '../shared-folders/folder-errors.ts';
 import type { OverallFolderState } from '../shared-folders/folder-rows.ts';
 
-/** The first one that any folder has counts. */
+/** The tray shows the first state in this list that any folder has. */
 const BY_URGENCY = [
   'needsYou',
   'syncing',
@@ -21,7 +21,7 @@ export type SyncState = (typeof BY_URGENCY)[number];
 
 export interface Sync {
   readonly state: SyncState;
-  /** A folder that has this state. */
+  /** This is the id of a folder that has this state. */
   readonly id: string;
 }
 
@@ -44,7 +44,7 @@ const SYNC_STATES: Readonly<Record<OverallFolderState, SyncState>> = {
   failed: 'needsYou',
 };
 
-/** Undefined without folders. `isHeldBack`: transfers are paused, by hand or by the limits. */
+/** Returns undefined if there are no folders. `isHeldBack` means that transfers are paused, by hand or by the limits. */
 export function syncOf(
   folders: readonly { readonly id: string; readonly state: OverallFolderState }[],
   errors: readonly FolderError[],

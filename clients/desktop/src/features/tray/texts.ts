@@ -1,4 +1,5 @@
-// The words of the tray and its notifications. The page's catalogs are not here, because they need its build.
+// Defines the texts of the tray and its notifications. The web page's catalogues are not used here, because they need
+// the web build.
 
 const ENGLISH = {
   online: 'Connected',
@@ -222,7 +223,10 @@ const ARABIC = {
   keepsCrashing: 'يتعطل Rockpool مرارًا. قد تتأخر الرسائل والمجلدات.',
 };
 
-/** Only German has to keep up with the English, so the others are not held to its type. */
+/**
+ * Only the German texts must be as complete as the English texts, so the other languages are not checked against the
+ * type `Texts`.
+ */
 const TRANSLATIONS: Readonly<Record<string, object>> = {
   de: GERMAN,
   es: SPANISH,
@@ -230,7 +234,10 @@ const TRANSLATIONS: Readonly<Record<string, object>> = {
   ar: ARABIC,
 };
 
-/** `tag` is a language such as `de-AT`. A text that is missing, or has another number of arguments, is English. */
+/**
+ * `tag` is a language tag such as `de-AT`. A text that is missing, or has a different number of arguments, falls back
+ * to English.
+ */
 export function textsIn(tag: string, translations = TRANSLATIONS): Texts {
   const argumentsOf = (text: unknown) => (typeof text === 'function' ? text.length : typeof text);
   const fitting = Object.entries(translations[tag.split(/[-_]/)[0] ?? ''] ?? {}).filter(

@@ -1,11 +1,12 @@
-// The process that shows the tray's icon on Windows and macOS. It is not the agent's, because the library needs a display and
-// large libraries of the system, and ends its process without them. It decides nothing, and ends with the agent.
+// This process shows the tray's icon on Windows and macOS. It is separate from the agent, because the icon's library
+// needs a display and large system libraries, and ends its process if those are missing. The process decides nothing,
+// and ends with the agent.
 
 import { Application, type TrayIcon } from '@webviewjs/webview';
 import { drawIcon, ICON_PIXELS } from './draw-icon.ts';
 import type { Action, FromIcon, Menu } from './icon-messages.ts';
 
-/** The library must be asked for the system's events. That is done often only while the person uses the menu. */
+/** The library must be polled for the system's events. Polling is frequent only while the person uses the menu. */
 const RESTING_POLL_MS = 250;
 const BUSY_POLL_MS = 16;
 /** A poll that takes this much CPU time has handled an event. */

@@ -1,4 +1,5 @@
-// Connects the tray's icon to the agent: what it shows, and what its menu and its notifications do.
+// Connects the tray's icon to the agent. Decides what the icon shows, and handles clicks on the menu and on
+// notifications.
 
 import { Log, type Rockpool } from '@rockpool/client-core';
 import { NOTIFICATION_CHOICES, notifiesWithoutWindow } from '@rockpool/client-core/news';
@@ -17,10 +18,10 @@ import { type Sync, syncOf } from './sync-state.ts';
 import { textsIn } from './texts.ts';
 import { earlyCrashes, startWatchdog } from './watchdog.ts';
 
-/** The key under which a page keeps its language: see clients/web/src/platform/language/choice.ts. */
+/** A page stores its language under this key: see clients/web/src/platform/language/choice.ts. */
 const LANGUAGE_CHOICE = 'rockpool-language';
 const CRASHES_TOLD = 3;
-/** Folders do not report when they begin or end their work, and asking them is cheap. */
+/** The folders' state is polled, because folders do not report when they begin or end their work, and polling is cheap. */
 const SYNC_POLL_MS = 2_000;
 const QUIT_ASKED_MS = 60_000;
 
@@ -77,7 +78,7 @@ export class Tray {
     this.#notifier.update(this.#rockpool.view(), this.#wishes);
   }
 
-  /** A warning names commands and is in English. So the tray only says that there is one, and leads to its pool. */
+  /** A warning names commands and is in English, so the tray only says that a warning exists, and links to the warning's pool. */
   warn([warning]: readonly PoolWarning[]): void {
     const hasChanged = (warning === undefined) !== (this.#warning === undefined);
     this.#warning = warning;
@@ -91,7 +92,8 @@ export class Tray {
     this.#notifier.stop();
     this.#errors.stop();
     this.#icon.stop();
-    // A new start would not help against what ends an agent in order, such as a full disk or a removal.
+    // The person is notified instead of restarting the agent, because a restart would not fix the cause of an orderly
+    // exit with an error, such as a full disk or the device's removal.
     process.once(
       'exit',
       (code) => code !== 0 && notify(process.env, this.#wishes.texts.hasStopped),
@@ -142,7 +144,10 @@ export class Tray {
     }
   }
 
-  /** If changes would stay behind, the window asks. A second Quit soon after needs no window, which may not have opened. */
+  /**
+   * If changes would remain unsent, a window asks the person first. A second Quit soon afterwards quits without asking,
+   * because the window may not have opened.
+   */
   async #quit(): Promise<void> {
     const { clock } = this.#deps.platform;
     let asks = false;
@@ -157,7 +162,7 @@ export class Tray {
     this.#open('/?dialog=quit');
   }
 
-  /** Sound and microphone need a window, so the call is accepted there. */
+  /** Sound and microphone need a window, so a call is accepted in a window. */
   #answer(action: 'call' | 'decline'): void {
     const pool = this.#rockpool.view().pools.find((it) => it.incomingCall);
     if (pool?.incomingCall === undefined) return;

@@ -1,4 +1,4 @@
-// Starts the process that brings the app back after a crash or an upgrade.
+// Starts the process that restarts the app after a crash or an upgrade.
 
 import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
@@ -9,18 +9,18 @@ import type { Log } from '@rockpool/client-core';
 import { onceInputEnds } from '@rockpool/system/stopping';
 
 const MAIN = fileURLToPath(new URL('./watchdog-main.ts', import.meta.url));
-/** It exists while the Debian package is replaced: see tools/release/deb. */
+/** This file exists while the Debian package is being replaced: see tools/release/deb. */
 const UPGRADE_MARK = join(INSTALLATION, '.upgrading');
 
-/** How many agents in a row have crashed soon after their start. The watchdog counts them. */
+/** Returns how many agents in a row have crashed soon after their start, as counted by the watchdog. */
 export function earlyCrashes(): number {
   return Number(process.env['WATCHDOG_CRASHES'] ?? 0);
 }
 
-/** Returns the function to call when the agent stops in order. */
+/** Returns the function to call when the agent stops cleanly. */
 export function startWatchdog(dataDirectory: string, log: Log, upgradeMark = UPGRADE_MARK) {
   const env: NodeJS.ProcessEnv = { ...process.env, WATCHDOG_SINCE_MS: `${Date.now()}` };
-  // A passphrase that was typed must be asked for again.
+  // A typed passphrase is not available to the restarted agent, so the passphrase must be asked for again.
   if (env['ROCKPOOL_PASSPHRASE_FILE'] === '-') delete env['ROCKPOOL_PASSPHRASE_FILE'];
   const command = [COMMAND_PATH, 'open', '--background', '--notify', `--data=${dataDirectory}`];
   const [program, ...args] = onceInputEnds([process.execPath, MAIN, upgradeMark, ...command]);

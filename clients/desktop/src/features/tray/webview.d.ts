@@ -1,4 +1,5 @@
-// What the tray uses of its library. npm under Node 20 does not install that optional package, so its own types may be missing.
+// Declares the types that the tray uses from its library. npm under Node 20 does not install that optional package, so
+// the package's own types may be missing.
 
 declare module '@webviewjs/webview' {
   interface Menu {

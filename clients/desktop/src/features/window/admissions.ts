@@ -1,10 +1,11 @@
-// The secrets with which a page gets to the agent. `rockpool open` asks for a token, which works once. The page that uses
-// it gets a key for reloads. No cookie is used, because browsers send cookies to every port of a host.
+// Issues and checks the secrets with which a page connects to the agent. `rockpool open` asks for a single-use token,
+// and the page that uses the token gets a key for reloads. No cookie is used, because browsers send cookies to every
+// port of a host.
 
 import { createHash, randomBytes } from 'node:crypto';
 import type { Clock } from '@rockpool/client-core';
 
-/** Long enough for a browser to start on a slow computer. */
+/** A token lives long enough for a browser to start on a slow computer. */
 export const TOKEN_LIFE_MS = 120_000;
 /** Beyond these numbers, the least recently used token or key becomes invalid. */
 const TOKENS_MAX = 16;
@@ -27,12 +28,12 @@ export function newSecret(): string {
   return randomBytes(SECRET_BYTES).toString('hex');
 }
 
-/** Secrets are looked up by their hash, so that the time of a lookup says nothing about them. */
+/** Secrets are looked up by their hash, so that the timing of a lookup reveals nothing about the secrets. */
 export function hashOf(secret: string): string {
   return createHash('sha256').update(secret).digest('hex');
 }
 
-/** Makes the entry the newest. Returns the oldest key if the map has too many. */
+/** Inserts the entry as the newest in the map. Returns the oldest key if the map then has more than `max` entries. */
 export function putNewest<Value>(map: Map<string, Value>, key: string, value: Value, max: number) {
   map.delete(key);
   map.set(key, value);
@@ -42,14 +43,14 @@ export function putNewest<Value>(map: Map<string, Value>, key: string, value: Va
 export class Admissions {
   readonly #clock: Clock;
   readonly #tokens = new Map<string, Token>();
-  /** The proof of each key. */
+  /** Maps the hash of each key to that key's proof. */
   readonly #keys = new Map<string, string>();
 
   constructor(clock: Clock) {
     this.#clock = clock;
   }
 
-  /** `used` resolves to false if the token ends unused. */
+  /** Issues a token. `used` resolves to false if the token expires unused. */
   issue(fragment: string | undefined): { token: string; used: Promise<boolean> } {
     const token = newSecret();
     const hash = hashOf(token);
@@ -60,7 +61,7 @@ export class Admissions {
     return { token, used: used.promise };
   }
 
-  /** Undefined if the secret is neither an unused token nor a key. */
+  /** Returns undefined if the secret is neither an unused token nor a key. */
   admit(secret: string): Admission | undefined {
     const hash = hashOf(secret);
     const token = this.#end(hash, true);

@@ -1,4 +1,5 @@
-// Adds Rockpool to the desktop: to its menu, as the program for `rockpool:` links, and to what starts at login.
+// Adds Rockpool to the desktop's menu, registers Rockpool for `rockpool:` links, and sets whether Rockpool starts at
+// login.
 
 import { existsSync, readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
@@ -13,7 +14,7 @@ export const ICON_PATH = join(INSTALLATION, 'clients', 'web', 'dist', 'icon-512.
 
 export type AtLogin = 'window' | 'agent' | 'nothing';
 
-/** `options`: those of `rockpool open` that choose the account and the browser. Returns what to tell the person. */
+/** `options` are the options of `rockpool open` that choose the account and the browser. Returns the message for the person. */
 export async function install(env: Environment, options: readonly string[]): Promise<string> {
   const { path, steps } = desktopOf().install(appOf(env, options), userOf(env));
   const notes = await change(steps, env);
@@ -39,7 +40,7 @@ export async function startAtLogin(env: Environment, what: AtLogin, options: rea
   return `The ${what} starts when you log in (${path}).`;
 }
 
-/** A program that the desktop starts has no terminal for its errors. */
+/** Shows an error as a notification, because a program that the desktop starts has no terminal. */
 export function notify(env: Environment, body: string): void {
   showBeforeExit({ title: 'Rockpool', body, iconPath: ICON_PATH }, env);
 }

@@ -1,4 +1,5 @@
-// `rockpool open`: shows the web client's interface in a window, for the account and the files of the agent.
+// Implements `rockpool open`, which shows the web client's interface in a window, for the account and the files of the
+// agent.
 
 import { resolve } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
@@ -73,11 +74,12 @@ export const openCommand = command({
     } catch (error) {
       const failure = failureOf(error);
       if (failure === undefined) {
-        // Otherwise a menu entry would seem to do nothing.
+        // The error is shown as a notification, because a menu entry would otherwise seem to do nothing.
         if (options.notify) context.terminal.error(String(error));
         throw error;
       }
-      // The Debian package starts this at the login of every user, also of those who have never used Rockpool.
+      // A missing account causes no notification, because the Debian package starts this command at every user's login,
+      // including users who have never used Rockpool.
       const isUnused = background && failure.code === 'WINDOW_NO_ACCOUNT';
       showFailure((isUnused ? given : context).terminal, failure, false);
       return failure.code === 'WINDOW_NO_ACCOUNT' ? EXIT.noAgent : EXIT.failed;
@@ -87,7 +89,7 @@ export const openCommand = command({
 
 async function open(context: CommandContext, options: Options, text: string | undefined) {
   const { env, terminal, stopped } = context;
-  // Imported here, because it loads the protocol, which other commands do not need.
+  // The module is imported lazily, because it loads the protocol package, which other commands do not need.
   const link = text === undefined ? undefined : (await import('./read-link.ts')).readLink(text);
   const server = options.server ?? link?.origin;
   const data = await accountDirectory({ data: options.data, server }, env);
@@ -95,7 +97,7 @@ async function open(context: CommandContext, options: Options, text: string | un
   void stopped.then(() => interrupted.abort());
   const browser = options.browser ?? env['ROCKPOOL_BROWSER'];
   try {
-    // A link may choose among the accounts of this computer, but it never leads to another server.
+    // A link may choose among the accounts of this computer, but never leads to another server.
     if (link !== undefined && link.origin !== (await savedServer(data))) {
       const hasAccount = await savedServer(await accountDirectory(options, env));
       if (hasAccount) throw new AgentError('LINK_ELSEWHERE', `It leads to ${link.origin}.`);
@@ -125,11 +127,14 @@ async function open(context: CommandContext, options: Options, text: string | un
   });
 }
 
-/** Only a person is asked: one at a terminal, or one at a desktop, whose entries pass --notify. A program gets the error. */
+/**
+ * Returns true if a window should ask for what is missing. Only a person is asked, either at a terminal or through a
+ * desktop entry, which passes --notify. A program gets the error instead.
+ */
 function asksInWindow({ terminal, env }: CommandContext, options: Options, code = ''): boolean {
   const isPerson = options.notify || terminal.interactive;
   if (options.print || !isPerson || !canShowWindows(env)) return false;
-  // A start at login must not bother those who have never used Rockpool.
+  // A start at login must not bother people who have never used Rockpool.
   if (options.background) return code === 'AGENT_PASSPHRASE_NEEDED';
   return ASKED_IN_WINDOW.includes(code);
 }
@@ -143,7 +148,7 @@ async function quitAgent(context: CommandContext, { data, server }: Options): Pr
     const { isInUse } = await import('../../agent/directory-state.ts');
     const pause = () => setTimeout(QUIT_POLL_MS, null, { signal });
     while (await isRunning(directory)) await pause();
-    // An agent that listens again is a new one, which something else has started.
+    // The wait also ends if an agent listens again, because that is a new agent that something else has started.
     while ((await isInUse(directory)) && !(await isRunning(directory))) await pause();
     context.terminal.out('The agent has stopped.');
   });
@@ -166,7 +171,10 @@ async function setUp({ env, terminal }: CommandContext, options: Options): Promi
   if (what !== undefined) terminal.out(await startAtLogin(env, what, kept));
 }
 
-/** An agent that is started here inherits these variables. Whoever prints the address may not sit at this computer. */
+/**
+ * Sets the variables that an agent started by this command inherits. With --print there is no tray, because the person
+ * may not be sitting at this computer.
+ */
 function withTray(context: CommandContext, { print, browser }: Options): CommandContext {
   const tray = !print && { ROCKPOOL_AGENT_TRAY: context.env['ROCKPOOL_AGENT_TRAY'] || 'on' };
   return {

@@ -1,5 +1,5 @@
-// Serves the files that a window has opened, so that players can seek and downloads need not fit into memory. The name
-// of each is a secret, which ends with the window's connection.
+// Serves the files that a window has opened over HTTP, so that players can seek and downloads need not fit into memory.
+// Each file's name in the URL is a secret, which is valid until the window's connection ends.
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { pipeline } from 'node:stream/promises';
@@ -7,9 +7,9 @@ import type { FileSource } from '@rockpool/client-core';
 import type { Caller } from '../../agent/control-server.ts';
 import { hashOf, newSecret, putNewest } from './admissions.ts';
 
-/** Each preview opens a file. Beyond this number, the one that is unused for the longest time is closed. */
+/** Each preview opens a file. Beyond this number, the least recently used file is closed. */
 const FILES_MAX = 1024;
-/** Kept small, because while a file is incomplete a player gets nothing until a whole slice has arrived. */
+/** Slices are small, because while a file is incomplete a player gets nothing until a whole slice has arrived. */
 const SLICE_BYTES = 512 * 1024;
 const RANGE = /^bytes=(\d{1,16})-(\d{0,16})$/;
 /** The sender chooses the media type, so only types that no browser renders as a document are passed on. */
@@ -18,7 +18,7 @@ const PLAYED_TYPE = /^(audio|video)\/[a-z0-9.-]{1,64}$/;
 export class OpenedFiles {
   readonly #files = new Map<string, FileSource>();
 
-  /** Returns its name. */
+  /** Registers the file, and returns its secret name. */
   add(file: FileSource): string {
     const name = newSecret();
     const oldest = putNewest(this.#files, hashOf(name), file, FILES_MAX);

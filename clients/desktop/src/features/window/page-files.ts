@@ -1,4 +1,5 @@
-// The web client's files that a window loads from this installation. The service worker and the manifest are left out.
+// Lists and reads the web client's files that a window loads from this installation. The service worker and the
+// manifest are not served.
 
 import { readdir, readFile } from 'node:fs/promises';
 import { extname, join, sep } from 'node:path';
@@ -26,12 +27,15 @@ export interface PageFile {
 /** Resolves to undefined for a path that the build does not have. */
 export type PageFiles = (path: string) => Promise<PageFile | undefined>;
 
-/** Throws WINDOW_NOT_BUILT. Only listed names are served, so no path of a request reaches the file system. */
+/**
+ * Throws WINDOW_NOT_BUILT if the build is missing. Only listed names are served, so no path from a request reaches the
+ * file system.
+ */
 export async function listPageFiles(directory: string): Promise<PageFiles> {
   const html = await readFile(join(directory, PAGE), 'utf8').catch((cause) => {
     throw new AgentError('WINDOW_NOT_BUILT', directory, { cause });
   });
-  // The mark tells the page to use the agent instead of starting an engine.
+  // The attribute `data-window` tells the page to use the agent instead of starting its own engine.
   const page = html.replace('<html', '<html data-window').replace(MANIFEST, '');
   const names = await readdir(directory, { recursive: true });
   const served = names.filter((name) => !NOT_SERVED.test(name));
@@ -40,7 +44,7 @@ export async function listPageFiles(directory: string): Promise<PageFiles> {
     if (path === '/') return { type: 'text/html; charset=utf-8', content: page };
     const name = byPath.get(path);
     if (name === undefined) return undefined;
-    // It may be a directory, or an update has deleted it.
+    // Reading can fail, because the name may be a directory, or an update may have deleted the file.
     const content = await readFile(join(directory, name)).catch(() => undefined);
     return content && { type: TYPES[extname(name)] ?? 'application/octet-stream', content };
   };

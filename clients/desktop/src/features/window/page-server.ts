@@ -1,5 +1,5 @@
-// The listener for windows, on loopback. Every user of this computer and every page in a browser can reach it. They get
-// the files of the web client, which are public; the engine and its files need a secret.
+// Runs the loopback HTTP server for windows. Every user of this computer and every page in a browser can reach the
+// server. The web client's files are public, but access to the engine and its files needs a secret.
 
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
@@ -20,7 +20,10 @@ import { type Admission, Admissions } from './admissions.ts';
 import { type OpenedFiles, sendFile } from './opened-files.ts';
 import { listPageFiles, type PageFiles } from './page-files.ts';
 
-/** Not `localhost`: browsers try ::1 for that name too, where another user could listen on the same port. */
+/**
+ * The address is not `localhost`, because browsers also try ::1 for that name, where another user could listen on the
+ * same port.
+ */
 const ADDRESS = '127.0.0.1';
 /** The largest frames of a window are slices of files and key frames of a broadcast. */
 export const FRAME_BYTES_MAX = 16 * 1024 * 1024;
@@ -33,9 +36,9 @@ const IMAGE_CACHE = 'max-age=31536000';
 export interface PageServerOptions {
   readonly clock: Clock;
   readonly log?: Log | undefined;
-  /** The build of the web client. Default: that of this installation. */
+  /** This directory has the build of the web client. The default is the build in this installation. */
   readonly webDirectory?: string | undefined;
-  /** Serves a page that has shown its secret. May return the files that this page can fetch. */
+  /** Serves a page that has presented a valid secret. May return the files that the page can fetch. */
   admit(socket: WebSocket, admission: Admission): OpenedFiles | undefined;
 }
 
@@ -50,7 +53,7 @@ export class PageServer {
     maxPayload: FRAME_BYTES_MAX,
     handleProtocols: () => WINDOW_SUBPROTOCOL,
   });
-  /** The address and port at which this server listens. */
+  /** This server listens at this address and port. */
   #ownHost = '';
 
   private constructor(options: PageServerOptions, pageFiles: PageFiles) {
@@ -76,20 +79,20 @@ export class PageServer {
     return server;
   }
 
-  /** An address that opens one window. `used` resolves to false if no browser comes in time. */
+  /** Returns an address that opens one window. `used` resolves to false if no browser opens the address in time. */
   invite(fragment?: string): { readonly address: string; readonly used: Promise<boolean> } {
     const { token, used } = this.#admissions.issue(fragment);
     return { address: `http://${this.#ownHost}/${TOKEN_FRAGMENT}${token}`, used };
   }
 
-  /** `before` runs while the pages get the news. */
+  /** Closes the server. `before` runs while the pages are being told that the agent stops. */
   async close(before?: () => Promise<void>): Promise<void> {
     this.#admissions.close();
     this.#http.close();
     this.#http.closeAllConnections();
     for (const socket of this.#windows.keys()) socket.close(AGENT_STOPS);
     await before?.();
-    // A page that is frozen does not answer.
+    // The remaining sockets are terminated, because a frozen page does not answer the close frame.
     for (const socket of this.#windows.keys()) socket.terminate();
   }
 
@@ -97,7 +100,7 @@ export class PageServer {
     const { method, url = '', headers } = request;
     const own = `http://${this.#ownHost}`;
     for (const header of Object.entries(securityHeaders(own))) response.setHeader(...header);
-    // Neither files nor code stay in the browser's cache, where the next program on this port would find them.
+    // Neither files nor code may stay in the browser's cache, where the next program on this port could read them.
     response.setHeader('cache-control', 'no-store');
     const refuse = (status: number) => void response.writeHead(status).end();
     // Guards against DNS rebinding: a page whose host name was made to resolve to this address sends that name as Host.
@@ -109,12 +112,13 @@ export class PageServer {
       const file = Array.from(this.#windows.values(), (files) => files?.find(name)).find(Boolean);
       return file === undefined ? refuse(404) : sendFile(file, request, response);
     }
-    // An update replaces the build while the agent runs.
+    // The files are listed again for each page load, because an update can replace the build while the agent runs.
     if (url === '/')
       this.#pageFiles = await listPageFiles(this.#options.webDirectory ?? WEB_DIRECTORY);
     const file = await this.#pageFiles(url);
     if (file === undefined) return refuse(404);
-    // The page that says that the agent has stopped shows the icon, which the browser must have by then.
+    // Images are cached, because the page that reports a stopped agent shows the icon, which the browser can then no
+    // longer fetch.
     if (file.type.startsWith('image/')) response.setHeader('cache-control', IMAGE_CACHE);
     response.writeHead(200, { 'content-type': file.type }).end(file.content);
   }
@@ -135,7 +139,7 @@ export class PageServer {
       return;
     }
     this.#sockets.handleUpgrade(request, socket, head, (window) => {
-      // After an error, such as a frame that is too large, the library closes the socket.
+      // No handling is needed, because the library closes the socket after an error such as an oversized frame.
       window.on('error', () => {});
       window.once('close', () => this.#windows.delete(window));
       this.#windows.set(window, this.#options.admit(window, admission));

@@ -1,15 +1,16 @@
-// The drafts and small settings of windows. The agent keeps them, because a window has another origin after each start
-// of the agent, and because the next program that listens on its port could read what the browser keeps for it.
+// Stores the drafts and small settings of windows in the agent. Browser storage is not used, because a window has a
+// different origin after each start of the agent, and because the next program on the same port could read that
+// storage.
 
 import type { Clock, StorePort } from '@rockpool/client-core';
 
 const PREFIX = 'agent/window/';
-/** Browsers allow as much in localStorage. */
+/** Browsers allow the same amount in localStorage. */
 const CHARACTERS_MAX = 5_000_000;
 /** Writes are delayed, because a draft changes with each keystroke and each write waits for the disk. */
 const WRITE_DELAY_MS = 1_000;
 
-/** Gets no value for a key that is removed. */
+/** The watcher gets no `value` if the key was removed. */
 export type ValueWatcher = (key: string, value?: string) => void;
 
 export class PageValues {
@@ -38,7 +39,10 @@ export class PageValues {
     return Object.fromEntries(this.#values);
   }
 
-  /** Removes the key if `value` is not a string. Notifies all windows except `by`. Throws if there is no room. */
+  /**
+   * Removes the key if `value` is not a string. Notifies all windows except `by`. Throws if the values would exceed the
+   * size limit.
+   */
   set(key: unknown, value: unknown, by: object): void {
     if (typeof key !== 'string') throw new TypeError('the key of a value must be a text');
     if (typeof value === 'string') {
@@ -54,7 +58,7 @@ export class PageValues {
     this.#cancelTimer ??= this.#clock.after(WRITE_DELAY_MS, () => void this.write());
   }
 
-  /** Never rejects: the agent reports a store that fails. */
+  /** Never rejects, because the agent itself reports a failing store. */
   async write(): Promise<void> {
     this.#cancelTimer?.();
     this.#cancelTimer = undefined;
@@ -64,7 +68,7 @@ export class PageValues {
     });
     this.#unwritten.clear();
     if (rows.length === 0) return;
-    // The former values may be drafts, so they are erased.
+    // The former values may be drafts, so they are erased from the disk.
     const erased = rows.map(([key]) => key);
     // The store reports a failed write itself, and stops the agent.
     await this.#store.write(rows, erased).catch(() => {});

@@ -1,4 +1,5 @@
-// Serves the windows of `rockpool open`. The agent listens for windows only from the first request for one on.
+// Serves the windows of `rockpool open`. The agent starts listening for windows only when the first window is
+// requested.
 
 import type { Rockpool } from '@rockpool/client-core';
 import { Log } from '@rockpool/client-core';
@@ -11,9 +12,9 @@ import type { WindowServer, WindowsNow } from './window-server.ts';
 
 declare module '../../agent/request.ts' {
   interface Services {
-    /** `gone` tells the callers apart. */
+    /** The methods use the `gone` signal to tell callers apart. */
     readonly windows: {
-      /** Whether any is open, and the drafts and settings that they have stored. */
+      /** Returns whether any window is open, and the drafts and settings that windows have stored. */
       now(): Promise<WindowsNow>;
       watch(onChange: () => void): void;
       invite(fragment: string | undefined, gone: AbortSignal): Promise<string>;
@@ -67,11 +68,11 @@ export function start(
     wasOpened: async (gone) => (await opened.get(gone)) ?? false,
     signOut() {
       if (signOut === undefined) throw new AgentError('AGENT_VERSION');
-      // The window gets its answer first.
+      // The sign-out is deferred, so that the window gets its answer first.
       setImmediate(signOut);
     },
   };
-  // A failure to listen has reached the request that caused it.
+  // A failure to listen is ignored here, because the request that caused the failure has already received it.
   const stop = async () => (await server?.catch(() => undefined))?.close();
   return { provides: { windows }, stop };
 }

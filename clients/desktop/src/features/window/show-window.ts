@@ -1,5 +1,5 @@
-// Hands the address of a window to a browser. Other users can read command lines, so the browser gets the path of a file
-// that only this user can read, and that leads on to the address.
+// Opens the address of a window in a browser. Other users can read command lines, so the browser gets the path of a
+// file that only this user can read, and that file redirects to the address.
 
 import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
@@ -15,16 +15,16 @@ export interface Showing {
   readonly dataDirectory: string;
   readonly browser: string | undefined;
   readonly env: Environment;
-  /** Resolves to whether a browser has opened the address in time. */
+  /** Resolves to true if a browser has opened the address in time. */
   opened(): Promise<boolean>;
 }
 
 const entityOf = (character: string) => `&#${character.charCodeAt(0)};`;
 
-/** Resolves when the window is connected. Throws WINDOW_NO_BROWSER. */
+/** Resolves when the window is connected. Rejects with WINDOW_NO_BROWSER if no browser opens the address. */
 export async function showWindow(showing: Showing): Promise<void> {
   const { address, dataDirectory, browser, env } = showing;
-  // A browser from a snap, as on Ubuntu, reads only what is in the home directory and not hidden.
+  // A browser installed as a snap, as on Ubuntu, can read only non-hidden files in the home directory.
   const home = env['HOME'];
   const parent = home && existsSync(join(home, 'snap')) ? home : dataDirectory;
   // At a first start, the data directory does not exist yet.
@@ -39,7 +39,8 @@ export async function showWindow(showing: Showing): Promise<void> {
     child.unref();
     const failed = new Promise<false>((resolve) => {
       child.once('error', () => resolve(false));
-      // A browser that runs already takes the address, and this process ends with 0.
+      // Exit code 0 is not a failure, because the new process passes the address to a browser that is already running,
+      // and then exits.
       child.once('exit', (code) => code !== 0 && resolve(false));
     });
     if (!(await Promise.race([showing.opened(), failed]))) {

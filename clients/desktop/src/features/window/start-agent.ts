@@ -1,4 +1,4 @@
-// Starts an agent in the background, unless one runs.
+// Starts an agent in the background, unless an agent is already running.
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
@@ -12,16 +12,19 @@ import { AGENT_ERRORS, AgentError, type AgentErrorCode } from '../../platform/ag
 import { failureOf } from '../../platform/failure.ts';
 import { savedServer } from '../../platform/settings.ts';
 
-/** The errors of the last agent that was started here. Its standard output contains messages, so it is not kept. */
+/**
+ * This file has the standard error of the last agent that was started here. Standard output is not kept, because it
+ * contains messages.
+ */
 const LOG = 'agent.log';
 const STARTS_MAX = 10;
 const POLL_MS = 50;
-/** The keyring may ask the person to unlock it. */
+/** The wait for a start is long, because the keyring may ask the person to unlock it. */
 const POLLS_MAX = 2_400;
-/** An agent ends itself if stopping takes 15 seconds. */
+/** The wait for an exit is 20 seconds, because an agent ends itself if stopping takes 15 seconds. */
 const END_POLLS_MAX = 400;
 const KEYRING_PAUSES_MS = [2_000, 5_000, 10_000, 20_000, 30_000, 60_000, 60_000, 120_000];
-/** It exists while a start at login waits for the keyring. Deleting it ends that wait. */
+/** This file exists while a start at login waits for the keyring. Deleting the file ends that wait. */
 const WAIT_MARK = 'awaits-keyring';
 const WAIT_POLL_MS = 500;
 
@@ -29,7 +32,7 @@ interface Context extends Pick<CommandContext, 'env'> {
   readonly terminal: Pick<CommandContext['terminal'], 'askSecret'>;
 }
 
-/** Resolves to true if it has started one. */
+/** Resolves to true if an agent was started, and to false if an agent was already running. */
 export async function ensureAgent(directory: string, context: Context, signal: AbortSignal) {
   if (await isRunning(directory)) return false;
   const { hasAccount } = await import('../../agent/directory-state.ts');
@@ -37,7 +40,7 @@ export async function ensureAgent(directory: string, context: Context, signal: A
     throw new AgentError('WINDOW_NO_ACCOUNT');
   }
   let failure = await start(directory, context.env, signal);
-  // Another agent has the directory, and is about to listen or to end.
+  // AGENT_RUNNING means that another agent has locked the directory, and is about to listen or to end.
   for (let tries = 1; failure === 'AGENT_RUNNING' && tries < STARTS_MAX; tries++) {
     if (await isRunning(directory)) return false;
     failure = await start(directory, context.env, signal);
@@ -51,7 +54,7 @@ export async function ensureAgent(directory: string, context: Context, signal: A
   return true;
 }
 
-/** Like `ensureAgent`, for a start at login, which may come before that of the keyring. */
+/** Works like `ensureAgent`, but retries, because at login the agent may start before the keyring does. */
 export async function ensureAgentAtLogin(directory: string, context: Context, signal: AbortSignal) {
   const mark = join(directory, WAIT_MARK);
   try {
@@ -73,9 +76,9 @@ export async function ensureAgentAtLogin(directory: string, context: Context, si
   }
 }
 
-/** Otherwise the wait could start the app after the person has quit it. */
+/** Ends the wait for the keyring, which could otherwise start the app after the person has quit. */
 export function endWaitAtLogin(directory: string): Promise<void> {
-  // Usually there is no such file, and the caller reports a directory that cannot be used.
+  // Errors are ignored, because the file usually does not exist, and the caller reports an unusable directory.
   return rm(join(directory, WAIT_MARK)).catch(() => {});
 }
 
@@ -87,7 +90,8 @@ async function start(
 ): Promise<AgentErrorCode | undefined> {
   const logPath = join(directory, LOG);
   const log = await open(logPath, 'w', 0o600);
-  // The directory says which server it is. Neither arguments nor variables are private enough for a passphrase.
+  // The passphrase goes through standard input, because neither arguments nor variables are private enough.
+  // `ROCKPOOL_SERVER` is cleared, because the data directory determines the server.
   const typed = passphrase !== undefined && { ROCKPOOL_PASSPHRASE_FILE: '-' };
   const agent = spawn(process.execPath, [COMMAND_PATH, 'agent', '--json', '--data', directory], {
     env: { ...env, ROCKPOOL_SERVER: '', ...typed },
@@ -102,9 +106,11 @@ async function start(
     if (await isRunning(directory)) {
       const refusal = await whyUnusable(directory);
       if (refusal === undefined) return undefined;
-      // An agent whose sign-in has expired would wait to be linked, with a code that nobody sees.
+      // The agent is stopped, because an agent whose sign-in has expired would wait to be linked, with a code that
+      // nobody sees.
       if (refusal === 'AGENT_NOT_LINKED') agent.kill();
-      // Waits for the agent to end: the person's next command needs the directory, and only then does the log have the reason.
+      // Waits for the agent to end, because the person's next command needs the directory, and the log has the reason
+      // only after the agent has ended.
       await endOf(agent, signal);
       if (refusal === 'AGENT_NOT_LINKED') return 'WINDOW_SIGNED_OUT';
       if (!hasEnded(agent)) break;

@@ -16,23 +16,23 @@ import type { Admission } from './admissions.ts';
 import { type OpenedFiles, openedFilesOf } from './opened-files.ts';
 import type { PageValues } from './page-values.ts';
 
-/** A window that reads nothing any more is disconnected. It connects again when it runs. */
+/** A window that has this many unread bytes is disconnected. The window reconnects when it runs again. */
 const UNSENT_BYTES_MAX = 256 * 1024 * 1024;
-/** Of a packet from a window. An item of one byte can take two hundred in memory. */
+/** A packet from a window may have at most this many items, because an item of one byte can take two hundred bytes in memory. */
 const PACKET_ITEMS_MAX = 131_072;
-/** RFC 6455, 7.4.1. */
+/** This WebSocket close code is from RFC 6455, 7.4.1. */
 const INVALID_DATA = 1007;
 
 export interface ClientContext {
   readonly rockpool: Rockpool;
   readonly server: EngineServer;
   readonly answerWindow: RequestHandler;
-  /** The address of the web client. */
+  /** This is the origin of the web client on the servers. */
   readonly origin: string;
   readonly values: PageValues;
 }
 
-/** Returns the files that the window has opened. */
+/** Serves one window, and returns the registry of the files that the window opens. */
 export function serveWindow(
   socket: WebSocket,
   admission: Admission,
@@ -49,10 +49,10 @@ export function serveWindow(
       values: values.all(),
     }),
     setValue: (key: unknown, value: unknown) => values.set(key, value, socket),
-    /** Also tells the present values, since some may have changed after `welcome`. */
+    /** Also sends the current values, because some values may have changed after `welcome`. */
     watchValues(onAll: Passed, onChange: Passed) {
       if (typeof onChange !== 'function') throw new TypeError('a watcher must be a function');
-      // A window that has closed needs no more values.
+      // A failed call is ignored, because a window that has closed needs no more values.
       values.watchers.set(socket, (...change) => void onChange(...change).catch(() => {}));
       return onAll(values.all());
     },
@@ -61,7 +61,7 @@ export function serveWindow(
         const answer = await context.answerWindow({ ...input, op: String(op) }, caller);
         return { ok: true, value: 'value' in answer ? answer.value : answer.slice };
       } catch (cause) {
-        // The handler has logged an unexpected error.
+        // An unexpected error becomes AGENT_FAILED. The handler has already logged the cause.
         const error = failureOf(cause) ?? agentFailure(new AgentError('AGENT_FAILED'));
         return { ok: false, error };
       }
@@ -71,7 +71,8 @@ export function serveWindow(
       if (!opened.ok) return opened;
       return { ok: true, value: { ...opened.value, blobName: files.add(opened.value) } };
     },
-    // `original` is dropped, because in the agent it is a path on the disk, and a page must not name a path.
+    // `original` is dropped, because the agent treats that field as a path on the disk, and a page must not name a
+    // path.
     offerFile: (poolId: string, { original: _, ...file }: FileSource, options = {}) =>
       rockpool.offerFile(poolId, file, options),
   };
@@ -83,7 +84,10 @@ export function serveWindow(
 type Passed = (...args: unknown[]) => Promise<unknown>;
 type Own = Readonly<Record<string, Callable>>;
 
-/** A window asks again for progress, and offers its files through the engine's own actions. */
+/**
+ * `sendProgress` and `read` are stubs, because a window polls for progress, and offers its files through the engine's
+ * own actions.
+ */
 function callerAt(socket: WebSocket): Caller {
   const closed = new AbortController();
   socket.once('close', () => closed.abort());

@@ -34,7 +34,7 @@ import { mediaTypeOf } from '../../platform/sending/media-type.ts';
 import { openedFilesOf } from './opened-files.ts';
 
 const title = typedText(NAME_CHARACTERS_MAX);
-/** The engine checks the options of an offer. */
+/** Any map is accepted here, because the engine validates the options of an offer. */
 const anyOptions: Schema<object> = (value) =>
   typeof value === 'object' && value !== null ? undefined : 'must be a map';
 
@@ -62,7 +62,8 @@ export const CHOICES = windowRequests<ChoiceRequests & AccountRequests>({
         chosenPath(context.caller, id),
         context.gone,
       );
-      // A copy stays when the person moves the original, so only what would take over half of the free space is read in place.
+      // A copy survives when the person moves the original, so a file is read in place only if its copy would take more
+      // than half of the free space.
       const isCopied =
         source.size < IN_PLACE_BYTES_MIN ||
         2 * source.size <= ((await context.blobs.freeBytes()) ?? Infinity);
@@ -83,7 +84,7 @@ export const CHOICES = windowRequests<ChoiceRequests & AccountRequests>({
     });
   }),
   signOut: request(noInput, (_, { windows }) => windows.signOut()),
-  // The window gets its answer first.
+  // The stop is deferred, so that the window gets its answer first.
   quit: request(noInput, () => void setImmediate(askSelfToStop)),
 });
 
@@ -93,10 +94,10 @@ function ask(question: Question, signal: AbortSignal): Promise<readonly string[]
   });
 }
 
-/** A file that cannot be read is attached all the same, and sending it says why it fails. */
+/** A file that cannot be read is attached anyway, and the error is reported when the file is sent. */
 async function chosenFile(caller: Caller, path: string): Promise<ChosenFile> {
   const chosen = keepChosen(caller, path);
-  // Sending reports a file that is gone.
+  // A missing file is not an error here, because sending reports the missing file.
   const { size = 0, mtimeMs = 0 } = (await stat(path).catch(() => undefined)) ?? {};
   const described = { name: chosen.name, size, mediaType: mediaTypeOf(chosen.name) };
   const read: FileSource['read'] = async (...range) => (await sourceAt(path)).read(...range);
@@ -111,7 +112,7 @@ async function offeredSource(path: string, signal: AbortSignal): Promise<FileSou
   return { ...sourceOfOriginal(original, name), original };
 }
 
-/** With `original`, the engine keeps no copy. */
+/** The result includes `original`, so the engine keeps no copy of the file. */
 async function sourceAt(path: string): Promise<FileSource> {
   const { original, name, close } = await openFileToSend({ path, location: path });
   await close();

@@ -11,7 +11,7 @@ export interface WindowServerOptions extends Omit<PageServerOptions, 'admit'> {
   readonly rockpool: Rockpool;
   readonly answerWindow: RequestHandler;
   readonly store: StorePort;
-  /** The address of the web client. */
+  /** This is the origin of the web client on the servers. */
   readonly origin: string;
   /** Called when the result of `now` has changed. */
   onChange?(): void;

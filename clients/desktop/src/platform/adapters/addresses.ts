@@ -1,19 +1,19 @@
-// The addresses of this machine. Node has no event for a change, so on Linux `ip monitor` reports one. Elsewhere, and
-// without that program, the interfaces are polled.
+// Lists and watches this machine's IP addresses. Node has no event for a change, so on Linux `ip monitor` reports
+// changes. On other systems, and without that program, the interfaces are polled.
 
 import { networkInterfaces } from 'node:os';
 import type { Clock } from '@rockpool/client-core';
 import type { HostSystem } from '@rockpool/system/host-system';
 
 const POLL_INTERVAL_MS = 2_000;
-/** A new network brings several changes in a row. */
+/** The check is delayed, because joining a new network causes several changes in a row. */
 const SETTLE_MS = 500;
-/** `setpriv` makes the monitor end with this process, also after SIGKILL. */
+/** `setpriv` makes the monitor end with this process, even after SIGKILL. */
 const MONITOR = ['--pdeathsig', 'TERM', 'ip', 'monitor', 'link', 'address'];
 
 /**
- * The addresses of this machine, without loopback and link-local IPv6. Each container that starts or stops adds or removes one
- * of those, and a change makes the agent reconnect to everybody.
+ * Returns this machine's addresses, except loopback and link-local IPv6. Each container that starts or stops adds or
+ * removes a link-local address, and any change makes the agent reconnect to all peers.
  */
 export function addresses(interfaces = networkInterfaces()): readonly string[] {
   return Object.values(interfaces)
@@ -23,7 +23,7 @@ export function addresses(interfaces = networkInterfaces()): readonly string[] {
     .sort();
 }
 
-/** Returns a function that ends the watch. */
+/** Calls `changed` whenever the addresses change. Returns a function that stops watching. */
 export function watchAddresses(
   clock: Clock,
   system: HostSystem,
@@ -40,7 +40,8 @@ export function watchAddresses(
   const check = () => {
     cancelCheck = undefined;
     if (!isMonitored) checkAfter(POLL_INTERVAL_MS);
-    // The monitor starts at the first poll, so short commands never start it. The next poll finds what it misses meanwhile.
+    // The monitor starts at the first poll, so short commands never start the monitor. The next poll finds any change
+    // that the monitor misses while starting.
     if (system.platform === 'linux') stopMonitor ??= monitor();
     const now = list().join(' ');
     if (now === before) return;

@@ -1,14 +1,15 @@
-// Hides repeated error responses of a TURN server from the native library. A server answers the first Allocate request
-// with an error that contains the realm and nonce for the next request (RFC 8489, section 9.2), and it answers each
-// retransmission in the same way. If the first response takes more than half a second, the library retransmits. It would
-// then take the second error for wrong credentials and give up the server. So the library gets only the first one.
+// Hides a TURN server's repeated error responses from the native library. A server answers the first Allocate request
+// with an error that contains the realm and nonce for the next request (RFC 8489, section 9.2), and answers each
+// retransmission in the same way. If the first response takes more than half a second, the library retransmits. The
+// library would then mistake the second error for wrong credentials and give up on the server, so only the first error
+// is passed on.
 
 const ALLOCATE_REQUEST = 0x0003;
 const ALLOCATE_ERROR = 0x0113;
 
 export class AllocateResponses {
   #first: Buffer | undefined;
-  /** Retransmissions of the first request whose error responses are still to come. */
+  /** Counts the retransmissions of the first request whose error responses have not arrived yet. */
   #retransmissions = 0;
   #isAnswered = false;
 
@@ -19,7 +20,7 @@ export class AllocateResponses {
     else if (this.#first.equals(datagram)) this.#retransmissions += 1;
   }
 
-  /** Whether to pass this datagram from the server to the library. */
+  /** Returns true if this datagram from the server should be passed to the library. */
   accepts(datagram: Buffer): boolean {
     if (typeOf(datagram) !== ALLOCATE_ERROR) return true;
     if (this.#isAnswered && this.#retransmissions > 0) {

@@ -1,5 +1,6 @@
-// Stores the contents of files, one file each, written in place. The engine's names are random numbers or hashes
-// in hex. Any other name is refused, because it could be a path. A blob can also be an original that is read in place.
+// Stores each blob as one file on disk, written in place. The engine's blob names are random numbers or hashes in hex.
+// Any other name is refused, because it could be a path. A blob can also be a person's original file that is read in
+// place.
 
 import { readdir, rm, stat, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -17,7 +18,7 @@ export interface FileBlobs extends BlobPort {
   close(): Promise<void>;
 }
 
-/** The file system calls that depend on free space. Tests replace them to simulate a full disk. */
+/** Wraps the file system calls that depend on free space. Tests replace these calls to simulate a full disk. */
 export interface Disk {
   freeBytes(path: string): Promise<number>;
   write(file: OpenFile, data: Uint8Array, position: number): Promise<number>;

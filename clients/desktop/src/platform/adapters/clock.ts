@@ -1,7 +1,9 @@
+// Implements the engine's clock and random source with Node's timers and crypto.
+
 import { randomBytes } from 'node:crypto';
 import type { Clock, Random } from '@rockpool/client-core';
 
-/** The longest delay that setTimeout supports. It treats a longer one as 1 ms. */
+/** This is the longest delay that setTimeout supports. setTimeout treats a longer delay as 1 ms. */
 const TIMEOUT_MAX_MS = 2 ** 31 - 1;
 
 export const systemClock: Clock = {

@@ -1,21 +1,29 @@
+// Implements the engine's crypto port with Node's WebCrypto, plus synchronous SHA-256 where that is faster.
+
 import { createHash, hash, webcrypto } from 'node:crypto';
 import { type CryptoPort, createWebCrypto } from '@rockpool/client-core';
 
 export type Subtle = Parameters<typeof createWebCrypto>[0];
 
-/** Node's WebCrypto, with the type that the engine expects. */
+/** This is Node's WebCrypto, cast to the type that the engine expects. */
 export const subtle = webcrypto.subtle as unknown as Subtle;
 
 const LEAF_PREFIX = Uint8Array.of(0);
-/** The most that is hashed on this thread, by a processor with and without instructions for SHA-256. */
+/**
+ * At most this many bytes are hashed synchronously. `fast` applies to a processor with SHA-256 instructions, and `slow`
+ * to a processor without them.
+ */
 const SYNC_HASH_BYTES_MAX = { fast: 1024 * 1024, slow: 64 * 1024 };
-/** Those instructions hash well over 1,000 MB a second, and other code about 500 at most. */
+/**
+ * A processor with SHA-256 instructions hashes well over 1,000 MB a second, and a processor without them about 500 MB
+ * at most.
+ */
 const FAST_BYTES_PER_MS = 800_000;
 const SPEED_SAMPLES = 5;
 
 /**
- * A fast processor hashes a file's block on this thread, because sending it to another thread takes longer. A slow processor
- * would spend half of this thread's time on hashing, so it uses other threads.
+ * A fast processor hashes a file's block on this thread, because sending the block to another thread takes longer. A
+ * slow processor would spend half of this thread's time on hashing, so hashing then runs on other threads.
  */
 export function nodeCrypto(speed = hashingSpeed()): CryptoPort {
   const crypto = createWebCrypto(subtle);

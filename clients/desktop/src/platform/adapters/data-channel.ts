@@ -29,12 +29,13 @@ export class NativeChannel implements Channel {
     return this.#ended ? 0 : this.#native.bufferedAmount();
   }
 
-  /** Must be called in the event loop turn in which the channel is created or announced, or messages are lost. */
+  /** Must be called in the same event loop turn in which the channel is created or announced, or messages are lost. */
   listen(events: ChannelEvents): void {
     const native = this.#native;
     this.#events = events;
     let opened = false;
-    // A channel that the other side created is already open, but the library may still report that later.
+    // `onOpen` is reported only once, because a channel that the other side created is already open, but the library
+    // may still report the opening later.
     const open = () => {
       if (opened || this.#ended) return;
       opened = true;
@@ -54,11 +55,11 @@ export class NativeChannel implements Channel {
   send(frame: Uint8Array): boolean {
     if (this.#ended || !this.#native.isOpen()) return false;
     try {
-      // The result only says whether the frame was sent at once or buffered.
+      // The result is ignored, because it only says whether the frame was sent at once or buffered.
       this.#native.sendMessageBinary(frame);
       return true;
     } catch {
-      return false; // the channel is closing, or the frame is larger than the other side accepts
+      return false; // The channel is closing, or the frame is larger than the other side accepts.
     }
   }
 
@@ -66,13 +67,13 @@ export class NativeChannel implements Channel {
     if (!this.#ended) this.#native.close();
   }
 
-  /** Stops all events, because the connection is closed. */
+  /** Stops all events. Called when the connection has closed. */
   end(): void {
     this.#ended = true;
   }
 }
 
-/** Returns a plain Uint8Array: the slice() of a Buffer shares its memory instead of copying. */
+/** Returns a plain Uint8Array, because the slice() of a Buffer shares its memory instead of copying. */
 function plainBytes(message: Buffer | ArrayBuffer): Uint8Array {
   if (message instanceof ArrayBuffer) return new Uint8Array(message);
   return new Uint8Array(message.buffer, message.byteOffset, message.byteLength);

@@ -1,21 +1,21 @@
-// Keeps files from taking the last free space of the disk. The store needs it, and a failed write to the store stops the
-// agent.
+// Keeps blobs from using up the last free space of the disk. The store needs that space, and a failed write to the
+// store stops the agent.
 
 import { DiskFullError } from '../disk-full.ts';
 
 export const RESERVE_BYTES = 16 * 1024 * 1024;
-/** Other programs write to the disk too, so its free space is read again after this many bytes. */
+/** Other programs write to the disk too, so the free space is measured again after this many bytes. */
 const ALLOWANCE_BYTES_MAX = 8 * 1024 * 1024;
 
-/** The returned function runs a write of this many bytes, or rejects with DiskFullError. */
+/** Returns a function that runs a write of the given size, or rejects with DiskFullError if the write would use the reserve. */
 export function diskReserve(directory: string, freeBytes: () => Promise<number>) {
   let allowedBytes = 0;
   let writingBytes = 0;
   let measuring: Promise<number> | undefined;
   const measure = async () => {
-    // The disk may not have counted the running writes yet.
+    // The running writes are reserved too, because the file system may not have counted them yet.
     const reserved = RESERVE_BYTES + writingBytes;
-    // If the free space is unknown, the write itself finds out.
+    // If the free space is unknown, the write is allowed, and fails by itself on a full disk.
     const spare = (await freeBytes().catch(() => Infinity)) - reserved;
     allowedBytes = Math.min(spare, ALLOWANCE_BYTES_MAX);
     measuring = undefined;

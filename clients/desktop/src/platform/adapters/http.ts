@@ -1,19 +1,23 @@
-// Requests to the cluster's public origin, beside the WebSocket. They use node:http, because fetch needs more time and memory.
+// Sends HTTP requests to the cluster's public origin, alongside the WebSocket. The requests use node:http, because
+// fetch needs more time and memory.
 
 import http, { type AgentOptions, type ClientRequest } from 'node:http';
 import https from 'node:https';
 import type { HttpExchange, HttpPort, HttpRequest } from '@rockpool/client-core';
 
-/** An idle connection stays open this long, so that a message needs no handshake. It does not keep the process alive. */
+/**
+ * An idle connection stays open this long, so that the next request needs no handshake. An idle connection does not
+ * keep the process alive.
+ */
 const IDLE_MS = 60_000;
 
 type Answer = Awaited<HttpExchange['answer']>;
 
-/** Requests to `origin`, as in `https://rockpool.example`. */
+/** Returns a port for requests to `origin`, such as `https://rockpool.example`. */
 export function nodeHttp(origin: string): HttpPort {
   const { origin: own, protocol } = new URL(origin);
   const transport = protocol === 'https:' ? https : http;
-  // Node's own agent has the proxy that the person has set for Node, if any.
+  // The options are copied from Node's global agent, which has any proxy that the person has configured for Node.
   const { options } = transport.globalAgent as { options?: AgentOptions };
   const agent = new transport.Agent({ ...options, keepAlive: true, timeout: IDLE_MS });
   const open = ({ path, body, authorization }: HttpRequest) =>
@@ -44,7 +48,7 @@ function exchange(
     if (isOver) return;
     isOver = true;
     clearTimeout(timer);
-    // A refusal can come while the body is still being sent, and such a connection cannot be used again.
+    // A refusal can arrive while the body is still being sent, and such a connection cannot be reused.
     if (result === undefined || !outgoing.writableFinished) outgoing.destroy();
     resolve(result);
   };
@@ -54,7 +58,9 @@ function exchange(
     let isAnswered = false;
     outgoing = open(request);
     outgoing.on('error', () => {
-      // The server may have closed an idle connection just now. Each attempt uses one up, and a new one is not tried twice.
+      // A request on a reused connection is retried, because the server may have just closed that idle connection. The
+      // retries end, because each attempt uses up one idle connection, and a failure on a new connection is not
+      // retried.
       if (outgoing.reusedSocket && !isAnswered && !isOver) attempt();
       else cancel();
     });
@@ -78,7 +84,7 @@ function exchange(
   return { answer, cancel };
 }
 
-/** Returns a plain Uint8Array: the slice() of a Buffer shares its memory instead of copying. */
+/** Returns a plain Uint8Array, because the slice() of a Buffer shares its memory instead of copying. */
 export function plainBytes(buffer: Buffer): Uint8Array {
   return new Uint8Array(buffer.buffer, buffer.byteOffset, buffer.byteLength);
 }

@@ -1,4 +1,5 @@
-// Blobs whose content is a file or folder of the person. Each has a record beside the other blobs, which says where it is.
+// Implements blobs whose content is a person's own file or folder, read in place. Each such blob has a descriptor file
+// beside the other blobs, which says where the original is.
 
 import { open, readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -9,7 +10,7 @@ import { decodeOriginal, encodeOriginal, type Original } from '../originals/orig
 import { firstChange, sourceOfOriginal } from '../originals/read-original.ts';
 
 const EXTENSION = '.original';
-/** The record of a large folder takes megabytes, so only those in use stay in memory. */
+/** The descriptor of a large folder takes megabytes, so only the descriptors in use stay in memory. */
 const LOADED_MAX = 32;
 
 interface Loaded {
@@ -19,7 +20,7 @@ interface Loaded {
 
 export class InPlaceOriginals {
   readonly #directory: string;
-  /** By name, the least recently used first. Undefined for a damaged record. */
+  /** The map's keys are blob names, least recently used first. A value resolves to undefined for a damaged descriptor. */
   readonly #loaded = new Map<string, Promise<Loaded | undefined>>();
   #names: Promise<Set<string>> | undefined;
 
@@ -39,7 +40,10 @@ export class InPlaceOriginals {
     return (await this.names()).has(name);
   }
 
-  /** The engine stores its row later, so a record that a crash cuts off belongs to no file. */
+  /**
+   * The write need not be atomic. The engine stores its row afterwards, so a descriptor that a crash truncates belongs
+   * to no file.
+   */
   async add(name: string, original: Original): Promise<void> {
     (await this.names()).add(name);
     const record = await open(this.#pathOf(name), 'w', 0o600);
@@ -57,7 +61,7 @@ export class InPlaceOriginals {
     if ((await this.names()).delete(name)) await rm(this.#pathOf(name), { force: true });
   }
 
-  /** Checks every file. Undefined if one has changed. */
+  /** Checks every file of the original, and returns undefined if any file has changed. */
   async size(name: string): Promise<number | undefined> {
     const loaded = await this.#load(name);
     if (loaded === undefined || (await firstChange(loaded.original)) !== undefined)
@@ -65,10 +69,10 @@ export class InPlaceOriginals {
     return loaded.source.size;
   }
 
-  /** Checks the files that it reads. Empty if one has changed. */
+  /** Checks the files that the read touches, and returns no bytes if any of those files has changed. */
   async read(name: string, offset: number, length: number): Promise<Bytes> {
     const loaded = await this.#load(name);
-    // The engine takes missing bytes as the sign that the original is lost, and tells the person.
+    // The engine treats missing bytes as the sign that the original is lost, and tells the person.
     const bytes = await loaded?.source.read(offset, length).catch(() => undefined);
     return bytes ?? new Uint8Array(0);
   }

@@ -22,7 +22,7 @@ const USAGES = {
   ECDH: { private: ['deriveBits'], public: [] },
 } as const;
 
-/** put() needs pairs with exportable private keys; get() returns pairs without. */
+/** put() needs key pairs with exportable private keys. get() returns key pairs whose private keys cannot be exported. */
 export function encryptedKeyStore(rows: StorePort, masterKey: Uint8Array): KeyStore {
   const loaded = new Map<string, CryptoKeyPair>();
   return {
@@ -46,7 +46,7 @@ export function encryptedKeyStore(rows: StorePort, masterKey: Uint8Array): KeySt
   };
 }
 
-/** The engine's names end in the purpose of the pair. */
+/** The engine's key names end in the purpose of the key pair. */
 function algorithmOf(name: string): keyof typeof USAGES {
   return name.endsWith(':ecdh') ? 'ECDH' : 'ECDSA';
 }

@@ -4,7 +4,7 @@ import type { AsyncEntry, EntryOptions } from '@napi-rs/keyring';
 
 export type KeyringFailure = 'locked' | 'unavailable';
 
-/** The keyring did not read or write the secret. */
+/** Signals that the keyring did not read or write the secret. */
 export class KeyringError extends Error {
   readonly reason: KeyringFailure;
   constructor(reason: KeyringFailure, options?: ErrorOptions) {
@@ -22,12 +22,12 @@ export interface Keyring {
 
 const SERVICE = 'rockpool';
 /**
- * By default the library falls back to the kernel's keyring, which loses everything when the machine
- * restarts.
+ * Secret Service is required, because by default the library falls back to the kernel's keyring, which loses everything
+ * when the machine restarts.
  */
 const OPTIONS: EntryOptions = { linux: { store: 'secret-service' } };
 
-/** Secret Service on Linux, Keychain on macOS, Credential Manager on Windows. */
+/** Uses Secret Service on Linux, Keychain on macOS, and Credential Manager on Windows. */
 export const systemKeyring: Keyring = {
   async read(name) {
     const secret = await attempt(async () => (await entryOf(name)).getSecret());
@@ -38,7 +38,10 @@ export const systemKeyring: Keyring = {
   },
 };
 
-/** The library does not load on a Windows without the Visual C++ runtime. That counts as a computer without a keyring. */
+/**
+ * The library is imported lazily, because it does not load on a Windows without the Visual C++ runtime. Such a computer
+ * counts as having no keyring.
+ */
 async function entryOf(name: string): Promise<AsyncEntry> {
   const library = await import('@napi-rs/keyring');
   return new library.AsyncEntry(SERVICE, name, OPTIONS);

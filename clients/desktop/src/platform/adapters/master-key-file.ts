@@ -1,6 +1,6 @@
-// The file master-key. It contains the name of the master key's entry in the keyring, or the master key itself,
-// encrypted with a passphrase. The file has one line of JSON and a line with its SHA-256, which distinguishes a
-// damaged file from a wrong passphrase.
+// Reads and writes the file `master-key`. The file contains either the name of the master key's entry in the keyring,
+// or the master key itself, encrypted with a passphrase. The file has one line of JSON and one line with that JSON's
+// SHA-256, which distinguishes a damaged file from a wrong passphrase.
 
 import { createHash } from 'node:crypto';
 import { open } from 'node:fs/promises';
@@ -16,7 +16,7 @@ const VERSION = 1;
 const FILE_BYTES_MAX = 4096;
 const ENTRY = /^[0-9a-f]{32}$/;
 
-/** Undefined if the file does not exist. Rejects with AGENT_KEY_FILE_DAMAGED or AGENT_STORE_VERSION. */
+/** Resolves to undefined if the file does not exist. Rejects with AGENT_KEY_FILE_DAMAGED or AGENT_STORE_VERSION. */
 export async function readMasterKeyFile(path: string): Promise<MasterKeyLocation | undefined> {
   const text = await readShortFile(path);
   return text === undefined ? undefined : decodeMasterKeyFile(text);

@@ -1,5 +1,6 @@
-// The master key, which encrypts this device's own keys. It is stored in the keyring of the operating system. Without a
-// keyring it is stored on the disk, encrypted with a passphrase, so that a copy of the disk does not reveal it.
+// Opens or creates the master key, which encrypts this device's own keys. The master key is stored in the operating
+// system's keyring. Without a keyring, the key is stored on the disk, encrypted with a passphrase, so that a copy of
+// the disk does not reveal the key.
 
 import { randomBytes } from 'node:crypto';
 import { AgentError } from '../agent-errors.ts';
@@ -14,33 +15,39 @@ import {
 
 const KEY_BYTES = 32;
 const ENTRY_BYTES = 16;
-/** If a passphrase file began with a byte order mark, the first version treated the mark as part of the passphrase. */
+/**
+ * The first release treated a byte order mark at the start of a passphrase file as part of the passphrase, so that
+ * variant is tried too.
+ */
 const BYTE_ORDER_MARK = '\ufeff';
 
-/** Two readings of a passphrase file. Up to 0.5.0 every file was read as UTF-8, so a key may be encrypted with `former`. */
+/**
+ * Gives two decodings of a passphrase file. Releases up to 0.5.0 read every file as UTF-8, so a key may be encrypted
+ * with `former`.
+ */
 export interface Readings {
-  /** Undefined if the file cannot be decoded. */
+  /** The text is undefined if the file cannot be decoded. */
   readonly text: string | undefined;
   readonly former: string;
 }
 
 export interface PassphrasePort {
   /**
-   * `choose` asks for a new passphrase, which a person should type twice; `unlock` asks for the existing one.
-   * Resolves to undefined if there is nobody to ask, or the person gave up.
+   * `choose` asks for a new passphrase, which a person should type twice. `unlock` asks for the existing passphrase.
+   * Resolves to undefined if there is nobody to ask, or if the person gave up.
    */
   ask(purpose: 'choose' | 'unlock'): Promise<string | Readings | undefined>;
 }
 
 export interface MasterKeySources {
-  /** Undefined: use a passphrase, even if there is a keyring. */
+  /** If `keyring` is undefined, a passphrase is used even if the system has a keyring. */
   readonly keyring: Keyring | undefined;
   readonly passphrases: PassphrasePort;
-  /** The cost of each guess at a new passphrase. Only tests lower it. */
+  /** Sets the scrypt cost for a new passphrase. Only tests lower the cost. */
   readonly scryptCost?: ScryptCost;
 }
 
-/** Reads the master key, 32 bytes, or creates it at the first start. Rejects with AgentError. */
+/** Reads the 32-byte master key, or creates the key at the first start. Rejects with AgentError. */
 export async function openMasterKey(path: string, sources: MasterKeySources): Promise<Uint8Array> {
   const location = await readMasterKeyFile(path);
   if (location === undefined) return createMasterKey(path, sources);
@@ -74,7 +81,7 @@ async function readFromKeyring(entry: string, keyring: Keyring | undefined): Pro
   return key;
 }
 
-/** Stores the key before it writes the file, so that the file never refers to a missing key. */
+/** Stores the key before writing the file, so that the file never refers to a missing key. */
 async function createMasterKey(path: string, sources: MasterKeySources): Promise<Uint8Array> {
   const key = new Uint8Array(randomBytes(KEY_BYTES));
   const entry = randomBytes(ENTRY_BYTES).toString('hex');
@@ -93,7 +100,7 @@ async function createMasterKey(path: string, sources: MasterKeySources): Promise
   return key;
 }
 
-/** Resolves to undefined if the keyring stored the key and can return it, and otherwise to the error. */
+/** Resolves to undefined if the keyring stored the key and can return the key, and otherwise resolves to the error. */
 async function writeToKeyring(
   entry: string,
   key: Uint8Array,

@@ -13,11 +13,11 @@ import { readMetered } from '@rockpool/system/metered';
 import { addresses, watchAddresses } from './addresses.ts';
 import { parseStunUrl } from './stun-url.ts';
 
-/** The battery and the kind of network are read this often, and when an address changes. */
+/** The battery level and whether the network is metered are read this often, and whenever an address changes. */
 const READING_INTERVAL_MS = 60_000;
 
 export function nodeNetwork(clock: Clock, system: HostSystem = hostSystem): NetworkPort {
-  // The values are cached, because the engine asks for them for each piece that it relays.
+  // The values are cached, because the engine asks for them for every piece of data that it relays.
   let [isBatteryLow, isMetered] = [false, false];
   const read = async () => {
     [isBatteryLow, isMetered] = await Promise.all([readBatteryLow(system), readMetered(system)]);

@@ -1,4 +1,4 @@
-// Keeps recently used files open, and closes the least recently used one when there are too many. A file is flushed
+// Keeps recently used files open, and closes the least recently used file when too many are open. A file is flushed
 // before it is closed, so flush() has nothing to do for a file that is no longer open.
 
 import { constants } from 'node:fs';
@@ -6,7 +6,7 @@ import { type FileHandle, open } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { syncDirectory } from '@rockpool/storage';
 
-/** Files that stay open while they are not in use. */
+/** At most this many files stay open while they are not in use. */
 export const IDLE_FILES_MAX = 64;
 
 const MODE = 0o600;
@@ -14,21 +14,21 @@ const MODE = 0o600;
 export type OpenFile = Pick<FileHandle, 'read' | 'write'>;
 
 interface Entry {
-  /** Undefined: the file does not exist, and a read does not create it. */
+  /** Resolves to undefined if the file does not exist, because a read does not create the file. */
   readonly opened: Promise<FileHandle | undefined>;
   users: number;
   dirty: boolean;
 }
 
 export class OpenFiles {
-  /** By path, the least recently used first. */
+  /** The map's keys are paths, least recently used first. */
   readonly #entries = new Map<string, Entry>();
-  /** Errors of files that could not be flushed when they were closed, by path. */
+  /** Maps each path to the error that occurred when the file was flushed and closed. */
   readonly #closeErrors = new Map<string, unknown>();
   readonly #closing = new Set<Promise<void>>();
   readonly #running = new Set<Promise<unknown>>();
 
-  /** Opens the file for `run`. If it does not exist, 'write' creates it, and 'read' resolves to undefined. */
+  /** Opens the file for `run`. If the file does not exist, 'write' creates the file, and 'read' resolves to undefined. */
   async use<T>(
     path: string,
     mode: 'read' | 'write',
@@ -98,7 +98,7 @@ export class OpenFiles {
       entry.users -= 1;
       await this.#afterUse(path, entry);
     }
-    // An earlier read had found that the file does not exist. Try again, which creates it.
+    // An earlier read had found that the file does not exist, so the write is retried, which creates the file.
     return mode === 'read' ? undefined : this.#use(path, mode, run);
   }
 
@@ -116,7 +116,7 @@ export class OpenFiles {
 
   /** Drops a file that could not be opened, so that the next use tries again, and closes surplus files. */
   async #afterUse(path: string, entry: Entry): Promise<void> {
-    // Whoever used the file has got the failure to open it.
+    // A failure to open the file is ignored here, because the file's user has already received that failure.
     const found = await entry.opened.catch(() => undefined);
     const isCurrent = this.#entries.get(path) === entry;
     if (found === undefined) {
@@ -142,7 +142,7 @@ export class OpenFiles {
 }
 
 async function closeFile(entry: Entry): Promise<void> {
-  // Whoever used the file has got the failure to open it.
+  // A failure to open the file is ignored here, because the file's user has already received that failure.
   const found = await entry.opened.catch(() => undefined);
   if (found === undefined) return;
   try {

@@ -1,6 +1,11 @@
+// Provides the desktop's passkey port, which reports every passkey prompt as unavailable.
+
 import type { PasskeyPort } from '@rockpool/client-core';
 
-/** A process without a window cannot show a passkey prompt. Another device of the user adds it instead. */
+/**
+ * A process without a window cannot show a passkey prompt. Another of the person's devices adds this device to the
+ * account instead.
+ */
 export const noPasskeys: PasskeyPort = {
   capabilities: async () => ({
     usable: true,

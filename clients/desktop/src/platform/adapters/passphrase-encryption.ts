@@ -1,6 +1,6 @@
 // Encrypts a secret with a passphrase: scrypt (RFC 7914) derives the key for AES-256-GCM. The cost of scrypt is stored
-// with the secret, so that later versions can raise it. It has limits, because a damaged file must not make scrypt use
-// all memory.
+// with the secret, so that later releases can raise the cost. The accepted cost is limited, because a damaged file must
+// not make scrypt use all memory.
 
 import { createCipheriv, createDecipheriv, randomBytes, scrypt } from 'node:crypto';
 
@@ -13,7 +13,7 @@ export interface EncryptedSecret {
   readonly sealed: Uint8Array;
 }
 
-/** Needs 128 MiB and about half a second. OWASP recommended these parameters of scrypt in 2024. */
+/** With these parameters, scrypt needs 128 MiB and about half a second. OWASP recommended these parameters in 2024. */
 const COST_LOG2 = 17;
 const BLOCK_SIZE = 8;
 const PARALLELIZATION = 1;
@@ -70,7 +70,7 @@ export async function decryptSecret(
   }
 }
 
-/** Whether this program accepts the cost and the lengths. */
+/** Returns true if the scrypt cost and all lengths are within the accepted limits. */
 export function isWithinLimits(secret: EncryptedSecret): boolean {
   return (
     isBetween(secret.costLog2, 1, COST_LOG2_MAX) &&

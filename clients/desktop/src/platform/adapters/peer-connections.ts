@@ -1,6 +1,7 @@
-// WebRTC without a browser: adapts the native interface of libdatachannel to the engine's interface. (The library's own
-// RTCPeerConnection does not report the fingerprint of a live connection, which the engine has to verify.) This file makes
-// no decisions. It also rejects input with which the library would crash the process.
+// Provides WebRTC without a browser, by adapting the native interface of libdatachannel to the engine's interface. The
+// library's own RTCPeerConnection is not used, because it does not report the fingerprint of a live connection, which
+// the engine has to verify. This file makes no decisions, but rejects input with which the library would crash the
+// process.
 
 import type {
   Channel,
@@ -26,10 +27,13 @@ import { tryRelay } from './try-relay.ts';
 import { LOOPBACK, TurnProxy } from './turn-proxy.ts';
 import { parseTurnUrl, type TurnHost } from './turn-url.ts';
 
-/** Candidates that a connection accepts from the other side. A browser sends fewer than ten. */
+/** A connection accepts at most this many ICE candidates from the other side. A browser sends fewer than ten. */
 const CANDIDATES_MAX = 128;
 const FINGERPRINT_BYTES = 32;
-/** By then the library has finished closing the last connection, so stopping it blocks for a few milliseconds only. */
+/**
+ * After this idle time the library has finished closing the last connection, so stopping the library blocks for only a
+ * few milliseconds.
+ */
 const LIBRARY_IDLE_MS = 5_000;
 
 type State = Parameters<PeerConnectionEvents['onState']>[0];
@@ -65,7 +69,10 @@ export function nativePeers(): NativePeers {
 /** This state is global, because the native library is shared by the whole process. */
 const library = { connections: 0, stopTimer: undefined as NodeJS.Timeout | undefined };
 
-/** Stops the library while nothing uses it: its SCTP timer wakes 100 times a second. The next connection starts it again. */
+/**
+ * Stops the library while no connection uses it, because the library's SCTP timer wakes 100 times a second. The next
+ * connection starts the library again.
+ */
 function countConnections(change: 1 | -1): void {
   library.connections += change;
   clearTimeout(library.stopTimer);
@@ -74,7 +81,7 @@ function countConnections(change: 1 | -1): void {
     try {
       cleanup();
     } catch {
-      // The library did not stop in time. It still works.
+      // The library did not stop in time, which is harmless, because the library still works.
     }
   }, LIBRARY_IDLE_MS).unref();
 }
@@ -83,16 +90,19 @@ class NativeConnection implements PeerConnection {
   readonly #native: Native;
   readonly #events: PeerConnectionEvents;
   readonly #onClosed: () => void;
-  /** The only way to the TURN servers if this device hides its address; otherwise empty. */
+  /** If this device hides its address, these proxies are the only way to the TURN servers. Otherwise the list is empty. */
   readonly #proxies: readonly TurnProxy[];
-  /** Prevents garbage collection of the handles, which would close the channels. */
+  /** This list prevents garbage collection of the native handles, which would close the channels. */
   readonly #channels: NativeChannel[] = [];
   #closed = false;
-  /** Both sides have exchanged descriptions, so more channels need no new negotiation. */
+  /** True once both sides have exchanged descriptions. Further channels then need no new negotiation. */
   #negotiated = false;
   #remote: CheckedDescription | undefined;
   #candidates = 0;
-  /** Own candidates that must not be sent yet, see #sendCandidate; undefined once they may be sent. */
+  /**
+   * Buffers this side's candidates while they must not be sent (see #sendCandidate). The field is undefined once
+   * candidates may be sent.
+   */
   #unsent: (readonly [candidate: string, mid: string])[] | undefined = [];
 
   constructor(paths: IcePaths, events: PeerConnectionEvents, onClosed: () => void) {
@@ -150,7 +160,8 @@ class NativeConnection implements PeerConnection {
       throw new Error(`unexpected ${type} in signaling state ${this.signalingState}`);
     const checked = checkDescription(type, sdp);
     if (checked === undefined) throw new Error('the SDP does not describe a data channel');
-    // The library would keep using the old ICE credentials, and the connection would fail.
+    // An ICE restart is refused, because the library would keep using the old ICE credentials, and the connection would
+    // fail.
     if (this.#negotiated && this.#remote !== undefined && !isSamePath(checked, this.#remote)) {
       throw new Error('the other side restarts ICE, which libdatachannel does not support');
     }
@@ -189,7 +200,7 @@ class NativeConnection implements PeerConnection {
     return false;
   }
 
-  /** libdatachannel does not support ICE restarts. The connection closes instead, and the engine creates a new one. */
+  /** libdatachannel does not support ICE restarts. The connection closes instead, and the engine creates a new connection. */
   restartIce(): void {
     setImmediate(() => {
       if (this.#closed) return;
@@ -239,7 +250,8 @@ class NativeConnection implements PeerConnection {
 
   /**
    * Sends a candidate, but not before the other side's description is set. While the library processes an answer, it
-   * connects before it knows the expected fingerprint, and would refuse a peer that already has a candidate.
+   * connects before it knows the expected fingerprint, and would then refuse a peer that had already received a
+   * candidate.
    */
   #sendCandidate(candidate: string, mid: string): void {
     if (this.#closed) return;

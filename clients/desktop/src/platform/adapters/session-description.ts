@@ -1,11 +1,11 @@
-// Validates descriptions and candidates from other devices before they reach the native library. It is written in C++,
-// and some invalid input crashes the process. Only descriptions of a data channel are accepted (RFC 8829, RFC 8839,
-// RFC 8841).
+// Validates descriptions and candidates from other devices before they reach the native library. That library is
+// written in C++, and some invalid input crashes the process. Only descriptions of a data channel are accepted (RFC
+// 8829, RFC 8839, RFC 8841).
 
 import { isIP } from 'node:net';
 import { SDP_BYTES_MAX } from '@rockpool/protocol';
 
-/** A valid description, with its ICE credentials. */
+/** Represents a validated session description, with its ICE credentials. */
 export interface CheckedDescription {
   readonly sdp: string;
   readonly ufrag: string;
@@ -13,14 +13,14 @@ export interface CheckedDescription {
 }
 
 const CANDIDATE_CHARS_MAX = 512;
-/** A line of SDP: a letter, and text without control characters. */
+/** A line of SDP has a letter, `=`, and text without control characters. */
 const LINE = /^[a-z]=[\x20-\x7e]*$/;
 const MEDIA = /^m=application \d{1,5} UDP\/DTLS\/SCTP webrtc-datachannel$/;
 const CANDIDATE =
   /^candidate:[A-Za-z0-9+/]{1,32} [12] (?:udp|tcp) \d{1,10} (\S{1,255}) (\d{1,5}) typ (?:host|srflx|prflx|relay)(?: [\x20-\x7e]*)?$/i;
 const MDNS_NAME = /^[A-Za-z0-9-]{1,63}\.local$/;
 
-/** Attributes that must occur exactly once, and their format. */
+/** Each of these attributes must occur exactly once, in the given format. */
 const REQUIRED_ATTRIBUTES: Readonly<Record<string, RegExp>> = {
   'ice-ufrag': /^[A-Za-z0-9+/]{4,256}$/,
   'ice-pwd': /^[A-Za-z0-9+/]{22,256}$/,
@@ -31,7 +31,7 @@ const REQUIRED_ATTRIBUTES: Readonly<Record<string, RegExp>> = {
 };
 const MAX_MESSAGE_SIZE = /^\d{1,10}$/;
 
-/** Undefined if the SDP does not describe exactly one data channel transport. */
+/** Returns undefined unless the SDP describes exactly one data channel transport. */
 export function checkDescription(
   type: 'offer' | 'answer',
   sdp: string,
@@ -53,7 +53,7 @@ export function checkDescription(
   if (!(attributes.get('max-message-size') ?? []).every((size) => MAX_MESSAGE_SIZE.test(size))) {
     return undefined;
   }
-  // An offer must leave the DTLS role open, and the answer must choose one (RFC 8842, section 5).
+  // An offer must leave the DTLS role open, and the answer must choose a role (RFC 8842, section 5).
   if ((values.get('setup') === 'actpass') !== (type === 'offer')) return undefined;
   const candidates = attributes.get('candidate') ?? [];
   if (!candidates.every((rest) => isCandidate(`candidate:${rest}`))) return undefined;

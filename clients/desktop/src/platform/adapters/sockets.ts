@@ -1,5 +1,5 @@
-// WebSockets to the cluster's public origin. Nodes check the Origin header, which browsers add themselves and this file
-// has to set.
+// Opens WebSockets to the cluster's public origin. Nodes check the Origin header, which browsers add themselves but
+// this file has to set.
 
 import type { LookupFunction } from 'node:net';
 import type { SocketPort } from '@rockpool/client-core';
@@ -9,10 +9,10 @@ import { nodeHttp, plainBytes } from './http.ts';
 
 const REQUEST_LIMITS = { timeoutMs: 5_000, answerBytesMax: 4096 };
 const HANDSHAKE_TIMEOUT_MS = 20_000;
-/** The largest frame that a node sends. */
+/** This limit covers the largest frame that a node sends. */
 const PAYLOAD_BYTES_MAX = 2 * FRAME_BYTES_MAX;
 
-/** Sockets to `origin`, as in `https://rockpool.example`. `lookup` replaces DNS. */
+/** Returns a port for sockets to `origin`, such as `https://rockpool.example`. `lookup` replaces the DNS lookup. */
 export function nodeSockets(origin: string, lookup?: LookupFunction): SocketPort {
   const { origin: own, protocol } = new URL(origin);
   if (protocol !== 'http:' && protocol !== 'https:')
@@ -36,7 +36,7 @@ export function nodeSockets(origin: string, lookup?: LookupFunction): SocketPort
       socket.on('message', (data, isBinary) => {
         if (isBinary && data instanceof Buffer) events.onFrame(plainBytes(data));
       });
-      // A 'close' event follows every error.
+      // Errors need no handling, because a 'close' event follows every error.
       socket.on('error', () => {});
       socket.on('close', (code) => events.onClose(code));
       return {

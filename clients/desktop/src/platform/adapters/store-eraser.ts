@@ -1,17 +1,18 @@
-// Removes former values from LevelDB's files, where they otherwise stay until a compaction happens to reach them. Only the
-// tables around their keys are written anew, so the work does not grow with the store. Each waiting key has a row, which is
-// written in the batch that replaces its value, so that the work goes on after a crash.
+// Removes former values from LevelDB's files, where the values otherwise stay until a compaction happens to reach them.
+// Only the tables around the affected keys are rewritten, so the work does not grow with the store. Each key that
+// awaits erasing has a tracking row, which is written in the batch that replaces the key's value, so that erasing
+// continues after a crash.
 
 import type { LevelStore, Operation } from '@rockpool/storage';
 
-/** The first byte of the keys of those rows. The rest is the waiting key. */
+/** The key of a tracking row is this byte, followed by the key that awaits erasing. */
 export const WAITING_KIND = 0x22;
-/** The delay before a round of erasing, because deletions often come together. */
+/** A round of erasing is delayed this long, because deletions often come together. */
 const DELAY_MS = 2_000;
-/** The pause between two rounds, because a draft changes all the time while somebody types. */
+/** Two rounds are at least this far apart, because a draft changes all the time while somebody types. */
 const PAUSE_MS = 60_000;
 const KEYS_PER_ROUND = 5_000;
-/** The size of a table. Keys that are closer share one compaction. */
+/** Keys that are closer together than this, which is the size of one table, share one compaction. */
 const GAP_BYTES_MAX = 2 * 1024 * 1024;
 const UNUSED_KEY = Uint8Array.of(0xff);
 
@@ -19,14 +20,14 @@ export interface EraserDeps {
   readonly database: LevelStore;
   /** Resolves once these and all earlier operations are durable. */
   write(operations: readonly Operation[]): Promise<void>;
-  /** Resolves once the reads that are running now have ended. */
+  /** Resolves once the reads that are currently running have ended. */
   readsEnded(): Promise<unknown>;
   onFailed(error: unknown): void;
 }
 
 export class StoreEraser {
   readonly #deps: EraserDeps;
-  /** Keys as Latin-1, which sorts like their bytes. */
+  /** The keys that await erasing are Latin-1 strings, which sort like their bytes. */
   readonly #waiting = new Set<string>();
   #running: Promise<void> = Promise.resolve();
   #timer: NodeJS.Timeout | undefined;
@@ -44,7 +45,7 @@ export class StoreEraser {
     return keys.map((key) => ({ key: rowOf(key), payload: new Uint8Array(0) }));
   }
 
-  /** Does one more round. What is left after it waits for the next start. */
+  /** Runs one last round. Any keys that remain are erased after the next start. */
   close(): Promise<void> {
     this.#isClosed = true;
     clearTimeout(this.#timer);
@@ -86,7 +87,10 @@ export class StoreEraser {
     await write(done.map((name) => ({ key: rowOf(keyOf(name)), payload: null })));
   }
 
-  /** Replaces the log by a table, and deletes unused files. A running read would keep old values and files alive. */
+  /**
+   * Turns LevelDB's log into a table, and deletes unused files. Running reads are awaited first, because a read would
+   * keep old values and files alive.
+   */
   async #flush(): Promise<void> {
     await this.#deps.readsEnded();
     await this.#deps.database.compact(UNUSED_KEY, UNUSED_KEY);
@@ -107,7 +111,10 @@ export class StoreEraser {
 const keyOf = (name: string): Uint8Array => Buffer.from(name, 'latin1');
 const rowOf = (key: Uint8Array): Uint8Array => Uint8Array.of(WAITING_KIND, ...key);
 
-/** No row has these keys, because names are UTF-8, which has no byte 0xff, and have no NUL. */
+/**
+ * Returns the keys just before and just after `key`. No row has those keys, because row names are UTF-8, which has no
+ * byte 0xff, and contain no NUL.
+ */
 function neighboursOf(key: Uint8Array): [before: Uint8Array, after: Uint8Array] {
   return [
     Uint8Array.of(...key.subarray(0, -1), (key.at(-1) ?? 1) - 1, 0xff),

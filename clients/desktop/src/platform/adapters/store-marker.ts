@@ -1,5 +1,6 @@
-// [CLI-47] Recognises a store that was copied back, by the file `state-NUMBER` among its own. That file contains its own birth,
-// which no copy has. Its name changes at each start and stop, so a backup that is copied over the store brings a second one.
+// [CLI-47] Recognises a store that was restored from a copy, by the marker file `state-NUMBER` in the store's
+// directory. That file contains its own `birthOf` value, which a copy of the file does not match. The file's name
+// changes at each start and stop, so a backup that is copied over the store adds a second marker file.
 
 import { readdirSync, readFileSync, statSync, unlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,11 +10,11 @@ import { isDiskFull } from '../disk-full.ts';
 
 const MARKER_NAME = /^state-(\d{1,15})$/;
 
-/** False for a store without a mark, as releases up to 0.5.0 have left it. */
+/** Returns false for a store without a marker file, as written by releases up to 0.5.0. */
 export function isCopiedBack(store: string): boolean {
   const [path, another] = markersIn(store).map((number) => pathOf(store, number));
   if (path === undefined || another !== undefined) return another !== undefined;
-  // A full disk has room for a mark without content.
+  // An empty marker file is accepted, because a full disk has space only for an empty file.
   return ![birthOf(statSync(path)), ''].includes(readFileSync(path, 'utf8'));
 }
 
@@ -29,7 +30,7 @@ export function advanceMarker(store: string): void {
     const birth = birthOf(statSync(path));
     if (readFileSync(path, 'utf8') !== birth) writeFileSync(path, birth);
   } catch (error) {
-    // The agent must start on a full disk, so that its person can free space.
+    // The agent must start on a full disk, so that the person can free space.
     if (!isDiskFull(error)) throw error;
   }
 }

@@ -22,7 +22,7 @@ import type { DataDirectory } from '../data-directory.ts';
 import { DiskFullError } from '../disk-full.ts';
 import { StoreEraser, WAITING_KIND } from './store-eraser.ts';
 
-/** The first byte of a key is the kind of the row. Batch numbers and the eraser use others. */
+/** The first byte of a key is the kind of the row. Batch numbers and the eraser use other first bytes. */
 export const ROW_KIND = { engine: 0x20, deviceKey: 0x21 } as const;
 export type RowKind = (typeof ROW_KIND)[keyof typeof ROW_KIND];
 
@@ -30,9 +30,9 @@ const PAGE_ROWS = 1_000;
 const SLASH = '/'.charCodeAt(0);
 
 export interface DeviceStore {
-  /** The rows of one kind. Rows of other kinds are not visible in it. */
+  /** Returns a port for the rows of one kind. Rows of other kinds are not visible through that port. */
   rows(kind: RowKind): StorePort;
-  /** Finishes running writes and refuses later ones. */
+  /** Finishes running writes, and refuses later writes. */
   close(): Promise<void>;
 }
 
@@ -66,9 +66,12 @@ export async function openDeviceStore(
   }
 }
 
-/** Reads no row. If the store is damaged, it is not locked, and the next start reports that. */
+/**
+ * Returns true if an agent has locked the store, without reading any row. A damaged store counts as not locked, and the
+ * next start reports the damage.
+ */
 export async function isStoreLocked(directory: DataDirectory): Promise<boolean> {
-  // LevelDB would create a store that is missing.
+  // The check comes first, because opening a missing store would make LevelDB create one.
   if (!existsSync(join(directory.store, 'CURRENT'))) return false;
   try {
     await (await openLevelStore(directory.store, storeFailure)).close();
@@ -78,7 +81,7 @@ export async function isStoreLocked(directory: DataDirectory): Promise<boolean> 
   }
 }
 
-/** Refuses a store whose files are missing: LevelDB would silently create an empty one. */
+/** Refuses a store whose files are missing, because LevelDB would silently create an empty store. */
 async function requireStoreFiles(directory: DataDirectory, last: LastBatch): Promise<void> {
   if (last.known === 0) return;
   const current = join(directory.store, 'CURRENT');
@@ -104,7 +107,7 @@ const storeFailure: FailWith<AgentError> = (code, detail, options) => {
   return new AgentError(AGENT_ERROR_CODES[code], detail, options);
 };
 
-/** The messages of an error and all its causes. The innermost cause has LevelDB's own message. */
+/** Returns the messages of an error and all its causes. The innermost cause has LevelDB's own message. */
 function allMessages(error: unknown): string {
   if (!(error instanceof Error)) return '';
   return `${error.message}\n${allMessages(error.cause)}`;
@@ -179,7 +182,7 @@ class LevelDeviceStore implements DeviceStore {
         return value === undefined ? undefined : payloadOf(stored, value);
       },
       write: async (rows, erased = []) => {
-        // The engine may still write after it was stopped. That must not be reported as a disk failure.
+        // The engine may still write after it was stopped, and such a write must not be reported as a disk failure.
         if (this.#closed) throw this.#failed ?? new Error('the store is closed');
         const operations = rows.map(([key, value]) => {
           return { key: keyOf(kind, key), payload: value ?? null };
@@ -223,7 +226,10 @@ class LevelDeviceStore implements DeviceStore {
     });
   }
 
-  /** Reads backwards, and jumps from the last row of a folder to the last row of the folder before it. */
+  /**
+   * Reads backwards, and jumps from the last row of one group of keys to the last row of the previous group. The keys
+   * of a group are equal up to their last slash.
+   */
   async #lastOfEach({ from, to }: KeyRange): Promise<readonly KeyValue[]> {
     const rows: KeyValue[] = [];
     for (let end = to; ; ) {

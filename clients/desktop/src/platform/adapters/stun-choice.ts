@@ -1,19 +1,19 @@
-// Chooses a STUN server for each connection. The native library uses only one, without checking that it works. So it gets
-// one that answered recently, and a connection learns its public address even if a node is down or this network does not
-// support a server's address family.
+// Chooses a STUN server for each connection. The native library uses only one server, without checking that the server
+// works. The library therefore gets a server that answered recently, so that a connection learns its public address
+// even if a node is down or this network does not support a server's address family.
 
 import { probeStun, type StunProbeOptions, type StunProbeResult } from '@rockpool/stun';
 import { parseStunUrl } from './stun-url.ts';
 
 const PROBE_TIMEOUT_MS = 1_000;
-/** Older results are used once more, while the servers are probed again. */
+/** Probe results older than this are used one more time, while the servers are probed again. */
 const PROBE_AGE_MAX_MS = 15_000;
 
 type Answer = Extract<StunProbeResult, { ok: true }>;
 
 export class StunChoice {
   readonly #probe: (options: StunProbeOptions) => Promise<StunProbeResult>;
-  /** By URL. Servers that did not answer are missing. */
+  /** The map's keys are server URLs. Servers that did not answer have no entry. */
   readonly #answers = new Map<string, Answer>();
   #probedMs = -Infinity;
   #nextServer = 0;
@@ -22,7 +22,7 @@ export class StunChoice {
     this.#probe = probe;
   }
 
-  /** Probes all servers. Resolves when the first one answers over IPv4, or when all probes have ended. Never rejects. */
+  /** Probes all servers. Resolves when the first server answers over IPv4, or when all probes have ended. Never rejects. */
   async probeAll(urls: readonly string[]): Promise<void> {
     this.#probedMs = performance.now();
     const probes = urls.map(async (url) => {
@@ -33,8 +33,8 @@ export class StunChoice {
   }
 
   /**
-   * Returns one URL or none: the fastest server that answered over IPv4, where addresses are usually translated; otherwise
-   * over IPv6. If no server answered, each call returns the next one.
+   * Returns at most one URL: the fastest server that answered over IPv4, where addresses are usually translated, or
+   * else the fastest over IPv6. If no server answered, successive calls rotate through the servers.
    */
   pick(urls: readonly string[]): readonly string[] {
     if (performance.now() - this.#probedMs > PROBE_AGE_MAX_MS) void this.probeAll(urls);

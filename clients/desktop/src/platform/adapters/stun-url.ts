@@ -1,7 +1,7 @@
 // Parses `stun:` URLs (RFC 7064). The native library supports no other kind, such as `stuns:`.
 
 const STUN_URL = /^stun:(?:\[([0-9A-Fa-f:.]{2,45})\]|([A-Za-z0-9.-]{1,253}))(?::(\d{1,5}))?$/;
-/** The default port (RFC 7064, section 3.2). */
+/** This is the default port of STUN (RFC 7064, section 3.2). */
 const STUN_PORT = 3478;
 
 export function parseStunUrl(url: string): { host: string; port: number } | undefined {

@@ -1,5 +1,5 @@
-// TLS 1.3 between two agents. The listening side draws a pre-shared key for each attempt, so there are no certificates, and
-// a stranger's handshake fails. A port is open only while a connection is expected.
+// Opens TLS 1.3 connections between two agents. The listening side draws a pre-shared key for each attempt, so there
+// are no certificates, and a stranger's handshake fails. A port is open only while a connection is expected.
 
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
@@ -13,15 +13,21 @@ const TLS = {
   minVersion: 'TLSv1.3',
   ciphers: 'TLS_AES_128_GCM_SHA256:TLS_CHACHA20_POLY1305_SHA256',
 } as const;
-/** The most unfinished handshakes on one port, in total and per address. An agent opens up to seven at once for a pool. */
+/**
+ * These limits cap the unfinished handshakes on one port, in total and per address. An agent opens up to seven
+ * connections at once for a pool.
+ */
 const HANDSHAKES_MAX = 128;
 export const HANDSHAKES_PER_ADDRESS_MAX = 32;
 const HANDSHAKE_TIMEOUT_MS = 5_000;
 
 export interface TlsSettings {
-  /** 0: any free port. */
+  /** Port 0 means any free port. */
   readonly port: number;
-  /** By default all addresses: the two ends of a WebRTC connection may have selected different ones, such as IPv4 and IPv6. */
+  /**
+   * By default the listener uses all addresses, because the two ends of a WebRTC connection may have selected different
+   * addresses, such as IPv4 and IPv6.
+   */
   readonly host?: string;
   readonly handshakeTimeoutMs?: number;
 }
@@ -59,7 +65,8 @@ export function tlsPort(settings: TlsSettings): DirectPort {
       });
       socket.on('error', () => {});
       socket.once('secureConnect', () => {
-        // Only a handshake with the key counts as a resumed session, not one with a certificate.
+        // `isSessionReused` proves that the pre-shared key was used, because a handshake with a certificate does not
+        // count as a resumed session.
         isHandedOver = socket.isSessionReused();
         if (isHandedOver) onSocket(new BatchedSocket(socket));
         else socket.destroy();
@@ -71,11 +78,11 @@ export function tlsPort(settings: TlsSettings): DirectPort {
 
 class Listener {
   readonly expected = new Map<string, { readonly key: Uint8Array; readonly onSocket: OnSocket }>();
-  /** Undefined if it cannot be opened. */
+  /** Resolves to undefined if the port cannot be opened. */
   readonly port: Promise<number | undefined>;
   readonly #server: Server;
   readonly #identities = new WeakMap<TLSSocket, string>();
-  /** Sockets that have not finished the handshake, by remote address and port. */
+  /** The map has the sockets that have not finished the handshake, keyed by remote address and port. */
   readonly #unknown = new Map<string, { readonly address: string; readonly socket: Socket }>();
 
   constructor({ host, port, handshakeTimeoutMs = HANDSHAKE_TIMEOUT_MS }: TlsSettings) {
@@ -98,7 +105,7 @@ class Listener {
     );
   }
 
-  /** Sockets that were handed over stay open. */
+  /** Stops listening. Sockets that were already handed to the engine stay open. */
   close(): void {
     this.#server.close();
     for (const { socket } of this.#unknown.values()) socket.destroy();
@@ -132,7 +139,7 @@ class Listener {
   }
 }
 
-/** [EXT-3] Names the key in the handshake, where anybody on the path can read it. */
+/** [EXT-3] The PSK identity is the hash of the key, because anybody on the path can read the identity in the handshake. */
 function identityOf(key: Uint8Array): string {
   return createHash('sha256').update(key).digest('hex');
 }

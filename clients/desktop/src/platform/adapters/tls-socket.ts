@@ -1,24 +1,27 @@
-// Adapts a TLS socket to the engine's interface. What is written in one event loop turn goes out in one call, from buffers
-// that are used again: a call and an allocation for each frame would cost more than the encryption.
+// Adapts a TLS socket to the engine's interface. Everything that is written in one event loop turn goes out in one
+// call, from reused buffers, because a call and an allocation for each frame would cost more than the encryption.
 
 import type { TLSSocket } from 'node:tls';
 import { type DirectSocket, type DirectSocketEvents, freeBuffer } from '@rockpool/client-core';
 
 const EXPORTER_LABEL = 'EXPORTER-rockpool-direct';
 const EXPORTER_BYTES = 32;
-/** A block with its proof and headers. */
+/** One batch fits a block with its proof and headers. */
 const BATCH_BYTES = 272 * 1024;
 const SPARE_BATCHES_MAX = 8;
 /** The engine sends more once at most this much is buffered. */
 const BUFFERED_LOW_BYTES = 512 * 1024;
 /** Senders on the control channel pause above this size, and need a drain event. */
 const BUFFERED_STOP_BYTES = 256 * 1024;
-/** The bulk channel may be silent for hours, and routers forget silent connections. The kernel sends these packets. */
+/**
+ * The kernel sends TCP keep-alive packets at this interval, because the bulk channel may be silent for hours, and
+ * routers forget silent connections.
+ */
 const KEEP_ALIVE_MS = 25_000;
-/** After close(), the socket has this long to send its last frames. Then it is destroyed. */
+/** After close(), the socket has this long to send its last frames before it is destroyed. */
 const CLOSING_MS = 2_000;
 
-/** Shared by all sockets. */
+/** All sockets share these spare buffers. */
 const spareBatches: Buffer[] = [];
 
 function reuse(batch: Buffer): void {
@@ -77,7 +80,7 @@ export class BatchedSocket implements DirectSocket {
     this.#batch = undefined;
     this.#filled = 0;
     if (batch === undefined || !this.#socket.writable) return;
-    // A few bytes that wait for a slow reader must not hold a whole batch.
+    // A small write is copied, so that a few bytes that wait for a slow reader do not occupy a whole batch buffer.
     const isCopied = length < BATCH_BYTES / 8;
     const content = batch.subarray(0, length);
     const written = isCopied ? Buffer.from(content) : content;

@@ -1,5 +1,5 @@
-// Tests whether the TURN server works for this device: allocates a relayed address, as for a connection, and sends data to
-// it from another socket, as another device would.
+// Tests whether the TURN server works for this device. The test allocates a relayed address, as a connection would, and
+// sends data to that address from another socket, as another device would.
 
 import { createHash } from 'node:crypto';
 import { createSocket, type Socket } from 'node:dgram';
@@ -20,9 +20,9 @@ import { parseTurnUrl, type TurnHost } from './turn-url.ts';
 
 const TIMEOUT_MS = 5_000;
 const RETRANSMIT_MS = 500;
-/** REQUESTED-TRANSPORT: UDP. */
+/** This value of REQUESTED-TRANSPORT selects UDP. */
 const UDP = Buffer.from([17, 0, 0, 0]);
-/** LIFETIME: 0 seconds, which deletes the allocation. */
+/** This value of LIFETIME is 0 seconds, which deletes the allocation. */
 const NO_LIFETIME = Buffer.alloc(4);
 
 type Outcome = RelayMeasurement['outcome'];
@@ -37,7 +37,7 @@ export async function tryRelay(turn: TurnServer): Promise<RelayMeasurement> {
 
 async function tryServer(server: TurnHost, turn: TurnServer): Promise<Outcome> {
   const socket = createSocket('udp4');
-  // If no server listens there, the request times out.
+  // Socket errors are ignored, because the request times out if no server listens at the address.
   socket.on('error', () => {});
   try {
     const { address } = await lookup(server.hostname, { family: 4 });
@@ -65,7 +65,8 @@ async function testAllocation(socket: Socket, turn: TurnServer): Promise<Outcome
   const { mapped, relayed } = allocation?.attributes ?? {};
   const relayedAddress = readAddress(relayed);
   if (allocation?.outcome !== 'success' || relayedAddress === undefined) return 'refused';
-  // The server only relays data from addresses with a permission. Here that is this device's own public address.
+  // The server relays data only from addresses with a permission. The test sends from this device's own public address,
+  // so that address gets the permission.
   const permission = await signedRequest(CREATE_PERMISSION, { peer: mapped });
   const outcome =
     permission?.outcome === 'success'

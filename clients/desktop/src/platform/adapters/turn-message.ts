@@ -1,11 +1,12 @@
-// The TURN messages (RFC 8656) that are needed to test a relay over IPv4. They have the format of STUN (RFC 8489).
+// Encodes and decodes the TURN messages (RFC 8656) that are needed to test a relay over IPv4. The messages have the
+// format of STUN (RFC 8489).
 
 import { createHmac, randomBytes } from 'node:crypto';
 
 export const ALLOCATE = 0x0003;
 export const REFRESH = 0x0004;
 export const CREATE_PERMISSION = 0x0008;
-/** Contains data that arrived at the relayed address. */
+/** A Data indication carries data that arrived at the relayed address. */
 export const DATA_INDICATION = 0x0017;
 const SUCCESS = 0x0100;
 const ERROR = 0x0110;
@@ -27,9 +28,9 @@ export type Attributes = { readonly [Name in keyof typeof ATTRIBUTES]?: Buffer |
 
 export interface TurnMessage {
   readonly type: number;
-  /** `none`: the message is not a response. */
+  /** `none` means that the message is not a response. */
   readonly outcome: 'success' | 'error' | 'none';
-  /** A random id, the same in a request and its response. */
+  /** The transaction id is random, and is the same in a request and its response. */
   readonly transaction: Buffer;
   readonly attributes: Attributes;
 }
@@ -64,7 +65,7 @@ function encodeAttribute(type: number, value: Buffer): Buffer {
   return bytes;
 }
 
-/** Undefined if the datagram is not a STUN message. Never throws. */
+/** Returns undefined if the datagram is not a STUN message. Never throws. */
 export function decodeMessage(bytes: Buffer): TurnMessage | undefined {
   if (bytes.length < HEADER_BYTES || !bytes.subarray(4, 8).equals(COOKIE)) return undefined;
   const attributes = new Map<number, Buffer>();
@@ -91,7 +92,10 @@ function paddedLength(length: number): number {
   return Math.ceil(length / 4) * 4;
 }
 
-/** Decodes an IPv4 address and port. They are XORed in a message, because some routers rewrite any address in a datagram. */
+/**
+ * Decodes an IPv4 address and port. Both are XORed in a message, because some routers rewrite any address that they
+ * find in a datagram.
+ */
 export function readAddress(
   value: Buffer | undefined,
 ): { readonly address: string; readonly port: number } | undefined {

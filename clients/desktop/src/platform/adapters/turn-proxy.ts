@@ -1,6 +1,7 @@
 // Forwards datagrams between the native library and a TURN server, for a connection that hides this machine's address.
-// The library would also send connectivity checks directly to the other side's addresses, and so reveal its own. So it is
-// bound to loopback, which nothing can leave, and uses this proxy as its TURN server.
+// The library would also send connectivity checks directly to the other side's addresses, and so reveal this machine's
+// address. The library is therefore bound to loopback, from which no packet can leave the machine, and uses this proxy
+// as its TURN server.
 
 import { createSocket, type Socket } from 'node:dgram';
 import { lookup } from 'node:dns';
@@ -13,14 +14,14 @@ export class TurnProxy {
   readonly port: number;
   readonly #librarySocket: Socket;
   #serverSocket: Socket | undefined;
-  /** The port of the first sender, which is the library. */
+  /** This is the port of the first sender, which is the library. */
   #libraryPort: number | undefined;
   readonly #responses = new AllocateResponses();
   #closed = false;
 
-  /** Opens immediately. Datagrams are dropped until the server's name is resolved; the library sends them again. */
+  /** The proxy opens immediately. Datagrams are dropped until the server's name is resolved, and the library retransmits them. */
   constructor(host: string, port: number) {
-    // Without its own `lookup`, Node would bind in a later event loop turn, and the port would not be known yet.
+    // Without this custom `lookup`, Node would bind in a later event loop turn, and the port would not be known yet.
     this.#librarySocket = createSocket({
       type: 'udp4',
       lookup: (name, _options, done) => done(null, name, 4),
@@ -49,7 +50,7 @@ export class TurnProxy {
 
   #connect(address: string, port: number): void {
     const serverSocket = createSocket(isIP(address) === 6 ? 'udp6' : 'udp4');
-    // If no server listens there, the library notices it by its timeout.
+    // Socket errors are ignored, because the library times out if no server listens at the address.
     serverSocket.on('error', () => {});
     serverSocket.on('message', (datagram) => {
       if (this.#closed || this.#libraryPort === undefined) return;

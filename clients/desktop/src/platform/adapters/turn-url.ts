@@ -2,7 +2,7 @@
 
 const TURN_URL =
   /^turn:(?:\[([0-9A-Fa-f:.]{2,45})\]|([A-Za-z0-9.-]{1,253}))(?::(\d{1,5}))?(?:\?transport=udp)?$/;
-/** The default port (RFC 7065, section 3.2). */
+/** This is the default port of TURN (RFC 7065, section 3.2). */
 const TURN_PORT = 3478;
 
 export interface TurnHost {
@@ -10,7 +10,7 @@ export interface TurnHost {
   readonly port: number;
 }
 
-/** Undefined if the native library cannot use the server. */
+/** Returns undefined if the native library cannot use the server. */
 export function parseTurnUrl(url: string): TurnHost | undefined {
   const [, address, name, port] = TURN_URL.exec(url) ?? [];
   const hostname = address ?? name;

@@ -1,11 +1,12 @@
-// Chooses how files are read. Handing a call to a thread costs several times as much as reading from the system's cache, but a
-// blocking call to a slow disk would hold up the agent. So calls block only while the disk has just answered quickly.
+// Chooses between blocking and threaded file reads. Handing a call to a thread costs several times as much as reading
+// from the system's cache, but a blocking call to a slow disk would stall the agent. So calls block only while the disk
+// has just answered quickly.
 
 import * as fs from 'node:fs';
 import { promisify } from 'node:util';
 
 const QUICK_MS = 5;
-/** After a longer pause the disk may have gone to sleep, so calls go to a thread again. */
+/** After a pause longer than this, the disk may have gone to sleep, so calls go to a thread again. */
 const AWAKE_MS = 1000;
 
 export interface FileCalls {
@@ -33,7 +34,7 @@ const BLOCKING: FileCalls = {
 
 export type WithCalls = <T>(work: (calls: FileCalls) => Promise<T>) => Promise<T>;
 
-/** For the files of one original. The caller must let the event loop turn now and then. */
+/** Returns the call runner for the files of one original. The caller must yield to the event loop from time to time. */
 export function fileCalls(): WithCalls {
   let quickUntilMs = 0;
   return async (work) => {

@@ -1,14 +1,15 @@
-// Describes a file or folder of the person exactly enough to read it in place later, and to notice that it has changed.
+// Describes a person's file or folder (an original) exactly enough to read the original in place later, and to notice
+// any change.
 
 import type { BigIntStats } from 'node:fs';
 import type { FolderEntry } from '@rockpool/client-core';
 import { FOLDER_ENTRIES_MAX } from '@rockpool/client-core/for-commands';
 import { CHANGES_CTIME_BY_ITSELF } from '@rockpool/system/abilities';
 
-/** Smaller files and folders are always copied: the copy costs little, and stays when the original changes. */
+/** Smaller files and folders are always copied, because the copy costs little and survives a change of the original. */
 export const IN_PLACE_BYTES_MIN = 4 * 1024 * 1024;
 
-/** The size of the largest record: a folder with the most entries and the longest paths that can be sent. */
+/** This limit fits the largest encoded original: a folder with the most entries and the longest paths that can be sent. */
 export const RECORD_BYTES_MAX = 256 * 1024 * 1024;
 
 const RECORD_VERSION = 1;
@@ -16,35 +17,42 @@ const KINDS: readonly unknown[] = ['file', 'executable', 'folder'];
 const SLASH = Buffer.from('/');
 
 export interface OriginalFile {
-  /** Absolute. Bytes, because a name on Linux need not be UTF-8. */
+  /** The path is absolute. It is stored as bytes, because a name on Linux need not be UTF-8. */
   readonly path: Buffer;
   readonly size: number;
   readonly stamp: string;
 }
 
 export interface OriginalMember extends FolderEntry {
-  /** Empty for a folder. */
+  /** The stamp is empty for a directory. */
   readonly stamp: string;
 }
 
 export interface OriginalFolder {
   readonly path: Buffer;
   readonly members: readonly OriginalMember[];
-  /** Passed to `packFolder`. Records from 0.2.0 lack it, and their archives must stay as they were offered. */
+  /**
+   * The flag is passed to `packFolder`. Originals stored by release 0.2.0 lack the flag, and their archives must stay
+   * as they were offered.
+   */
   readonly marksBinaryPaths?: true;
 }
 
 export type Original = OriginalFile | OriginalFolder;
 
 /**
- * The stamp differs for another file, and after any change. It includes ctime, because programs can set mtime back. It omits the
- * device number, which can change with a restart, and the inode, which on FAT and exFAT can change at any time.
+ * The stamp differs for another file, and after any change. The stamp includes ctime, because programs can set mtime
+ * back. The stamp omits the device number, which can change with a restart, and the inode, which on FAT and exFAT can
+ * change at any time.
  */
 export function stampOf({ size, mtimeNs, ctimeNs }: BigIntStats): string {
   return `${size}:${mtimeNs}:${ctimeNs}`;
 }
 
-/** Where ctime says nothing, a change may go unnoticed here. Receivers then refuse the changed blocks by their hashes. */
+/**
+ * On systems where ctime changes by itself, ctime is ignored, so a change may go unnoticed here. Receivers then refuse
+ * the changed blocks by their hashes.
+ */
 export function hasStamp(stats: BigIntStats, stamp: string): boolean {
   if (CHANGES_CTIME_BY_ITSELF) return stamp.startsWith(`${stats.size}:${stats.mtimeNs}:`);
   return stamp === stampOf(stats);
@@ -58,7 +66,7 @@ export function fileOfMember(folder: OriginalFolder, member: OriginalMember): Or
   return { path: pathBelow(folder.path, member.path), size: member.size, stamp: member.stamp };
 }
 
-/** JSON, with one character for each byte of a path. */
+/** Encodes the original as JSON, with one character for each byte of a path. */
 export function encodeOriginal(original: Original): Buffer {
   const text = (path: Uint8Array) => Buffer.from(path).toString('latin1');
   const facts =
@@ -73,7 +81,7 @@ export function encodeOriginal(original: Original): Buffer {
   return Buffer.from(JSON.stringify({ v: RECORD_VERSION, path: text(original.path), ...facts }));
 }
 
-/** Undefined if the bytes are no record of this version. Never throws. */
+/** Returns undefined if the bytes are not an encoded original of this version. Never throws. */
 export function decodeOriginal(record: Buffer): Original | undefined {
   try {
     const { v, path, size, stamp, members, marksBinaryPaths } = JSON.parse(record.toString());

@@ -1,5 +1,5 @@
-// Reads originals, and finds those that have changed. No file stays open between reads, so the person can delete it or
-// remove its disk.
+// Reads originals, and detects originals that have changed. No file stays open between reads, so the person can delete
+// the file or remove its disk.
 
 import { closeSync, constants, fstatSync } from 'node:fs';
 import { setImmediate } from 'node:timers/promises';
@@ -10,13 +10,13 @@ import { ReportedError } from '../failure.ts';
 import { type FileCalls, fileCalls } from './file-calls.ts';
 import { fileOfMember, hasStamp, type Original, type OriginalFile } from './original.ts';
 
-/** A slice of a folder can have thousands of files. */
+/** The number of open files is limited, because one slice of a folder can span thousands of files. */
 const OPEN_FILES_MAX = 16;
 const CHECKS_AT_ONCE = 32;
 
 export interface Change {
   readonly path: Buffer;
-  /** `cannot be read` says nothing about the file: its disk or server may answer again. */
+  /** `cannot be read` does not mean that the file has changed, because the file's disk or server may answer again later. */
   readonly how:
     | 'cannot be read'
     | 'was moved or deleted'
@@ -25,7 +25,7 @@ export interface Change {
     | 'was changed';
 }
 
-/** A read rejects if a file that it needs has changed. Throws FOLDER_TOO_LARGE. */
+/** Returns a source whose reads reject if a needed file has changed. Throws FOLDER_TOO_LARGE if the folder cannot be packed. */
 export function sourceOfOriginal(original: Original, name: string, mediaType = ''): FileSource {
   const [withCalls, enqueue] = [fileCalls(), limitTo(OPEN_FILES_MAX)];
   const readerOf = (file: () => OriginalFile) => (offset: number, length: number) =>
@@ -54,7 +54,7 @@ async function readUnchanged(
   offset: number,
   length: number,
 ): Promise<Bytes> {
-  // O_NONBLOCK: if a named pipe has replaced the file, opening it would otherwise wait for a writer.
+  // O_NONBLOCK is needed, because if a named pipe has replaced the file, opening the pipe would wait for a writer.
   const descriptor = await calls.open(file.path, constants.O_RDONLY | constants.O_NONBLOCK);
   try {
     const bytes = new Uint8Array(Buffer.allocUnsafeSlow(length).buffer);
@@ -64,7 +64,7 @@ async function readUnchanged(
       if (bytesRead === 0) break;
       done += bytesRead;
     }
-    // After the read, so that it also covers a change during the read.
+    // The stamp is checked after the read, so that a change during the read is noticed too.
     const isSame = hasStamp(fstatSync(descriptor, { bigint: true }), file.stamp);
     if (done < length || !isSame) throw new Error('the original has changed');
     return bytes;
@@ -73,7 +73,7 @@ async function readUnchanged(
   }
 }
 
-/** Undefined if all files are as they were. Never rejects. */
+/** Resolves to the first changed file, or to undefined if all files are unchanged. Never rejects. */
 export function firstChange(original: Original): Promise<Change | undefined> {
   return firstOf(original, changeOf);
 }
@@ -91,7 +91,7 @@ async function changeOf(calls: FileCalls, file: OriginalFile): Promise<Change | 
   }
 }
 
-/** Whether this process finds these very files under their paths, and may read them. */
+/** Resolves to true if this process finds exactly these files at their paths, and may read the files. */
 export function canRead(original: Original): Promise<boolean> {
   const check = async (calls: FileCalls, file: OriginalFile) => {
     await calls.access(file.path, constants.R_OK);

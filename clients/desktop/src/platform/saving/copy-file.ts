@@ -4,10 +4,13 @@ import { constants, copyFile, type FileHandle, open, rm } from 'node:fs/promises
 import { isDiskFull } from '../disk-full.ts';
 import { isHole } from './holes.ts';
 
-/** A copy by the system shows no progress and cannot be interrupted, so it must be short. */
+/**
+ * A copy made by the operating system shows no progress and cannot be interrupted, so only files up to this size are
+ * copied that way.
+ */
 export const AT_ONCE_BYTES_MAX = 32 * 1024 * 1024;
 export const PIECE_BYTES = 8 * 1024 * 1024;
-/** A direct write must have whole sectors. */
+/** A direct write (O_DIRECT) must consist of whole sectors. */
 const SECTOR_BYTES = 4096;
 const WASM_PAGE_BYTES = 65_536;
 
@@ -16,10 +19,13 @@ export interface CopyOptions {
   readonly onBytes?: ((bytes: number) => void) | undefined;
 }
 
-/** Node's types lack it. */
+/** Node's types lack WebAssembly. */
 declare const WebAssembly: { Memory: new (size: { initial: number }) => { buffer: ArrayBuffer } };
 
-/** False if no file was made, and the caller must copy slices. The caller must set the mode. `path` may have the first bytes already. */
+/**
+ * Returns false if no file was made, in which case the caller must copy slices. The caller must set the file's mode.
+ * The file at `path` may already have the first `copiedBytes` bytes.
+ */
 export async function copyCheaply(
   source: { readonly path: string; readonly size: number },
   path: string,
@@ -39,13 +45,13 @@ export async function copyCheaply(
   if (copiedBytes > 0) return succeeds(copyDirectly(source, path, options, copiedBytes));
   const { COPYFILE_EXCL, COPYFILE_FICLONE, COPYFILE_FICLONE_FORCE } = constants;
   const isSmall = source.size <= AT_ONCE_BYTES_MAX;
-  // A clone shares the blocks of the blob, and takes neither time nor space.
+  // A clone shares the disk blocks of the blob, and takes neither time nor space.
   const clone = isSmall ? COPYFILE_FICLONE : COPYFILE_FICLONE_FORCE;
   if (await succeeds(copyFile(source.path, path, COPYFILE_EXCL | clone))) return true;
   return !isSmall && succeeds(copyDirectly(source, path, options));
 }
 
-/** If so, there is a clone at `path`. */
+/** Tries to clone `source`. If the result is true, the clone exists at `path`. */
 export function canClone(source: string, path: string): Promise<boolean> {
   const { COPYFILE_EXCL, COPYFILE_FICLONE_FORCE } = constants;
   return copyFile(source, path, COPYFILE_EXCL | COPYFILE_FICLONE_FORCE).then(
@@ -54,12 +60,15 @@ export function canClone(source: string, path: string): Promise<boolean> {
   );
 }
 
-/** A direct write needs memory that begins at a page, which a Buffer does not. */
+/** A direct write needs page-aligned memory, which WebAssembly memory provides and a Buffer does not. */
 export function directMemory(): ArrayBuffer {
   return new WebAssembly.Memory({ initial: (2 * PIECE_BYTES) / WASM_PAGE_BYTES }).buffer;
 }
 
-/** Bypasses the system's cache. That saves a copy in memory, and the long flush at the end. `copiedBytes` are whole pieces. */
+/**
+ * Copies with O_DIRECT, which bypasses the system's cache and so saves a copy in memory and the long flush at the end.
+ * `copiedBytes` must be a multiple of `PIECE_BYTES`.
+ */
 export async function copyDirectly(
   { path: from, size }: { readonly path: string; readonly size: number },
   path: string,

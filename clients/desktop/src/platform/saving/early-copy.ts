@@ -12,7 +12,10 @@ import {
 import { temporaryPath } from './temporary-files.ts';
 
 const POLL_MS = 100;
-/** The copy of a download that is slow, paused or deleted is given up, so that it does not stay in the directory. */
+/**
+ * After this many polls without progress the copy is abandoned, so that a slow, paused or deleted download leaves no
+ * temporary file in the directory.
+ */
 const IDLE_POLLS_MAX = 50;
 
 /** The first `size` bytes of the file at `path` never change. */
@@ -21,7 +24,7 @@ export interface BlobStart {
   readonly size: number;
 }
 
-/** The temporary file at `path` has these bytes of the blob. */
+/** The temporary file at `path` contains the first `blob.size` bytes of the blob. */
 export interface Begun {
   readonly path: string;
   readonly blob: BlobStart;
@@ -29,23 +32,23 @@ export interface Begun {
 
 export interface EarlyCopyOptions {
   readonly directory: string;
-  /** Of the whole file. */
+  /** This is the size of the whole file. */
   readonly size: number;
-  /** Resolves to undefined once the blob is complete. */
+  /** Resolves to the verified start of the blob, or to undefined once the blob is complete. */
   verified(): Promise<BlobStart | undefined>;
-  /** Makes it return what it has. */
+  /** When this signal aborts, the copy ends and returns what has been copied so far. */
   readonly enough: AbortSignal;
-  /** Makes it stop at once, and leave nothing. */
+  /** When this signal aborts, the copy stops at once and leaves no file behind. */
   readonly signal: AbortSignal;
 }
 
-/** The caller must remove the file that it gets. Never rejects. */
+/** The caller must remove the returned temporary file. Never rejects. */
 export async function copyEarly(options: EarlyCopyOptions): Promise<Begun | undefined> {
   const path = temporaryPath(options.directory);
-  // The whole file is then saved from its start, which reports the same problem.
+  // A failure is ignored, because the whole file is then saved from its start, which reports the same problem.
   const blob = await follow(path, options).catch(() => undefined);
   if (blob !== undefined) return { path, blob };
-  // What stays is removed by the next command.
+  // If the file cannot be removed, the next command removes it.
   await rm(path, { force: true }).catch(() => {});
   return undefined;
 }
@@ -55,7 +58,7 @@ async function follow(path: string, options: EarlyCopyOptions): Promise<BlobStar
   if (options.size <= AT_ONCE_BYTES_MAX) return undefined;
   await mkdir(directory, { recursive: true });
   const { bavail, bsize } = await statfs(directory);
-  // The download may need the same disk, and must not fail for the copy.
+  // The download may need the same disk, and must not fail because the copy has used the space.
   if (bavail * bsize < 3 * options.size) return undefined;
   const memory = directMemory();
   let copied: BlobStart | undefined;
@@ -65,12 +68,12 @@ async function follow(path: string, options: EarlyCopyOptions): Promise<BlobStar
     if (copied !== undefined && copied.path !== verified.path) return undefined;
     const blob = { path: verified.path, size: verified.size - (verified.size % PIECE_BYTES) };
     if (blob.size > (copied?.size ?? 0)) {
-      // A clone of the whole file will take neither time nor space.
+      // If cloning works, no early copy is needed, because a clone of the whole file will take neither time nor space.
       if (copied === undefined && (await canClone(blob.path, path))) return undefined;
       await copyDirectly(blob, path, { signal }, copied?.size, memory);
       [copied, idlePolls] = [blob, 0];
     }
-    // The pause rejects only if it is cut short.
+    // The sleep rejects only if `enough` aborts, which the next iteration handles.
     await sleep(POLL_MS, undefined, { signal: enough }).catch(() => {});
   }
   return undefined;

@@ -1,8 +1,10 @@
+// Detects which file names the file system of a directory supports.
+
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import type { NameRules } from '@rockpool/client-core';
 import { HAS_BINARY_NAMES } from '@rockpool/system/abilities';
 
-/** Finds out with a test file whether the file system of this empty directory takes all names and tells them apart. */
+/** Uses test files to find out whether the file system of this empty directory accepts all names and tells the names apart. */
 export function nameRulesIn(directory: string): NameRules {
   if (!HAS_BINARY_NAMES) return 'portable';
   const pathOf = (name: string) =>

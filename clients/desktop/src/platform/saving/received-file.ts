@@ -1,4 +1,4 @@
-// A file that has arrived and is to be saved, and how it is read from a local file.
+// Defines a received file that is to be saved, and reads such a file from the local disk.
 
 import { type FileHandle, open } from 'node:fs/promises';
 import type { Bytes } from '@rockpool/protocol';
@@ -7,9 +7,9 @@ import { SLICE_BYTES_MAX } from '../frames.ts';
 export interface ReceivedFile {
   readonly name: string;
   readonly size: number;
-  /** A local file with exactly this content. */
+  /** If set, this path names a local file with exactly the same content. */
   readonly path?: string;
-  /** The bytes are valid until the next read. */
+  /** The returned bytes are valid until the next read. */
   read(offset: number, length: number): Promise<Bytes>;
 }
 

@@ -1,5 +1,6 @@
-// Saves a received file: writes it under a temporary name, flushes it to the disk, then renames it. Never replaces an
-// existing file. The command writes the file, not the agent, so the permissions of its user apply.
+// Saves a received file: writes the file under a temporary name, flushes it to the disk, then renames it. Never
+// replaces an existing file. The command writes the file, not the agent, so the permissions of the command's user
+// apply.
 
 import { constants, type FileHandle, link, mkdir, open } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -23,17 +24,17 @@ export const NAMES_TRIED_MAX = 10_000;
 
 export interface SaveOptions extends CopyOptions {
   readonly directory: string;
-  /** It is continued if it is from the file that is saved. */
+  /** This early partial copy is continued if it comes from the blob that is being saved. */
   readonly begun?: Begun | undefined;
 }
 
 interface FileOptions extends SaveOptions {
   readonly attributes?: Attributes | undefined;
-  /** The name stands for bytes that are not UTF-8. */
+  /** True if the name was decoded from bytes that are not UTF-8. */
   readonly isNameDecoded?: boolean;
 }
 
-/** Resolves to the path. If it fails, it removes the incomplete file, and rejects with SAVE_FULL or SAVE_FAILED. */
+/** Resolves to the saved file's path. On a failure, removes the incomplete file, and rejects with SAVE_FULL or SAVE_FAILED. */
 export async function saveFile(file: ReceivedFile, options: FileOptions): Promise<string> {
   const { directory } = options;
   const begun = options.begun?.blob.path === file.path ? options.begun : undefined;
@@ -45,7 +46,7 @@ export async function saveFile(file: ReceivedFile, options: FileOptions): Promis
       const name = safeFileName(file.name);
       const move = (encode?: typeof nameBytes) =>
         moveToFreeName(temporary, directory, name, encode);
-      // Some file systems take only UTF-8.
+      // Some file systems accept only UTF-8 names, so the decoded name is the fallback.
       const keepsBytes = options.isNameDecoded && HAS_BINARY_NAMES;
       const path = await (keepsBytes ? move(nameBytes).catch(() => move()) : move());
       await syncDirectory(directory);
@@ -72,11 +73,12 @@ async function write(path: string, file: ReceivedFile, options: FileOptions): Pr
     mode,
   );
   try {
-    // The copy has the mode of the blob. Some file systems have no modes to set.
+    // The mode is set, because the copy has the mode of the blob. A failure is ignored, because some file systems have
+    // no modes.
     if (isCopied) await handle.chmod(mode & ~process.umask()).catch(() => {});
     else await writeSlices(file, handle, options);
     await markAsDownloaded([path]);
-    // Some file systems have no times to set.
+    // A failure is ignored, because some file systems store no times.
     if (attributes) await handle.utimes(new Date(), timeOf(attributes.modifiedMs)).catch(() => {});
     await handle.sync();
   } finally {
@@ -98,7 +100,7 @@ async function writeSlices(
   await handle.truncate(file.size);
 }
 
-/** In seconds. Half a microsecond more keeps the rounding from losing a millisecond. */
+/** Converts milliseconds to seconds. The extra half microsecond keeps rounding from losing a millisecond. */
 export function timeOf(ms: number): number {
   return ms / 1000 + 5e-7;
 }
@@ -126,7 +128,7 @@ export async function writeAll(handle: FileHandle, bytes: Bytes, offset?: number
   }
 }
 
-/** Uses link(), which fails if the name exists, even as a broken symbolic link; rename() would replace a file. */
+/** Uses link(), which fails if the name exists, even as a broken symbolic link. rename() would replace an existing file. */
 async function moveToFreeName(
   temporary: string,
   directory: string,
@@ -152,7 +154,10 @@ async function moveToFreeName(
   throw new AgentError('SAVE_FAILED', `${directory} has too many files with the name ${name}.`);
 }
 
-/** Creates an empty file, which reserves the name, and replaces it. Resolves to false if the name exists. */
+/**
+ * Reserves the name with an empty file, then renames the temporary file over the empty file. Resolves to false if the
+ * name exists.
+ */
 async function renameToFreeName(temporary: string, path: string | Buffer): Promise<boolean> {
   try {
     await (await open(path, 'wx')).close();

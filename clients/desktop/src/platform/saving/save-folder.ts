@@ -1,5 +1,5 @@
-// Saves a received folder: writes it under a temporary name, flushes it to the disk, then renames it. Never replaces anything.
-// Files are written with synchronous calls, which is several times as fast for small ones.
+// Saves a received folder: writes the folder under a temporary name, flushes it to the disk, then renames it. Never
+// replaces anything. Files are written with synchronous calls, which are several times as fast for small files.
 
 import {
   closeSync,
@@ -29,17 +29,17 @@ import { temporaryPath } from './temporary-files.ts';
 export interface ReceivedFolder {
   readonly name: string;
   readonly archive: ReceivedFile;
-  /** All members, or those below one folder; in their order. */
+  /** The list has all members of the archive, or the members below one directory, in the archive's order. */
   readonly members: readonly ArchivedMember[];
 }
 
 export interface SavedFolder {
   readonly path: string;
-  /** Paths inside the folder that differ from those of the sender. */
+  /** Lists the paths inside the folder that were saved under a different name than the sender's. */
   readonly renamed: readonly { readonly from: string; readonly to: string }[];
 }
 
-/** If it fails, it removes the incomplete folder, and rejects with SAVE_FULL or SAVE_FAILED. */
+/** On a failure, removes the incomplete folder, and rejects with SAVE_FULL or SAVE_FAILED. */
 export async function saveFolder(
   folder: ReceivedFolder,
   options: SaveOptions & { readonly rules?: NameRules },
@@ -78,7 +78,7 @@ async function writeMembers(
 ) {
   const paths = safePaths(members, rules);
   const readAt = readAhead(archive, members, options);
-  /** By path, with one character for each byte. */
+  /** The map's keys are paths in Latin-1, with one character for each byte. */
   const folders = new Map<string, { readonly path: Buffer; modifiedMs?: number }>();
   const folderAt = (path: Buffer) => {
     const key = path.toString('latin1');
@@ -103,7 +103,7 @@ async function writeMembers(
     const to = path.subarray(root.length + 1);
     if (isRenamed) renamed.push({ from: pathInWords(member.path), to: pathInWords(to) });
   }
-  // Last, because each new entry changes the time of its folder.
+  // The times of directories are set last, because each new entry changes the time of its directory.
   for (const { path, modifiedMs } of folders.values()) {
     if (modifiedMs !== undefined)
       ifSupported(() => utimesSync(path, new Date(), timeOf(modifiedMs)));
@@ -114,7 +114,7 @@ async function writeMembers(
 
 type ReadAt = (offset: number, lengthMax: number) => Promise<Bytes>;
 
-/** Reads whole slices of the archive, but nothing behind the last member. The returned function gives at least one byte. */
+/** Reads whole slices of the archive, but nothing after the last member. The returned function gives at least one byte. */
 function readAhead(
   archive: ReceivedFile,
   members: readonly ArchivedMember[],
@@ -137,7 +137,7 @@ function readAhead(
 }
 
 async function writeMember(path: Buffer, member: ArchivedMember, readAt: ReadAt): Promise<void> {
-  // `wx` fails if the path exists, also under another case.
+  // `wx` fails if the path exists, including a path that differs only in case on a case-insensitive file system.
   const file = openSync(path, 'wx', member.kind === 'executable' ? 0o777 : 0o666);
   try {
     for (let done = 0; done < member.size; ) {
@@ -153,7 +153,7 @@ async function writeMember(path: Buffer, member: ArchivedMember, readAt: ReadAt)
   }
 }
 
-/** Some file systems let nobody set times. */
+/** Some file systems do not allow setting times, so those errors are ignored. */
 function ifSupported(setTimes: () => void): void {
   try {
     setTimes();
@@ -162,7 +162,7 @@ function ifSupported(setTimes: () => void): void {
   }
 }
 
-/** An empty directory reserves the name. rename() replaces that, but would refuse one with content. */
+/** An empty directory reserves the name. rename() replaces an empty directory, but would refuse a directory with content. */
 async function moveToFreeName(temporary: string, wanted: string): Promise<string> {
   for (let number = 1; number <= NAMES_TRIED_MAX; number++) {
     const path = number === 1 ? wanted : `${wanted} (${number})`;
@@ -173,7 +173,7 @@ async function moveToFreeName(temporary: string, wanted: string): Promise<string
       throw error;
     }
     await rename(temporary, path).catch(async (error: unknown) => {
-      // The failure to rename is the one to report.
+      // A failed clean-up is ignored, because the failed rename is the error to report.
       await rmdir(path).catch(() => {});
       throw error;
     });

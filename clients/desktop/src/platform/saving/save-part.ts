@@ -1,4 +1,5 @@
-// Reads and saves one file or folder out of a folder. The agent downloads only the blocks that this needs.
+// Reads and saves one file or subfolder out of a received folder. The agent downloads only the blocks that are needed
+// for that.
 
 import type { ArchivedMember } from '@rockpool/client-core';
 import { pathInWords } from '@rockpool/client-core/for-file-commands';
@@ -13,20 +14,20 @@ import { openArchive } from './unpack.ts';
 
 const SLASH = 0x2f;
 
-/** A file, or the members below a folder with their paths relative to it. */
+/** Describes either one file, or the members below a subfolder with their paths relative to that subfolder. */
 export type Part = { readonly name: string; readonly size: number } & (
   | { readonly file: ArchivedMember }
   | { readonly members: readonly ArchivedMember[] }
 );
 
-/** Rejects with FOLDER_DAMAGED. */
+/** Lists the archive's members. Rejects with FOLDER_DAMAGED if the archive is invalid. */
 export async function membersOf(archive: ReceivedFile): Promise<readonly ArchivedMember[]> {
   const opened = await openArchive(archive);
   if (!opened.ok) throw new ReportedError(opened.error);
   return opened.value;
 }
 
-/** `typed` is a path as `rockpool files list` shows it. Throws FOLDER_PATH_UNKNOWN. */
+/** `typed` is a path as `rockpool files list` shows it. Throws FOLDER_PATH_UNKNOWN if the folder has no such path. */
 export function partAt(all: readonly ArchivedMember[], typed: string): Part {
   const parts = withSlashes(typed)
     .split('/')

@@ -1,16 +1,16 @@
-// Names the temporary files for saving, and removes those of commands that were killed.
+// Names the temporary files used for saving, and removes the temporary files of commands that were killed.
 
 import { createHash, randomBytes } from 'node:crypto';
 import { lstat, readdir, rm } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 
-/** The names that earlier releases left on disk contain neither computer nor process id. */
+/** The computer id and process id are optional, because the names that earlier releases left on disk contain neither. */
 const NAME = /^\.rockpool-(?:([0-9a-f]{8})-(\d{1,10})-)?[0-9a-f]{16}\.part$/;
-/** A running command writes continuously, so an older file is abandoned. */
+/** A running command writes continuously, so a file that is unchanged for this long is abandoned. */
 const UNCHANGED_MAX_MS = 24 * 60 * 60_000;
 
-/** Identifies this computer. Other computers may share the directory, and their process ids mean nothing on this one. */
+/** Identifies this computer. Other computers may share the directory, and their process ids mean nothing on this computer. */
 const COMPUTER = createHash('sha256').update(hostname()).digest('hex').slice(0, 8);
 
 export function temporaryPath(directory: string): string {
@@ -27,7 +27,7 @@ export async function removeLeftovers(directory: string): Promise<void> {
     const path = join(directory, name);
     const hasEnded = computer === COMPUTER && !isRunning(Number(pid));
     if (hasEnded || (await isUnchanged(path)))
-      // What stays is tried again with the next saving.
+      // If the removal fails, the next save tries again.
       await rm(path, { recursive: true, force: true }).catch(() => {});
   }
 }
@@ -37,13 +37,13 @@ function isRunning(pid: number): boolean {
     // Signal 0 only checks whether the process exists.
     return process.kill(pid, 0);
   } catch (error) {
-    // EPERM: the process runs as another user.
+    // EPERM means that the process exists, but runs as another user.
     return error instanceof Error && 'code' in error && error.code === 'EPERM';
   }
 }
 
 async function isUnchanged(path: string): Promise<boolean> {
-  // The command that wrote the file may just have renamed it.
+  // `lstat` can fail, because the command that wrote the file may have just renamed the file.
   const stats = await lstat(path).catch(() => undefined);
   return stats !== undefined && Date.now() - stats.mtimeMs > UNCHANGED_MAX_MS;
 }

@@ -1,4 +1,4 @@
-// Saves a folder from its archive.
+// Saves a received folder by unpacking its archive.
 
 import { openFolder } from '@rockpool/client-core/for-file-commands';
 import type { ReceivedFile } from './received-file.ts';
@@ -7,17 +7,17 @@ import { codeOf, saveFile } from './save-file.ts';
 import type { SavedFolder } from './save-folder.ts';
 import { saveFolder } from './save-folder.ts';
 
-/** With these errors a file system refuses a path. */
+/** These error codes mean that the file system refuses a path. */
 const PATH_REFUSALS = ['ENAMETOOLONG', 'EEXIST', 'EILSEQ', 'EINVAL', 'EMLINK'];
 
 export interface Saved extends SavedFolder {
-  /** The number of files, if a folder was saved. */
+  /** If a folder was unpacked, this is the number of its files. */
   readonly files?: number;
-  /** Why a folder was saved as its archive. */
+  /** If a folder was saved as an archive, this is the reason. */
   readonly notUnpacked?: 'damaged' | 'pathsRefused';
 }
 
-/** A folder that cannot be unpacked is saved as its archive, so that nothing is lost and later files are not held up. */
+/** A folder that cannot be unpacked is saved as its archive, so that nothing is lost and later files are not delayed. */
 export async function unpackOrSave(
   archive: ReceivedFile,
   name: string,
@@ -37,7 +37,7 @@ export async function unpackOrSave(
   return { path, renamed: [], notUnpacked: opened.ok ? 'pathsRefused' : 'damaged' };
 }
 
-/** Copies what it reads, because the paths of the members refer to those bytes. */
+/** Each read is copied, because the members' paths refer to those bytes, and the reader reuses its buffer. */
 export function openArchive({ size, read }: ReceivedFile) {
   return openFolder({ size, read: async (...part) => new Uint8Array(await read(...part)) });
 }

@@ -1,4 +1,4 @@
-// Finds the files, folders and pipes to send, and checks all of them before the first one is offered.
+// Finds the files, folders and pipes to send, and checks all of them before the first is offered.
 
 import type { BigIntStats } from 'node:fs';
 import { access, constants, type FileHandle, open, realpath, stat } from 'node:fs/promises';
@@ -14,7 +14,7 @@ import { fileNameOf, filesNamed, type NamedFile, reasonOf } from './named-files.
 export const STANDARD_INPUT = '-';
 const FAILURES_SHOWN = 10;
 
-/** A file, unless it is a folder or a pipe. */
+/** The item is a file, unless `folder` or `isPipe` is set. */
 export interface ItemToSend extends NamedFile {
   readonly folder?: ListedFolder;
   readonly isPipe?: true;
@@ -22,12 +22,12 @@ export interface ItemToSend extends NamedFile {
 
 export interface FileToSend {
   readonly name: string;
-  /** The name on the disk is not UTF-8. */
+  /** True if the name on the disk is not UTF-8. */
   readonly isNameDecoded: boolean;
   readonly size: number;
   readonly original: OriginalFile;
   readonly attributes: Attributes;
-  /** Whether the content is as it was. The file may have been moved or deleted. */
+  /** Resolves to true if the content is unchanged, even if the file has been moved or deleted. */
   isUnchanged(): Promise<boolean>;
   /** Resolves to undefined if the file has changed. */
   read(offset: number, length: number): Promise<Bytes | undefined>;
@@ -40,7 +40,10 @@ interface FindOptions {
   readonly signal?: AbortSignal;
 }
 
-/** Finds what these paths name. Rejects with SEND_UNREADABLE, which lists why files cannot be sent. */
+/**
+ * Finds the files, folders and pipes that these paths name. Rejects with SEND_UNREADABLE, which lists why files cannot
+ * be sent.
+ */
 export async function findFilesToSend(
   paths: readonly string[],
   { typedBytes, isInputDirectory, signal }: FindOptions = {},
@@ -55,8 +58,8 @@ export async function findFilesToSend(
       continue;
     }
     const files = await filesNamed(path, typedBytes);
-    // A shell pattern such as *.txt gives one equal path for each of the files. With fewer paths it is unclear which
-    // file is meant.
+    // A shell pattern such as *.txt yields one identical path for each file whose name decodes to that path. With fewer
+    // paths than files, it is unclear which file is meant.
     if (files.length > count) {
       failures.push(
         `${path}: ${files.length} files have names that look like this, because they are not valid UTF-8. Rename the one to send.`,
@@ -82,10 +85,10 @@ export async function findFilesToSend(
   throw new AgentError('SEND_UNREADABLE', shown.join(' '));
 }
 
-/** Rejects with SEND_UNREADABLE. A pipe is not opened yet: closing it again would end its writer. */
+/** Rejects with SEND_UNREADABLE. A pipe is not opened yet, because closing the pipe again would end its writer. */
 async function itemToSend(file: NamedFile, signal?: AbortSignal): Promise<ItemToSend> {
   if (file.path === STANDARD_INPUT) return { ...file, isPipe: true };
-  // Opening it fails later with the reason.
+  // A failed `stat` is ignored, because opening the file below fails with the reason.
   const stats = await stat(file.location).catch(() => undefined);
   if (stats?.isDirectory()) return { ...file, folder: await listFolder(file, signal) };
   if (stats?.isFIFO()) {
@@ -98,16 +101,17 @@ async function itemToSend(file: NamedFile, signal?: AbortSignal): Promise<ItemTo
   return file;
 }
 
-/** Rejects with SEND_UNREADABLE. */
+/** Rejects with SEND_UNREADABLE if the file cannot be sent. */
 export async function openFileToSend({ path, location }: NamedFile): Promise<FileToSend> {
   let handle: FileHandle | undefined;
   try {
-    // O_NONBLOCK: opening a named pipe would otherwise wait for a writer.
+    // Without O_NONBLOCK, opening a named pipe would wait for a writer.
     handle = await open(location, constants.O_RDONLY | constants.O_NONBLOCK);
     const stats = await handle.stat({ bigint: true });
     const problem = problemOf(stats);
     if (problem !== undefined) throw new AgentError('SEND_UNREADABLE', `${path} ${problem}.`);
-    // A deleted file behind /dev/fd has no path. The agent then cannot read it, and gets its slices.
+    // A deleted file behind /dev/fd has no path. The agent then cannot read the file itself, and gets the slices from
+    // the command.
     const absolute = await realpath(location, 'buffer').catch(() => Buffer.alloc(0));
     return fileOf(location, absolute, handle, stats);
   } catch (error) {

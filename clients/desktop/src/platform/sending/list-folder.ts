@@ -1,4 +1,4 @@
-// Lists what a folder to send contains. Nothing outside the folder is sent, whatever links it has.
+// Lists the contents of a folder to send. Nothing outside the folder is sent, whatever symbolic links the folder has.
 
 import { accessSync, constants, lstatSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { setImmediate } from 'node:timers/promises';
@@ -14,12 +14,15 @@ import {
 } from '../originals/original.ts';
 import { fileNameOf, type NamedFile, reasonOf } from './named-files.ts';
 
-/** The calls are synchronous, which is five times as fast. Ctrl-C is noticed after this many entries. */
+/**
+ * The listing uses synchronous calls, which are five times as fast, and yields after this many entries so that Ctrl-C
+ * is noticed.
+ */
 const ENTRIES_PER_TURN = 1000;
 const OWNER_EXECUTES = 0o100n;
 
 export interface Skipped {
-  /** Relative to the folder. */
+  /** The path is relative to the folder. */
   readonly path: string;
   readonly reason: string;
 }
@@ -30,7 +33,7 @@ export interface ListedFolder {
   readonly skipped: readonly Skipped[];
 }
 
-/** The order depends only on the names. Rejects with SEND_UNREADABLE. */
+/** The order of the members depends only on their names. Rejects with SEND_UNREADABLE. */
 export async function listFolder(named: NamedFile, signal?: AbortSignal): Promise<ListedFolder> {
   const members: OriginalMember[] = [];
   const skipped: Skipped[] = [];
@@ -63,7 +66,7 @@ export async function listFolder(named: NamedFile, signal?: AbortSignal): Promis
   }
 }
 
-/** The last name first. */
+/** Returns the names in descending order, because the caller pops names from the end. */
 function namesIn(folder: Buffer): Buffer[] {
   return readdirSync(folder, { encoding: 'buffer' }).sort(Buffer.compare).reverse();
 }
@@ -72,7 +75,7 @@ function realPath(path: string | Buffer): Buffer {
   return realpathSync.native(path, { encoding: 'buffer' });
 }
 
-/** The entry, or the reason why it is skipped. */
+/** Returns the folder's entry at `path`, or the reason why the entry is skipped. */
 function memberAt(root: Buffer, path: Buffer): OriginalMember | string {
   const location = pathBelow(root, path);
   let stats = lstatSync(location, { bigint: true });
@@ -101,7 +104,7 @@ function targetOf(link: Buffer): Buffer | undefined {
 
 const SKIPPED_SHOWN_MAX = 10;
 
-/** What was left out of the folder with this path. */
+/** Returns the messages that list the skipped entries of the folder at this path. */
 export function skippedMessages(folder: string, skipped: readonly Skipped[]): readonly string[] {
   const shown = skipped
     .slice(0, SKIPPED_SHOWN_MAX)

@@ -1,5 +1,6 @@
-// Finds the files for a path on the command line. Node decodes arguments as UTF-8 and replaces invalid bytes with U+FFFD.
-// Linux shows the bytes in /proc. If they are lost, as behind npx, the names in the directory are decoded in the same way.
+// Finds the files for a path on the command line. Node decodes arguments as UTF-8 and replaces invalid bytes with
+// U+FFFD. Linux shows the original bytes in /proc. If those bytes are lost, as behind npx, the names in the directory
+// are decoded in the same way and compared.
 
 import { isUtf8 } from 'node:buffer';
 import { readdir, stat } from 'node:fs/promises';
@@ -10,13 +11,13 @@ const REPLACEMENT = '\ufffd';
 const SLASH = '/';
 
 export interface NamedFile {
-  /** The path that the person typed. */
+  /** This is the path as the person typed it. */
   readonly path: string;
-  /** The path for the file system. */
+  /** This is the path to pass to the file system. */
   readonly location: string | Buffer;
 }
 
-/** All files that the path may mean. There can be several if their names differ only in invalid bytes. */
+/** Returns all files that the path may mean. Several files can match if their names differ only in invalid bytes. */
 export async function filesNamed(
   path: string,
   typedBytes?: (argument: string) => readonly Buffer[],
@@ -53,12 +54,12 @@ async function namesLike(text: string, folder: Buffer): Promise<readonly Buffer[
   return names.filter((name) => name.toString() === text);
 }
 
-/** The last part of a path. A name that is not valid UTF-8 is decoded as Windows-1252, which old Western systems used. */
+/** Returns the last part of a path. A name that is not valid UTF-8 is decoded as Windows-1252, which old Western systems used. */
 export function fileNameOf(location: string | Buffer): string {
   return decodeFileName(lastName(Buffer.from(location)));
 }
 
-/** Why a file could not be opened, to follow its name. */
+/** Returns why a file could not be opened, as words that follow the file's name in a sentence. */
 export function reasonOf(error: unknown): string {
   const code = error instanceof Error && 'code' in error ? String(error.code) : 'unreadable';
   if (code === 'ENOENT') return 'does not exist';

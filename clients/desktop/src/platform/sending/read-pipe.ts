@@ -5,13 +5,13 @@ import { Socket } from 'node:net';
 import type { Bytes } from '@rockpool/protocol';
 import { waitForSignals } from './end-of-input.ts';
 
-/** Reads through a socket: a read of a file would block a thread, and with it the end of the process. */
+/** Opens the pipe as a socket, because a file read would block a thread, and so keep the process from exiting. */
 export function openPipe(location: string | Buffer): Socket {
   const fd = openSync(location, constants.O_RDONLY | constants.O_NONBLOCK);
   return new Socket({ fd, readable: true, writable: false });
 }
 
-/** The returned function reads the next bytes. It returns fewer than `length` only at the end. */
+/** Returns a function that reads the next bytes. That function returns fewer than `length` bytes only at the end of the input. */
 export function slicesOf(
   input: AsyncIterable<Uint8Array>,
   { isPipe = true } = {},

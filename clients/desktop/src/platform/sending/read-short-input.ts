@@ -1,7 +1,9 @@
+// Reads a short input, such as a message's text, from standard input.
+
 import { AgentError } from '../agent-errors.ts';
 import { waitForSignals } from './end-of-input.ts';
 
-/** Reads a text from standard input. Rejects when `signal` aborts, because the input may never end. */
+/** Reads the whole input, up to `bytesMax` bytes. Rejects when `signal` aborts, because the input may never end. */
 export async function readShortInput(
   input: AsyncIterable<Uint8Array>,
   bytesMax: number,

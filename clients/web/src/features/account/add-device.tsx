@@ -1,3 +1,5 @@
+// The steps with which a signed-in device adds a new device to the account.
+
 import type { ActionError } from '@rockpool/client-core';
 import { useId, useState } from 'react';
 import { isAtPhoneAddress } from '../../platform/address-kind.ts';
@@ -30,7 +32,7 @@ export function AddDevice(props: Props) {
   const { rockpool } = useServices();
   const { arrival, linking } = useView();
   const { busy, error: failure, run } = useAction();
-  // Do not report a cancellation to the person who cancelled.
+  // A cancellation is not reported as an error to the person who cancelled.
   const error = failure?.code === 'LINK_CANCELLED' ? undefined : failure;
   const [code, setCode] = useState('');
   const [added, setAdded] = useState(false);
@@ -102,7 +104,10 @@ function Waiting(props: { readonly words: string; readonly onCancel?: () => void
   );
 }
 
-/** A paired device has no passkey, and an agent never will. So the offer is made here, where the passkey probably is. */
+/**
+ * Reports success, and offers to create a paper key. The offer is made on this device, which probably has the passkey;
+ * a newly paired device has none, and an agent never will.
+ */
 function Added({ onEnd, onCreatePaperKey }: Props) {
   const { me } = useView();
   const wordsId = useId();
@@ -172,7 +177,7 @@ function CodeForm(props: {
           spellCheck={false}
           onChange={({ target }) => {
             const caret = caretInCode(target.value, target.selectionStart ?? target.value.length);
-            // Format the value during the event; otherwise React moves the cursor to the end.
+            // The value is formatted during the event, because otherwise React moves the cursor to the end.
             target.value = groupCode(target.value);
             target.setSelectionRange(caret, caret);
             setIncomplete(false);

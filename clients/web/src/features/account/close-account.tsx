@@ -1,3 +1,5 @@
+// The dialog step in which a person closes their account.
+
 import { unsentIn } from '@rockpool/client-core';
 import { useState } from 'react';
 import { logged } from '../../platform/log.ts';

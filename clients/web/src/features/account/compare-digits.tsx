@@ -1,3 +1,5 @@
+// The step of pairing in which the person compares the digits that both devices show.
+
 import type { LinkingView, NewDeviceView } from '@rockpool/client-core';
 import { Check, X } from 'lucide-react';
 import { useEffect, useState } from 'react';
@@ -10,10 +12,10 @@ import { Step } from '../../ui/step.tsx';
 import { digitsForScreenReader, groupDigits } from './pairing-code.ts';
 import { t } from './texts.ts';
 
-/** Time before the digits can be confirmed, so that the person looks at the other screen first. */
+/** The digits cannot be confirmed for this long, so that the person looks at the other screen first. */
 const COMPARE_MIN_MS = 3_000;
 
-/** Asks the person to compare the digits on both screens. This is the step that prevents attacks. */
+/** Asks the person to compare the digits on both screens. The comparison is what protects pairing against attacks. */
 export function CompareDigits(props: {
   readonly linking: Extract<LinkingView, { readonly step: 'comparing' }>;
   readonly onAnswer: (isSame: boolean) => void;
@@ -70,7 +72,7 @@ function NewDevice({ device }: { readonly device: NewDeviceView }) {
   );
 }
 
-/** Matches the address of a device on the node's own machine: loopback, for IPv6 only its first half. */
+/** Matches the loopback address of a device on the node's own machine. An IPv6 address may be given as only its /64 prefix. */
 const LOOPBACK = /^(127\.|::1$|0:0:0:0::\/64$)/;
 
 /** Neither button has the focus, and the one that confirms is disabled at first, so that neither Enter nor a second click on the previous screen's button can confirm. */
@@ -96,7 +98,6 @@ function Answers({ onAnswer }: { readonly onAnswer: (isSame: boolean) => void })
   );
 }
 
-/** The remaining time, and a button to cancel. */
 export function PairingFooter(props: { readonly expiryMs: number; readonly onCancel: () => void }) {
   return (
     <div className="link-foot">

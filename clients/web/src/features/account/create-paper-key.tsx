@@ -1,3 +1,5 @@
+// The dialog steps that create, show and print a paper key.
+
 import type { ActionResult } from '@rockpool/client-core';
 import { Check, Copy, Printer } from 'lucide-react';
 import { type RefObject, useState } from 'react';
@@ -17,11 +19,14 @@ import { useAccountChange } from './use-account-change.tsx';
 import './paper-key.css';
 
 interface Props {
-  /** The account has a paper key, which the new one replaces. */
+  /** True if the account already has a paper key, which the new one replaces. */
   readonly isReplacing?: boolean;
-  /** Comes before the explanation. */
+  /** A text that is shown before the explanation. */
   readonly lead?: string;
-  /** Outlives this screen, so that somebody who goes back and returns gets the code that they have written down. */
+  /**
+   * Keeps the code after this screen is unmounted, so that somebody who goes back and returns sees the code that they
+   * have written down.
+   */
   readonly shown?: RefObject<string | undefined>;
   /** Runs instead of `addPaperKey`. */
   readonly add?: (code: string, former?: string) => Promise<ActionResult>;
@@ -62,7 +67,7 @@ function ShownPaperKey(props: Props & { readonly code: string }) {
   const { rockpool } = useServices();
   const { code, add = rockpool.addPaperKey, onAdded } = props;
   const { busy, change, outcome } = useAccountChange();
-  // Keep the initial value, because the view already has the new key while the passkey prompt is still open.
+  // The initial value is kept, because the view already has the new paper key while the passkey prompt is still open.
   const [isReplacing] = useState(props.isReplacing);
   const [copied, setCopied] = useState<boolean>();
   const confirm = () => change((former) => add(code, former), onAdded);
@@ -91,7 +96,7 @@ function ShownPaperKey(props: Props & { readonly code: string }) {
           {t('paper.confirm')}
         </Button>
       </div>
-      {/* Above the buttons, it would push them off a small screen. */}
+      {/* The QR code comes last, because above the buttons it would push them off a small screen. */}
       <QrCode text={code} label={t('paper.qrCode')} />
       {createPortal(<PaperSheet code={code} />, document.body)}
     </Step>
@@ -105,7 +110,7 @@ function PaperCode({ code }: { readonly code: string }) {
   );
 }
 
-/** The only thing that is printed. */
+/** The sheet with the paper key, which is the only part of the page that is printed. */
 function PaperSheet({ code }: { readonly code: string }) {
   return (
     <section className="paper-sheet" aria-hidden="true">

@@ -1,3 +1,5 @@
+// The dialog in which a person manages the account's devices, passkeys and paper key.
+
 import type { OwnDeviceView } from '@rockpool/client-core';
 import { FULL_NAME_BYTES_MAX } from '@rockpool/protocol';
 import { Check, Copy, Pencil, Plus } from 'lucide-react';
@@ -45,12 +47,12 @@ export type DevicesStep =
   | 'lock'
   | { readonly removing: OwnDeviceView };
 
-/** The others need a passkey, or the browser's storage. */
+/** The steps that the desktop app's window can show. The other steps need a passkey or the browser's storage. */
 const STEPS_IN_WINDOW: readonly DevicesStep[] = ['list', 'naming', 'signingOut', 'archive'];
 
 /** Lists the account's devices and passkeys, and adds and removes them. */
 export function DevicesDialog(props: {
-  /** The dialog begins with this step, or else with the list. */
+  /** The step with which the dialog opens. The default is the list. */
   readonly first?: DevicesStep;
   readonly onClose: () => void;
 }) {
@@ -59,7 +61,7 @@ export function DevicesDialog(props: {
   const [step, setStep] = useState<DevicesStep>(props.first ?? 'list');
   const showList = () => setStep('list');
   const leave = () => {
-    // Once both sides have confirmed, the device is being added; before that, closing cancels.
+    // Closing the dialog cancels the pairing, unless both sides have confirmed and the device is already being added.
     if (linking !== undefined && linking.step !== 'adding') rockpool.cancelLinking();
     if (arrival.kind === 'newDevice' || arrival.kind === 'account') rockpool.dismissArrival();
   };

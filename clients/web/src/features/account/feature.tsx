@@ -1,4 +1,4 @@
-// The person's account and devices. What comes before signing in is in `welcome/` and `lock/`.
+// The feature for the person's account and devices. The screens before signing in are in `welcome/` and `lock/`.
 
 import type { ClientView } from '@rockpool/client-core';
 import { KeyRound } from 'lucide-react';
@@ -57,7 +57,7 @@ export const account: Feature = {
   pageParts: [DevicesFromLink],
 };
 
-/** Begins with the removal of the device that the address names, or else with the list. */
+/** Opens the devices dialog at the removal of the device that the URL names, or else at the list. */
 function DevicesAtAddress({ id, onClose }: DialogProps) {
   const device = listedDevices(useView().me).find(({ deviceId }) => deviceId === id);
   const ofOther: DevicesStep =
@@ -117,7 +117,7 @@ function AccountBars() {
           dialog={(onClose) => <FinishRemovalDialog me={me} onClose={onClose} />}
         />
       )}
-      {/* Browsers store data per origin, so the page at the new address counts as a new device. */}
+      {/* Browsers store data per origin, so the page at the servers' new address counts as a new device. */}
       {server.movedTo !== undefined && (
         <Bar
           topic="servers"
@@ -176,7 +176,7 @@ function Bar(props: {
   );
 }
 
-/** Shown on the person's other devices after somebody has used the paper key, until it is dismissed. */
+/** A warning on the person's other devices that somebody has used the paper key. The warning stays until it is dismissed. */
 function PaperKeyUsedBar({ usedMs }: { readonly usedMs: number }) {
   const { rockpool } = useServices();
   const seenMs = useSeenMs();

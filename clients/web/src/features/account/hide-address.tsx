@@ -1,3 +1,5 @@
+// The switch that hides this device's IP address from other devices.
+
 import { fromEngine } from '../../platform/language/language.ts';
 import { useServices, useView } from '../../platform/services.ts';
 import { Caution } from '../../ui/caution.tsx';
@@ -6,7 +8,7 @@ import { Switch } from '../../ui/switch.tsx';
 import { useAction } from '../../ui/use-action.ts';
 import { t } from './texts.ts';
 
-/** The setting that hides this device's address: others then reach it through a relay only. */
+/** While the address is hidden, other devices reach this device only through a relay. */
 export function HideAddress() {
   const { rockpool } = useServices();
   const { me } = useView();

@@ -1,4 +1,5 @@
-// Asks about devices that may be lost, and for a second key with which to remove one.
+// The banners that ask about devices that may be lost, and that suggest a second passkey or a paper key with which to
+// remove a lost device.
 
 import type { Me, OwnDeviceView } from '@rockpool/client-core';
 import { X } from 'lucide-react';
@@ -22,7 +23,7 @@ const t = texts('account-bars', english);
 
 export function LostDeviceBanners() {
   const { me } = useView();
-  // Passkeys do not work at the address for phones, so nothing that the notes offer would.
+  // Passkeys do not work at the address for phones, so none of the banners' actions would work there.
   if (me === undefined || me.temporaryUntilMs !== undefined || isAtPhoneAddress()) return null;
   return (
     <>
@@ -32,13 +33,16 @@ export function LostDeviceBanners() {
   );
 }
 
-/** The state holds the answers too, so that a note also goes away in a browser that cannot store them. */
+/**
+ * Remembers the answers to the banners. The answers are also kept in React state, so that a banner disappears even in a
+ * browser that cannot store them.
+ */
 function useAnswers() {
   const [given, setGiven] = useState<ReadonlyMap<string, string>>(new Map());
   return {
     getItem: (key: string) => given.get(key) ?? pageStorage().getItem(key),
     give(rows: readonly (readonly [string, string])[]) {
-      // The focused button disappears.
+      // The focused button disappears with the banner, so the focus moves to the list of pools.
       document.querySelector<HTMLElement>('.pool-rail-item')?.focus();
       for (const [key, value] of rows) keepIfPossible(key, value);
       setGiven(new Map([...given, ...rows]));
@@ -87,7 +91,10 @@ function LostQuestion({ me }: { readonly me: Me }) {
   );
 }
 
-/** Each further device brings the offer back, because each is one more to lose. */
+/**
+ * Suggests a second passkey or a paper key. A declined offer returns after each added device, because every device can
+ * be lost.
+ */
 function SecondWayOffer({ me }: { readonly me: Me }) {
   const answers = useAnswers();
   const key = 'rockpool-second-way-declined';
@@ -117,7 +124,10 @@ function SecondWayOffer({ me }: { readonly me: Me }) {
   );
 }
 
-/** The line below a silent device in a list. `offersRemoval` is for lists that have no such button of their own. */
+/**
+ * Shows a warning below a device that has long been silent. `offersRemoval` adds a button, for lists that have no
+ * remove button of their own.
+ */
 export function SilenceMark(props: {
   readonly device: OwnDeviceView;
   readonly offersRemoval?: boolean;

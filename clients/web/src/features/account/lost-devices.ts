@@ -1,18 +1,24 @@
-// Which devices of the account may be lost, and whether the person could remove one.
+// Finds out which devices of the account may be lost, and whether the person could remove a lost device.
 
 import type { Me, OwnDeviceView } from '@rockpool/client-core';
 import type { PageStorage } from '../../platform/adapters/borrowed-computer.ts';
 
 const DAY_MS = 24 * 3600 * 1000;
 const SILENT_AFTER_MS = 90 * DAY_MS;
-/** After a pause of its own, a device has heard of nobody. The others get this long to show up. */
+/**
+ * After this device has itself been offline for long, all other devices seem silent. They get this long to connect
+ * before the person is asked.
+ */
 const SHOW_UP_MS = 7 * DAY_MS;
-/** A silent device that the person still has is not asked about for this long. */
+/** If the person says that they still have a silent device, the question is not repeated for this long. */
 const KEPT_MS = 365 * DAY_MS;
-/** A phone asks for this long which one it replaces. */
+/** For this long after it was added, a new phone asks whether it replaces the previous phone. */
 const NEW_PHONE_MS = 30 * DAY_MS;
 
-/** The keys under which this browser remembers answers. Devices do not share them, or a thief could answer for the person. */
+/**
+ * The storage keys under which this browser remembers the person's answers. Answers are not synced between devices,
+ * because a thief could then answer for the person.
+ */
 const askAfterKey = ({ deviceId }: OwnDeviceView) => `rockpool-silent-${deviceId}`;
 const keptKey = ({ deviceId }: OwnDeviceView) => `rockpool-kept-${deviceId}`;
 
@@ -22,24 +28,27 @@ type Rows = readonly (readonly [key: string, value: string])[];
 export interface LostQuestion {
   readonly reason: 'replaced' | 'silent';
   readonly devices: readonly [OwnDeviceView, ...OwnDeviceView[]];
-  /** What to remember if the person still has them. */
+  /** The rows to store if the person answers that they still have the devices. */
   readonly kept: Rows;
 }
 
-/** A paper key is on no device, so an account that has only that one loses nothing with a device. */
+/**
+ * Returns true if a single passkey is the only way into the account. A paper key alone is enough, because it cannot be
+ * lost with a device.
+ */
 export function lacksSecondWay({ passkeys, paperKeyMs }: Me): boolean {
   return passkeys.length === 1 && paperKeyMs === undefined;
 }
 
-/** When a silent device was last heard of. Undefined for all other devices. */
+/** Returns when a silent device was last heard from, or undefined if the device is not silent. */
 export function silentSinceMs(me: Me, device: OwnDeviceView, nowMs: number): number | undefined {
   if (device.online || device.isTemporary) return undefined;
-  // A device that has met no other one knows nothing of the time before it came.
+  // If this device has never seen the other device, the silence counts at most from when this device was added.
   const heardMs = Math.max(device.addedMs, device.lastSeenMs ?? me.devices[0]?.addedMs ?? nowMs);
   return nowMs - heardMs >= SILENT_AFTER_MS ? heardMs : undefined;
 }
 
-/** What to remember of the devices whose silence this browser notices for the first time. */
+/** Returns the rows to store for the devices whose silence this browser notices for the first time. */
 export function newlySilent(me: Me, remembered: Remembered, nowMs: number): Rows {
   return silentDevices(me, remembered, nowMs)
     .filter(({ askAfterMs }) => askAfterMs === undefined)
@@ -54,7 +63,8 @@ export function lostQuestion(
   const keep = (device: OwnDeviceView) => [askAfterKey(device), String(nowMs + KEPT_MS)] as const;
   const former = formerPhone(me, nowMs);
   if (former !== undefined && remembered.getItem(keptKey(former)) === null) {
-    // A phone that is in use today may still be lost later, so only a silent one is left alone for long.
+    // A phone that is in use today may still be lost later, so the next question is postponed only for a phone that is
+    // already silent.
     const silent = silentSinceMs(me, former, nowMs) === undefined ? [] : [keep(former)];
     return { reason: 'replaced', devices: [former], kept: [[keptKey(former), '1'], ...silent] };
   }
@@ -66,18 +76,18 @@ export function lostQuestion(
   );
 }
 
-/** An expired device gets nothing new, and is often this one before it signed in again. */
+/** Expired devices are left out: they receive nothing new, and are often this same device before it signed in again. */
 function silentDevices(me: Me, remembered: Remembered, nowMs: number) {
   return me.devices.flatMap((device) => {
     const sinceMs = silentSinceMs(me, device, nowMs);
     if (sinceMs === undefined) return [];
     const storedMs = Number(remembered.getItem(askAfterKey(device)));
-    // An earlier time belongs to an earlier silence.
+    // A stored time from before the device counted as silent belongs to an earlier period of silence, and is ignored.
     return [{ device, askAfterMs: storedMs > sinceMs + SILENT_AFTER_MS ? storedMs : undefined }];
   });
 }
 
-/** The newest phone before this one. */
+/** Returns the last phone that was added before this device, if this device is a recently added phone. */
 function formerPhone({ devices: [self, ...others] }: Me, nowMs: number): OwnDeviceView | undefined {
   if (self?.kind !== 'phone' || nowMs - self.addedMs > NEW_PHONE_MS) return undefined;
   return others.find((it) => it.kind === 'phone' && !it.isTemporary && it.addedMs < self.addedMs);

@@ -1,3 +1,5 @@
+// The screens of pairing in which this browser is the new device.
+
 import type { LinkingView } from '@rockpool/client-core';
 import { useServices, useView } from '../../platform/services.ts';
 import { Button } from '../../ui/button.tsx';
@@ -8,7 +10,7 @@ import { codeForScreenReader } from './pairing-code.ts';
 import { t } from './texts.ts';
 import './pairing.css';
 
-/** Pairing with this browser as the new device: shows its code until a device of the account adds it. */
+/** Shows this browser's pairing code until a device of the account adds the browser. */
 export function PairThisDevice() {
   const { rockpool } = useServices();
   const { linking } = useView();

@@ -6,12 +6,12 @@ const CODE_LENGTH = 8;
 const CODE_GROUP = 4;
 const DIGIT_GROUP = 3;
 
-/** Formats the input in capitals and groups, without any other characters. */
+/** Returns the input in capitals and in groups, without any character that is not a letter or a digit. */
 export function groupCode(typed: string): string {
   return splitIntoGroups(charactersOf(typed), CODE_GROUP).join('-');
 }
 
-/** The cursor position in the formatted code. */
+/** Returns where the cursor belongs after the typed code has been formatted. */
 export function caretInCode(typed: string, caret: number): number {
   return groupCode(typed.slice(0, caret)).length;
 }

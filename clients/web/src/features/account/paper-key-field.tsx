@@ -1,3 +1,5 @@
+// The form field into which a person types their paper key.
+
 import { useId } from 'react';
 import { t } from './welcome/other-texts.ts';
 import './paper-key-field.css';
@@ -22,7 +24,7 @@ export function PaperKeyField(props: {
         autoComplete="off"
         spellCheck={false}
         onKeyDown={(event) => {
-          // The code is shown in two lines, so Enter in its middle is a line break.
+          // The paper key is printed on two lines, so Enter inserts a line break until the key is complete.
           if (event.key !== 'Enter' || props.typed.replace(/[\s-]/g, '').length < CODE_CHARACTERS)
             return;
           event.preventDefault();

@@ -1,3 +1,5 @@
+// The sections of the devices dialog that list, add and remove passkeys and the paper key.
+
 import type { Me, NewPasskey, PasskeyView } from '@rockpool/client-core';
 import { toHex } from '@rockpool/protocol';
 import { KeyRound, ScrollText } from 'lucide-react';
@@ -12,7 +14,7 @@ import { forgetPasskeys, mayLockOtherBrowser } from './forget-passkeys.ts';
 import { t } from './texts.ts';
 import { type AccountChanges, useAccountChange } from './use-account-change.tsx';
 
-/** The passkeys of the account, with which the person can always come back. */
+/** Lists the account's passkeys, with which the person can always sign in again. */
 function Passkeys(props: Pick<AccountChanges, 'busy' | 'run' | 'change'> & { readonly me: Me }) {
   const { me, busy, run, change } = props;
   const { rockpool, lock } = useServices();
@@ -101,7 +103,7 @@ function usesInWords({ devices }: Me, { passkeyId }: PasskeyView): string {
     : t('passkeys.usedBy', { names: withCommas(names) });
 }
 
-/** Lists what brings the person back into the account when all devices are lost. */
+/** Lists the passkeys and the paper key, with which the person can recover the account after losing all devices. */
 export function WaysBack(props: { readonly me: Me; readonly onCreatePaperKey: () => void }) {
   const { me } = props;
   const ways = me.passkeys.length + (me.paperKeyMs === undefined ? 0 : 1);

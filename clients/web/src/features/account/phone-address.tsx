@@ -1,3 +1,5 @@
+// Shows the address at which a phone opens this Rockpool, or what must be set up before a phone can.
+
 import { isAtPhoneAddress, useOriginForPhone } from '../../platform/address-kind.ts';
 import { rich } from '../../platform/language/rich.ts';
 import { useView } from '../../platform/services.ts';
@@ -5,7 +7,6 @@ import { QrCode } from '../../ui/qr-code.tsx';
 import { t } from './texts.ts';
 import './phone-address.css';
 
-/** Tells where a phone opens this Rockpool, or what is needed before one can. */
 export function PhoneAddress() {
   const { phoneOrigin, status } = useView().server;
   const origin = useOriginForPhone();

@@ -1,3 +1,5 @@
+// The dialog step that removes a device that was lost or given away.
+
 import type { Id, OwnDeviceView } from '@rockpool/client-core';
 import { toHex } from '@rockpool/protocol';
 import { useState } from 'react';
@@ -13,7 +15,6 @@ import { listedDevices } from './listed-devices.ts';
 import { t } from './texts.ts';
 import { useAccountChange } from './use-account-change.tsx';
 
-/** Removes a device that was lost or given away. */
 export function RemoveDevice(props: {
   readonly device: OwnDeviceView;
   readonly onEnd: () => void;
@@ -33,7 +34,8 @@ export function RemoveDevice(props: {
   const isPaperKeyKnown = device.isByPaperKey && (me?.paperKeyMs ?? Infinity) < device.addedMs;
   const isLocking = lock !== undefined && toHex(lock.record.credential) === passkey?.passkeyId;
   const [isChosen, setIsChosen] = useState(isShared !== true);
-  // The last passkey can go only once another is there, and a window of the desktop app cannot make one.
+  // The last passkey can be removed only after another has been added, and a window of the desktop app cannot create
+  // passkeys.
   const mayReplace = me?.paperKeyMs !== undefined && askAgent === undefined;
   const mayChoose = passkey !== undefined && !isLocking && (!isOnlyPasskey || mayReplace);
   const [alsoIds, setAlsoIds] = useState<readonly Id[]>([]);
@@ -106,7 +108,7 @@ export function RemoveDevice(props: {
   );
 }
 
-/** A thief may have added devices with the lost one, and further devices with those. */
+/** Offers to also remove the devices that the lost device added, directly or indirectly, because a thief may have added them. */
 function AddedDevices(props: {
   readonly device: OwnDeviceView;
   readonly chosenIds: readonly Id[];

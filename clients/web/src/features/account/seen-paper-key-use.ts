@@ -1,5 +1,5 @@
-// Up to which time the uses of the paper key were the person's own. Only this browser decides that, because a thief's device could
-// write anything that devices share.
+// Remembers up to which time the uses of the paper key were the person's own. The time is not synced, because a thief's
+// device could write anything that devices share.
 
 import type { Me } from '@rockpool/client-core';
 import { useSyncExternalStore } from 'react';
@@ -8,7 +8,7 @@ import { keepIfPossible, pageStorage } from '../../platform/adapters/borrowed-co
 const SEEN_KEY = 'rockpool-paper-key-use-seen';
 
 const listeners = new Set<() => void>();
-/** For browsers that cannot store it. */
+/** This copy in memory serves browsers that cannot store the time. */
 let seenHereMs = 0;
 
 const seenMs = () => Math.max(seenHereMs, Number(pageStorage().getItem(SEEN_KEY) ?? 0));
@@ -28,7 +28,10 @@ export function markSeen(usedMs: number): void {
   for (const listener of listeners) listener();
 }
 
-/** The paper key has just signed here. The warning stays if there is any other use that the person has not seen. */
+/**
+ * Marks the use of the paper key that has just happened on this device as seen. The warning stays if there is any other
+ * use that the person has not seen.
+ */
 export function markOwnUse({ paperKeyUsedMs, paperKeyUsedBeforeMs = 0 }: Me): void {
   if (paperKeyUsedMs !== undefined && paperKeyUsedBeforeMs <= seenMs()) markSeen(paperKeyUsedMs);
 }

@@ -1,3 +1,5 @@
+// The dialog step that signs this device out.
+
 import type { PoolView } from '@rockpool/client-core';
 import { unsentIn } from '@rockpool/client-core';
 import { useEffect, useState } from 'react';
@@ -16,7 +18,10 @@ import { OnlyHereCaution } from '../storage/only-here-caution.tsx';
 import { t } from './texts.ts';
 import { UnsentCaution } from './unsent-caution.tsx';
 
-/** Signs this device out and deletes all that it stores. This also works offline; other devices then drop it later. */
+/**
+ * Signs this device out and deletes all its stored data. Signing out also works offline; the other devices then drop
+ * this device later.
+ */
 export function SignOut({ onCancel }: { readonly onCancel: () => void }) {
   const { rockpool, startAnew } = useServices();
   const { pools: shared, ownPool, server, me } = useView();
@@ -61,7 +66,7 @@ export function SignOut({ onCancel }: { readonly onCancel: () => void }) {
 
 /** Shown after an offline sign-out. The page that clears the browser's own copies could not be loaded from the server. */
 function SignedOutOffline() {
-  // The engine has stopped, so the page behind the dialog is of no use.
+  // The engine has stopped, so the page is reloaded when the dialog closes.
   useEffect(() => () => location.reload(), []);
   return (
     <Step>

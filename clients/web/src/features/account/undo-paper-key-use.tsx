@@ -1,3 +1,5 @@
+// The dialog step for a person whose paper key somebody else has used.
+
 import type { Me, PaperKeyUse } from '@rockpool/client-core';
 import { useEffect, useState } from 'react';
 import { useServices, useView } from '../../platform/services.ts';
@@ -21,7 +23,7 @@ export function UndoPaperKeyUse(props: {
   readonly afterMs: number;
   readonly onCancel: () => void;
   readonly onUndone: () => void;
-  /** Called instead, if the account has got a new paper key in the same step. */
+  /** Called instead of `onUndone` if the account got a new paper key in the same step. */
   readonly onReplaced: () => void;
 }) {
   const { afterMs } = props;

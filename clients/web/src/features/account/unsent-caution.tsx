@@ -1,3 +1,5 @@
+// The warning about messages and files that have not been delivered yet.
+
 import { type PoolView, unsentIn } from '@rockpool/client-core';
 import { Caution } from '../../ui/caution.tsx';
 import { nameInSentence } from '../../ui/device-words.ts';

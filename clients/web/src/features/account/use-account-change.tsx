@@ -1,3 +1,5 @@
+// A hook that runs changes to the account and has a passkey or the paper key confirm them.
+
 import type { ActionError, ActionResult } from '@rockpool/client-core';
 import { useState } from 'react';
 import { useServices, useView } from '../../platform/services.ts';
@@ -18,8 +20,9 @@ interface Change {
 const NO_PASSKEY: readonly ActionError['code'][] = ['PASSKEY_CANCELLED', 'PASSKEY_UNAVAILABLE'];
 
 /**
- * `change` runs a change of the account, which a passkey confirms. It asks for the paper key if no passkey can confirm, and offers
- * the paper key after a failed prompt. `run` is for actions that only a passkey can confirm. `outcome` shows the question or failure.
+ * `change` runs a change to the account that a passkey confirms. It asks for the paper key if no passkey can confirm,
+ * and offers the paper key after a failed prompt. `run` is for actions that only a passkey can confirm. `outcome`
+ * renders the request for the paper key, or the failure.
  */
 export function useAccountChange() {
   const { me } = useView();

@@ -1,3 +1,5 @@
+// The dialogs with which an administrator labels, deletes, promotes and invites accounts.
+
 import { ACCOUNT_LABEL_BYTES_MAX } from '@rockpool/protocol/limits';
 import { type FormEvent, useState } from 'react';
 import { useServices } from '../../platform/services.ts';
@@ -14,7 +16,7 @@ import { t } from './texts.ts';
 interface AccountProps {
   readonly id: string;
   readonly label: string | undefined;
-  /** The label, or else the name that this device knows. */
+  /** The account's label, or else the name under which this device knows the account. */
   readonly name: string | undefined;
   readonly onClose: () => void;
 }
@@ -107,7 +109,7 @@ export function PromoteDialog(props: AccountProps & { readonly onPromoted: () =>
   );
 }
 
-/** Makes a link for one new account, which needs no pool. */
+/** Creates a link with which one person can register an account without being invited to a pool. */
 export function InviteButton() {
   const { rockpool } = useServices();
   const { busy, error, run } = useAction();

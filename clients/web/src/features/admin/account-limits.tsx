@@ -1,3 +1,5 @@
+// The administrator's form for who may register, and for the limits on an account's devices and pools.
+
 import { type Overview, USER_DEVICES_MAX, USER_POOLS_MAX } from '@rockpool/protocol';
 import { type FormEvent, useState } from 'react';
 import { useServices } from '../../platform/services.ts';

@@ -1,3 +1,5 @@
+// The administrator's searchable list of accounts, with the actions on each account.
+
 import type { AccountPage } from '@rockpool/protocol';
 import { useEffect, useMemo, useRef, useState } from 'react';
 import { fromEngine } from '../../platform/language/language.ts';
@@ -14,7 +16,10 @@ import { useCurrent } from './use-current.ts';
 const ID_BEGINNING = /^[0-9a-f]{0,16}$/;
 const LABELS_SHOWN_MAX = 20;
 
-/** What this person calls each account or, without a label, the name that it has in one of their pools. */
+/**
+ * Returns a name for each known account id: this person's label or, without a label, the account's name in one of this
+ * person's pools.
+ */
 function useNames(): Readonly<Record<string, string>> {
   const { rockpool } = useServices();
   const { me, pools } = useView();
@@ -29,7 +34,7 @@ function useNames(): Readonly<Record<string, string>> {
 export function AccountList() {
   const names = useNames();
   const [typed, setTyped] = useState('');
-  /** The first id of each page after the first, up to the one that is shown. */
+  /** The first account id of every page from the second to the current page. */
   const [starts, setStarts] = useState<readonly string[]>([]);
   const heading = useRef<HTMLHeadingElement>(null);
   const id = typed.trim().toLowerCase();
@@ -133,7 +138,7 @@ function AccountRow(props: {
   const [dialog, setDialog] = useState<'label' | 'delete' | 'promote'>();
   const forDialog = { id, label, name: props.name, onClose: () => setDialog(undefined) };
   const op = state === 'suspended' ? 'resume' : 'suspend';
-  // The button is not disabled meanwhile, because it would lose the focus.
+  // The button stays enabled during the request, because a disabled button would lose the focus.
   const change = async () => {
     if (busy) return;
     await run(() => rockpool.administer({ op, account: id }));

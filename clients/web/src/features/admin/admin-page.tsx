@@ -1,3 +1,5 @@
+// The administrator's page, which shows the state of the nodes, the servers' settings and the accounts.
+
 import type { Overview } from '@rockpool/protocol';
 import { useState } from 'react';
 import { fromNode } from '../../platform/language/language.ts';

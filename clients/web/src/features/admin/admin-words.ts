@@ -1,4 +1,4 @@
-// The overview in words, for the page and for the report that people pass on.
+// Puts the cluster's overview into words, for the administrator's page and for the report that can be copied from it.
 
 import type { Overview } from '@rockpool/protocol';
 import { fromNode } from '../../platform/language/language.ts';
@@ -16,7 +16,10 @@ export const NODE_TONES = {
   silent: 'bad',
 } as const satisfies Record<NodeLine['state'], string>;
 
-/** An English text in a right-to-left page begins with U+2066. */
+/**
+ * Capitalises the words and adds a full stop. The pattern skips U+2066, with which an English text begins in a
+ * right-to-left page.
+ */
 export function sentence(words: string): string {
   return `${words.replace(/^\u2066?./u, (start) => start.toUpperCase())}.`;
 }

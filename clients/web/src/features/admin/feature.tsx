@@ -1,4 +1,4 @@
-// The page of those who administer the servers.
+// The feature that gives the servers' administrators their page.
 
 import { Server } from 'lucide-react';
 import english from '../../../messages/en/admin-dialog.json' with { type: 'json' };

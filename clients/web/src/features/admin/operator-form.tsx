@@ -1,3 +1,5 @@
+// The administrator's form for the operator's contact and privacy notice.
+
 import { type Overview, toCleanLine, toCleanLines } from '@rockpool/protocol';
 import { OPERATOR_CONTACT_BYTES_MAX, PRIVACY_NOTICE_BYTES_MAX } from '@rockpool/protocol/limits';
 import { type FormEvent, useId, useState } from 'react';

@@ -1,3 +1,5 @@
+// A hook that polls the nodes for the administrator's page.
+
 import type { ActionError, AdminAnswer } from '@rockpool/client-core';
 import type { AdminRequest } from '@rockpool/protocol';
 import { useEffect, useRef, useState } from 'react';
@@ -5,7 +7,7 @@ import { useServices } from '../../platform/services.ts';
 
 const ASK_EVERY_MS = 2_000;
 
-/** Keeps the answer to a request current while the tab is visible. After a failure the last answer stays. */
+/** Repeats a request while the tab is visible, and returns the latest answer. After a failure, the previous answer is kept. */
 export function useCurrent(request: AdminRequest) {
   const { rockpool } = useServices();
   const [state, setState] = useState<AdminAnswer & { readonly error?: ActionError }>({});

@@ -1,4 +1,4 @@
-// Devices that keep a pool available while its members are away.
+// The feature for always-on devices, which keep a pool available while its members are offline.
 
 import type { PoolView } from '@rockpool/client-core';
 import { useServices, useView } from '../../platform/services.ts';
@@ -12,7 +12,7 @@ import { useAction } from '../../ui/use-action.ts';
 import { alwaysOnInWords, serverAnchorInWords, useServerAnchor } from './keepers.ts';
 import { t } from './texts.ts';
 
-/** Tells who keeps the pool available, and lets a person with an always-on device decide about their own. */
+/** Shows whose always-on devices serve the pool, and lets a person choose whether their own always-on device does. */
 function AlwaysOn({ pool }: { readonly pool: PoolView }) {
   const { rockpool } = useServices();
   const { me, ownPool } = useView();

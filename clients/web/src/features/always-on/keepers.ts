@@ -1,4 +1,4 @@
-// Who keeps a pool available, and whether the server offers to.
+// Describes whose always-on devices keep a pool available, and finds out whether the server offers an always-on device.
 
 import type { MemberView } from '@rockpool/client-core';
 import { useEffect, useState } from 'react';
@@ -6,7 +6,7 @@ import { useServices } from '../../platform/services.ts';
 import { listInWords } from '../../ui/words.ts';
 import { t } from './texts.ts';
 
-/** Whose always-on devices are online in a pool, and what that means. Undefined if there is none. */
+/** Returns a text that says whose always-on devices are online in a pool and what that means, or undefined if none is online. */
 export function alwaysOnInWords(
   members: readonly Pick<MemberView, 'name' | 'isMe' | 'devices'>[],
 ): string | undefined {
@@ -29,7 +29,7 @@ export function serverAnchorInWords(): string {
   return t('serverAnchor');
 }
 
-/** Whether the server's always-on device offers to join pools. Asks only while `isWanted`. */
+/** Returns whether the server's always-on device offers to join pools. The server is asked only while `isWanted` is true. */
 export function useServerAnchor(isWanted = true): boolean {
   const { rockpool } = useServices();
   const [isOffered, setIsOffered] = useState(false);

@@ -1,4 +1,5 @@
-// [APP-32] The page that `/#app=…` opens. The request stays in the address, so it outlasts signing in, unlocking and a reload.
+// [APP-32] The page on which a person approves an app's request, opened by `/#app=…`. The request stays in the URL, so
+// it survives signing in, unlocking and a reload.
 
 import type { PoolView } from '@rockpool/client-core';
 import { type AppRequest, appAnswerAddress, decodeAppRequest } from '@rockpool/protocol/app';
@@ -22,7 +23,8 @@ export function Approval({ signIn }: { readonly signIn: ReactNode }) {
   const [fragment] = useState(() => location.hash.slice(1));
   const [signsIn, setSignsIn] = useState(false);
   const request = decodeAppRequest(fragment);
-  // Nodes forbid frames with a header, which a proxy may have dropped.
+  // The page refuses to run in a frame. Nodes forbid framing with an HTTP header, but a proxy may have dropped that
+  // header.
   if (!request.ok || window.top !== window) {
     return (
       <WelcomeFrame title={t('brokenTitle')}>
@@ -120,7 +122,10 @@ function Refuse({ request, busy }: { readonly request: AppRequest; readonly busy
   );
 }
 
-/** The app chooses when this page comes to the front, which may be between the two taps of a double tap. */
+/**
+ * Returns true once the page has been in front for longer than a double tap. The requesting app controls when this page
+ * appears, and could make the second tap of a double tap approve the request.
+ */
 function useArmed(isShown: boolean): boolean {
   const isSeen = usePageInUse() && isShown;
   const [hasWaited, setWaited] = useState(false);

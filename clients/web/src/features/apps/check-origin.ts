@@ -1,4 +1,5 @@
-// [APP-32] A pass for an origin that is not allowed would open nothing, but would tell that origin the member's name.
+// [APP-32] Checks that the servers allow an app's origin. A pass for any other origin would give no access, but would
+// still reveal the member's name to that origin.
 
 import type { ActionError } from '@rockpool/client-core';
 import { APP_ORIGIN_PATH } from '@rockpool/protocol/app';
@@ -6,7 +7,7 @@ import { browserHttp } from '../../platform/adapters/http.ts';
 import { ownError } from '../../ui/own-error.ts';
 import { t } from './texts.ts';
 
-/** Undefined if the servers allow the origin. */
+/** Returns undefined if the servers allow the origin, and otherwise the error to show. */
 export async function checkOrigin(origin: string): Promise<ActionError | undefined> {
   const answer = await browserHttp.send({
     path: `${APP_ORIGIN_PATH}?${new URLSearchParams({ origin })}`,

@@ -1,4 +1,5 @@
-// The passes that this device has given to other apps. The page shows `approval.tsx` in place of the panes.
+// The feature that lists the passes that this device has given to other apps. The approval of a new pass is in
+// `approval.tsx`, which the page shows in place of the panes.
 
 import { Blocks } from 'lucide-react';
 import english from '../../../messages/en/apps-row.json' with { type: 'json' };

@@ -1,3 +1,5 @@
+// The dialog that lists the passes given to other apps, and ends them.
+
 import type { AppPassView } from '@rockpool/client-core';
 import { useId, useRef, useState } from 'react';
 import { useServices, useView } from '../../platform/services.ts';
@@ -16,7 +18,7 @@ export function PassesDialog({ onClose }: { readonly onClose: () => void }) {
   const [hasEnded, setEnded] = useState(false);
   const onEnded = () => {
     setEnded(true);
-    // The button has disappeared.
+    // The focused button has disappeared with its pass, so the focus moves to the status line.
     status.current?.focus();
   };
   return (

@@ -1,3 +1,5 @@
+// The translated texts about other apps and their passes.
+
 import english from '../../../messages/en/apps.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
 

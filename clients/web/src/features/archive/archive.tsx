@@ -1,3 +1,5 @@
+// The dialog step that exports all of a person's data as a ZIP file, and imports such an export.
+
 import type { ActionResult, ArchivedFile, Export } from '@rockpool/client-core';
 import { useEffect, useRef, useState } from 'react';
 import english from '../../../messages/en/archive.json' with { type: 'json' };
@@ -18,7 +20,6 @@ import { WindowArchive } from './window-archive.tsx';
 
 const t = texts('archive', english);
 
-/** Saves everything of this person as a ZIP file, and restores it from one. */
 export function Archive({ onEnd }: { readonly onEnd: () => void }) {
   return (
     <Step>
@@ -150,7 +151,7 @@ function PickButton(props: {
   );
 }
 
-/** The content of the only ZIP file, or the files of a folder. */
+/** Returns the files to import: the contents of a picked ZIP file, or the files of a picked folder. */
 async function archivedFiles(
   files: readonly File[],
 ): Promise<ActionResult<readonly ArchivedFile[]>> {

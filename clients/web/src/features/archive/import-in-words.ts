@@ -1,3 +1,5 @@
+// Puts the report of an import into words.
+
 import type { ImportReport } from '@rockpool/client-core';
 import english from '../../../messages/en/archive.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';

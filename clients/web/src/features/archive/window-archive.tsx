@@ -1,4 +1,4 @@
-// Export and import in a window, where the agent writes and reads a directory.
+// Export and import in a window of the desktop app, where the agent writes and reads a directory.
 
 import type { Chosen } from '@rockpool/client-core/window';
 import { type ReactNode, useState } from 'react';

@@ -1,3 +1,5 @@
+// The line that says if a pool's backup has failed, waits for a key or is uploading.
+
 import type { PoolProps } from '../../shell/feature.ts';
 import { OperatorContact } from '../../ui/operator.tsx';
 import { needsOperator, t } from './texts.ts';

@@ -1,4 +1,4 @@
-// The backup of a pool: what is wrong with it. While it is being read, the header says so.
+// The feature that reports errors of a pool's backup. While the backup is being read, the pool's header says so.
 
 import type { PoolView } from '@rockpool/client-core';
 import { Archive } from 'lucide-react';
@@ -18,7 +18,7 @@ export const backup: Feature = {
 
 function useBackupBanner(pool: PoolView): PoolBanner | undefined {
   const { server } = useView();
-  // The page says elsewhere that no server answers.
+  // Backup errors are hidden while the servers are offline, because the page reports that elsewhere.
   const state = server.status === 'online' ? pool.backup?.error : undefined;
   if (useSettled(state, undefined) !== state || state === undefined) return undefined;
   const content = (

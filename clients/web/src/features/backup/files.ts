@@ -1,4 +1,4 @@
-// What the cards of files, and the questions about last copies, need of the backup.
+// Tells the file cards, and the warnings about deleting last copies, which files the backup has.
 
 import type { FileEntry, Id, PoolView } from '@rockpool/client-core';
 import { useEffect, useSyncExternalStore } from 'react';
@@ -6,8 +6,8 @@ import { useServices } from '../../platform/services.ts';
 import { t } from './texts.ts';
 
 /**
- * For a file on the screen. One that would come by itself from a device is now asked of the backup, which sends no old file unasked.
- * Returns words for a lacking file that is there.
+ * Requests a displayed file from the backup if the file would be downloaded automatically from a device, because old
+ * files come from the backup only on request. Returns a hint if this device lacks the file and the backup has it.
  */
 export function useFileFromBackup(poolId: Id, { id, transfer }: FileEntry): string | undefined {
   const { rockpool } = useServices();
@@ -20,13 +20,16 @@ export function useFileFromBackup(poolId: Id, { id, transfer }: FileEntry): stri
   });
   const isDue = isThere && !transfer.onRequest;
   useEffect(() => {
-    // The card shows a download that fails.
+    // The result is ignored, because the file's card shows a failed download.
     if (isDue) void rockpool.fetchFile(poolId, id);
   }, [isDue, rockpool, poolId, id]);
   return isThere ? t('hasFile') : undefined;
 }
 
-/** Empty if none of their pools has a backup. */
+/**
+ * Returns a sentence that says whether the backup lists all of these files. The result is empty if none of the files'
+ * pools has a backup.
+ */
 export function backupOfCopies(
   copies: readonly { readonly pool: PoolView | undefined; readonly entryId: Id }[],
 ): string {
@@ -35,7 +38,10 @@ export function backupOfCopies(
   return t(areListed ? 'lastCopy.listed' : 'lastCopy.unlisted');
 }
 
-/** The same for all files of these pools. A sleeping pool does not tell which of them are listed. */
+/**
+ * Like `backupOfCopies`, for all files of these pools. A sleeping pool does not report which files its backup lists, so
+ * its files count as unlisted.
+ */
 export function backupOfPools(pools: readonly (PoolView | undefined)[]): string {
   const idsOf = (pool: PoolView | undefined) =>
     pool?.isAsleep ? [''] : (pool?.files.map(({ id }) => id) ?? []);

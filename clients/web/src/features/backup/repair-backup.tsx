@@ -1,3 +1,5 @@
+// The button with which an owner repairs a pool's backup.
+
 import { useState } from 'react';
 import { useServices } from '../../platform/services.ts';
 import type { PoolProps } from '../../shell/feature.ts';

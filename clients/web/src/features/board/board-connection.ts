@@ -1,5 +1,5 @@
-// Connects the shapes on the screen with the engine: reads and stores updates, and exchanges pointers and previews. Opens
-// the board again when the engine asks for that, or has moved to another tab.
+// Connects the shapes on the screen with the engine: reads and stores updates, and exchanges pointers and previews. The
+// board is opened again when the engine asks for that, or when the engine has moved to another tab.
 
 import type {
   ActionError,
@@ -18,16 +18,22 @@ import type { Patch } from './model/shape.ts';
 import { encodePatch } from './model/updates.ts';
 import { t } from './texts.ts';
 
-/** Updates are applied in turns, between which the page can do other work. This is the time limit of a turn on an empty board. */
+/**
+ * Updates are applied in time slices, between which the page can do other work. This is the length of a slice on an
+ * empty board.
+ */
 const WORK_MS_MIN = 25;
-/** The cost of a turn in Yjs grows with the number of records on the board, so large boards get longer turns and batches. */
+/**
+ * The cost of a Yjs transaction grows with the number of records on the board, so large boards get longer time slices
+ * and larger batches.
+ */
 const WORK_MS_PER_RECORD = 0.0015;
 const BATCH_SHARE = 1 / 4;
 const SHOW_PAUSE_MS = 40;
 const CHECK_MS = 2_000;
-/** A finished change stays a preview for this long, so that others see it until its record is there. */
+/** A finished change is still sent as a preview for this long, so that other members see the change until its record arrives. */
 const LINGER_MS = 1_000;
-/** Larger changes have no preview. */
+/** A change of more keys than this is not sent as a preview. */
 export const PREVIEW_KEYS_MAX = 200;
 
 export interface ConnectionState {
@@ -51,7 +57,7 @@ export class BoardConnection {
   readonly #poolId: Id;
   readonly #model: BoardModel;
   readonly #listeners = new Set<() => void>();
-  /** Events of an earlier opening are ignored. */
+  /** A token for the current call of `open`, so that events from earlier calls can be ignored. */
   #opening: object | undefined;
   #board: OpenBoard | undefined;
   #activity: () => Activity = () => ({});
@@ -93,7 +99,7 @@ export class BoardConnection {
     this.#opening = undefined;
   }
 
-  /** Shows a change at once, and takes it back if it cannot be stored. Resolves to whether it is stored. */
+  /** Shows a change at once, and reverts it if it cannot be stored. Resolves to whether the change was stored. */
   async store(patch: Patch): Promise<boolean> {
     this.#stored = { patch, untilMs: performance.now() + LINGER_MS };
     this.show(this.#activity);
@@ -101,7 +107,7 @@ export class BoardConnection {
     const updates = parts.map(({ update }) => update);
     const change = () => this.#rockpool.changeBoard(this.#poolId, updates);
     let stored = await change();
-    // The tab that ran the engine may have been closed. A change that is stored twice has the same result.
+    // The engine's tab may have been closed, so the call is repeated. Storing a change twice is harmless.
     if (!stored.ok && stored.error.code === 'DEVICE_FAILED') stored = await change();
     if (!stored.ok) {
       this.#stored = undefined;
@@ -119,7 +125,10 @@ export class BoardConnection {
     this.#isShowDue = true;
   }
 
-  /** What is left because this fails, or because the page ends first, is found when the board is opened again. */
+  /**
+   * Retracts the records of deleted shapes. If the call fails or the page closes first, the records are found again the
+   * next time that the board is opened.
+   */
   #retractDeleted(): void {
     if (this.#board === undefined || !this.state.isRead) return;
     const ids = this.#model.origins.takeDeleted(this.#model.get, this.isOwner);
@@ -177,7 +186,8 @@ export class BoardConnection {
       },
       onClosed: (why) => {
         if (!isCurrent()) return;
-        // An outdated board needs nothing here: the next `#show` opens it again. The delay lets further changes arrive.
+        // An outdated board needs nothing here: the next `#show` opens it again, and the delay until then lets further
+        // changes arrive.
         if (why !== 'failed') return;
         this.close();
         this.#set({ error: ownError(t, 'unread') });

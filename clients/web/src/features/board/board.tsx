@@ -1,4 +1,4 @@
-// A pool's whiteboard: the canvas, and what floats above it.
+// A pool's whiteboard: the canvas, and the toolbars and panels above it.
 
 import type { PoolView } from '@rockpool/client-core';
 import { type ClipboardEvent, type DragEvent, useId, useState, useSyncExternalStore } from 'react';

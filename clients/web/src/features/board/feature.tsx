@@ -1,4 +1,4 @@
-// A pool's whiteboard.
+// The feature that gives each pool a whiteboard.
 
 import type { PoolView } from '@rockpool/client-core';
 import { PenLine } from 'lucide-react';

@@ -1,5 +1,5 @@
-// Paints a board in each frame in which something has changed: the still picture, and over it what is being changed here
-// and by others, the selection and the cursor.
+// Paints a board in every frame in which something has changed. The cached picture is at the bottom; above it are the
+// shapes that anybody is changing, the selection and the cursor.
 
 import { type BoardConnection, PREVIEW_KEYS_MAX } from './board-connection.ts';
 import { selectionFrame } from './edit/commands.ts';
@@ -113,7 +113,10 @@ export class Stage {
     this.#paintMarks();
   }
 
-  /** The shapes that differ from the stored ones, this person's first. */
+  /**
+   * Returns the shapes that are being changed and so differ from their stored state. This person's changes take
+   * precedence over other people's previews.
+   */
   #changing(): ReadonlyMap<string, Shape | undefined> {
     const { model, motion } = this.#editor;
     const isMany = motion.draft.size > DRAGGED_SHAPES_MAX;

@@ -1,4 +1,4 @@
-// Puts the parts of a board together for as long as it is on the screen.
+// Creates and connects a board's model, editor, inputs and painting for as long as the board is on the screen.
 
 import type { PoolView } from '@rockpool/client-core';
 import { useEffect, useRef, useState } from 'react';
@@ -15,7 +15,7 @@ import { BoardModel } from './model/board-model.ts';
 import { type Patch, patchOf } from './model/shape.ts';
 import { Stage } from './stage.ts';
 
-/** The component must have the pool's id as its key. */
+/** The calling component must have the pool's id as its React key. */
 export function useBoard(pool: PoolView) {
   const { rockpool } = useServices();
   const root = useRef<HTMLDivElement>(null);
@@ -78,7 +78,10 @@ function shareActivity(editor: Editor, connection: BoardConnection): () => void 
   });
 }
 
-/** Shows all shapes once the board is read, unless the person has already moved the camera or begun to draw, and opens an unfinished text. */
+/**
+ * Once the board has been read, zooms to show all shapes, unless the person has already moved the camera or begun to
+ * draw. Also reopens an unfinished text.
+ */
 function arrangeOnceRead(
   editor: Editor,
   connection: BoardConnection,

@@ -1,3 +1,5 @@
+// The dialog in which a member sets up and starts a broadcast.
+
 import type { BroadcastRelays, PoolView } from '@rockpool/client-core';
 import { BROADCAST_TITLE_BYTES_MAX } from '@rockpool/protocol/limits';
 import { useEffect, useId, useRef, useState } from 'react';
@@ -53,7 +55,7 @@ export function BroadcastDialog(props: {
     [capture],
   );
   const poolId = props.pool.id;
-  // The recording goes to those who could listen.
+  // The recording is sent to the whole pool, because every member could listen.
   const onRecorded = (file: File) =>
     props.outbox.sendFiles({ poolId, whisperTo: undefined }, [file]);
   const isGood =
@@ -144,7 +146,10 @@ function Fields({ form, change }: { readonly form: Form; change(part: Partial<Fo
   );
 }
 
-/** Opening the dialog turns nothing on: an address can do that, and the person may want to send a file. */
+/**
+ * The preview starts only on request, because a URL can open this dialog, and because the person may want to broadcast
+ * a file.
+ */
 function Preview({ kind, capture }: Form) {
   const { tracks } = useObservable(capture.state);
   if (kind === 'file') return null;

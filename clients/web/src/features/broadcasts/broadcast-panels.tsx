@@ -1,4 +1,4 @@
-// The broadcast that this page sends, and the one to which it listens.
+// The panels for the broadcast that this page sends, and for the broadcast that it plays.
 
 import type { BroadcastView } from '@rockpool/client-core';
 import { CircleStop, Mic, MicOff, Volume2, VolumeX } from 'lucide-react';
@@ -36,13 +36,14 @@ import './broadcast.css';
 const OWNERS_ONLY = ownError(t, 'ownersOnly');
 const SILENCED = ownError(t, 'silenced');
 const BROKEN = ownError(t, 'broken');
-/** After this many seconds without a packet, the listener is told what may be the reason. */
+/** After this many seconds without a packet, the listener is told the likely reason. */
 const LONG_WAIT_SECONDS = 8;
 
 export function BroadcastPanels() {
   const [sent, heard] = [useObservable(sending), useObservable(listening)];
   const [{ pools }, { runsEngine }] = [useView(), useServices()];
-  // Another tab may be the source, and its broadcast would end with this tab's engine.
+  // This tab warns before closing if it runs the engine, because a broadcast from another tab would end with the
+  // engine.
   useLeaveGuard(runsEngine && pools.some((pool) => pool.broadcasts?.some(({ isHere }) => isHere)));
   // This component unmounts when the person signs out. Sending and listening then end.
   useEffect(
@@ -229,7 +230,7 @@ function Note({ text }: { readonly text: string }) {
   );
 }
 
-/** The canvas belongs to the encoder or the player, and goes on while React draws nothing. */
+/** The canvas belongs to the encoder or the player, so it keeps being painted without React rendering anything. */
 function Picture(props: {
   readonly canvas: HTMLCanvasElement;
   readonly label: string;

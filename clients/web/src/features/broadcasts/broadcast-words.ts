@@ -1,3 +1,5 @@
+// Builds the line that says who is broadcasting, and under which title.
+
 import type { BroadcastView, PoolView } from '@rockpool/client-core';
 import { isolated } from '../../platform/language/isolated.ts';
 import { nameOf } from '../../shell/live/live-frames.tsx';

@@ -1,4 +1,5 @@
-// Encodes an input with WebCodecs. The blocks of sound-worklet.ts give both tracks their pace and their timestamps.
+// Encodes a broadcast's input with WebCodecs. The audio blocks from sound-worklet.ts set the pace and the timestamps of
+// both tracks.
 
 import type { BroadcastTracks, MediaChunk } from '@rockpool/client-core';
 import { Observable } from '../../ui/observable.ts';
@@ -10,7 +11,7 @@ import workletUrl from './sound-worklet.ts?worker&url';
 const VIDEO_CODECS = ['vp8', 'avc1.42e028'];
 const BITS_PER_CHANNEL = 40_000;
 const KEY_FRAME_US = 2_000_000;
-/** With more frames waiting, the processor is too slow, and a frame is left out. */
+/** If more frames than this wait in the encoder, the processor is too slow, and the next frame is dropped. */
 const QUEUED_FRAMES_MAX = 2;
 const OPUS_RATE = 48_000;
 const LEVEL_US = 100_000;
@@ -18,7 +19,7 @@ const LEVEL_US = 100_000;
 export const canEncode = () => 'AudioEncoder' in window && 'VideoEncoder' in window;
 
 export class Encoder {
-  /** Shows what is sent. */
+  /** The canvas shows the picture that is being sent. */
   readonly canvas = document.createElement('canvas');
   /** The level of the sound that is sent, from 0 to 1. */
   readonly level = new Observable(0);
@@ -38,7 +39,7 @@ export class Encoder {
     this.#input = input;
   }
 
-  /** False if this browser can encode none of the input's tracks. */
+  /** Returns false if this browser can encode none of the input's tracks. */
   async prepare(onChunk: (chunk: MediaChunk) => void, error: () => void): Promise<boolean> {
     const { sound, picture } = this.#input;
     const output = (track: MediaChunk['track']) => (chunk: EncodedAudioChunk) => {
@@ -86,7 +87,7 @@ export class Encoder {
     encoder.configure({ ...config, bitrate: Math.round(config.bitrate * share) });
   }
 
-  /** Resolves when the last chunks are out. */
+  /** Resolves when the encoders have emitted their last chunks. */
   async close(): Promise<void> {
     const encoders = [this.#audio, this.#video?.encoder];
     [this.#audio, this.#video] = [undefined, undefined];
@@ -127,7 +128,10 @@ export class Encoder {
   }
 }
 
-/** The announced size stays when a window is resized or a phone is turned, so the picture gets black borders. */
+/**
+ * The announced size of the video does not change when a window is resized or a phone is turned, so the picture gets
+ * black borders.
+ */
 function draw(element: HTMLVideoElement, canvas: HTMLCanvasElement): void {
   const { width, height } = canvas;
   const context = canvas.getContext('2d', { alpha: false });

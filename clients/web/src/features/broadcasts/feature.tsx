@@ -1,4 +1,4 @@
-// Sound and pictures from one member to many.
+// The feature for broadcasts, in which one member sends live audio or video to many.
 
 import type { PoolView } from '@rockpool/client-core';
 import { RadioTower } from 'lucide-react';
@@ -27,7 +27,7 @@ export const broadcasts: Feature = {
   poolBars: [OwnBroadcastBar, BroadcastBars],
 };
 
-/** More bars would cover the conversation, so those with the most listeners are shown. */
+/** More bars would cover the conversation, so only the broadcasts with the most listeners get one. */
 const BARS_MAX = 3;
 
 const isSource = (pool: PoolView) => pool.broadcasts?.some(({ isHere }) => isHere) === true;

@@ -24,12 +24,15 @@ export interface Input {
   readonly kind: InputKind;
   readonly sound?: { readonly node: GainNode; readonly channels: number } | undefined;
   readonly picture?: Picture | undefined;
-  /** Starts a file. `onEnded` is called at its end, or when the person stops sharing their screen. */
+  /**
+   * Starts playback if the input is a file. `onEnded` is called when the file ends, or when the person stops sharing
+   * their screen.
+   */
   start(onEnded: () => void): void;
   close(): void;
 }
 
-/** Listeners forward up to three copies, so the rates suit a household's uplink. */
+/** Each listener forwards up to three copies of the stream, so the bit rates are chosen to suit a household's uplink. */
 const LIMITS = {
   camera: { pixels: 960 * 540, framesPerSecond: 24, bitsPerSecond: 800_000 },
   screen: { pixels: 1920 * 1080, framesPerSecond: 8, bitsPerSecond: 1_200_000 },
@@ -41,23 +44,24 @@ const UNPLAYABLE = ownError(t, 'unplayable');
 export interface InputChoice {
   readonly kind: InputKind;
   readonly file?: File | undefined;
-  /** It may be on already, for a preview. The input closes it. */
+  /** The capture may already be running for a preview. Closing the input closes the capture. */
   readonly capture: Capture;
 }
 
-/** The devices among which a person chooses for this kind of broadcast. */
+/** Returns the kinds of capture devices that a person can choose for this kind of broadcast. */
 export function sensorsOf(kind: InputKind): readonly Sensor[] {
   if (kind === 'file') return [];
   return kind === 'camera' ? ['camera', 'microphone'] : ['microphone'];
 }
 
-/** Turns on what is still off. Call it at once after a click. */
+/** Turns on the sources that the broadcast needs and that are still off. Call this function immediately after a click. */
 export async function captureFor(kind: CapturedKind, capture: Capture): Promise<void> {
   const { tracks } = capture.state.get();
-  // A person who shows something usually talks about it.
+  // The microphone is always included, because a person who shows something usually talks about it.
   const sources = [...new Set([kind, 'microphone'] as const)].filter((source) => !tracks[source]);
   await Promise.all(sources.map((source) => capture.turnOn(source)));
-  // The person has cancelled the choice of a screen, so nothing on the page would say that the microphone is on.
+  // If the person has cancelled the choice of a screen, the microphone is turned off, because nothing on the page would
+  // show that it is on.
   if (kind === 'screen' && !capture.state.get().tracks.screen) capture.turnOff('microphone');
 }
 
@@ -68,14 +72,14 @@ export async function openInput(
   if (kind === 'file') return file ? openFile(context, file) : { ok: false, error: UNPLAYABLE };
   await captureFor(kind, capture);
   const { tracks, failures } = capture.state.get();
-  // A camera or a screen is also sent without a microphone.
+  // A camera or a screen can be broadcast even if the microphone has failed.
   if (tracks[kind]) return { ok: true, value: await fromCapture(context, kind, capture) };
-  // The error is the result, and is not to be shown twice.
+  // The error is returned to the caller, so the capture's own notice is dismissed to avoid showing the error twice.
   capture.dismiss(kind);
   return { ok: false, error: failures[kind] ?? NO_SCREEN };
 }
 
-/** The node and the element stay the same, while the devices behind them may change. */
+/** The audio node and the video element stay the same for the whole broadcast, even if the person switches capture devices. */
 async function fromCapture(
   context: AudioContext,
   kind: CapturedKind,
@@ -102,13 +106,13 @@ async function fromCapture(
   await follow();
   return {
     kind,
-    // There is a track for sound also without a microphone, because one may be connected later.
+    // The broadcast has an audio track even without a microphone, because a microphone may be connected later.
     sound: { node, channels: kind === 'screen' ? 2 : 1 },
     picture:
       kind === 'microphone' ? undefined : pictureOf(element, kind, video?.getSettings().frameRate),
     start(ended) {
       onEnded = ended;
-      // The person may have stopped sharing meanwhile.
+      // The person may have stopped sharing the screen since the input was opened.
       void follow();
     },
     close() {
@@ -134,11 +138,12 @@ async function openFile(context: AudioContext, file: File): Promise<ActionResult
     close();
     return { ok: false, error: UNPLAYABLE };
   }
-  // A film's speech is in the centre channel. Web Audio mixes that into stereo only from six channels, and drops it from
-  // 3, 5, 7 or 8. So every file is made six channels first. A mono file then plays from the centre, and is 3 dB quieter.
+  // A film's speech is in the centre channel. Web Audio mixes that channel into stereo only from six channels, and
+  // drops it from 3, 5, 7 or 8, so every file is converted to six channels first. A mono file then plays from the
+  // centre, 3 dB quieter.
   const node = new GainNode(context, { channelCount: 6, channelCountMode: 'explicit' });
   context.createMediaElementSource(element).connect(node);
-  // The person hears what they send.
+  // The file also plays through the speakers, so that the person hears what they send.
   node.connect(context.destination);
   const start: Input['start'] = (onEnded) => {
     element.onended = element.onerror = onEnded;
@@ -158,7 +163,7 @@ function pictureOf(
   const limit = LIMITS[kind];
   const fitting = Math.sqrt(limit.pixels / (videoWidth * videoHeight));
   const scale = Math.min(1, fitting, SIDE_MAX / Math.max(videoWidth, videoHeight));
-  // Encoders need even sides.
+  // Video encoders need an even width and height.
   const even = (side: number) => Math.max(2, 2 * Math.round((side * scale) / 2));
   const [width, height] = [even(videoWidth), even(videoHeight)];
   const share = Math.sqrt((width * height) / limit.pixels);

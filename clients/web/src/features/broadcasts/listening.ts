@@ -1,4 +1,4 @@
-// The broadcast to which this page listens: from the engine to the speakers and a canvas.
+// Plays the broadcast to which this page listens, by passing the engine's chunks to the speakers and a canvas.
 
 import type {
   ActionError,
@@ -27,14 +27,14 @@ export interface ListeningState {
   /** The time since the last chunk has arrived. */
   readonly waitedSeconds: number;
   readonly isMuted: boolean;
-  /** From 0 to 1. */
+  /** The volume ranges from 0 to 1. */
   readonly volume: number;
-  /** How much of each track was played in the last seconds. */
+  /** The percentage of each track that was played in the last few seconds. */
   readonly soundPercent: number;
   readonly picturePercent: number;
-  /** The sound arrives, but has been nothing but silence. */
+  /** True if audio arrives, but has been only silence so far. */
   readonly isSilent?: boolean;
-  /** The source is reached, but has nothing to send, as when OBS hangs. */
+  /** True if the source is connected but has nothing to send, as when OBS hangs. */
   readonly isPaused?: boolean;
   /** The time from the arrival of a chunk until it is played. */
   readonly playoutMs: number;
@@ -46,17 +46,20 @@ export interface ListeningState {
 }
 
 const CANNOT_DECODE = ownError(t, 'cannotDecode');
-/** The engine reports every second. A silence of this length means that it has moved to another tab, so it is asked again. */
+/**
+ * The engine reports every second. If no report comes for this long, the engine has moved to another tab, so `listen`
+ * is called again.
+ */
 const ENGINE_SILENCE_MS = 4_000;
-/** The source counts as paused once everything is played and it has sent only empty packets for this long. */
+/** The source counts as paused once everything has been played and the source has sent only empty packets for this long. */
 const PAUSE_MS = 1_000;
-/** Opus is decoded at this rate, whatever it was made from. */
+/** Opus is always decoded at this sample rate, whatever the rate of the original. */
 const OPUS_RATE = 48_000;
 
 /** A page listens to one broadcast at a time. */
 export const listening = new Observable<Listening | undefined>(undefined);
 
-/** Call it at once after a click, or the browser plays no sound. */
+/** Call this function immediately after a click, or the browser plays no sound. */
 export function startListening(rockpool: Rockpool, poolId: Id, broadcast: BroadcastView): void {
   listening.get()?.close();
   const started = new Listening(rockpool, poolId, broadcast);
@@ -117,7 +120,7 @@ export class Listening {
   }
 
   setMuted(isMuted: boolean): void {
-    // The ear hears the square of the slider's position as even steps.
+    // The slider's position is squared, so that equal steps of the slider sound like equal steps in loudness.
     this.#volume.gain.value = isMuted ? 0 : this.state.get().volume ** 2;
     this.state.change({ isMuted });
   }
@@ -143,7 +146,8 @@ export class Listening {
     });
     if (result.ok) this.#session = result.value;
     if (this.#isStopped) this.#endSession();
-    // An engine that has just started has not heard of the broadcast yet, so one refusal is not final then.
+    // After the engine has moved to another tab, it may not know of the broadcast yet, so a single refusal is not final
+    // on a repeated attempt.
     else if (!result.ok && (attempt === 1 || this.#wasRefused)) this.#stop({ error: result.error });
     this.#wasRefused = !result.ok;
   }
@@ -164,7 +168,7 @@ export class Listening {
     }
   }
 
-  /** Old pictures are needed for decoding the new ones, but old sound is not. */
+  /** Overdue video chunks are kept, because later frames depend on them. Overdue audio is dropped. */
   #playBuffered(): void {
     for (const chunk of this.#buffered ?? []) {
       const isOld = this.#playout.dueMs(chunk.timestampUs) < performance.now() + PLAYOUT_MS / 4;
@@ -176,7 +180,7 @@ export class Listening {
   #onStatus(status: ListenerStatus): void {
     if (status.state === 'ended' || status.state === 'refused') {
       this.#playBuffered();
-      // The end of the broadcast is still in the buffer.
+      // Stopping is delayed, because the end of the broadcast is still in the playout buffer.
       clearTimeout(this.#watch);
       this.#watch = setTimeout(() => this.#stop({ status }), this.#lastDueMs - performance.now());
       return;
@@ -185,7 +189,8 @@ export class Listening {
     this.#watchEngine();
     this.#playout.expect(status.roundTripMs ?? 0);
     if (this.#playout.isSettled(performance.now())) this.#playBuffered();
-    // Without sound, a long time between two chunks is usual, as between two slides.
+    // Only a broadcast with audio can count as paused. Without audio, long gaps between chunks are normal, as between
+    // two slides.
     const isDry = this.broadcast.audio && performance.now() > this.#lastDueMs + PAUSE_MS;
     const isPaused = isPlaying && this.state.get().status?.state === 'playing' && isDry === true;
     if (isPaused) this.#meter.onPause();
@@ -222,7 +227,7 @@ export class Listening {
     this.state.change(last);
   }
 
-  /** The call rejects if the engine was in a tab that is closed. */
+  /** The call rejects if the engine's tab has been closed. */
   #endSession(): void {
     Promise.resolve(this.#session?.stop()).catch(
       logged('The engine did not hear that listening has ended.'),

@@ -1,8 +1,8 @@
-// How loud the sound of a broadcast is, at its source and at a listener.
+// Measures the loudness of a broadcast's audio, at its source and at a listener.
 
-/** Even a quiet room is louder than this, but a file whose sound cannot be decoded is not. */
+/** Samples below this peak count as silence. Even a quiet room is louder, but a file whose audio cannot be decoded is not. */
 const SILENCE_PEAK = 1e-5;
-/** A film may begin in silence, but seldom for longer. */
+/** Silence is reported only after this long, because a film may begin in silence, though seldom for longer. */
 const LEAD_IN_MS = 6_000;
 /** The meter shows this range below the loudest sound. */
 const RANGE_DECIBELS = 60;
@@ -12,7 +12,7 @@ export class Loudness {
   #silentMs = 0;
   #wasHeard = false;
 
-  /** There has been nothing but silence since the beginning. */
+  /** True if the audio has been only silence since the beginning. */
   get isDead(): boolean {
     return !this.#wasHeard && this.#silentMs >= LEAD_IN_MS;
   }
@@ -23,7 +23,7 @@ export class Loudness {
     this.#silentMs += durationMs;
   }
 
-  /** The peak since the last call, from 0 to 1. */
+  /** Returns the peak level since the previous call, from 0 to 1. */
   takeLevel(): number {
     const decibels = 20 * Math.log10(this.#peak);
     this.#peak = 0;

@@ -1,20 +1,23 @@
-// Decodes the pictures of a broadcast a little ahead, and shows each when it is due. Chunks come in the order of decoding,
-// which with B-frames is not that of showing.
+// Decodes a broadcast's video frames slightly ahead of time, and shows each frame when it is due. Chunks arrive in
+// decoding order, which differs from presentation order if there are B-frames.
 
 import type { BroadcastTracks, MediaChunk } from '@rockpool/client-core';
 import { log } from '../../platform/log.ts';
 import { isSupported, type Player, type Timing } from './players.ts';
 
-/** A decoder has few frames to give out, so the rest of the buffer waits undecoded. */
+/** A decoder has only a few frames to hand out, so at most this many are decoded ahead, and the other chunks wait undecoded. */
 const DECODED_MAX = 4;
-/** Allows for the buffer of a film, and for the chunks since a rare key frame, with which a listener begins. */
+/**
+ * The limit on undecoded chunks is large enough for a film's buffer, plus the chunks since the last key frame, which a
+ * new listener receives first.
+ */
 const WAITING_MAX = 1_000;
-/** A picture that is shown later than this does not fit the sound any more. */
+/** A frame that is shown later than this is out of sync with the audio. */
 const LATE_MS = 1_000;
-/** No buffer is this long. Such a picture has a wrong timestamp, and would hold up all others. */
+/** No playout buffer is this long. A frame that is due even later has a wrong timestamp, and would block all other frames. */
 const EARLY_MS = 10_000;
 
-/** Undefined if this browser cannot decode the track. */
+/** Returns undefined if this browser cannot decode the track. */
 export async function picturePlayer(
   { width, height, ...track }: NonNullable<BroadcastTracks['video']>,
   canvas: HTMLCanvasElement,
@@ -30,11 +33,11 @@ class PicturePlayer implements Player {
   readonly #canvas: HTMLCanvasElement;
   readonly #timing: Timing;
   readonly #waiting: MediaChunk[] = [];
-  /** In the order of their timestamps. */
+  /** The frames are sorted by timestamp. */
   #decoded: VideoFrame[] = [];
   #decoder: VideoDecoder | undefined;
   #timer: ReturnType<typeof setTimeout> | undefined;
-  /** Before that, late pictures are the old ones with which a listener begins. */
+  /** True once a frame was on time. Late frames before that are the backlog with which a listener begins, and are not counted. */
   #hasCaughtUp = false;
 
   constructor(config: VideoDecoderConfig, canvas: HTMLCanvasElement, timing: Timing) {
@@ -67,7 +70,8 @@ class PicturePlayer implements Player {
     });
     this.#decoded = this.#decoded.filter((frame) => !due.includes(frame));
     for (const frame of due) this.#show(frame, frame === due.at(-1));
-    // A processor that is too slow leaves out pictures, as a path does.
+    // If the processor is too slow, playback skips to the newest key frame that is due, just as frames are dropped on a
+    // slow connection.
     this.#shed(this.#waiting.findLastIndex((it) => it.isKey && this.#waitMs(it.timestampUs) <= 0));
     while (this.#decoded.length + this.#queued < DECODED_MAX) {
       const chunk = this.#waiting.shift();
@@ -91,15 +95,16 @@ class PicturePlayer implements Player {
     if (isNewest) this.#draw(frame);
     const isInTime = this.#waitMs(frame.timestamp) > -LATE_MS;
     this.#hasCaughtUp ||= isInTime;
-    // A hidden page has slow timers, and nobody misses its pictures.
+    // Frames count as shown while the page is hidden, because its timers are throttled and nobody is watching.
     const isShown = document.hidden || (isNewest && isInTime);
     if (this.#hasCaughtUp) this.#timing.meter.onPicture(isShown, performance.now());
     frame.close();
   }
 
   /**
-   * H.264 in Annex B form (no decoder description) has its aspect ratio in each key frame, so it can change where two streams
-   * were joined. All other video takes the announced aspect ratio, because only its container may say that pixels are not square.
+   * H.264 in Annex B form (no decoder description) carries its aspect ratio in each key frame, so the ratio can change
+   * where two streams were joined. All other video uses the announced aspect ratio, because only the container may say
+   * that pixels are not square.
    */
   #draw(frame: VideoFrame): void {
     const { width, height } = this.#canvas;

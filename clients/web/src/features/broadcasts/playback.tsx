@@ -1,4 +1,4 @@
-// The parts of a broadcast's panel that show and control what is played.
+// The components of a broadcast's panel that show and control the playback.
 
 import { Maximize, Minimize } from 'lucide-react';
 import { type ReactNode, useLayoutEffect, useRef } from 'react';
@@ -15,13 +15,13 @@ import { t as shared } from './texts.ts';
 
 const t = texts('broadcast-playback', english);
 
-/** The least percentages of played sound and pictures for each word. */
+/** The minimum percentages of played audio and video for each quality rating. */
 const GOOD_SOUND = 98;
 const FAIR_SOUND = 90;
 const GOOD_PICTURES = 80;
 
 export function qualityInWords({ soundPercent, picturePercent, missing }: ListeningState): string {
-  // A note names the track that this browser cannot decode.
+  // A track that this browser cannot decode does not lower the rating, because a separate notice names that track.
   if (soundPercent < GOOD_SOUND && missing !== 'audio')
     return shared(soundPercent < FAIR_SOUND ? 'quality.poor' : 'quality.fair');
   const isThinned = picturePercent < GOOD_PICTURES && missing !== 'video';
@@ -68,7 +68,10 @@ export function EnlargeButton({ onClick }: { readonly onClick: () => void }) {
   return <IconButton label={shared('fullScreen')} icon={<Maximize />} onClick={onClick} />;
 }
 
-/** Fills the window, because an iPhone has a full screen only for video elements. Other browsers fill the screen too. */
+/**
+ * Shows the picture in a dialog that fills the window, because an iPhone allows full screen only for video elements.
+ * Other browsers also switch to full screen.
+ */
 export function Enlarged(props: {
   readonly title: string;
   readonly controls: ReactNode;

@@ -1,14 +1,15 @@
-// Counts what a listener's page has really played in the last seconds, whatever has arrived.
+// Measures how much of a broadcast a listener's page has actually played in the last few seconds, as opposed to
+// received.
 
 const WINDOW_MS = 5_000;
 
 export class PlayedMeter {
   #sounds: { readonly fromMs: number; readonly toMs: number }[] = [];
   #pictures: { readonly ms: number; readonly isShown: boolean }[] = [];
-  /** Silence before this time is that of the beginning. */
+  /** When the audio began. Silence before this time does not count as a gap. */
   #beganMs = Number.POSITIVE_INFINITY;
 
-  /** The sound may begin in the future. */
+  /** `fromMs` may be in the future, because audio is scheduled ahead. */
   onSound(fromMs: number, durationMs: number): void {
     this.#beganMs = Math.min(this.#beganMs, fromMs);
     this.#sounds.push({ fromMs, toMs: fromMs + durationMs });
@@ -18,13 +19,13 @@ export class PlayedMeter {
     this.#pictures.push({ ms, isShown });
   }
 
-  /** The source sends nothing, so the silence is no gap. What follows counts as a new beginning. */
+  /** Restarts the measurement of the audio, because silence while the source sends nothing is not a gap. */
   onPause(): void {
     this.#sounds = [];
     this.#beganMs = Number.POSITIVE_INFINITY;
   }
 
-  /** To be called every second while packets arrive. */
+  /** This method must be called every second while packets arrive. */
   read(nowMs: number): { readonly soundPercent: number; readonly picturePercent: number } {
     this.#beganMs = Math.min(this.#beganMs, nowMs + WINDOW_MS);
     const sinceMs = Math.max(this.#beganMs, nowMs - WINDOW_MS);

@@ -1,4 +1,4 @@
-// What the players of a broadcast's sound and picture have in common.
+// The types and helpers that a broadcast's audio and video players share.
 
 import type { MediaChunk } from '@rockpool/client-core';
 import type { PlayedMeter } from './played.ts';
@@ -14,7 +14,10 @@ export interface Timing {
   readonly meter: PlayedMeter;
 }
 
-/** A browser without WebCodecs throws, and so does one that is given a nonsensical configuration. */
+/**
+ * The support check throws in a browser without WebCodecs, and also for a nonsensical configuration. Both cases count
+ * as unsupported.
+ */
 export async function isSupported(ask: () => Promise<{ supported?: boolean }>): Promise<boolean> {
   try {
     return (await ask()).supported === true;

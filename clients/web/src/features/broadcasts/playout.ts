@@ -1,32 +1,36 @@
-// Decides when a listener plays each chunk: some time after the fastest recent chunks would have arrived. Each change of that
-// time is heard as a pause or a jump, so it begins long enough for the path, and changes rarely.
+// The jitter buffer's timing: each chunk is played a fixed delay after the fastest recent chunks would have arrived.
+// Every change of the delay is heard as a pause or a jump, so the delay starts long enough for the connection, and
+// changes rarely.
 
-/** Covers the pauses between packets and the jitter of some hops. */
+/** The default delay covers the pauses between packets and the jitter of a few hops. */
 export const PLAYOUT_MS = 250;
-/** The wait grows up to this on an unsteady path. Sound that is later still is lost. */
+/** On an unsteady connection the delay grows up to this limit. Audio that arrives even later is lost. */
 export const PLAYOUT_MAX_MS = 3_000;
-/** A film begins with this wait, which may double. */
+/** A film starts with this delay, which may grow to twice as much. */
 export const FILM_PLAYOUT_MS = 3_000;
-/** Losses that follow each other hold up the sound for up to so many round trips, as the bench `live` shows. */
+/** Consecutive packet losses delay the audio by up to this many round trips, as the `live` benchmark shows. */
 const ROUND_TRIPS = 12;
-/** The wait shrinks again when no sound has needed the longer wait for this long. */
+/** An increased delay shrinks again once no audio has needed it for this long. */
 const STEADY_MS = 60_000;
-/** The time for decoding a chunk before it is played. */
+/** The time that is reserved for decoding a chunk before it is played. */
 const MARGIN_MS = 50;
-/** The wait grows by this much more than it must, because the next late chunk is often later. */
+/** The delay grows by this much more than necessary, because the next late chunk is often even later. */
 const HEADROOM_MS = 100;
 const WINDOW_MS = 2_000;
 
 export class Playout {
   readonly #maxMs: number;
   #usualMs: number;
-  /** The least difference between arrival and timestamp, in the window before and in this one. */
+  /**
+   * The smallest difference between a chunk's arrival time and its timestamp, in the previous window and in the current
+   * window.
+   */
   #leastMs: readonly [number, number] = [Number.POSITIVE_INFINITY, Number.POSITIVE_INFINITY];
   #windowMs = Number.NEGATIVE_INFINITY;
   /** The difference between the time at which a chunk is due and its timestamp. */
   #offsetMs = 0;
   #settledMs: number | undefined;
-  /** The greatest offset that late sound has needed, and when sound was last late. */
+  /** The greatest offset that late audio has needed, and when audio was last late. */
   #late: { readonly offsetMs: number; readonly atMs: number } | undefined;
 
   constructor(isFilm = false) {
@@ -34,25 +38,28 @@ export class Playout {
     this.#maxMs = isFilm ? 2 * FILM_PLAYOUT_MS : PLAYOUT_MAX_MS;
   }
 
-  /** How long the fastest chunks wait. */
+  /** How long the fastest chunks wait between their arrival and being played. */
   get waitMs(): number {
     if (this.#settledMs === undefined) return this.#usualMs;
     return this.#offsetMs - Math.min(...this.#leastMs);
   }
 
-  /** Counts only before the first chunk. */
+  /** Adapts the initial delay to the round-trip time. Calls after the first chunk have no effect. */
   expect(roundTripMs: number): void {
     if (this.#settledMs !== undefined) return;
     const neededMs = Math.min(PLAYOUT_MS + ROUND_TRIPS * roundTripMs, PLAYOUT_MAX_MS);
     this.#usualMs = Math.max(this.#usualMs, neededMs);
   }
 
-  /** A listener may begin with old chunks. Until the new ones are here, `dueMs` is too late, and nothing should be played. */
+  /**
+   * Returns whether playback may begin. A listener may receive a backlog of old chunks first, and `dueMs` is too late
+   * until current chunks have arrived.
+   */
   isSettled(nowMs: number): boolean {
     return nowMs >= (this.#settledMs ?? Number.POSITIVE_INFINITY);
   }
 
-  /** Only late sound lengthens the wait. A late picture is not lost, but just shown late. */
+  /** Only late audio increases the delay, because a late video frame is not lost but just shown late. */
   onArrived(timestampUs: number, nowMs: number, isSound = false): void {
     const differenceMs = nowMs - timestampUs / 1000;
     const leastMs = this.#least(differenceMs, nowMs);

@@ -7,12 +7,15 @@ import type { Input } from './input.ts';
 import { t } from './texts.ts';
 
 const FILE_EXTENSIONS = ['webm', 'mp4'] as const;
-/** The browser may move finished parts from memory to its disk. */
+/** The recorder delivers a blob this often, so that the browser can move finished blobs from memory to disk. */
 const PART_MS = 10_000;
 
 export const canRecord = () => 'MediaRecorder' in window;
 
-/** The returned function ends the recording. It resolves to nothing if the browser recorded nothing. */
+/**
+ * Returns a function that ends the recording. That function resolves to the file, or to undefined if the browser
+ * recorded nothing.
+ */
 export function record(
   context: AudioContext,
   { sound, picture }: Input,
@@ -35,7 +38,7 @@ export function record(
   recorder.ondataavailable = ({ data }) => parts.push(data);
   const stopped = new Promise((resolve) => recorder.addEventListener('stop', resolve));
   recorder.start(PART_MS);
-  // Loaded now, because no server may answer when the broadcast ends.
+  // The module is loaded at the start, because the servers may be unreachable when the broadcast ends.
   const repacking = import('./repack.ts').catch(logged('A recording will have no duration.'));
   return async () => {
     recorder.stop();

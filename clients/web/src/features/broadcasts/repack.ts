@@ -1,5 +1,5 @@
-// A browser writes a recording as a stream, without a duration or an index, so players cannot wind it. This copies its
-// packets into a file that has both. Nothing is encoded again.
+// Remuxes a recording into a file with a duration and an index, without encoding it again. A browser records a stream
+// that has neither, so players cannot seek in it.
 
 import {
   BlobSource,

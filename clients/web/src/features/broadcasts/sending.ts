@@ -1,4 +1,4 @@
-// A broadcast of this page: from the input through the encoder to the engine, and into a recording.
+// Sends this page's broadcast: passes the input through the encoder to the engine, and optionally records it.
 
 import type {
   ActionResult,
@@ -23,17 +23,17 @@ export interface SendingChoice extends InputChoice {
   readonly title: string;
   readonly relays: BroadcastRelays;
   readonly isRecorded: boolean;
-  /** Aborts if the person has closed the dialog. It does not end a broadcast that has begun. */
+  /** The signal aborts when the person closes the dialog. Aborting does not end a broadcast that has already begun. */
   readonly signal: AbortSignal;
   onRecorded(file: File): void;
 }
 
 export interface SendingState {
   readonly listeners: number;
-  /** The listeners that do not play all of the sound, or of the pictures. */
+  /** The numbers of listeners that do not play all of the audio, and all of the video frames. */
   readonly withGaps?: number;
   readonly withFewerPictures?: number;
-  /** The input has given nothing but silence. */
+  /** True if the input has been only silence so far. */
   readonly isSilent?: boolean;
   readonly isMuted: boolean;
   readonly isReduced: boolean;

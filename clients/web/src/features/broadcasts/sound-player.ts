@@ -1,4 +1,5 @@
-// Decodes the sound of a broadcast, and hands it to the audio thread at once, which plays it on time however busy the page is.
+// Decodes a broadcast's audio and schedules it on the audio thread at once, so that the audio plays on time however
+// busy the page is.
 
 import type { BroadcastTracks } from '@rockpool/client-core';
 import { log, logged } from '../../platform/log.ts';
@@ -8,16 +9,16 @@ import { isSupported, type Player, type Timing } from './players.ts';
 type Track = NonNullable<BroadcastTracks['audio']>;
 type Play = (buffer: AudioBuffer, timestampUs: number) => void;
 
-/** A decoder with more queued chunks cannot keep up. The limit allows for the whole buffer of a film. */
+/** A decoder with more queued chunks than this is not keeping up. The limit is large enough for the whole buffer of a film. */
 const QUEUED_CHUNKS_MAX = 400;
-/** The wait would have grown to make up for less than this. */
+/** A decoder that is this far behind is replaced. A smaller lag would have been absorbed by a longer playout delay. */
 const BEHIND_MS = 500;
-/** Sound whose timing is off by less than this is played without a break. */
+/** Audio that is due within this time of the previous buffer's end is played directly after that buffer, without a gap. */
 const TOLERANCE_S = 0.1;
-/** Low, because up to five such channels are added to each side. */
+/** The gain of the surround channels is low, because up to five of them are added to each stereo side. */
 const SURROUND_GAIN = 0.25;
 
-/** Undefined if this browser cannot decode the track. */
+/** Returns undefined if this browser cannot decode the track. */
 export async function soundPlayer(
   track: Track,
   output: AudioNode,
@@ -28,11 +29,12 @@ export async function soundPlayer(
   let endS = 0;
   const play: Play = (buffer, timestampUs) => {
     const [nowMs, nowS] = [performance.now(), context.currentTime];
-    // A slow decoder makes sound late just as a slow path does.
+    // The playout also learns when decoding has finished, because a slow decoder makes audio late just as a slow
+    // connection does.
     playout.onArrived(timestampUs, nowMs, true);
     const dueS = nowS + (playout.dueMs(timestampUs) - nowMs) / 1000;
     const isInStep = endS > nowS && Math.abs(endS - dueS) < TOLERANCE_S;
-    // Blocks that begin between two samples would click.
+    // The start is rounded to a whole sample, because a buffer that begins between two samples would click.
     const startS = isInStep ? endS : Math.round(dueS * context.sampleRate) / context.sampleRate;
     if (context.state !== 'running' || startS < Math.max(nowS, endS)) return;
     const node = new AudioBufferSourceNode(context, { buffer });
@@ -59,7 +61,8 @@ async function browserDecoder(
 ): Promise<Player | undefined> {
   const config = { ...track, numberOfChannels };
   if (!(await isSupported(() => AudioDecoder.isConfigSupported(config)))) return undefined;
-  // Decoders count the timestamps of their output themselves, which goes wrong after a loss.
+  // The chunks' timestamps are queued here, because decoders compute their output's timestamps themselves, and get them
+  // wrong after a lost chunk.
   let timestamps: number[] = [];
   const output = (data: AudioData) => {
     play(withEveryChannelHeard(bufferOf(data)), timestamps.shift() ?? 0);
@@ -70,7 +73,8 @@ async function browserDecoder(
   const close = () => void (decoder?.state === 'configured' && decoder.close());
   return {
     add({ timestampUs: timestamp, data }) {
-      // A decoder that has fallen behind would go on with sound that is too late to be played.
+      // A decoder that has fallen behind is replaced, because it would keep decoding audio that is too late to be
+      // played.
       const [oldest] = timestamps;
       const isBehind =
         oldest !== undefined && playout.dueMs(oldest) < performance.now() - BEHIND_MS;
@@ -96,8 +100,9 @@ function bufferOf(data: AudioData): AudioBuffer {
 }
 
 /**
- * Web Audio mixes down only four and six channels. Of any other number it plays the first two, and a film's speech is in the third.
- * Codecs order the further channels differently, so those go to both sides.
+ * Mixes unusual channel counts down to stereo. Web Audio mixes down only four and six channels; of any other number it
+ * plays the first two, but a film's speech is in the third. Codecs order the remaining channels differently, so each of
+ * those is added to both sides.
  */
 function withEveryChannelHeard(buffer: AudioBuffer): AudioBuffer {
   const { numberOfChannels, length, sampleRate } = buffer;
@@ -116,12 +121,12 @@ function withEveryChannelHeard(buffer: AudioBuffer): AudioBuffer {
 }
 
 /**
- * Safari has no AudioDecoder before version 26. Other browsers prefer this one too, because theirs hands each chunk to another
- * thread and back, and so falls behind on a busy machine.
+ * Decodes Opus with WebAssembly, because Safari has no AudioDecoder before version 26. Other browsers use this decoder
+ * too, because their own passes each chunk to another thread and back, and so falls behind on a busy machine.
  */
 async function ownOpusDecoder({ codec, channels }: Track, play: Play): Promise<Player | undefined> {
   if (codec !== 'opus' || channels < 1 || channels > 2) return undefined;
-  // An iPhone in Lockdown Mode has none.
+  // An iPhone in Lockdown Mode has no WebAssembly.
   if (!('WebAssembly' in window)) return undefined;
   const { OpusDecoder } = await import('opus-decoder');
   const decoder = new OpusDecoder({ channels });

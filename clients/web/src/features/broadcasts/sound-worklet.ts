@@ -1,12 +1,12 @@
-// Runs in the audio thread, and posts the sound of its input in blocks. Unlike timers, these keep their pace in a hidden page, so
-// they are the clock of the whole broadcast.
+// An audio worklet that posts its input's samples in blocks. Unlike timers, the blocks keep their pace in a hidden
+// page, so they are the clock of the whole broadcast.
 
 declare class AudioWorkletProcessor {
   readonly port: MessagePort;
 }
 declare function registerProcessor(name: string, processor: unknown): void;
 
-/** What the audio thread processes at once. */
+/** The audio thread processes this many frames at once. */
 const QUANTUM_FRAMES = 128;
 const BLOCK_FRAMES = 8 * QUANTUM_FRAMES;
 

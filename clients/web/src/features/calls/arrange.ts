@@ -1,17 +1,17 @@
-// Where the tiles of a call go. Each keeps the shape of its picture, so that nothing is cut off.
+// Lays out the tiles of a call. Each tile keeps the aspect ratio of its picture, so that nothing is cut off.
 
 export interface Size {
   readonly width: number;
   readonly height: number;
 }
 
-/** `x` counts from the side at which lines begin. */
+/** `x` is measured from the side at which lines of text begin, which is the right in a right-to-left language. */
 export interface Box extends Size {
   readonly x: number;
   readonly y: number;
 }
 
-/** The width divided by the height. It is undefined for a tile without a picture. */
+/** A tile's aspect ratio, as width divided by height. The ratio is undefined for a tile without a picture. */
 export type Shape = number | undefined;
 
 interface Block extends Size {
@@ -19,18 +19,21 @@ interface Block extends Size {
 }
 
 const GAP_PX = 8;
-/** The small tiles get at least this share of the room, and this width, which a name needs. */
+/** The strip of small tiles gets at least this fraction of the area, and at least this width, which a name needs. */
 const STRIP_SHARE = 0.2;
 const STRIP_WIDTH_PX = 120;
-/** A small tile has at most this share of the large one's area. */
+/** A small tile has at most this fraction of the large tile's area. */
 const SMALL_SHARE = 0.4;
-/** The picture in the corner is as large as a square with this share of the room's shorter side. */
+/** The picture in the corner has the area of a square whose side is this fraction of the available area's shorter side. */
 const CORNER_SHARE = 0.3;
 
-/** The shape of a large tile without a picture, which leaves room for the small ones. */
+/** The aspect ratio of a large tile without a picture. A fixed ratio leaves space for the small tiles. */
 const AVATAR_SHAPE = 4 / 3;
 
-/** The boxes are in the order of `shapes`. Without the index of a `large` tile, all are alike. */
+/**
+ * Returns one box for each entry of `shapes`, in the same order. `large` is the index of the large tile; without it,
+ * all tiles have the same height.
+ */
 export function arrange(area: Size, shapes: readonly Shape[], large?: number): readonly Box[] {
   if (large === undefined) return centred(pack(area, shapes), area);
   const others = shapes.toSpliced(large, 1);
@@ -44,7 +47,7 @@ export function arrange(area: Size, shapes: readonly Shape[], large?: number): r
   return main === undefined ? [] : rest.toSpliced(large, 0, main);
 }
 
-/** A tile without a picture takes all the room. */
+/** A tile without a picture fills the whole area. */
 function fitted(area: Size, shape: Shape): Block {
   const width = shape === undefined ? area.width : Math.min(area.width, area.height * shape);
   const size = { width, height: shape === undefined ? area.height : width / shape };
@@ -57,7 +60,7 @@ function inCorner(area: Size, shape: Shape = 1): Box {
   return { x: area.width - width - GAP_PX, y: area.height - height - GAP_PX, width, height };
 }
 
-/** The small tiles go below or beside the large one, whichever leaves it larger. */
+/** The small tiles go below or beside the large tile, whichever leaves the large tile more space. */
 function withStrip(area: Size, shape: number, others: readonly Shape[]): Block {
   const stripWidth = Math.max(STRIP_WIDTH_PX, area.width * STRIP_SHARE);
   const left = fitted({ ...area, width: Math.max(0, area.width - stripWidth - GAP_PX) }, shape);
@@ -74,7 +77,7 @@ function withStrip(area: Size, shape: number, others: readonly Shape[]): Block {
   return { width, height, boxes: [...first, ...moved(rest, x, y)] };
 }
 
-/** Tries each length of the rows, and takes the one whose smallest tile is largest. */
+/** Tries every number of tiles per row, and returns the layout whose smallest tile is largest. */
 function pack(area: Size, shapes: readonly Shape[], areaMax = Number.POSITIVE_INFINITY): Block {
   const squared = shapes.map((shape) => shape ?? 1);
   const smallest = ({ boxes }: Block) => Math.min(...boxes.map(areaOf));

@@ -1,6 +1,6 @@
-// The connection of a call to one other device. It has a media section for each slot from the start, so turning a camera on needs
-// no negotiation. Only one side makes offers, so they never collide; the other asks for one until it is connected. A signal that
-// is lost only costs a new offer, which restarts ICE.
+// The WebRTC connection of a call to one other device. The connection has a media section for each slot from the start,
+// so turning a camera on needs no negotiation. Only one side makes offers, so offers never collide; the other side
+// requests an offer until it is connected. A lost signal only costs a new offer, which restarts ICE.
 
 import type { CallSignal, IcePaths } from '@rockpool/client-core';
 import { configurationOf } from '../../platform/adapters/peer-connections.ts';
@@ -11,7 +11,7 @@ import { encodingOf, SLOTS, type Slot } from './rates.ts';
 export type Tracks = Readonly<Partial<Record<Slot, MediaStreamTrack | undefined>>>;
 
 export interface ConnectionState {
-  /** `noPath`: the attempts go on, but the person is told. */
+  /** In the phase `noPath`, attempts to connect continue, but the person is told of the failure. */
   readonly phase: 'connecting' | 'connected' | 'reconnecting' | 'noPath';
   readonly tracks: Tracks;
   readonly isSpeaking: boolean;
@@ -27,10 +27,10 @@ export interface PeerDeps {
 /** How often `check` is to be called. */
 export const CHECK_MS = 250;
 const REQUEST_PAUSE_MS = 500;
-/** An offer without an answer is replaced after this time, which doubles if the answer then comes after all. */
+/** An unanswered offer is replaced after this time. The time doubles if the answer then arrives after all. */
 const ANSWER_WAIT_MS = 2_000;
 const ANSWER_WAIT_MAX_MS = 8_000;
-/** ICE gets this long for an answered offer, and more each time. */
+/** ICE gets this long to connect after an offer was answered, and longer with each further attempt. */
 const ICE_WAIT_MS = 5_000;
 const ICE_WAIT_MAX_MS = 30_000;
 const NO_PATH_MS = 20_000;
@@ -48,7 +48,7 @@ export class CallConnection {
   #connection: RTCPeerConnection | undefined;
   #steps: Promise<void> = Promise.resolve();
   #round = 0;
-  /** The round of the newest offer that has arrived. On a busy device, its step may still wait behind those of older ones. */
+  /** The round of the newest offer that has arrived. On a busy device, that offer may still be queued behind older offers. */
   #offeredRound = 0;
   /** Counts the attempts since the connection last worked. */
   #attempts = 0;
@@ -59,7 +59,7 @@ export class CallConnection {
   #answerWaitMs = ANSWER_WAIT_MS;
   #requestedMs = Number.NEGATIVE_INFINITY;
   #spokeMs = Number.NEGATIVE_INFINITY;
-  /** Candidates wait here until their description is sent. */
+  /** ICE candidates are buffered here until their session description has been sent. */
   #early: string[] | undefined;
   #isClosed = false;
 
@@ -86,7 +86,7 @@ export class CallConnection {
       this.state.change({ phase, isSpeaking });
   }
 
-  /** Looks for a new path, unless that is under way. */
+  /** Starts an ICE restart, or asks the other side for one, unless a restart is already under way. */
   restart(): void {
     const nowMs = performance.now();
     if (this.#deps.isOffering) {
@@ -102,11 +102,13 @@ export class CallConnection {
 
   onSignal({ kind, round, text }: CallSignal): void {
     const { isOffering } = this.#deps;
-    // Otherwise a slow device or path would answer each offer just after it was replaced, and never connect.
+    // A late answer doubles the wait. Otherwise a slow device or connection would answer each offer just after it was
+    // replaced, and never connect.
     if (kind === 'answer' && round < this.#round)
       this.#answerWaitMs = Math.min(ANSWER_WAIT_MAX_MS, 2 * this.#answerWaitMs);
     if (kind === 'request' && isOffering) {
-      // The other side has no connection: it has missed the offer, or has given this device up for a while.
+      // Round 0 means that the other side has no connection: it has missed the offer, or had given up on this device
+      // for a while.
       if (round === 0 && performance.now() - this.#offeredMs >= REQUEST_PAUSE_MS) {
         this.#offeredMs = Number.NEGATIVE_INFINITY;
         this.#step(async () => void (this.#connection?.remoteDescription && this.#discard()));
@@ -115,7 +117,7 @@ export class CallConnection {
     }
     if (kind === 'offer' && !isOffering) this.#offeredRound = Math.max(this.#offeredRound, round);
     this.#step(async () => {
-      // Answering replaced offers would make the answer to the newest one late too.
+      // Signals of replaced offers are skipped, because answering them would delay the answer to the newest offer too.
       if (round < this.#offeredRound) return;
       if (kind === 'offer' && !isOffering && round > this.#round) await this.#answer(round, text);
       else if (round !== this.#round) return;
@@ -130,7 +132,7 @@ export class CallConnection {
     });
   }
 
-  /** The host calls this when the result of its `sent` has changed. */
+  /** The owner of this connection calls this method when the result of `deps.sent()` has changed. */
   onSentChanged(): void {
     this.#step(() => this.#applyTracks());
   }
@@ -146,14 +148,14 @@ export class CallConnection {
     this.#connection = undefined;
   }
 
-  /** A step that fails leaves the connection unconnected, which `check` notices. */
+  /** Queues a step of the negotiation. A failed step leaves the connection unconnected, which `check` notices. */
   #step(run: () => Promise<void>): void {
     this.#steps = this.#steps
       .then(() => (this.#isClosed ? undefined : run()))
       .catch(logged('A step of connecting a call failed.'));
   }
 
-  /** Credentials for TURN expire, so each round takes the current ones. */
+  /** TURN credentials expire, so each round of negotiation fetches the current ones. */
   async #configured(): Promise<RTCPeerConnection> {
     const paths = await this.#deps.paths();
     if (paths === undefined || this.#isClosed) throw new Error('no connection is allowed');
@@ -176,7 +178,8 @@ export class CallConnection {
     const connection = await this.#configured();
     this.#early = [];
     await connection.setLocalDescription(await connection.createOffer({ iceRestart: true }));
-    // Round numbers come from the clock, so that a new link's rounds are higher than those of a link that was given up.
+    // Round numbers come from the clock, so that a new connection's rounds are higher than those of an abandoned
+    // connection.
     this.#round = Math.max(this.#round + 1, Date.now());
     this.#sendDescription('offer', connection);
   }
@@ -211,7 +214,8 @@ export class CallConnection {
     const transceivers = this.#connection?.getTransceivers() ?? [];
     const received = SLOTS.map((slot, at) => [slot, transceivers[at]?.receiver.track]);
     this.state.change({ tracks: Object.fromEntries(received) });
-    // Set each track separately, so that one failure cannot leave on another track that the person has turned off.
+    // Each track is set independently, so that one failure cannot keep sending another track that the person has turned
+    // off.
     await Promise.allSettled(
       SLOTS.map(async (slot, at) => {
         const sender = transceivers[at]?.sender;

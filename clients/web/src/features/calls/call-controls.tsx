@@ -39,7 +39,7 @@ export function MediaControls({ media }: Props) {
   );
 }
 
-/** Only what turns off whatever is sent. */
+/** The reduced controls have only the buttons that are needed to turn off whatever is being sent. */
 export function BriefControls({ media }: Props) {
   const { tracks } = useObservable(media.state);
   return (
@@ -67,7 +67,7 @@ function MicrophoneButton({ media }: Props) {
         icon={<Mic aria-hidden="true" />}
         aria-pressed={isTalking}
         onPointerDown={() => media.setTalking(true)}
-        // A long touch would open a menu.
+        // A long press would otherwise open the context menu.
         onContextMenu={(event) => event.preventDefault()}
       >
         {t('holdToTalk')}
@@ -98,7 +98,10 @@ function PictureButton({ media, source }: Props & { readonly source: 'camera' | 
   );
 }
 
-/** With push to talk, the space bar talks everywhere but in a field. Some button nearly always has the focus, and Enter presses it. */
+/**
+ * With push-to-talk, holding the space bar opens the microphone, except in a form field. The space bar is taken from
+ * buttons too, because some button nearly always has the focus, and Enter can still press that button.
+ */
 export function usePushToTalk(media: OwnMedia): void {
   const { isPushToTalk, isMuted } = useObservable(media.state);
   const isOn = isPushToTalk && !isMuted;
@@ -108,10 +111,10 @@ export function usePushToTalk(media: OwnMedia): void {
     const options = { signal: gone.signal };
     const onKey = (event: KeyboardEvent) => {
       if (event.code !== 'Space') return;
-      // The whiteboard takes the space bar to move its view.
+      // The whiteboard uses the space bar for panning, and then prevents the event's default.
       const isTaken =
         event.defaultPrevented || (event.target as Element).closest('input, textarea, select');
-      // Firefox presses a button when the key comes up.
+      // The default of `keyup` is prevented too, because Firefox presses the focused button when the key comes up.
       if (!isTaken) event.preventDefault();
       media.setTalking(!isTaken && event.type === 'keydown');
     };

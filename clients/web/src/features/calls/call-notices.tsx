@@ -1,4 +1,4 @@
-// What a call says in words: who is there, and why somebody is not heard.
+// The status texts of a call, which say who is there and why somebody cannot be heard.
 
 import type { PoolView } from '@rockpool/client-core';
 import { useEffect, useState } from 'react';
@@ -48,7 +48,7 @@ export function CallNotices({ call, pool }: CallProps) {
   const { callLines } = useSlots();
   const unreached = pool?.awaitedInCall?.filter(({ error }) => error) ?? [];
   const why = unreached[0]?.error;
-  // One note names all who have the same trouble, so that the pictures keep their room.
+  // One notice names everybody with the same error, so that the notices do not crowd out the pictures.
   const note = (error: 'gone' | 'noPath', affected: readonly Pick<Partner, 'userId'>[]) => {
     const names = [...new Set(affected.map(({ userId }) => nameOf(pool, userId)))];
     const values = { names: listInWords(names), count: names.length };
@@ -89,7 +89,7 @@ export function CallNotices({ call, pool }: CallProps) {
   );
 }
 
-/** Invites the others by a message, where the call does not ring. */
+/** Offers to invite the other members with a message, for calls that do not ring on their devices. */
 function Invitation({ pool }: { readonly pool: PoolView }) {
   const sendText = useSendApart(pool, 'public');
   const [isSent, setIsSent] = useState(false);

@@ -1,4 +1,5 @@
-// What goes on whether a call is shown large or small: the voices of the others, and the picture in picture.
+// The outputs of a call that continue in both its large and its small view: the other people's voices, and the
+// picture-in-picture.
 
 import { PictureInPicture2 } from 'lucide-react';
 import { type RefObject, useCallback, useEffect, useState } from 'react';
@@ -25,7 +26,7 @@ export function Voices({ call }: { readonly call: Calling }) {
   );
 }
 
-/** Nobody begins to listen unnoticed, even if the person does not look at the page. */
+/** A chime announces each new participant, so that nobody starts listening unnoticed while the person looks elsewhere. */
 function Chime() {
   useTone('joined');
   return null;
@@ -40,7 +41,7 @@ function Voice(props: {
   const { devices, chosen } = useObservable(call.media.capture.state);
   const speaker = connectedChoice('speaker', devices, chosen.speaker);
   const [audio] = useState(() => new Audio());
-  // Browsers pause an element that leaves the page, so this one is put there once.
+  // Browsers pause an audio element that is removed from the document, so the element is attached only once.
   const attach = useCallback((place: HTMLElement | null) => place?.append(audio), [audio]);
   useEffect(() => {
     return keepPlaying(audio, track, (isRefused) => {
@@ -49,7 +50,7 @@ function Voice(props: {
     });
   }, [audio, call, link, track]);
   useEffect(() => {
-    // After a refusal the element plays on where it did before.
+    // If the browser refuses the chosen speaker, the element keeps playing through the previous one.
     audio.setSinkId?.(speaker).then(
       () => call.state.change({ isSpeakerRefused: false }),
       (cause) => {
@@ -66,7 +67,10 @@ export interface FloatingProps {
   readonly video: RefObject<HTMLVideoElement | null>;
 }
 
-/** The picture that would be large, or else any of another person. Undefined if the browser cannot float one. */
+/**
+ * Returns the track for picture-in-picture: the picture of the large tile, or else any other person's picture. Returns
+ * undefined if the browser does not support picture-in-picture.
+ */
 function useFloatingTrack(call: Calling): MediaStreamTrack | undefined {
   const { partners, ...keys } = useObservable(call.state);
   if (!document.pictureInPictureEnabled) return undefined;
@@ -74,14 +78,17 @@ function useFloatingTrack(call: Calling): MediaStreamTrack | undefined {
   return largeOf(tiles, keys)?.track ?? tiles.find(({ track }) => track)?.track;
 }
 
-/** The browser floats one element. This one is not on the screen, and follows the speaker while tiles come and go. */
+/**
+ * Picture-in-picture is tied to one video element. So a hidden element is used, which follows the speaker while tiles
+ * come and go.
+ */
 export function FloatingVideo({ call, video }: FloatingProps) {
   const track = useFloatingTrack(call);
   const hasTrack = track !== undefined;
   useEffect(() => {
     const element = hasTrack ? video.current : null;
     return () => {
-      // Otherwise the floating picture would stay above all windows, frozen at its last frame.
+      // Picture-in-picture is closed with its element, or it would stay above all windows, frozen at its last frame.
       if (element !== null && document.pictureInPictureElement === element) stopFloating();
     };
   }, [hasTrack, video]);

@@ -1,4 +1,4 @@
-// The call of this page. It fills the window, or is a panel above the conversation.
+// Shows this page's call, either filling the window or as a panel above the conversation.
 
 import { Maximize2, Minimize2, X } from 'lucide-react';
 import { type ReactNode, useEffect, useLayoutEffect, useRef } from 'react';
@@ -69,7 +69,8 @@ function Panel({ call }: { readonly call: Calling }) {
 function SmallCall({ call, pool, title, floatButton }: ViewProps) {
   const { partners } = useObservable(call.state);
   const { sent } = useObservable(call.media.state);
-  // A call without pictures leaves the room to the messages, unless a tile has to say that somebody is not connected.
+  // A call without pictures shows no tiles, to leave space for the messages, unless a tile has to say that somebody is
+  // not connected.
   const showsTiles =
     [sent, ...partners].some((it) => it.hasCamera || it.hasScreen) ||
     partners.some(({ phase }) => phase !== 'connected');
@@ -113,7 +114,8 @@ function LargeCall({ call, pool, title, floatButton }: ViewProps) {
       ref={dialog}
       className="call-window"
       aria-label={title}
-      // React also passes on the event of the dialog of devices, which has closed while this one is open.
+      // React also bubbles the `close` event of the nested devices dialog, so the handler checks that this dialog has
+      // closed.
       onClose={({ currentTarget }) => currentTarget.open || close()}
     >
       <header>

@@ -1,4 +1,4 @@
-// The faces and screens in a call.
+// The tiles that show the people and the shared screens in a call.
 
 import type { PoolView } from '@rockpool/client-core';
 import { Maximize, MicOff, Pin } from 'lucide-react';
@@ -22,7 +22,7 @@ export interface CallProps {
   readonly pool: PoolView | undefined;
 }
 
-/** The shape of a picture until its first frame has come. */
+/** A picture is assumed to have this aspect ratio until its first frame has arrived. */
 const USUAL_SHAPE = 16 / 9;
 
 export function CallTiles({ call, pool }: CallProps) {
@@ -37,7 +37,7 @@ export function CallTiles({ call, pool }: CallProps) {
     tiles.map(({ key, track }) => track && (shapes[key] ?? USUAL_SHAPE)),
     large && tiles.indexOf(large),
   );
-  // Until somebody comes, a caller sees whom they call.
+  // Until somebody joins, the caller sees the avatar and name of the pool or person being called.
   if (pool && !keys.isPreview && tiles.length === 1 && !sent.hasCamera && !sent.hasScreen) {
     return (
       <ul ref={list} className="call-tiles" aria-label={t('people')}>

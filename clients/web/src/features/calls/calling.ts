@@ -1,4 +1,5 @@
-// The call in which this page takes part: a connection to each other device, kept in step with what the engine reports.
+// The call in which this page takes part. The call has a connection to each other device, kept in sync with the callers
+// that the engine reports.
 
 import type {
   ActionError,
@@ -22,28 +23,28 @@ export interface CallingState {
   readonly partners: readonly Partner[];
   /** The person sees their own picture, and has not joined yet. */
   readonly isPreview: boolean;
-  /** When the call began. It is set once another device is connected. */
+  /** When the call began. The time is set once another device is connected. */
   readonly connectedMs?: number;
   /** The call fills the window. */
   readonly isLarge: boolean;
-  /** The keys of two tiles: the one that the person has chosen to see large, and that of whoever speaks. */
+  /** The keys of two tiles: the tile that the person has pinned as the large one, and the current speaker's tile. */
   readonly pinned?: string | undefined;
   readonly speaker?: string | undefined;
-  /** The links whose sound the browser refuses to play. */
+  /** The `link` ids of the connections whose audio the browser refuses to play. */
   readonly unplayed: readonly string[];
   readonly isSpeakerRefused?: boolean;
-  /** Grows whenever somebody begins to hear this page. */
+  /** A counter that increases whenever another device joins and so begins to hear this page. */
   readonly arrivals: number;
-  /** Why the call has ended without the person's wish. */
+  /** The reason why the call has ended, unless the person left it. */
   readonly error?: ActionError;
 }
 
 export interface CallStart {
   readonly hasCamera?: boolean;
   readonly isMuted?: boolean;
-  /** Nobody is called, and nothing is sent, until the person has seen their picture. */
+  /** If true, nobody is called and nothing is sent until the person has seen their own picture. */
   readonly hasPreview?: boolean;
-  /** The person accepts a call. If the caller has hung up meanwhile, nobody is called back. */
+  /** True if the person is accepting a call. If the caller has hung up meanwhile, nobody is called back. */
   readonly isAnswer?: boolean;
 }
 
@@ -53,7 +54,10 @@ const ENDS = {
   alone: ownError(t, 'alone'),
   unconnected: ownError(t, 'unconnected'),
 };
-/** The engine reports every second. A silence of this length means that it has moved to another tab, so it is asked again. */
+/**
+ * The engine reports every second. If no report comes for this long, the engine has moved to another tab, so the call
+ * is joined again.
+ */
 const ENGINE_SILENCE_MS = 4_000;
 
 const CALL_LOCK = 'rockpool-call';
@@ -61,7 +65,7 @@ const CALL_LOCK = 'rockpool-call';
 /** A browser is in one call at a time. */
 export const calling = new Observable<Calling | undefined>(undefined);
 
-/** Starts or joins the call of a pool, and leaves any other one. */
+/** Starts or joins a pool's call, and leaves any other call. */
 export function joinCall(rockpool: Rockpool, poolId: Id, start: CallStart = {}): void {
   calling.get()?.leave();
   calling.set(new Calling(rockpool, poolId, start));
@@ -113,14 +117,17 @@ export class Calling {
     if (!start.hasPreview) this.begin();
   }
 
-  /** Ends the preview, and joins. */
+  /** Ends the preview and joins the call. */
   begin(): void {
     this.state.change({ isPreview: false });
     this.#endOtherTabsCall();
     void this.#join();
   }
 
-  /** Otherwise its microphone would stay on. The request rejects when another tab takes the lock in turn. */
+  /**
+   * Steals a browser-wide lock, which ends any call in another tab, whose microphone would otherwise stay on. The lock
+   * request rejects when another tab steals the lock from this tab.
+   */
   #endOtherTabsCall(): void {
     const { signal } = this.#ended;
     const ended = new Promise((resolve) => signal.addEventListener('abort', resolve));
@@ -141,7 +148,7 @@ export class Calling {
       onState: ({ others, lastedMs = 0, end, reason }) => {
         if (!isCurrent()) return;
         this.#beganMs = Date.now() - lastedMs;
-        // The line of the call in the conversation says what has become of it.
+        // A call that is over needs no error, because its entry in the conversation shows the outcome.
         if (reason === 'over') this.leave();
         else if (end) this.#end(ENDS[reason ?? end]);
         else this.#onOthers(others);
@@ -150,12 +157,14 @@ export class Calling {
     };
     this.#watchEngine();
     const joined = await this.#rockpool.joinCall(this.poolId, this.#sentMedia(), events);
-    // An engine that has just started has not heard of the call yet, so one refusal is not final then.
+    // After the engine has moved to another tab, it may not know of the call yet, so a single refusal is not final on a
+    // repeated attempt.
     const isFinal = attempt === 1 || this.#wasRefused;
     this.#wasRefused = !joined.ok;
     if (!joined.ok) return isCurrent() && isFinal ? this.#end(joined.error) : undefined;
     if (attempt === this.#attempt) this.#call = joined.value;
-    // If that fails, the caller is not told that it rings, and can still invite by a message.
+    // A failure to ring is ignored: the caller then sees no ringing status, and can still invite the others with a
+    // message.
     if (attempt === 1 && isCurrent() && !this.#isAnswer) void this.#rockpool.ring(this.poolId);
     this.#use((call) =>
       this.#ended.signal.aborted ? call.leave() : call.setMedia(this.#sentMedia()),
@@ -228,7 +237,7 @@ export class Calling {
     return this.media.state.get().sent;
   }
 
-  /** The call's functions reject if the engine was in a tab that is closed. */
+  /** The call's functions reject if the engine's tab has been closed. */
   #use(run: (call: Call) => unknown): void {
     if (this.#call !== undefined)
       Promise.resolve(run(this.#call)).catch(

@@ -1,4 +1,4 @@
-// Calls among the members of a pool.
+// The feature for audio and video calls among the members of a pool.
 
 import { CALL_DEVICES_MAX } from '@rockpool/protocol/limits';
 import { Maximize2, MicOff, Phone, Video } from 'lucide-react';

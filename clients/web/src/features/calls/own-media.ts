@@ -1,4 +1,5 @@
-// What this page sends in a call: its capture, unless the person is muted, and a screen's sound.
+// The media that this page sends in a call: the camera, the screen with its sound, and the microphone unless the person
+// is muted.
 
 import type { CallMedia } from '@rockpool/client-core';
 import { keepIfPossible, pageStorage } from '../../platform/adapters/borrowed-computer.ts';
@@ -9,14 +10,14 @@ import { SoundMix } from './sound-mix.ts';
 
 interface Wishes {
   readonly isMuted: boolean;
-  /** The microphone is on only while `isTalking`. */
+  /** With push-to-talk, the microphone is on only while `isTalking` is true. */
   readonly isPushToTalk: boolean;
   readonly isTalking: boolean;
 }
 
 export interface OwnMediaState extends Wishes {
   readonly tracks: Tracks;
-  /** What the others are told. */
+  /** The media state that is announced to the other devices. */
   readonly sent: CallMedia;
 }
 

@@ -1,4 +1,4 @@
-// Who of the others in a call is shown, and who is shown large.
+// Decides which participants of a call get a tile, and which tile is large.
 
 import type { OtherCaller } from '@rockpool/client-core';
 import type { ConnectionState } from './call-connection.ts';
@@ -7,19 +7,22 @@ export type Partner = OtherCaller & ConnectionState;
 
 export interface Speaker {
   readonly link: string;
-  /** When they were last heard. */
+  /** When the speaker was last heard. */
   readonly spokeMs: number;
 }
 
-/** The large picture stays for this time after its person's last word, so that it does not jump with each "yes". */
+/** The speaker's tile stays large for this long after their last word, so that the picture does not jump with each "yes". */
 const SPEAKER_KEPT_MS = 1_500;
 
-/** Whether a partner's page or network has vanished. Sound and pictures may still flow while the engine hears nothing. */
+/**
+ * Returns whether a partner's page or network has vanished. Both conditions are needed, because media may still flow
+ * while the engine hears nothing from the partner.
+ */
 export function isGone({ phase, isSilent }: Partner): boolean {
   return phase !== 'connected' && isSilent;
 }
 
-/** The sound of a shared screen is no speech. */
+/** A partner counts as speaking only while their microphone is on, because a shared screen's sound is not speech. */
 export const speaks = ({ isSpeaking, hasMicrophone }: Partner) => isSpeaking && hasMicrophone;
 
 export function nextSpeaker(
@@ -38,11 +41,11 @@ export interface Shown {
   readonly key: string;
   readonly variant?: 'own' | 'screen';
   readonly track: MediaStreamTrack | undefined;
-  /** It is missing on the person's own tile. */
+  /** The person's own tile has no partner. */
   readonly partner?: Partner;
 }
 
-/** The faces of the others, their screens, and last the person's own camera. */
+/** Returns the tiles in order: the other people, their shared screens, and last the person's own camera. */
 export function tilesOf(
   partners: readonly Partner[],
   ownCamera: MediaStreamTrack | undefined,
@@ -62,7 +65,10 @@ export function tilesOf(
   return [...faces, ...screens, { key: 'own', variant: 'own', track: ownCamera }];
 }
 
-/** The person's own choice comes first, then a screen, then the speaker. A group without pictures has no large tile. */
+/**
+ * Returns the tile to show large: the pinned tile, or else a shared screen, or else the speaker. A group without
+ * pictures has no large tile.
+ */
 export function largeOf(
   tiles: readonly Shown[],
   keys: { readonly pinned?: string | undefined; readonly speaker?: string | undefined },

@@ -1,8 +1,8 @@
-// How much each track of a call may send. A device sends a copy to each other one, so the copies share its uplink. Below these
-// limits, the browser lowers the rate by itself when a path is slow.
+// The bit rate limits for a call's tracks. A device sends a copy of each track to every other device, so the copies
+// share its uplink. Below these limits, the browser lowers the rate by itself on a slow connection.
 
 export type Slot = 'microphone' | 'camera' | 'screen';
-/** In the order of the media sections. */
+/** The slots are in the order of the SDP's media sections. */
 export const SLOTS: readonly Slot[] = ['microphone', 'camera', 'screen'];
 
 const CAMERA_BITS_PER_SECOND = 2_000_000;
@@ -16,7 +16,8 @@ export function encodingOf(
   const copies = Math.max(1, others);
   if (slot === 'microphone') return { priority: 'high' };
   if (slot === 'screen') return { maxBitrate: Math.round(SCREEN_BITS_PER_SECOND / copies) };
-  // A face is small beside a shared screen. Among many callers it may be large, but each copy is encoded on its own.
+  // The camera's resolution is halved beside a shared screen, where a face is shown small. With many callers it is
+  // reduced less: a face may be shown large, but each copy is encoded separately.
   const amongMany = copies > 2 ? 1.5 : 1;
   return {
     maxBitrate: Math.round(CAMERA_BITS_PER_SECOND / copies / (hasScreen ? 4 : 1)),

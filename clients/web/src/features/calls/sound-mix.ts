@@ -1,4 +1,4 @@
-// A call has one section for sound. So a screen's sound travels in it, mixed with the voice.
+// Mixes a shared screen's sound with the microphone, because a call has only one media section for audio.
 
 import { SoundSources } from '../../shell/live/capture/sound-sources.ts';
 
@@ -12,7 +12,7 @@ export class SoundMix {
     this.#context.onstatechange = onChanged;
   }
 
-  /** Undefined while the browser runs no sound, because the mix would then silence the voice too. */
+  /** The track is undefined while the audio context is not running, because the mix would then silence the voice too. */
   get track(): MediaStreamTrack | undefined {
     return this.#context.state === 'running' ? this.#destination.stream.getTracks()[0] : undefined;
   }

@@ -1,5 +1,5 @@
-// The sounds of calls. They are computed, so that nothing has to be fetched, and looped by the browser, which delays the
-// timers of a tab in the background.
+// The ring tones and chimes of calls. The tones are synthesised, so that nothing has to be fetched. They are looped by
+// Web Audio, because browsers delay the timers of a background tab.
 
 import { useEffect } from 'react';
 import { logged } from '../../platform/log.ts';
@@ -13,10 +13,10 @@ const TONES = {
       [659, 831, 988].map((hertz, at): Note => [start + 0.18 * at, 0.5, hertz]),
     ),
   },
-  /** For somebody who is in another call. */
+  /** This quieter tone is for somebody who is already in another call. */
   waiting: { loudness: 0.1, notes: [[0, 0.25, 659]] },
   outgoing: { loudness: 0.15, notes: [[0, 1.2, 425]] },
-  /** It sounds once. */
+  /** This tone is played once, and not looped. */
   joined: {
     loudness: 0.25,
     notes: [
@@ -27,10 +27,13 @@ const TONES = {
 } satisfies Record<string, { loudness: number; notes: Note[] }>;
 
 const LOOP_SECONDS = 3.5;
-/** A note that begins at once would click. */
+/** Each note fades in, because an abrupt start would click. */
 const FADE_IN_SECONDS = 0.01;
 
-/** A browser keeps a page silent until the person has used it, so the first touch or key starts the sound at the latest. */
+/**
+ * A browser keeps a page silent until the person has interacted with it, so the tone starts with the first touch or key
+ * press at the latest.
+ */
 export function useTone(name: keyof typeof TONES | undefined): void {
   useEffect(() => {
     if (name === undefined) return;

@@ -1,4 +1,5 @@
-// Private chats: the buttons that open one, and the request for one. Also adds known people to a pool.
+// The feature for private chats: the buttons that open a chat, and incoming requests for a chat. The feature also adds
+// known people to a pool.
 
 import {
   type ActionError,
@@ -135,15 +136,18 @@ async function openChat(rockpool: Rockpool, poolId: Id, person: PersonView): Pro
     opening.set(started.ok || !isAwaited ? undefined : { name, error: started.error }),
   );
   if (!started.ok || !isAwaited) return;
-  // Back must not lead to the list of people.
-  // The chat's field has the focus before the next key.
+  // The list of people is replaced in the history, so that Back does not return to it. `flushSync` gives the chat's
+  // field the focus before the next key press.
   flushSync(() => {
     if (places.current().dialog === undefined) openPool(started.value.poolId);
     else places.replace({ poolId: started.value.poolId });
   });
 }
 
-/** It covers the shared pool until the chat is there, so that nothing private is written into the wrong field. Its own field takes that. */
+/**
+ * A dialog that covers the shared pool until the chat has opened, so that nothing private is typed into the pool's
+ * field. The dialog has its own field for such text.
+ */
 function Opening() {
   const chat = useObservable(opening);
   const { userId = '' } = useView().me ?? {};
@@ -153,7 +157,7 @@ function Opening() {
         {chat.error ? (
           <Failure error={chat.error} />
         ) : (
-          // On a phone, the keyboard must not open by itself.
+          // On a touch screen the status line gets the focus, so that the keyboard does not open by itself.
           <p role="status" {...(isTouchScreen() && { tabIndex: -1, 'data-first': true })}>
             {t('opening')}
           </p>
@@ -173,7 +177,7 @@ function Opening() {
   );
 }
 
-/** A text was sent to a chat that never opened, because the page ended or had no network. */
+/** Opens a chat to which a text was sent but which never opened, because the page was closed or had no network. */
 function FinishOpening() {
   const { rockpool } = useServices();
   const { me, server } = useView();
@@ -190,7 +194,7 @@ function FinishOpening() {
   return null;
 }
 
-/** A notification may name another pool than the one that shows its whisper. */
+/** Switches to the pool that shows a whisper, because the whisper's notification may name a different pool. */
 function FollowMessage() {
   const { poolId, entryId } = usePlace();
   const { pools } = useView();
@@ -203,7 +207,10 @@ function FollowMessage() {
   return null;
 }
 
-/** The notification of a first message names a chat that this device has not joined. Choosing it accepts the request. */
+/**
+ * The notification of a chat's first message names a chat that this device has not joined yet. Opening the notification
+ * accepts the chat request.
+ */
 function FollowRequest() {
   const { rockpool } = useServices();
   const { poolId } = usePlace();
@@ -213,7 +220,7 @@ function FollowRequest() {
   const from = shared?.chatRequests?.find(isNamed)?.invite.author;
   const accept = useEffectEvent(async () => {
     if (shared === undefined || from === undefined) return;
-    // No dialog covers the page meanwhile, because the chat may appear before the action ends.
+    // No dialog covers the page while the chat is joined, because the chat may appear before `startChat` resolves.
     const started = await rockpool.startChat(shared.id, from.userId).catch(failedUnexpectedly);
     if (places.current().poolId !== poolId) return;
     if (!started.ok) opening.set({ name: shownName(from), error: started.error });
@@ -298,7 +305,7 @@ function Invite({ entry: { author }, tabIndex }: MessageBodyProps) {
   );
 }
 
-/** It stays until it is answered, because the person should know who reads what they write. */
+/** A banner that stays until the person dismisses it, because the person should know who can read what they write. */
 function Told(props: {
   readonly topic: 'chatOpened' | 'added';
   readonly flag: string;

@@ -1,4 +1,5 @@
-// The people of all pools and chats, from whom one is chosen for a new chat, or some for another pool.
+// The dialogs that list the people from all pools and chats, to start a chat with one person or to add people to
+// another pool.
 
 import { foldText, type Id, type MemberView, type PoolView } from '@rockpool/client-core';
 import { type ReactNode, useState } from 'react';
@@ -18,14 +19,14 @@ import { useAction } from '../../ui/use-action.ts';
 
 const t = texts('chats', english);
 
-/** A longer list gets a field for searching. */
+/** A list with more people than this gets a search field. */
 const UNFILTERED_MAX = 7;
 const LISTED_MAX = 100;
 
 /** `pool` is one in which the person can be reached. */
 type Known = MemberView & { readonly pool: PoolView };
 
-/** A pool with a mailbox is preferred, because a new chat takes that over. */
+/** A person is reached through a pool with a mailbox if possible, because a new chat inherits that setting. */
 function knownPeople(pools: readonly PoolView[]): readonly Known[] {
   const rank = ({ chat, mailbox }: PoolView) => (chat ? 2 : mailbox?.isOn ? 0 : 1);
   const known = new Map<Id, Known>();
@@ -55,7 +56,7 @@ export function NewChatDialog(props: DialogProps & { readonly onChoose: (person:
 }
 
 export function AddPeopleDialog({ pool, pools, onClose }: DialogProps & PoolProps) {
-  // Whoever joins stays in the list, so that no row moves under the finger.
+  // The members are read only once, so that a person who joins stays in the list and no row moves under the finger.
   const [members] = useState(() => new Set(pool.members.map(({ userId }) => userId)));
   const others = pools.filter(({ id }) => id !== pool.id);
   return (

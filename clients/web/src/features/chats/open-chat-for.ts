@@ -1,9 +1,14 @@
+// Opens the private chat for a text that was sent before the chat existed.
+
 import type { Rockpool } from '@rockpool/client-core';
 import { type EarlyText, earlyTexts } from '../../shell/composer/early-texts.ts';
 import type { Outbox } from '../../shell/composer/outbox.ts';
 import { failedUnexpectedly } from '../../ui/own-error.ts';
 
-/** The panes send the text once its chat is there. If there can be none, it goes as a whisper, which is listed if it fails too. */
+/**
+ * The panes send the text once the chat has opened. If the chat cannot be started, the text is sent as a whisper, and
+ * is listed as unsent if that fails too.
+ */
 export async function openChatFor(
   early: EarlyText,
   engine: Pick<Rockpool, 'startChat'>,

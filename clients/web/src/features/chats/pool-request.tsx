@@ -1,4 +1,5 @@
-// The request to join a pool that a member has started with the same people: its message, and its row in the list.
+// Shows a request to join a new pool that a member has started with the same people, as a message and as a row in the
+// list of pools.
 
 import { isUnread } from '@rockpool/client-core';
 import { INVITE_LIFE_DEFAULT_MS } from '@rockpool/protocol/limits';
@@ -37,7 +38,10 @@ export function PoolRequest({ entry, tabIndex }: MessageBodyProps) {
   );
 }
 
-/** A request cannot be declined, so one that was read leaves the list after a week. Its message still lets the person join. */
+/**
+ * A request cannot be declined, so a request that has been read disappears from the list after a week. Its message
+ * still lets the person join.
+ */
 export function PoolRequests({ pools }: PoolsProps) {
   const sinceMs = Date.now() - INVITE_LIFE_DEFAULT_MS;
   return pools.flatMap((pool) =>

@@ -1,3 +1,5 @@
+// The row for a request to join a chat or a pool.
+
 import type { PoolView } from '@rockpool/client-core';
 import { X } from 'lucide-react';
 import { useState } from 'react';
@@ -15,12 +17,12 @@ import { shownName } from '../../ui/distinct-name.ts';
 
 const t = texts('chats', english);
 
-/** A request in the list of pools, because among the messages of a pool it would scroll away. */
+/** A request is shown in the list of pools, because among a pool's messages it would scroll away. */
 export function RequestRow(props: {
   readonly pool: PoolView;
   readonly request: Message;
   readonly words: string;
-  /** The unread messages that have come with it. A request that was dismissed comes back with the next one. */
+  /** The unread messages that came with the request. A dismissed request reappears with the next such message. */
   readonly unread?: readonly Message[];
   readonly onOpen: () => void;
 }) {

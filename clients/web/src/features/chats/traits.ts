@@ -1,3 +1,5 @@
+// Tells the page how a private chat differs from an ordinary pool.
+
 import { t } from '../../shell/conversation/texts.ts';
 import type { PoolTraits, PoolTraitsOf } from '../../shell/traits.ts';
 import { poolName } from '../../ui/pool-name.ts';

@@ -1,3 +1,5 @@
+// The dialog that shows the results of the connection check.
+
 import type { ConnectionReport, Finding, PeerFinding } from '@rockpool/client-core';
 import { LoaderCircle, RefreshCw } from 'lucide-react';
 import { useEffect, useRef, useState } from 'react';
@@ -19,7 +21,7 @@ import './connection-dialog.css';
 
 const t = texts('doctor', english);
 
-/** The connection check, which runs when the dialog opens and on request. */
+/** The check runs when the dialog opens, and again on request. */
 export function ConnectionDialog({ onClose }: { readonly onClose: () => void }) {
   const { rockpool } = useServices();
   const { busy, error, run } = useAction();

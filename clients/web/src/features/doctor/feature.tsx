@@ -1,4 +1,4 @@
-// The connection check.
+// The feature that adds the connection check to the settings.
 
 import { Wifi } from 'lucide-react';
 import english from '../../../messages/en/doctor.json' with { type: 'json' };

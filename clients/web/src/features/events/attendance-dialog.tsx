@@ -1,4 +1,4 @@
-// Who has answered what for the dates of an event so far.
+// The dialog that shows each person's answers for the dates of an event so far.
 
 import type { Attendance, EventAnswer } from '@rockpool/client-core';
 import { dayOf, startInWords } from '@rockpool/client-core/events';
@@ -17,7 +17,7 @@ import { t } from './texts.ts';
 import { useAsked } from './use-asked.ts';
 import './events.css';
 
-/** The table has the newest of them. The file has all. */
+/** The table shows only this many of the newest dates. The CSV file has all dates. */
 const DATES_SHOWN = 26;
 
 const yesCount = (answers: readonly (EventAnswer | null)[]) =>
@@ -41,7 +41,8 @@ export function AttendanceDialog({ entry, onClose }: PopupProps) {
     <Dialog title={inMenu('attendance')} onClose={onClose}>
       {result?.ok === false && <Failure error={result.error} />}
       {result?.ok && (
-        // The button is inside, so that the arrow keys scroll the table while it has the focus.
+        // The button is inside the scrolling element, so that the arrow keys scroll the table while the button has the
+        // focus.
         <div className="attendance">
           <Table title={entry.event?.plan.title ?? ''} {...result.value} />
           <Button onClick={() => save(result.value)}>{t('attendance.save')}</Button>

@@ -1,4 +1,4 @@
-// The coming dates of a pool's events, each with the person's answer.
+// The dialog that lists the upcoming dates of a pool's events, each with this person's answer.
 
 import type { DateChange, EventAnswer, EventPlan, ListedDate } from '@rockpool/client-core';
 import { areTimes, DATES_LISTED, overMsOf } from '@rockpool/client-core/events';
@@ -32,7 +32,7 @@ export function ComingDialog({ pool, onClose }: PoolProps & { readonly onClose: 
     events.some(({ id, event }) => id === entryId && event?.mayChange && event.plan.repeat);
   const open = (date: ListedDate) => {
     const event = events.find(({ id }) => id === date.entryId)?.event;
-    // The card in the conversation shows only the next date.
+    // A later date of a series opens in a dialog, because the card in the conversation shows only the next date.
     if (event && event.next.date !== date.date) setOpened({ date, plan: event.plan });
     else openEntry(pool.id, date.entryId);
   };
@@ -86,7 +86,8 @@ function DateRow(
   const { rockpool } = useServices();
   const { error, run } = useAction();
   const id = useId();
-  // The answer is shown at once. A second tap repeats it, so that a double tap takes nothing back.
+  // The answer is shown before the engine confirms it. Tapping the chosen answer again does nothing, so that a double
+  // tap does not withdraw the answer.
   const [unsent, setUnsent] = useState<EventAnswer>();
   if (unsent !== undefined && unsent === date.answer) setUnsent(undefined);
   const answer = async (given: EventAnswer) => {

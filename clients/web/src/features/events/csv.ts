@@ -1,7 +1,9 @@
-/** A spreadsheet would run a cell that begins with one of these, also in its full-width form. */
+// Formats a table as a CSV file for spreadsheets.
+
+/** A spreadsheet would evaluate a cell that begins with one of these characters as a formula, even in their full-width forms. */
 const FORMULA = /^[\s=+\-@＝＋－＠]/;
 
-/** RFC 4180. Without the byte order mark, Excel misreads names that are not ASCII. */
+/** The format is that of RFC 4180. The byte order mark is added because Excel otherwise misreads names that are not ASCII. */
 export function csvOf(rows: readonly (readonly (string | number)[])[]): string {
   const cell = (value: string | number) =>
     typeof value === 'number'

@@ -1,3 +1,5 @@
+// The card of an event in the conversation, and the lines that report reminders and changes.
+
 import type { EventPlan, PlannedEvent, Times } from '@rockpool/client-core';
 import { lineInText, lineInWords } from '@rockpool/client-core/events';
 import { BellRing, CalendarDays, CalendarPlus, MapPin, Repeat } from 'lucide-react';
@@ -18,7 +20,7 @@ import { ANSWERS, dayInWords, startThereInWords, t, timesInWords } from './texts
 import './events.css';
 
 const UNANSWERED_SHOWN = 40;
-/** A longer link would fill a phone's screen, so only its host is shown. */
+/** A link longer than this would fill a phone's screen, so only its host name is shown. */
 const LINK_SHOWN = 60;
 
 export function EventCard({ entry, tabIndex, mark }: MessageBodyProps) {
@@ -32,7 +34,8 @@ export function EventCard({ entry, tabIndex, mark }: MessageBodyProps) {
     rockpool.answerEvent(poolId, entry.id, ANSWERS[place] ?? 'none', next.date);
   const save = async () => {
     const file = await rockpool.eventCalendar(poolId, entry.id);
-    // An iPhone offers its calendar for a download of this type, and not in the share sheet.
+    // The file is downloaded and not shared, because an iPhone offers its calendar app for a download of this type, but
+    // not in the share sheet.
     if (file.ok) download(new Blob([file.value]), `event-${event.firstDay}.ics`, 'text/calendar');
     return file;
   };
@@ -116,7 +119,7 @@ function Unanswered({ entry, event, tabIndex }: MessageProps & { readonly event:
   );
 }
 
-/** A reminder, the news of a change, or a forwarded event. */
+/** Shows a reminder, the notice of a change, or a forwarded event. */
 export function EventLine({ entry, tabIndex, mark }: MessageBodyProps) {
   const text = entry.kind === 'text' ? entry.text : '';
   const place = lineInText(text)?.place;

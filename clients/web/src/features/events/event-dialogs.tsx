@@ -1,4 +1,4 @@
-// Planning, editing, repeating and cancelling an event.
+// The dialogs for planning, editing, repeating and cancelling an event.
 
 import type { EventPlan, Id, PoolView } from '@rockpool/client-core';
 import {
@@ -60,7 +60,7 @@ function PlanForm(
   props: PoolProps & {
     readonly first: EventPlan;
     readonly draftName: string;
-    /** The time from which the pool's time limit counts. */
+    /** The time from which the pool's retention period (`keptDays`) counts. */
     readonly writtenMs: number;
     readonly button: string;
     readonly busy?: boolean;
@@ -257,7 +257,7 @@ export function PostAgainDialog({ entry, onClose }: PopupProps) {
   );
 }
 
-/** It shows the date, because repeated events have the same title. */
+/** The dialog shows the event's date, because repeated events have the same title. */
 export function CancelDialog({ entry, onClose }: PopupProps) {
   const { rockpool } = useServices();
   const { poolId } = useMessageContext();

@@ -1,4 +1,5 @@
-// Events and series: polls with a title, times and a place, whose answers are yes, maybe and no.
+// The feature for events and series of events. An event is a poll with a title, times and a place, whose answers are
+// yes, maybe and no.
 
 import { lineInText, lineInWords, startInWords } from '@rockpool/client-core/events';
 import {
@@ -43,7 +44,7 @@ const AttendanceDialog = dialogOnUse(
 const mayPlan = (pool: PoolRights) => mayWrite(pool) && maySend(pool);
 const isLine = (entry: Message) => entry.kind === 'text' && lineInText(entry.text) !== undefined;
 
-/** The copy cancels an event that is running, which only its organizers may do. */
+/** Posting a copy cancels the original event if it is not over yet, which only the event's organisers may do. */
 function mayPostAgain({ event }: Message): boolean {
   if (event === undefined) return false;
   const isSeries = event.plan.repeat !== undefined;
@@ -116,7 +117,7 @@ export const events: Feature = {
   ],
 };
 
-/** Shows the next date that takes place, and leads to the list of all. */
+/** Shows the next date that is not cancelled, and opens the list of all dates when pressed. */
 function NextDate({ pool }: PoolProps) {
   const [event] = (pool.events ?? [])
     .filter(({ author }) => pool.ignored[author.userId]?.how !== 'blocked')

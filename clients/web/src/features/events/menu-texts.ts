@@ -1,4 +1,4 @@
-// These are apart from the other texts, because the first load has them.
+// The texts about events that the page needs at its first load. The other texts are loaded on demand.
 
 import type { LineWords } from '@rockpool/client-core/events';
 import english from '../../../messages/en/events-menu.json' with { type: 'json' };
@@ -7,7 +7,10 @@ import { texts } from '../../platform/language/texts.ts';
 
 export const inMenu = texts('events-menu', english);
 
-/** The service worker gets these too, because only the reader's device knows the reader's time. */
+/**
+ * Returns the templates for an event's lines. The service worker gets the templates too, because only the reader's
+ * device knows the reader's time zone.
+ */
 export function lineWords(): LineWords {
   const slots = { title: '{title}', time: '{time}' };
   const templates = {

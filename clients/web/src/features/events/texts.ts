@@ -1,3 +1,5 @@
+// The translated texts of events, and the formatting of their dates and time zones.
+
 import type { EventAnswer, Times } from '@rockpool/client-core';
 import { clockMs, isDay, offsetMs, timeMsOf } from '@rockpool/client-core/events';
 import { timeZone } from '@rockpool/client-core/news';
@@ -7,7 +9,7 @@ import { texts } from '../../platform/language/texts.ts';
 
 export const t = texts('events', english);
 
-/** In the order of the poll's options. */
+/** The answers are in the order of the poll's options. */
 export const ANSWERS: readonly EventAnswer[] = ['yes', 'maybe', 'no'];
 
 const DAY = { weekday: 'short', day: 'numeric', month: 'short', year: 'numeric' } as const;
@@ -30,7 +32,7 @@ const zoneFormat = formatter(
     new Intl.DateTimeFormat(locale, { timeZone, timeZoneName: 'longGeneric' }),
 );
 
-/** "Central European Time" for Europe/Berlin. */
+/** Returns a zone's display name, such as "Central European Time" for Europe/Berlin. */
 export function zoneInWords(zone: string): string {
   return (
     zoneFormat(zone)
@@ -39,14 +41,14 @@ export function zoneInWords(zone: string): string {
   );
 }
 
-/** In the reader's zone, except that a whole day is the same day everywhere. */
+/** Formats the times in the reader's time zone. An all-day event shows the same day in every zone. */
 export function timesInWords({ start, end = start }: Times, zone: string): string {
   return isDay(start)
     ? dayFormat('UTC').formatRange(clockMs(start), clockMs(end))
     : timeFormat(ownZone()).formatRange(timeMsOf(start, zone), timeMsOf(end, zone));
 }
 
-/** Undefined if the clocks of this device show the same as those of the event's zone. */
+/** Returns the start as local time in the event's zone, or undefined if this device's zone has the same offset. */
 export function startThereInWords({ start }: Times, zone: string): string | undefined {
   const startMs = timeMsOf(start, zone);
   if (isDay(start) || offsetMs(startMs, zone) === offsetMs(startMs, ownZone())) return undefined;

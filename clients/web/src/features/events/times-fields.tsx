@@ -1,10 +1,12 @@
+// The form fields for an event's start and end.
+
 import { areTimes, dayOf, isClock, isDay, movedTo } from '@rockpool/client-core/events';
 import { TextField } from '../../ui/field.tsx';
 import { t, zoneInWords } from './texts.ts';
 
 export interface TypedTimes {
   readonly start: string;
-  /** May be empty. */
+  /** The end is empty if the person has entered none. */
   readonly end: string;
   readonly isAllDay: boolean;
 }
@@ -35,7 +37,7 @@ export function TimesFields(props: {
       start: start && (isOn ? dayOf(start) : `${start}T12:00`),
       end: isOn ? dayOf(end) : '',
     });
-  // The end follows the start, so that moving an event takes one field.
+  // The end moves along with the start, so that moving an event needs a change to only one field.
   const setStart = (to: string) =>
     change(isInOrder && isClock(to) ? movedTo(to, timesIn(typed)) : { start: to });
   return (

@@ -1,8 +1,10 @@
+// A hook that runs a query against the engine.
+
 import type { ActionResult } from '@rockpool/client-core';
 import { useEffect, useEffectEvent, useState } from 'react';
 import { failedUnexpectedly } from '../../ui/own-error.ts';
 
-/** Asks the engine again whenever `basis` changes, and keeps the last result meanwhile. */
+/** Runs `ask` again whenever `basis` changes, and returns the previous result until the new result arrives. */
 export function useAsked<Value>(ask: () => Promise<ActionResult<Value>>, basis: string) {
   const [result, setResult] = useState<ActionResult<Value>>();
   const askNow = useEffectEvent((_basis: string) => ask().catch(failedUnexpectedly));

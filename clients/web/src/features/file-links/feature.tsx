@@ -1,4 +1,4 @@
-// Links to a file for people without an account.
+// The feature for file links, with which people without an account download a file.
 
 import { Share2 } from 'lucide-react';
 import english from '../../../messages/en/file-links.json' with { type: 'json' };

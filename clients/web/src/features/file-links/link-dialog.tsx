@@ -1,3 +1,5 @@
+// The dialog that creates, shows and revokes the links with which a visitor downloads a file from this device.
+
 import type { FileEntry, FileLinkView, Id } from '@rockpool/client-core';
 import { Check, Copy } from 'lucide-react';
 import { useState } from 'react';
@@ -30,7 +32,6 @@ const TERMS = {
 };
 type Terms = keyof typeof TERMS;
 
-/** Makes, shows and revokes links with which somebody without an account gets a file from this device. */
 export function LinkDialog(props: {
   readonly poolId: Id;
   readonly entry: FileEntry;

@@ -1,3 +1,5 @@
+// The list of a person's file links.
+
 import type { FileLinkView, Id } from '@rockpool/client-core';
 import { useCallback } from 'react';
 import english from '../../../messages/en/file-links.json' with { type: 'json' };
@@ -19,7 +21,7 @@ export function termsInWords({ isOnce, expiresMs, downloads }: FileLinkView): st
   return isOnce ? t('termsOnce', { date }) : t('terms', { date, count: downloads });
 }
 
-/** The person's links that still work. With `onShow` they are all to one file, which is then not named. */
+/** Lists the links that still work. If `onShow` is given, all links belong to one file, so the file's name is left out. */
 export function LinkList(props: {
   readonly links: readonly FileLinkView[];
   readonly onShow?: (id: Id) => void;
@@ -31,7 +33,7 @@ export function LinkList(props: {
   const revoke = async (id: Id, button: HTMLElement) => {
     const heading = button.closest('dialog')?.querySelector<HTMLElement>('h2');
     await run(() => rockpool.revokeFileLink(id).finally(props.onRevoked));
-    // The button that had the focus is gone.
+    // The focused button has disappeared with its link, so the focus moves elsewhere.
     if (heading) heading.focus();
     else focusPane('details');
   };
@@ -70,7 +72,7 @@ export function LinkList(props: {
   );
 }
 
-/** Names the device that serves a link, unless it is this one. */
+/** Names the device that serves a link, unless this device serves it. */
 function Source({ link }: { readonly link: FileLinkView }) {
   const devices = useView().me?.devices ?? [];
   const device = devices.find(({ deviceId }) => deviceId === link.deviceId);

@@ -1,4 +1,4 @@
-// The page for somebody who has a link to a file. It needs no account, and starts no engine.
+// The page on which a visitor downloads the file of a file link. The page needs no account, and starts no engine.
 
 import {
   type ActionResult,
@@ -115,18 +115,23 @@ function Offer({ file }: { readonly file: LinkedFile }) {
   );
 }
 
-// Saves the file of a link: where the person chooses or, if the browser cannot ask, as a download once it has arrived.
 
-/** A larger file waits in the browser's storage. */
+/** A file larger than this is buffered in the browser's storage instead of in memory. */
 const IN_MEMORY_BYTES_MAX = 200_000_000;
-/** The stored file is kept for this long, by which time the browser has copied the download. */
+/** The temporary file is kept for this long, by which time the browser has copied it into the download. */
 const STORED_MS = 600_000;
-/** The name of the stored content, so that a later visit deletes what a closed page has left. */
+/**
+ * The name of the temporary file is stored under this key, so that a later visit can delete a file that a closed page
+ * left behind.
+ */
 const STORED_KEY = 'rockpool-linked-file';
 
 type Spool = Parameters<typeof saveZip>[0]['blobs'];
 
-/** Resolves to the name under which it was saved; undefined if the person cancelled it. A folder becomes a ZIP file. */
+/**
+ * Saves a linked file where the person chooses or, if the browser has no save dialog, as a download once the file has
+ * arrived. A folder becomes a ZIP file. Resolves to the saved name, or to undefined if the person cancelled.
+ */
 async function saveLinkedFile(
   file: LinkedFile,
   options: SaveOptions,
@@ -156,7 +161,7 @@ async function saveLinkedFile(
   });
 }
 
-/** Holds one content, which is written from its beginning to its end. */
+/** Buffers a single file in memory. The file must be written sequentially from its beginning. */
 function memorySpool(): Spool {
   const parts: Blob[] = [];
   return {

@@ -1,3 +1,5 @@
+// Copies a received photo to the system's clipboard.
+
 import type { FileEntry } from '@rockpool/client-core';
 import { logged } from '../../platform/log.ts';
 import type { ActionDeps } from '../../shell/feature.ts';
@@ -5,7 +7,7 @@ import { previewKind, shownType } from '../../shell/pictures/preview-kind.ts';
 import { stillOf } from '../../shell/pictures/still.ts';
 import { t } from './texts.ts';
 
-/** Safari draws no larger canvas. */
+/** Safari cannot draw a canvas with longer sides than this. */
 const SIDE_PIXELS_MAX = 4096;
 
 export function canCopy(file: FileEntry): boolean {
@@ -13,7 +15,10 @@ export function canCopy(file: FileEntry): boolean {
   return isHere && previewKind(file) === 'image' && typeof ClipboardItem === 'function';
 }
 
-/** The clipboard takes only PNG. It gets a promise, because Safari allows writing only in the turn of the tap. */
+/**
+ * The clipboard accepts only PNG. The PNG is passed as a promise, because Safari allows a clipboard write only in the
+ * event-loop turn of the tap.
+ */
 export async function copyPicture(file: FileEntry, deps: ActionDeps): Promise<void> {
   try {
     await navigator.clipboard.write([new ClipboardItem({ 'image/png': asPng(file, deps) })]);

@@ -1,4 +1,4 @@
-// Files, folders and voice messages in a conversation. Attaching them is part of the composer.
+// The feature that shows files, folders and voice messages in a conversation. Attaching files is the composer's job.
 
 import type { ActionResult, FileEntry, Id, Rockpool } from '@rockpool/client-core';
 import {
@@ -41,7 +41,7 @@ const FolderDialog = dialogOnUse(
   async () => (await import('./folders/folder-dialog.tsx')).FolderDialog,
 );
 
-// These two screens need PhotoSwipe.
+// These two screens are loaded on first use, because they need PhotoSwipe.
 const SharedDialog = dialogOnUse(
   async () => (await import('./shared/shared-dialog.tsx')).SharedDialog,
 );
@@ -74,7 +74,7 @@ export const files: Feature = {
       name: 'saveFile',
       Icon: Download,
       label: (entry) => t(filesOf(entry).length > 1 ? 'action.saveAll' : 'step.save'),
-      // A card has a button for this.
+      // Only pictures and voice messages need this action, because a file's card has its own button for saving.
       isAllowed: (entry) =>
         filesOf(entry).length > 0 &&
         filesOf(entry).every((it) => (isPicture(it) || isVoice(it)) && nextStep(it) === 'save'),
@@ -111,7 +111,7 @@ export const files: Feature = {
 
 type MenuName = keyof ReturnType<typeof fileMenu>;
 
-/** In the menu of an album, an action is for all its files that allow it. */
+/** In an album's menu, an action applies to all of the album's files that allow it. */
 function filesFor(name: MenuName, entry: Message): readonly FileEntry[] {
   return filesOf(entry).filter((file) => fileMenu(file)[name]);
 }

@@ -1,3 +1,5 @@
+// The body of a message that has files.
+
 import type { MessageBodyProps } from '../../shell/feature.ts';
 import { filesOf } from '../../shell/message/albums.ts';
 import { useMessageContext } from '../../shell/message/message-context.ts';
@@ -6,7 +8,7 @@ import { Album } from './albums/album.tsx';
 import { FileCard } from './file-card.tsx';
 import { VoiceMessage } from './voice/voice-message.tsx';
 
-/** A row with files: pictures with their caption, a voice message, or a card. */
+/** Shows pictures with their caption, a voice message, or a file's card. */
 export function FileBody({ entry, mark, text, tabIndex }: MessageBodyProps) {
   const { poolId } = useMessageContext();
   const files = filesOf(entry);

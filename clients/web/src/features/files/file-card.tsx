@@ -1,3 +1,5 @@
+// The card of a file or folder in the conversation, with the state of its transfer and its buttons.
+
 import type { FileEntry, Id } from '@rockpool/client-core';
 import {
   CloudDownload,
@@ -52,7 +54,10 @@ function iconOf({ mediaType, name, folder }: FileEntry) {
   return ICONS.get(mediaType.split('/')[0] ?? '') ?? byName ?? FileIcon;
 }
 
-/** Whether the pool's mailbox works, and has something of this file. Unlike `useView`, it renders only when that changes. */
+/**
+ * Returns whether the pool's mailbox is reachable and has at least a part of this file. Unlike `useView`, this hook
+ * causes a render only when its result changes.
+ */
 function useIsInMailbox(poolId: Id, entryId: Id | undefined): boolean {
   const { rockpool } = useServices();
   return useSyncExternalStore(rockpool.subscribe, () => {
@@ -116,7 +121,7 @@ export function FileCard({ entry, poolId }: { readonly entry: FileEntry; readonl
   );
 }
 
-/** After a restart, a browser reads an original only when the person has allowed it again. */
+/** After a restart, a browser can read an original file only once the person has granted permission again. */
 function AllowOriginal(props: {
   readonly entry: FileEntry;
   readonly poolId: Id;

@@ -1,3 +1,5 @@
+// The section about files in the details of a message.
+
 import { useView } from '../../platform/services.ts';
 import { filesOf } from '../../shell/message/albums.ts';
 import { useMessageContext } from '../../shell/message/message-context.ts';
@@ -9,7 +11,7 @@ import { t } from './texts.ts';
 import { copyWords, pathWords } from './transfer-words.ts';
 import './file-card.css';
 
-/** In the details of a message: each of its files, where it is, and which way it has come. */
+/** Lists each of the message's files, with where the file is stored and by which path it was transferred. */
 export function FileFacts({ entry }: { readonly entry: Message }) {
   const { poolId } = useMessageContext();
   const here = useView().me?.devices.find(({ isThis }) => isThis);

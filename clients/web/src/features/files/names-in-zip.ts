@@ -1,6 +1,11 @@
+// Chooses safe and unique names for the files in a ZIP file.
+
 import { numberedFileName, safeFileName } from '@rockpool/client-core';
 
-/** Names that others have chosen must not lead out of the folder, and phones give several photos the same name. */
+/**
+ * Names that other people chose must not lead out of the folder. Duplicates are numbered, because phones give several
+ * photos the same name.
+ */
 export function namesInZip(names: readonly string[]): readonly string[] {
   const used = new Set<string>();
   return names.map((given) => {

@@ -1,10 +1,10 @@
-// What a person can do with a file, by the state of its transfer. The engine checks it again.
+// Decides what a person can do with a file, from the state of its transfer. The engine checks each action again.
 
 import type { FileEntry } from '@rockpool/client-core';
 
 export type NextStep = 'save' | 'open' | 'download' | 'pause' | 'continue' | 'retry';
 
-/** The one action on the card. */
+/** Returns the single action that the file's card offers. */
 export function nextStep({ transfer, folder }: FileEntry): NextStep {
   if (transfer.state === 'complete') return folder ? 'open' : 'save';
   if (transfer.state === 'failed') return 'retry';
@@ -12,12 +12,13 @@ export function nextStep({ transfer, folder }: FileEntry): NextStep {
   return transfer.isPaused ? 'continue' : 'download';
 }
 
-/** The actions in the menu of its message. */
+/** Returns which actions the menu of the file's message offers. */
 export function fileMenu({ transfer }: FileEntry) {
   const { state, onRequest, bytesHeld, isOriginal, isKept, isUnsent } = transfer;
   const isComplete = state === 'complete';
   return {
-    // A download that begins by itself may wait, for example for free space.
+    // `fetch` is offered for an automatic download too, because such a download may be waiting, for example for free
+    // space.
     fetch: state === 'waiting' && !onRequest && !transfer.queued,
     cancelDownload: !isComplete && (!onRequest || bytesHeld > 0),
     keep: !isKept && !isOriginal,

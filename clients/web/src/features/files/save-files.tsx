@@ -1,3 +1,5 @@
+// The dialogs that save a message's files, or pass them to the share sheet.
+
 import type { ActionError, ActionResult, FileEntry, Id } from '@rockpool/client-core';
 import type { AskAgent } from '@rockpool/client-core/window';
 import { toCleanLine } from '@rockpool/protocol';
@@ -18,12 +20,15 @@ import { t } from './texts.ts';
 
 type PoolOf = (entryId: Id) => Id;
 
-/** Saves one file, or several as a ZIP file, as soon as it is rendered. Closing its dialog cancels that. */
+/**
+ * Saves one file, or several as a ZIP file, as soon as the component is rendered. Closing the progress dialog cancels
+ * the saving.
+ */
 export function SaveFiles(props: {
   readonly files: readonly FileEntry[];
-  /** A function, if the files are from several pools. */
+  /** The pool's id or, if the files are from several pools, a function that returns each file's pool. */
   readonly poolId: Id | PoolOf;
-  /** The share sheet is tried first. */
+  /** If true, the share sheet is tried before saving. */
   readonly isShared?: boolean;
   readonly onClose: () => void;
 }) {
@@ -62,7 +67,7 @@ export function SaveFiles(props: {
   );
 }
 
-/** Opens as many sheets as the files need. Each needs a tap of its own. */
+/** Shares the files in as many batches as the share sheet needs. Each batch needs its own tap. */
 export function ShareFiles(props: {
   readonly files: readonly FileEntry[];
   readonly poolId: Id;

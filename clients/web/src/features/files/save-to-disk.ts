@@ -13,7 +13,7 @@ import { t } from './texts.ts';
 
 const SLICE_BYTES = 4 * 1024 * 1024;
 /**
- * How long the download link exists. The download has started by then, and the browser keeps its own
+ * The download's object URL is revoked after this time. The download has started by then, and the browser keeps its own
  * reference to the file.
  */
 const LINK_LIFE_MS = 60_000;
@@ -45,13 +45,14 @@ export async function saveToDisk(
   return { ok: true, value: undefined };
 }
 
-/** Resolves to the name under which it was saved; undefined if the person cancelled it. */
+/** Resolves to the name under which the file was saved, or to undefined if the person cancelled. */
 export async function saveContent(
   content: Content & { readonly name: string },
   toDownload: () => Promise<Blob | URL | undefined>,
   { isOriginal, bySheet }: { readonly isOriginal?: boolean; readonly bySheet?: boolean } = {},
 ): Promise<ActionResult<string | undefined>> {
-  // The save dialog empties the file that is chosen, which may be the original that is to be read.
+  // An original file is saved without the save dialog, because the dialog empties the chosen file, which might be that
+  // same original.
   const target = isOriginal ? undefined : await pickTarget(content.name);
   if (target === 'cancelled') return { ok: true, value: undefined };
   try {
@@ -67,7 +68,7 @@ export async function saveContent(
   }
 }
 
-/** Asks where to save a file. Undefined if the browser has no save dialog, or cannot show it now. */
+/** Asks where to save a file. Returns undefined if the browser has no save dialog, or cannot show it at the moment. */
 export async function pickTarget(
   name: string,
 ): Promise<FileSystemFileHandle | 'cancelled' | undefined> {
@@ -89,14 +90,17 @@ export async function writeTarget(
     await write(out);
   } catch (cause) {
     await out?.abort().catch(logged('A file that was not saved stays open.'));
-    // A file that is gone needs no removing.
+    // If `getFile` fails, the file is gone and need not be removed.
     const left = await target.getFile().catch(() => undefined);
     if (left?.size === 0) await target.remove?.().catch(logged('An empty file was left behind.'));
     throw cause;
   }
 }
 
-/** Saves without a save dialog: by the share sheet if that takes the file, or else as a download. False if the person cancelled it. */
+/**
+ * Saves without a save dialog: through the share sheet if the sheet accepts the file, or else as a download. Returns
+ * false if the person cancelled.
+ */
 export async function handOut(
   file: Blob | URL,
   name: string,
@@ -124,7 +128,10 @@ export function download(
   link.click();
 }
 
-/** An empty file has no content on the disk. A window downloads from its agent, or the browser would copy the file first. */
+/**
+ * An empty file has no blob on the disk. A window of the desktop app downloads from its agent's URL, because the
+ * browser would otherwise copy the file first.
+ */
 async function fileOf({ size, blobName }: FileSource, blobs: AppServices['blobs']) {
   if (size === 0) return new Blob();
   if (blobName === undefined) return undefined;

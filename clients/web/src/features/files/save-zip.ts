@@ -1,5 +1,5 @@
-// Saves one ZIP file without holding it in memory: where the person chooses, or as a download from the
-// browser's file storage.
+// Saves a ZIP file without keeping it in memory: either where the person chooses, or as a download from the browser's
+// file storage.
 
 import type { ActionResult } from '@rockpool/client-core';
 import { toHex } from '@rockpool/protocol';
@@ -18,7 +18,7 @@ export interface SaveOptions {
   onBytes(bytes: number): void;
 }
 
-/** Resolves to the name under which it was saved; undefined if the person cancelled it. */
+/** Resolves to the name under which the file was saved, or to undefined if the person cancelled. */
 export async function saveZip(
   { blobs }: Pick<AppServices, 'blobs'>,
   content: ZipContent & { readonly name: string },
@@ -33,7 +33,7 @@ export async function saveZip(
       await writeTarget(target, (out) => writeZip(content, out, options));
       return { ok: true, value: target.name };
     }
-    // The engine deletes this content when it starts again.
+    // The engine deletes this temporary blob at its next start.
     const blob = toHex(crypto.getRandomValues(new Uint8Array(16)));
     await writeZip(content, streamTo(blobs, blob), options);
     const file = await blobs.asFile(blob);

@@ -1,3 +1,5 @@
+// Passes files to the system's share sheet.
+
 import type { FileEntry, Id } from '@rockpool/client-core';
 import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
 import { isIos } from '../../platform/adapters/is-phone.ts';
@@ -5,13 +7,13 @@ import type { AppServices } from '../../platform/services.ts';
 import { shownType } from '../../shell/pictures/preview-kind.ts';
 import { canShare, share } from '../../ui/share-sheet.ts';
 
-/** Chromium refuses more than this, although `canShare` has agreed. */
+/** Chromium refuses to share more files or bytes than this, even if `canShare` has returned true. */
 const SHEET_FILES_MAX = 10;
 const SHEET_BYTES_MAX = 50 * 1024 * 1024;
-/** WebKit reads all shared files into memory and copies them, so more than this may end the page. */
+/** WebKit reads all shared files into memory and copies them, so more bytes than this may crash the page. */
 const IN_MEMORY_BYTES_MAX = 200_000_000;
 
-/** As many of the first files as one sheet takes, and at least one. */
+/** Returns as many of the first files as one share sheet accepts, and at least one file. */
 export function firstForSheet(entries: readonly FileEntry[]): readonly FileEntry[] {
   const isChromium = 'userAgentData' in navigator;
   let bytes = 0;
@@ -21,14 +23,14 @@ export function firstForSheet(entries: readonly FileEntry[]): readonly FileEntry
   });
 }
 
-/** Whether the share sheet takes these files, as far as their names and types tell. */
+/** Returns whether the share sheet accepts these files, as far as their names and types tell. */
 export function canShareFiles(entries: readonly FileEntry[]): boolean {
   const isWhole = ({ transfer, folder }: FileEntry) => transfer.state === 'complete' && !folder;
   if (isAgentWindow || entries.length === 0 || !entries.every(isWhole)) return false;
   return canShare({ files: entries.map((entry) => named(new Blob(), entry)) });
 }
 
-/** On iPhones and iPads, only the share sheet leads into Photos, and an installed app gets stuck in a download. */
+/** On iPhones and iPads, only the share sheet can save into Photos, and an installed web app gets stuck on a download. */
 export function savesBySheet(): boolean {
   return isIos();
 }
@@ -39,7 +41,10 @@ export async function toSheet(files: File[]): ReturnType<typeof share> {
   return bytes <= IN_MEMORY_BYTES_MAX && canShare({ files }) ? share({ files }) : 'failed';
 }
 
-/** False if the share sheet did not open. Saving then works, or says what is wrong. */
+/**
+ * Returns false if the share sheet did not open. The caller then saves the files instead, which either works or reports
+ * the error.
+ */
 export async function shareFiles(
   { rockpool, blobs }: AppServices,
   poolOf: (entryId: Id) => Id,
@@ -57,7 +62,7 @@ export async function shareFiles(
   return (await toSheet(files)) !== 'failed';
 }
 
-/** The sheet offers apps by the type. */
+/** Wraps the content in a File with its name and media type, because the share sheet chooses apps by the type. */
 export function named(content: Blob, entry: Pick<FileEntry, 'name' | 'mediaType'>): File {
   const type = /^$|\/octet-stream/.test(entry.mediaType) ? shownType(entry) : undefined;
   return new File([content], entry.name, { type: type ?? entry.mediaType.replace(/;.*/, '') });

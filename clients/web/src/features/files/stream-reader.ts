@@ -1,6 +1,7 @@
+// Reads pieces of a requested length from a stream, whatever the length of the stream's chunks.
+
 import type { ArchiveReader } from '@rockpool/client-core';
 
-/** Reads pieces of a wanted length from a stream, whatever the length of its chunks. */
 export function streamReader(stream: ReadableStream<Uint8Array>): ArchiveReader {
   const reader = stream.getReader();
   let rest = new Uint8Array(0);
@@ -27,7 +28,7 @@ export function streamReader(stream: ReadableStream<Uint8Array>): ArchiveReader 
       }
       return piece;
     },
-    // A stream that has failed cannot be cancelled, and its reader has got that failure.
+    // Cancelling a failed stream rejects. The rejection is ignored, because `read` has already reported the failure.
     close: () => reader.cancel().catch(() => {}),
   };
 }

@@ -4,7 +4,10 @@ import type { FileEntry, Id } from '@rockpool/client-core';
 import { bytesInWords, secondsInWords, withCommas } from '../../ui/words.ts';
 import { t } from './texts.ts';
 
-/** Empty if nothing is going on. The delivery mark says how far an own file has come. */
+/**
+ * Returns an empty string if the file is complete and not being sent. The delivery status shows how far the person's
+ * own file has got.
+ */
 export function transferWords(entry: FileEntry, isInMailbox = false): string {
   const { transfer } = entry;
   switch (transfer.state) {
@@ -29,7 +32,7 @@ export function transferWords(entry: FileEntry, isInMailbox = false): string {
   }
 }
 
-/** For the details of a message. */
+/** Returns the text about a file's copies that the details of its message show. */
 export function copyWords(entry: FileEntry): string {
   if (entry.transfer.state !== 'complete') return transferWords(entry);
   return entry.mine ? sharedWords(entry) : t('complete');
@@ -42,7 +45,10 @@ function requestWords({ transfer, size: bytes }: FileEntry): string {
   return t('paused', { part: bytesInWords(transfer.bytesHeld), size });
 }
 
-/** The text before that of `transferWords`: the number of files, and the size unless `transferWords` includes it. */
+/**
+ * Returns the text that precedes `transferWords` on a card: the number of files, and the size unless `transferWords`
+ * includes it.
+ */
 export function factWords({ folder, size, transfer }: FileEntry): string {
   const hasSize =
     transfer.state === 'receiving' || (transfer.onRequest && !transfer.isOriginalLost);
@@ -50,7 +56,7 @@ export function factWords({ folder, size, transfer }: FileEntry): string {
   return facts.filter(Boolean).join(' · ');
 }
 
-/** What helps to decide on the next step. */
+/** Returns a hint that helps the person decide what to do with the file, or undefined if there is none. */
 export function noteWords(
   { transfer, mine }: FileEntry,
   isInMailbox = false,
@@ -72,7 +78,7 @@ function sharedWords(entry: FileEntry): string {
   const others = entry.transfer.completeOn - 1;
   if (others > 0) return t('onOtherDevices', { count: others });
   const { bytesSent, bytesPerSecond } = entry.transfer;
-  // After a start, a device knows only that a recipient has had the file, not who has it now.
+  // After a restart, a device knows only that a recipient has had the file, not who still has it.
   if (bytesSent === 0) return t(entry.transfer.delivery.devices > 0 ? 'sent' : 'ready');
   if (bytesSent >= entry.size && bytesPerSecond === 0) return t('sent');
   return sendingWords(entry);
@@ -85,7 +91,7 @@ function sendingWords({ size, transfer: { bytesSent, bytesPerSecond } }: FileEnt
   });
 }
 
-/** For example "direct from Calm Otter · 0 bytes through the server". A relay counts as the server. */
+/** Returns a text such as "direct from Calm Otter · 0 bytes through the server". A relay counts as the server. */
 export function pathWords(
   entry: FileEntry,
   isOwnPool = false,

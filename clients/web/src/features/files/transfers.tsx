@@ -1,3 +1,5 @@
+// The card beside the list of pools that sums up the active file transfers.
+
 import type { FileEntry, PoolView } from '@rockpool/client-core';
 import { Banner } from '../../shell/banners/banner.tsx';
 import { isMoving, isSending, KeepOpenNotice } from '../../shell/composer/keep-open-notice.tsx';
@@ -12,7 +14,7 @@ import { t } from './texts.ts';
 import { transferWords } from './transfer-words.ts';
 import './transfers.css';
 
-/** Sums up the active transfers of all pools in one card, and guards against closing the page meanwhile. */
+/** Shows the transfers of all pools in one card, and warns before the page is closed while any transfer is active. */
 export function Transfers({ pools }: { readonly pools: readonly PoolView[] }) {
   const files = pools.flatMap((pool) => pool.files);
   const active = files.filter(isMoving);

@@ -1,4 +1,4 @@
-// Writes and reads ZIP files, as streams. Loaded only when somebody exports, imports or saves a folder.
+// Writes and reads ZIP files as streams. The module is loaded only when somebody exports, imports or saves a folder.
 
 import { type ArchivedFile, type ExportedFile, unwrappedEntries } from '@rockpool/client-core';
 import {
@@ -10,10 +10,10 @@ import {
 } from '@zip.js/zip.js/lib/zip-core-native.js';
 import { streamReader } from './stream-reader.ts';
 
-// The page's Content-Security-Policy allows no scripts of this library.
+// The page's Content-Security-Policy does not allow this library's worker scripts.
 configure({ useWebWorkers: false });
 
-/** Some programs cannot read ZIP64, which larger files and more than 65,535 entries need. */
+/** Smaller archives avoid ZIP64, which some programs cannot read. Large files and more than 65,535 entries need ZIP64. */
 const PLAIN_ZIP_BYTES_MAX = 1024 * 1024 * 1024;
 
 const BATCH_BYTES = 1024 * 1024;
@@ -50,7 +50,7 @@ async function writeEntries(
   { signal, onBytes }: Progress,
 ): Promise<void> {
   const zip = new ZipWriter(out, {
-    // Most files are compressed already.
+    // The entries are stored uncompressed, because most files are compressed already.
     level: 0,
     signal,
     ...(bytes < PLAIN_ZIP_BYTES_MAX && files.length < 0xffff ? { zip64: false } : {}),
@@ -77,7 +77,10 @@ async function writeEntries(
   await zip.close();
 }
 
-/** Each entry is several small writes, and each write to a file takes about a millisecond. */
+/**
+ * Collects small writes into batches, because each ZIP entry causes several small writes, and each write to a file
+ * takes about a millisecond.
+ */
 function batched(writer: WritableStreamDefaultWriter<Uint8Array>): WritableStream<Uint8Array> {
   let batch = new Uint8Array(BATCH_BYTES);
   let length = 0;
@@ -98,7 +101,7 @@ function batched(writer: WritableStreamDefaultWriter<Uint8Array>): WritableStrea
   });
 }
 
-/** Caps the time, because a sender may state any, and ZIP cannot store dates after 2107. */
+/** Caps the time, because a sender may state any time, and ZIP cannot store dates after 2107. */
 function zipDate(timeMs: number): Date {
   return new Date(Math.min(timeMs, Date.UTC(2107, 0)));
 }
@@ -139,7 +142,7 @@ export async function readZip(
     if (entry.directory) return [];
     const open = async () => {
       const { readable, writable } = new TransformStream<Uint8Array, Uint8Array>();
-      // The reader gets the same failure.
+      // A failure is passed on through the stream, so the stream's reader reports it.
       entry.getData(writable).catch((cause) => writable.abort(cause).catch(() => {}));
       return streamReader(readable);
     };

@@ -1,4 +1,4 @@
-// Forwarding a message to other pools, and to "My devices".
+// The feature that forwards a message to other pools, or to "My devices".
 
 import { Forward } from 'lucide-react';
 import english from '../../../messages/en/message-actions.json' with { type: 'json' };

@@ -1,4 +1,4 @@
-// Asks to which pools some messages go, and forwards them.
+// The dialog that asks for the pools to which messages are forwarded, and forwards them.
 
 import { foldText, type Id, type PoolView } from '@rockpool/client-core';
 import { type FormEvent, useState } from 'react';
@@ -23,14 +23,14 @@ import { audiencesOf, forwardTo } from './send-forward.ts';
 import { t } from './texts.ts';
 import './forward-dialog.css';
 
-/** A longer list gets a field for searching. */
+/** A list with more pools than this gets a search field. */
 const POOLS_UNFILTERED_MAX = 7;
 
 export function ForwardDialog(props: {
   readonly poolId: Id;
-  /** Oldest first. */
+  /** The oldest message comes first. */
   readonly messages: readonly Message[];
-  /** Gets the sentence that says where they have gone. */
+  /** Called with the sentence that says where the messages were forwarded. */
   readonly onDone: (words: string) => void;
   readonly onClose: () => void;
 }) {
@@ -41,7 +41,7 @@ export function ForwardDialog(props: {
   const targets = useTargets(poolId, hasWhisper);
   const [chosen, setChosen] = useState<readonly Id[]>([]);
   const [isNoneChosen, setNoneChosen] = useState(false);
-  // After a failure, another try must not send to these pools again.
+  // The pools that already have the messages. A retry after a failure must not send to these pools again.
   const [reached, setReached] = useState<readonly Id[]>([]);
   const to = targets.filter(({ id }) => chosen.includes(id));
 
@@ -90,7 +90,10 @@ export function ForwardDialog(props: {
   );
 }
 
-/** The pools in which the person may write. Their order is fixed, so that none moves under the finger. */
+/**
+ * Returns the pools in which the person may write. The order is fixed when the dialog opens, so that no row moves under
+ * the finger.
+ */
 function useTargets(fromId: Id, hasWhisper: boolean): readonly PoolView[] {
   const { pools, ownPool } = useView();
   const [order] = useState(() => inListOrder(pools).map(({ id }) => id));
@@ -109,7 +112,7 @@ function Targets(props: {
   const { targets, chosen, reached } = props;
   const { ownPool } = useView();
   const [filter, setFilter] = useState('');
-  // A chosen pool is never hidden, so that nothing goes where the person does not see it.
+  // The filter never hides a chosen pool, so that nothing is sent to a pool that the person cannot see.
   const shown = targets.filter(
     (pool) => chosen.includes(pool.id) || foldText(poolName(pool)).includes(foldText(filter)),
   );
@@ -153,7 +156,7 @@ function partnerIn(pool: PoolView, { draftOf }: Sender) {
   return pool.members.find(({ userId }) => userId === whisperTo);
 }
 
-/** While the person whispers in a pool, a forward to it is a whisper too. */
+/** If the person's draft in a pool is a whisper, a message forwarded to that pool is a whisper too. */
 function WhisperLine({ pool }: { readonly pool: PoolView }) {
   const sender = useSender();
   const member = partnerIn(pool, sender);

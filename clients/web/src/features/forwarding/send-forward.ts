@@ -1,3 +1,5 @@
+// Sends forwarded messages to several pools.
+
 import type { ActionResult, Id, PoolView } from '@rockpool/client-core';
 import type { Audience } from '../../shell/composer/audience.ts';
 import { withAudience } from '../../shell/composer/choose-audience.ts';
@@ -5,7 +7,7 @@ import type { Outbox } from '../../shell/composer/outbox.ts';
 import type { TextContent } from '../../shell/composer/unsent-texts.ts';
 import type { Sender } from '../../shell/composer/use-outbox.ts';
 
-/** All questions come before anything is sent. Undefined if the person has not agreed to one. */
+/** Asks for any needed confirmations for all pools before anything is sent. Returns undefined if the person declines one. */
 export async function audiencesOf(pools: readonly PoolView[], { draftOf }: Sender) {
   const audiences: Audience[] = [];
   for (const pool of pools) {
@@ -20,7 +22,10 @@ export async function audiencesOf(pools: readonly PoolView[], { draftOf }: Sende
   return audiences;
 }
 
-/** Resolves with the first failure. The dialog shows that, so the outbox does not list it. */
+/**
+ * Resolves to the first failure, if there is one. Failed sends are dropped from the outbox, because the dialog shows
+ * the failure.
+ */
 export async function forwardTo(
   audiences: readonly Audience[],
   content: TextContent,

@@ -1,3 +1,5 @@
+// The dialogs that offer the desktop app's installers, for a first installation and for an update.
+
 import { type Installer, installerName } from '@rockpool/protocol';
 import { Download } from 'lucide-react';
 import english from '../../../messages/en/get-app.json' with { type: 'json' };

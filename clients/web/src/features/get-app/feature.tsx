@@ -1,4 +1,5 @@
-// The desktop app: a browser offers its installers, and its own window says when there is a newer one.
+// The feature that offers the desktop app's installers in a browser, and announces a newer version in the app's own
+// window.
 
 import { Laptop } from 'lucide-react';
 import { useState } from 'react';

@@ -1,4 +1,4 @@
-// Which installers the servers offer, and which of them is for this device.
+// Finds out which installers the servers offer, and which installer is for this device.
 
 import {
   INSTALLERS_PATH,
@@ -15,7 +15,7 @@ import { browserHttp } from '../../platform/adapters/http.ts';
 import { pageVersion } from '../../platform/adapters/page-build.ts';
 import { useServices, useView } from '../../platform/services.ts';
 
-/** Undefined on phones, tablets and Chromebooks. An iPad calls itself a Mac, but no Mac has a touch screen. */
+/** Returns undefined on phones, tablets and Chromebooks. An iPad reports itself as a Mac, but no Mac has a touch screen. */
 export function ownSystem({
   userAgent,
   maxTouchPoints,
@@ -25,7 +25,10 @@ export function ownSystem({
   return name === 'Windows' ? 'windows' : name === 'Linux' ? 'linux' : undefined;
 }
 
-/** Undefined until the first answer. An upgrade restarts the nodes, so it asks again at each new connection. */
+/**
+ * Returns undefined until the first answer. The list is requested again after each reconnection, because an upgrade
+ * restarts the nodes.
+ */
 export function useInstallers(): readonly Installer[] | 'unknown' | undefined {
   const { askAgent } = useServices();
   const { status, versionError } = useView().server;
@@ -45,7 +48,7 @@ export function useInstallers(): readonly Installer[] | 'unknown' | undefined {
   return installers ?? (isReachable ? undefined : 'unknown');
 }
 
-/** The version for this system, if it is newer than that of this page. */
+/** Returns the version of the installer for this system, if that version is newer than this page's. */
 export function newerVersion(installers: ReturnType<typeof useInstallers>): string | undefined {
   if (typeof installers !== 'object') return undefined;
   const version = installers.find(({ system }) => system === ownSystem())?.version;

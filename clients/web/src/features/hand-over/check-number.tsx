@@ -1,3 +1,5 @@
+// The step of a hand-over in which both people confirm that their screens show the same number.
+
 import { useState } from 'react';
 import { Button } from '../../ui/button.tsx';
 import { Step } from '../../ui/step.tsx';

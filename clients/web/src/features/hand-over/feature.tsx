@@ -1,4 +1,4 @@
-// Giving files to somebody nearby by a code.
+// The feature that hands a file or a text to somebody nearby, using a short code.
 
 import type { ClientView } from '@rockpool/client-core';
 import { HandHelping } from 'lucide-react';

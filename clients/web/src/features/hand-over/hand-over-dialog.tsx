@@ -77,7 +77,7 @@ export function HandOverDialog(props: { readonly ownPoolId: Id; readonly onClose
   );
 }
 
-/** The file goes to "My devices", and leaves from there by a link for one download. */
+/** The file is first sent to "My devices", and is then handed over as a file link for a single download. */
 async function withLink(
   rockpool: Rockpool,
   poolId: Id,

@@ -1,4 +1,4 @@
-// The page on which somebody without an account enters the code of a member nearby. It starts no engine.
+// The page on which somebody without an account enters the code that a member nearby shows. The page starts no engine.
 
 import { type Handed, takeOver } from '@rockpool/client-core';
 import { type ReactNode, useState } from 'react';
@@ -16,9 +16,9 @@ import './nearby.css';
 
 export function TakeOverPage(props: {
   readonly platform: Parameters<typeof takeOver>[0];
-  /** From a QR code, or empty. */
+  /** The code from a scanned QR code, or an empty string. */
   readonly code: string;
-  /** The page for the fragment of a link to a file. */
+  /** Renders the visitor's page for the fragment of a file link. */
   linkPage(fragment: string): ReactNode;
 }) {
   const { busy, error, run } = useAction();
@@ -33,7 +33,8 @@ export function TakeOverPage(props: {
     setQuestion(undefined);
     if (!taken.ok) return;
     const { kind, value } = taken.value;
-    // The code is used up, so a reload needs the link. The sender must not choose any other page.
+    // The code works only once, so the file link is put into the URL for a reload. The prefix is checked so that the
+    // sender cannot direct the browser to any other page.
     if (kind === 'link' && value.startsWith('file=')) history.replaceState(null, '', `#${value}`);
     setHanded(taken.value);
   };

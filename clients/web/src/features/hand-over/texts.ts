@@ -1,3 +1,5 @@
+// The translated texts of the hand-over to somebody nearby.
+
 import english from '../../../messages/en/hand-over.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
 

@@ -1,4 +1,4 @@
-// The introduction, and the list of keys.
+// The feature that provides the introduction and the list of keyboard shortcuts.
 
 import { CircleHelp } from 'lucide-react';
 import english from '../../../messages/en/help.json' with { type: 'json' };

@@ -1,3 +1,5 @@
+// The help dialog, which lists the keyboard shortcuts and leads to the introduction.
+
 import { Compass } from 'lucide-react';
 import { useState } from 'react';
 import english from '../../../messages/en/help.json' with { type: 'json' };
@@ -16,7 +18,6 @@ const t = texts('help', english);
 
 type Row = readonly [what: string, keys: readonly string[]];
 
-/** Lists the shortcuts, and leads to the introduction. */
 export function HelpDialog({ onClose }: { readonly onClose: () => void }) {
   const [isOff, setIsOff] = useState(singleKeysOff.isSet);
   const rows = (areSingle: boolean) =>

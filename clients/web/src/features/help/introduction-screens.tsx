@@ -1,3 +1,5 @@
+// The screens of the introduction to Rockpool.
+
 import { ArrowLeftRight, Moon, Smartphone } from 'lucide-react';
 import { useRef, useState } from 'react';
 import { flushSync } from 'react-dom';
@@ -27,7 +29,8 @@ export function Screens(props: {
     isAtPhoneAddress() || me?.devices.some((it) => it.isThis && it.kind === 'phone');
   const canAdd = me?.temporaryUntilMs === undefined && !isOnPhone;
   const screens = SCREENS.filter(({ name }) => canAdd || name !== 'phone');
-  // Only a server can say that it has no mailbox. The other texts are true in either case.
+  // The texts for servers without a mailbox are used only while online, when the absence is certain. The other texts
+  // are true in either case.
   const hasNoMailbox = me?.mailbox === undefined && server.status === 'online';
   const textOf = (name: (typeof SCREENS)[number]['name']) =>
     hasNoMailbox || name === 'phone' ? name : (`${name}.mailbox` as const);

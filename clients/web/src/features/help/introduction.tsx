@@ -1,3 +1,5 @@
+// The three places that show or offer the introduction: the first screen, a banner and a dialog.
+
 import { Compass, X } from 'lucide-react';
 import { useState } from 'react';
 import english from '../../../messages/en/introduction.json' with { type: 'json' };
@@ -33,7 +35,10 @@ export function FirstIntroduction() {
   );
 }
 
-/** Offers the introduction to people who arrive by an invite, and so never see the first screen. It is gone at the next start. */
+/**
+ * Offers the introduction to people who arrive by an invite link, and so never see the first screen. The offer is not
+ * repeated after the next start.
+ */
 export function IntroductionOffer() {
   const [isSeen, setIsSeen] = useState(seen.isSet);
   if (isSeen) return null;

@@ -1,4 +1,4 @@
-// The page as an installed app: installing it, its updates, and what other apps share with it.
+// The feature for the page as an installed web app: its installation, its updates, and what other apps share with it.
 
 import { MonitorDown } from 'lucide-react';
 import { useEffect, useState } from 'react';
@@ -57,12 +57,15 @@ function RefusedBar() {
   );
 }
 
-/** Keeps the page's files for a start without a network, and says when newer ones are there. It never reloads by itself. */
+/**
+ * Installs the service worker, which caches the page's files for a start without a network, and announces a newer
+ * build. The page is never reloaded automatically here.
+ */
 function UpdateBar() {
   const isOnline = useView().server.status === 'online';
   const [state, setState] = useState<'current' | 'ready' | 'dismissed'>('current');
   useEffect(() => watchBuild(() => setState('ready')), []);
-  // An upgrade restarts the nodes, so check for a new build at each new connection.
+  // An upgrade restarts the nodes, so the page checks for a new build after each reconnection.
   useEffect(() => {
     if (isOnline) void installWorker();
   }, [isOnline]);

@@ -1,3 +1,5 @@
+// The dialog that installs the page as an app, or explains how to do that in this browser.
+
 import { Download } from 'lucide-react';
 import { useState } from 'react';
 import english from '../../../messages/en/install.json' with { type: 'json' };
@@ -12,10 +14,9 @@ import './install.css';
 
 const t = texts('install', english);
 
-/** Installs the page as an app, or says how this browser does it. */
 export function InstallDialog({ onClose }: { readonly onClose: () => void }) {
   const [isOffered, setIsOffered] = useState(canInstall);
-  // Browsers run no service worker behind a warning about the certificate.
+  // Browsers run no service worker on a page whose certificate caused a warning.
   const isBehindWarning = isAtPhoneAddress() && !navigator.serviceWorker?.controller;
   const ask = async () => {
     if (await install()) onClose();
@@ -44,7 +45,10 @@ export function InstallDialog({ onClose }: { readonly onClose: () => void }) {
   );
 }
 
-/** WebKit gives an installed app a storage of its own, and copies only cookies into it (https://webkit.org/blog/14205). */
+/**
+ * The steps include signing in again, because WebKit gives an installed app its own storage and copies only cookies
+ * into it (https://webkit.org/blog/14205).
+ */
 function AppleSteps() {
   return (
     <>

@@ -1,3 +1,5 @@
+// The dialog that asks into which pool to put the text or files that another app has shared.
+
 import type { Id, PoolView } from '@rockpool/client-core';
 import { useEffect, useState } from 'react';
 import english from '../../../messages/en/sharing.json' with { type: 'json' };
@@ -17,14 +19,14 @@ import './share-dialog.css';
 
 const t = texts('sharing', english);
 
-/** The files with which the installed app was opened (`file_handlers` in the manifest). */
+/** The browser's queue of the files with which the installed app was opened (`file_handlers` in the manifest). */
 interface LaunchQueue {
   setConsumer(take: (launch: { readonly files: readonly FileSystemFileHandle[] }) => void): void;
 }
 
 const PREVIEW_CHARACTERS_MAX = 500;
 
-/** Puts what another app has shared into the draft of a pool. It sends nothing, because any web page can start a share. */
+/** The shared content only goes into the pool's draft and is not sent, because any web page can start a share. */
 export function ShareDialog(props: {
   readonly pools: readonly PoolView[];
   readonly draftOf: (poolId: Id) => Draft;
@@ -87,7 +89,7 @@ function useShared(): Shared | undefined {
     };
     void takeShared().then(show);
     (window as { launchQueue?: LaunchQueue }).launchQueue?.setConsumer(async (launch) => {
-      // A file may have been deleted meanwhile.
+      // A file that has been deleted since the launch is skipped.
       const opened = await Promise.all(launch.files.map((it) => it.getFile().catch(() => [])));
       show({ text: '', files: opened.flat() });
     });

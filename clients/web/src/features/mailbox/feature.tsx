@@ -1,3 +1,5 @@
+// The feature that shows a pool's mailbox: its settings, its errors, and the warning about unsent messages.
+
 import type { Feature } from '../../shell/feature.ts';
 import { LeaveWarning } from './leave-warning.tsx';
 import { useMailboxBanner } from './mailbox-bar.tsx';

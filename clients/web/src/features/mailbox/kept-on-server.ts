@@ -1,8 +1,9 @@
-// What the server keeps of a pool is one choice for people, and two settings for the engine and for programs.
+// Maps the single choice of what the server keeps of a pool to the two settings, mailbox and backup, that the engine
+// and programs use.
 
 import type { ActionResult, Me, PoolView, Rockpool } from '@rockpool/client-core';
 
-/** `paused` is a backup without the mailbox, which commands can set. */
+/** `paused` means that the backup is on and the mailbox is off. Only commands can set that state. */
 export type Kept = 'nothing' | 'paused' | 'delivery' | 'history';
 
 type Pool = Pick<PoolView, 'id' | 'mailbox' | 'backup'>;
@@ -19,7 +20,10 @@ export function keptOf({ mailbox, backup }: Pool): Kept {
   return mailbox?.isOn ? 'delivery' : 'nothing';
 }
 
-/** What these servers can do, and what is set now. The backup of "My devices" belongs to the setting for a new phone. */
+/**
+ * Returns the choices that these servers support, plus the current choice. For "My devices" the backup cannot be
+ * changed here, because it belongs to the setting for restoring to a new phone.
+ */
 export function keptChoices(
   offer: Me['mailbox'],
   now: Kept = 'nothing',
@@ -34,14 +38,17 @@ export function keptChoices(
   return (Object.keys(SETTINGS) as Kept[]).filter((kept) => kept === now || isPossible(kept));
 }
 
-/** The boxes whose content the server loses by this change. */
+/** Returns which of the backup and the mailbox the server empties because of this change. */
 export function emptiedBy(now: Kept, next: Kept) {
   return (['backup', 'mailbox'] as const).filter(
     (box) => SETTINGS[now][box] && !SETTINGS[next][box],
   );
 }
 
-/** A page may stop between the two steps. The backup goes first, so that the pool is then at another of the choices. */
+/**
+ * The page may close between the two calls. The backup is changed first, so that the state in between is also one of
+ * the choices.
+ */
 export async function setKept(
   rockpool: Pick<Rockpool, 'setBackup' | 'setMailbox'>,
   pool: Pool,

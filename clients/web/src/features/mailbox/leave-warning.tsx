@@ -1,3 +1,5 @@
+// Warns against closing the page while a message exists only on this device.
+
 import { useEffect, useState } from 'react';
 import { logged } from '../../platform/log.ts';
 import { useServices } from '../../platform/services.ts';
@@ -10,10 +12,10 @@ import { isTouchScreen } from '../../ui/touch.ts';
 import { useLeaveGuard } from '../../ui/use-leave-guard.ts';
 import { useWakeLock } from '../../ui/use-wake-lock.ts';
 
-/** Nothing reports that another tab has been opened or closed. */
+/** The other tabs are polled, because no event reports that a tab has been opened or closed. */
 const TABS_POLL_MS = 1_000;
 
-/** Warns of closing the page while a message is only here. Phones never ask before they close a page, so they get a note. */
+/** Phones never ask for confirmation before they close a page, so they show a banner instead. */
 export function LeaveWarning({ pools }: PoolsProps) {
   const { runsEngine, isBorrowed } = useServices();
   const { isOnlyHere, isLasting } = useOnlyHere(pools);
@@ -31,7 +33,7 @@ export function LeaveWarning({ pools }: PoolsProps) {
   );
 }
 
-/** Whether another tab waits in line to run the engine. */
+/** Returns whether another tab is waiting to take over the engine. */
 function useOtherTab(isWanted: boolean): boolean {
   const [hasOther, setHasOther] = useState(false);
   useEffect(() => {

@@ -1,3 +1,5 @@
+// The banner in a conversation that reports the mailbox's errors, or suggests turning the mailbox on.
+
 import { deliveryStatus, type PoolView } from '@rockpool/client-core';
 import { Mailbox, X } from 'lucide-react';
 import { useState } from 'react';
@@ -15,16 +17,17 @@ import { declined, whomToAsk } from './offer.ts';
 import { t } from './texts.ts';
 import './mailbox.css';
 
-/** Names what is wrong with the mailbox, or offers it while a message waits. What passes in a moment is not shown. */
+/** The mailbox is suggested while a message waits for an offline member. States that last only a moment are not shown. */
 export function useMailboxBanner(pool: PoolView): PoolBanner | undefined {
   const { me, server } = useView();
   const { isOn, error, waitsForKey } = pool.mailbox ?? {};
-  // The page says elsewhere that no server answers.
+  // The error `down` is hidden while the servers are offline, because the page reports that elsewhere.
   const named = error === 'down' && server.status !== 'online' ? undefined : error;
   const [isDeclined, setDeclined] = useState(declined(pool.id).isSet);
   const isOffered =
     !isOn && !isDeclined && me?.mailbox !== undefined && !me.mailbox.isDown && isWaiting(pool);
-  // A welcome may have brought all the messages that wait there.
+  // The wording differs if this device has messages already, because its welcome to the pool may have brought
+  // everything that waits in the mailbox.
   const hasMessages = pool.entries.some((it) => !it.mine && ['text', 'file'].includes(it.kind));
   const waiting = hasMessages ? 'waitsForRest' : 'waitsForKey';
   const state = named ?? (waitsForKey ? waiting : isOffered ? 'offer' : undefined);
@@ -47,9 +50,10 @@ export function useMailboxBanner(pool: PoolView): PoolBanner | undefined {
   return { topic: named ? 'deliveryTrouble' : 'waitsForKey', content };
 }
 
-/** Whether the person's newest message waits for somebody who is away. */
+/** Returns whether the person's newest message waits for somebody who is offline. */
 function isWaiting(pool: PoolView): boolean {
-  // Until then, messages travel through another pool, which this pool's mailbox would not help.
+  // Until a private chat is fully open, its messages travel through another pool, so the chat's own mailbox would not
+  // help.
   if (!hasAllFeatures(pool)) return false;
   const newest = pool.entries.findLast(
     (it) => it.mine && (it.kind === 'text' || it.kind === 'file'),
@@ -59,7 +63,7 @@ function isWaiting(pool: PoolView): boolean {
     devices.flatMap(({ deviceId, path }) => (path === 'offline' ? [] : [userId, deviceId])),
   );
   const status = deliveryStatus(newest, pool);
-  // A pool of over 100 people does not say who is awaited.
+  // In a pool of over 100 people the status lists no awaited recipients, so any undelivered message counts as waiting.
   if (pool.members.length > 1 && status?.state === 'here' && status.awaited.length === 0)
     return true;
   return status?.awaited.some((id) => !online.includes(id)) === true;
@@ -68,7 +72,7 @@ function isWaiting(pool: PoolView): boolean {
 function Offer({ pool, onDeclined }: PoolProps & { readonly onDeclined: () => void }) {
   const { rockpool } = useServices();
   const { busy, error, run } = useAction();
-  // Both buttons disappear.
+  // Either answer removes the focused button, so the focus moves to the conversation.
   const decline = () => {
     declined(pool.id).set(true);
     onDeclined();

@@ -1,3 +1,5 @@
+// The section that shows in one line whether the servers' mailbox works, and how full it is.
+
 import english from '../../../messages/en/mailbox-settings.json' with { type: 'json' };
 import { rich } from '../../platform/language/rich.ts';
 import { texts } from '../../platform/language/texts.ts';
@@ -10,10 +12,10 @@ const t = texts('mailbox-settings', english);
 
 const ALMOST_FULL_PERCENT = 90;
 
-/** The servers' mailbox in one line. `isForAdmin` adds what whoever runs them can do. `className` lays out the line. */
+/** `isForAdmin` adds what the servers' operator can do about a missing or failed mailbox. `className` sets the line's layout. */
 export function MailboxState(props: { readonly className: string; readonly isForAdmin?: true }) {
   const view = useView();
-  // A borrowed computer does not ask for the mailbox.
+  // A borrowed computer does not query the mailbox, so it has no state to show.
   if (!isFullDevice(view)) return null;
   const mailbox = view.me?.mailbox;
   const { usedPercent = 0, fileBytesMax = 0 } = mailbox ?? {};

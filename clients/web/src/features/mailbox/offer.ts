@@ -1,9 +1,14 @@
+// Helpers for suggesting that a pool's mailbox be turned on.
+
 import type { Id, PoolView } from '@rockpool/client-core';
 import { pageFlag } from '../../platform/page-flag.ts';
 import { namesInWords } from '../../shell/message/people-in-words.ts';
 import { t } from './texts.ts';
 
-/** The person has decided against the mailbox in this pool, so it is not offered at a message again. */
+/**
+ * The flag is set when the person has decided against the mailbox in this pool, so that a waiting message does not
+ * bring the suggestion back.
+ */
 export function declined(poolId: Id) {
   return pageFlag(`rockpool-mailbox-declined-${poolId}`);
 }

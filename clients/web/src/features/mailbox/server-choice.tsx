@@ -1,3 +1,5 @@
+// The setting for what the server keeps of a pool.
+
 import { useRef, useState } from 'react';
 import english from '../../../messages/en/mailbox-settings.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
@@ -15,7 +17,7 @@ import { declined, whomToAsk } from './offer.ts';
 
 const t = texts('mailbox-settings', english);
 
-/** What the server keeps: a choice for owners, and words for other members. Nothing if there is nothing to choose. */
+/** Owners get a choice, and other members get a description. Nothing is rendered if there is nothing to choose. */
 export function ServerSection({ pool }: PoolProps) {
   const { me, ownPool } = useView();
   const now = keptOf(pool);
@@ -60,7 +62,7 @@ export function ServerField(props: {
   );
 }
 
-/** A choice that deletes something needs a second step, because the arrow keys select every option that they pass. */
+/** A choice that deletes data needs a confirmation, because the arrow keys select every option that they pass. */
 function Choosing({ pool, choices }: PoolProps & { readonly choices: readonly Kept[] }) {
   const { rockpool } = useServices();
   const { busy, error, run } = useAction();

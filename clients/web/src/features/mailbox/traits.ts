@@ -1,3 +1,5 @@
+// Tells the page how the state of a pool's mailbox affects the delivery of messages and files.
+
 import { t } from '../../shell/message/texts.ts';
 import type { PoolTraitsOf } from '../../shell/traits.ts';
 import { bytesInWords } from '../../ui/words.ts';

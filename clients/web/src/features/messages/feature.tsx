@@ -1,4 +1,4 @@
-// What people do with any message: answer, edit, copy, inspect and delete it.
+// The feature with the basic actions on any message: reply, edit, copy, inspect and delete.
 
 import type { Id } from '@rockpool/client-core';
 import { Copy, Ear, Info, Link, Pencil, Reply, Trash2 } from 'lucide-react';

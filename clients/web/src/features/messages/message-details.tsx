@@ -1,3 +1,5 @@
+// The dialog with a message's details: its author, delivery, readers, versions and reactions.
+
 import type { Id } from '@rockpool/client-core';
 import type { ReactNode } from 'react';
 import english from '../../../messages/en/message-details.json' with { type: 'json' };
@@ -90,7 +92,7 @@ export function MessageDetails(props: { readonly entry: Message; readonly onClos
   );
 }
 
-/** Where the message is, and for an own one what its mark means. */
+/** Shows where the message is stored and, for this person's own message, what its delivery status means. */
 function DeliveryFacts({ entry }: { readonly entry: Message }) {
   const { poolId } = useMessageContext();
   const { me, pools, ownPool } = useView();

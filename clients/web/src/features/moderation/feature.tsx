@@ -1,4 +1,5 @@
-// Reports of messages, reports about devices that broke the rules, and messages of removed members that an owner must decide on.
+// The feature for moderation: reported messages, reports about devices that broke the rules, and the messages of
+// removed members that an owner must decide on.
 
 import type { PoolView } from '@rockpool/client-core';
 import { ShieldAlert } from 'lucide-react';
@@ -27,7 +28,7 @@ export const moderation: Feature = {
   poolBars: [ReportsBar, ({ pool }) => pool.unconfirmed && <UnconfirmedBar pool={pool} />],
 };
 
-/** Tells an owner that there are reports. It has one line, however many there are. */
+/** Tells an owner that there are reports. The banner has one line, however many reports there are. */
 function ReportsBar({ pool }: { readonly pool: PoolView }) {
   const count = new Set(pool.reports?.map(({ deviceId }) => deviceId)).size;
   if (count === 0) return null;

@@ -1,4 +1,4 @@
-// A report of a message is a whispered reply to each owner.
+// The action that reports a message, by sending a whispered reply to each owner.
 
 import type { MemberView } from '@rockpool/client-core';
 import { Flag } from 'lucide-react';
@@ -52,7 +52,7 @@ function Report({ tell, ...props }: PopupProps & Pick<ActionDeps, 'tell'>) {
             }),
           ),
         );
-        // An owner without a device cannot be reached, and one who is told suffices.
+        // The report succeeds if it reaches any one owner, because an owner without a device cannot be reached.
         const result = sent.find(({ ok }) => ok) ?? sent[0];
         if (!result?.ok) return result ?? { ok: false, error: ownError(t, 'message.noOwner') };
         props.onClose();

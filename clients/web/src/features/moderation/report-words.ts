@@ -1,3 +1,5 @@
+// Puts a report about a misbehaving device into words.
+
 import { findMemberDevice, type PoolView, type Report } from '@rockpool/client-core';
 import english from '../../../messages/en/reports.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
@@ -7,7 +9,7 @@ import { t as sharedTexts } from '../../ui/texts.ts';
 
 const t = texts('reports', english);
 
-/** What the device has done and what this person can do, with the dialog that confirms it. */
+/** Returns what the device has done, what this person can do about it, and the dialog that confirms that step. */
 export function reportInWords(report: Report, { members }: PoolView) {
   const { kind, person, deviceId, deviceName } = report;
   const member = members.find(({ userId }) => userId === person.userId);

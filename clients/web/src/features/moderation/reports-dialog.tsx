@@ -1,3 +1,5 @@
+// The dialog that lists the proven faults of devices in a pool, and what an owner can do about each fault.
+
 import type { PoolView } from '@rockpool/client-core';
 import { useId, useRef } from 'react';
 import english from '../../../messages/en/reports.json' with { type: 'json' };
@@ -12,7 +14,6 @@ import { reportInWords } from './report-words.ts';
 
 const t = texts('reports', english);
 
-/** The proven faults of devices in a pool, and what an owner can do about each. */
 export function ReportsDialog(props: { readonly pool: PoolView; readonly onClose: () => void }) {
   const { pool, onClose } = props;
   const { reports = [] } = pool;
@@ -23,7 +24,7 @@ export function ReportsDialog(props: { readonly pool: PoolView; readonly onClose
   const dismiss = async (reportId: string) => {
     if (!(await run(() => rockpool.dismissReport(pool.id, reportId))).ok) return;
     if (reports.length === 1) onClose();
-    // The button that had the focus is gone.
+    // The focused button has disappeared with its report, so the focus moves to the introduction.
     else lead.current?.focus();
   };
   return (

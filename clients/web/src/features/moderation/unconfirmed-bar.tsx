@@ -1,3 +1,5 @@
+// The banner about unconfirmed messages of a removed member or device.
+
 import type { PoolView } from '@rockpool/client-core';
 import { MessageCircleQuestion } from 'lucide-react';
 import english from '../../../messages/en/unconfirmed.json' with { type: 'json' };
@@ -11,7 +13,7 @@ import './reports-bar.css';
 
 const t = texts('unconfirmed', english);
 
-/** Tells the person who must decide that messages of a removed member or device wait for a ruling. */
+/** Only the person who must decide whether to keep the messages sees the banner. */
 export function UnconfirmedBar({ pool }: { readonly pool: PoolView }) {
   const [question] = pool.unconfirmed ?? [];
   const { me } = useView();

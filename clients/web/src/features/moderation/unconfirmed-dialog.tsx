@@ -1,3 +1,6 @@
+// The dialog that shows the messages that others received from a removed member or device, and asks whether to keep
+// them.
+
 import type {
   PoolRules,
   PoolView,
@@ -18,7 +21,7 @@ import './unconfirmed-dialog.css';
 
 const t = texts('unconfirmed', english);
 
-/** Shows what others received from a removed member or device, and asks whether it counts. One question at a time. */
+/** Only the first open question is shown. */
 export function UnconfirmedDialog(props: {
   readonly pool: PoolView;
   readonly onClose: () => void;

@@ -1,4 +1,5 @@
-// The attachments of an imported chat. They are read from its folders, of which only the needed blocks are downloaded.
+// Shows the attachments of an imported chat. The attachments are read from the chat's folders, of which only the needed
+// blocks are downloaded.
 
 import type { ActionResult, FileEntry, FileSource, Id } from '@rockpool/client-core';
 import { Download, Play } from 'lucide-react';
@@ -19,12 +20,12 @@ import { canStream } from '../files/preview/media-url.ts';
 import { Content } from '../files/preview/viewer-dialog.tsx';
 import { t } from './texts.ts';
 
-/** A larger picture is only saved. */
+/** A picture larger than this is not shown, and can only be saved. */
 const PHOTO_BYTES_MAX = 10_000_000;
 
 export interface Folders {
   readonly poolId: Id;
-  /** Undefined for one that was deleted, or has not arrived. */
+  /** An element is undefined if its folder was deleted, or has not arrived. */
   readonly entries: readonly (FileEntry | undefined)[];
   member(folder: Id, name: string): Promise<ActionResult<ReceivedMember>>;
 }
@@ -44,7 +45,8 @@ export function useFolders(poolId: Id, history: FileEntry, ids: readonly Id[]): 
       return value ? { ok: true, value } : { ok: false, error: ownError(t, 'unreadable') };
     };
   });
-  // [FILE-24] Otherwise a history could show another member's files as its own, or have them deleted with it.
+  // [FILE-24] Only folders by the history's author count. Otherwise a history could show another member's files as its
+  // own, or have those files deleted with it.
   const own = files.filter((it) => it.folder && it.author.userId === history.author.userId);
   const byId = new Map(own.map((it) => [it.id, it]));
   return { poolId, entries: ids.map((id) => byId.get(id)), member };
@@ -73,7 +75,7 @@ export function Attachment(props: {
       setPlaying({ name, mediaType: type, size: found.value.size, read: found.value.read });
     return found;
   };
-  // Only the service worker can hand a part of a folder to a player.
+  // Playing needs the service worker, because only the worker can stream one file of a folder to a player.
   const playLabel = canStream() && !isAgentWindow ? playInWords(name, type) : undefined;
   const saving = (
     <>
@@ -103,14 +105,20 @@ export function Attachment(props: {
   );
 }
 
-/** Undefined for what is no video or sound. WhatsApp records voice messages as Opus. */
+/**
+ * Returns the label of the play button, or undefined if the file is neither video nor audio. WhatsApp records voice
+ * messages as Opus.
+ */
 function playInWords(name: string, type: string): string | undefined {
   if (type.startsWith('video/')) return t('playVideo');
   if (name.endsWith('.opus')) return t('playVoice');
   return type.startsWith('audio/') ? t('play', { name }) : undefined;
 }
 
-/** Its height is fixed, so that the list does not move when it arrives. It is read once it is in view. */
+/**
+ * The photo is read once it scrolls into view. Its frame has a fixed height, so that the list does not move when the
+ * photo arrives.
+ */
 function Photo(
   props: Pick<Folders, 'member'> &
     Readonly<Record<'name' | 'type' | 'folder', string> & { saving: ReactNode }>,

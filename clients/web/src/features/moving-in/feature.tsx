@@ -1,4 +1,5 @@
-// Importing a WhatsApp chat, and reading it. Only the button and the card belong to the first load.
+// The feature that imports a WhatsApp chat and shows it. Only the button and the card are part of the page's first
+// load.
 
 import { History, Import } from 'lucide-react';
 import english from '../../../messages/en/moving-in.json' with { type: 'json' };

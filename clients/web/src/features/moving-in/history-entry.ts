@@ -1,6 +1,8 @@
+// Recognises the entries of an imported chat, and the file names of WhatsApp's exports.
+
 import type { Message } from '../../shell/rights.ts';
 
-/** [FILE-24] Another version is shown as the file that it is. */
+/** [FILE-24] A history in another version of the format is shown as an ordinary file. */
 export function isHistory(entry: Message): boolean {
   return entry.kind === 'file' && entry.mediaType === 'text/plain; rockpool-history=1';
 }
@@ -15,7 +17,7 @@ export function isAttachments(entry: Message): boolean {
   );
 }
 
-/** An export's name is in the phone's language, but has the name of the app. */
+/** An export's file name is in the phone's language, but always contains the app's name. */
 export function isExportName(name: string): boolean {
   return /whatsapp|واتساب/i.test(name) && /\.(zip|txt)$/i.test(name);
 }

@@ -1,4 +1,4 @@
-// An imported chat. Only one page of its messages is rendered, so its length does not slow the page.
+// Shows an imported chat. Only one page of messages is rendered at a time, so a long chat does not slow the browser.
 
 import { type ActionResult, type FileEntry, foldText, type Id } from '@rockpool/client-core';
 import {
@@ -31,7 +31,7 @@ import { t } from './texts.ts';
 import './history-view.css';
 
 const PAGE_MESSAGES = 100;
-/** The people of an imported chat are not the pool's members. */
+/** The texts are rendered without members, because the people of an imported chat are not the pool's members. */
 const NOBODY = [] as const;
 
 interface Props {
@@ -93,7 +93,7 @@ function Opened({ history, ...props }: Props & { readonly history: ImportedHisto
     const wanted = words.split(/\s+/);
     return all.filter((at) => wanted.every((word) => folded.current?.[at]?.includes(word)));
   }, [messages, words]);
-  // With these bounds, a calendar opens at the chat, and not at today.
+  // With these bounds, the date picker opens at the chat's dates, and not at today.
   const days = useMemo(() => {
     const all = messages.map(({ time }) => time.slice(0, 10)).sort();
     return { min: all[0], max: all.at(-1) };
@@ -103,7 +103,7 @@ function Opened({ history, ...props }: Props & { readonly history: ImportedHisto
     setShownAt(at);
   };
   const showDay = (day: string) => {
-    // The first line may have the date of the export.
+    // Lines without an author are skipped, because the first line may carry the date of the export.
     const at = messages.findIndex(({ time, author }) => author !== undefined && time >= day);
     if (day !== '') show(at < 0 ? messages.length - 1 : at);
   };
@@ -145,9 +145,9 @@ function Page(props: {
   /** The indexes of the messages that can be paged through. */
   readonly rows: readonly number[];
   readonly folders: Folders;
-  /** Without it, the newest are shown. */
+  /** The index of the message to show. If it is omitted, the newest messages are shown. */
   readonly shownAt?: number | undefined;
-  /** Set for the results of a search. */
+  /** Jumps to a message in the whole chat. Set only if the rows are search results. */
   readonly onShow?: (at: number) => void;
 }) {
   const { messages, rows, folders, shownAt, onShow } = props;
@@ -209,7 +209,7 @@ function hueOf(name: string): number {
 function Row(props: {
   readonly message: ImportedMessage;
   readonly folders: Folders;
-  /** The message before it has the same author and day. */
+  /** True if the previous message has the same author and day. */
   readonly isContinued: boolean;
   readonly onShow: (() => void) | undefined;
 }) {

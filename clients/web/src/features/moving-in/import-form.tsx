@@ -1,4 +1,4 @@
-// Chooses an export, shows what it has, and imports it.
+// The form that picks a WhatsApp export, previews its contents, and imports it.
 
 import type { ActionError, ActionResult, PoolView } from '@rockpool/client-core';
 import {
@@ -31,7 +31,7 @@ import { streamReader } from '../files/stream-reader.ts';
 import { sharedExport } from './shared-export.tsx';
 import { t } from './texts.ts';
 
-/** Those who wrote least keep their names, because a field for each of thousands would stall the page. */
+/** Only this many of the most active people can be renamed, because thousands of fields would stall the page. */
 const PEOPLE_LISTED_MAX = 1024;
 
 const REFUSALS = {
@@ -61,7 +61,7 @@ export function ImportForm(props: Props) {
     const open = async () => streamReader(file.stream());
     const unzip = async () => (await zipFile.load()).readZip(file, { checkCrc32: true });
     const read = await run(async () => {
-      // A library that cannot be loaded must not look like a damaged export.
+      // The ZIP library is loaded first, so that a failure to load it is not reported as a damaged export.
       await zipFile.load();
       return asResult(readExport({ path: file.name, size: file.size, open }, unzip, onProgress));
     });
@@ -145,13 +145,13 @@ function Preview({ chat, ...props }: Props & { readonly chat: ChatExport }) {
       />
       <Caution>{t(props.pool.rules?.history === 'sinceJoining' ? 'hidden' : 'visible')}</Caution>
       {error !== undefined && <Failure error={error} />}
-      {/* It keeps its room, so that Import does not move away under a second tap. */}
+      {/* The hidden progress bar keeps its space, so that the Import button does not move away under a second tap. */}
       <div role="status" style={{ visibility: busy ? 'visible' : 'hidden' }}>
         <ProgressBar label={t('importing')} value={progress} max={100} />
         <p>{t('importing')}</p>
       </div>
       <div className="dialog-actions">
-        {/* A second tap on Cancel must not close the form with the typed names. */}
+        {/* Cancel only stops a running import, so that a second tap cannot close the form and lose the typed names. */}
         <Button aria-disabled={!busy} onClick={cancel}>
           {t('cancel')}
         </Button>
@@ -168,12 +168,12 @@ function Preview({ chat, ...props }: Props & { readonly chat: ChatExport }) {
   );
 }
 
-/** A stray tap above the sheet would lose the typed names, or cancel the import. */
+/** Taps outside the dialog must not close it, because a stray tap would lose the typed names, or cancel the import. */
 function ignoreTapsOutside(inside: HTMLElement | null): void {
   inside?.closest('dialog')?.setAttribute('closedby', 'closerequest');
 }
 
-/** Each shows the dates that follow from it. */
+/** Returns the possible orders of day and month. Each option shows the first and last date that the order would give. */
 function orderChoices(chat: ChatExport) {
   if (chat.orders.length === 1) return [];
   return chat.orders.map((value) => {
@@ -182,7 +182,7 @@ function orderChoices(chat: ChatExport) {
   });
 }
 
-/** In whole percents, so that the page is not rendered for each slice. */
+/** The progress is kept in whole percent, so that the page is not rendered again for each slice that is read. */
 function useProgress() {
   const [percent, setPercent] = useState(0);
   const report = (bytes: number, size: number) =>

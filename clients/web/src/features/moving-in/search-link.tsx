@@ -1,4 +1,5 @@
-// The pool's search does not read imported chats, which may be large, and offers to go on in them instead.
+// The buttons that continue a pool's search in its imported chats. The pool's search does not read imported chats,
+// because they may be large.
 
 import type { PoolView } from '@rockpool/client-core';
 import english from '../../../messages/en/moving-in.json' with { type: 'json' };
@@ -9,7 +10,7 @@ import { isHistory, titleOf } from './history-entry.ts';
 
 const t = texts('moving-in', english);
 
-/** They are not put in the address, which browsers store. */
+/** Passes the search words to the imported chat's dialog. The words are not put into the URL, which browsers store. */
 export const handedOver = { words: '' };
 
 export function ImportSearchLinks(props: { readonly pool: PoolView; readonly words: string }) {

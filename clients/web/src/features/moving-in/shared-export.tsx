@@ -1,4 +1,5 @@
-// On Android, "Export chat" ends in the share sheet. Sent as a file, the export would show everybody's telephone number.
+// Offers to import a WhatsApp export that was shared with the page, as "Export chat" does on Android. Sending the
+// export as a plain file would reveal everybody's telephone number.
 
 import type { PoolView } from '@rockpool/client-core';
 import english from '../../../messages/en/moving-in.json' with { type: 'json' };
@@ -13,7 +14,7 @@ import { isExportName } from './history-entry.ts';
 
 const t = texts('moving-in', english);
 
-/** The form of the import takes it from here. */
+/** Passes the shared file to the import form. */
 export const sharedExport: { file?: File | undefined } = {};
 
 export function mayImport(pool: PoolView): boolean {

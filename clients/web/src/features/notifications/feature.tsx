@@ -1,4 +1,4 @@
-// Notifications of new messages, also while the page is closed.
+// The feature that notifies of new messages, even while the page is closed.
 
 import type { PoolView } from '@rockpool/client-core';
 import { levelOf } from '@rockpool/client-core/news';
@@ -41,7 +41,7 @@ export const notifications: Feature = {
 
 const LEVELS = ['all', 'mentions', 'none'] as const;
 
-/** Lets the person choose which messages of a pool they are told of. */
+/** Lets the person choose which of a pool's messages cause a notification. */
 function PoolLevel({ pool }: { readonly pool: PoolView }) {
   const { rockpool } = useServices();
   const { me } = useView();

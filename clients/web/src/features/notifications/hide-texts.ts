@@ -1,9 +1,12 @@
+// Removes message texts from notifications when the browser's lock is turned on.
+
 import { closeNotifications } from '../../platform/adapters/notifications.ts';
 import { changeState } from '../../platform/service-worker/notifications.ts';
 
-/** Called when the browser is being locked, because a push may arrive before anybody opens the page again. */
+/** The stored state is changed at once, because a push may arrive before anybody opens the page again. */
 export async function hideNotificationTexts(): Promise<void> {
-  // Pushed records may be kept from a time when the browser still had the permission.
+  // Pushed records are cleared in any case, because some may remain from a time when the browser still had permission
+  // to notify.
   await changeState(
     (before) => before && { ...before, showsText: false, pushed: undefined, chats: {} },
   );

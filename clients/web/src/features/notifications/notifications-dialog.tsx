@@ -1,3 +1,5 @@
+// The dialog with the notification settings for this browser, and the quiet hours.
+
 import { notifiesWithoutWindow } from '@rockpool/client-core/news';
 import type { QuietHours } from '@rockpool/protocol/push';
 import english from '../../../messages/en/notifications.json' with { type: 'json' };
@@ -70,7 +72,10 @@ function ThisBrowser() {
   );
 }
 
-/** The agent shows these notifications itself, so they do not depend on the browser's permission. */
+/**
+ * The switch for notifications while the desktop app's window is closed. The agent shows those itself, so they do not
+ * depend on the browser's permission.
+ */
 function WithoutWindow() {
   const { isOn } = useNotificationSettings();
   const notifies = notifiesWithoutWindow(useSetting('closed'), useSetting('choice'));

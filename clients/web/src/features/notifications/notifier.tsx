@@ -1,4 +1,4 @@
-// Tells of messages and downloads: by notifications, in the title and on the icon.
+// Announces new messages and finished downloads through notifications, the page's title and the app's badge.
 
 import { type ClientView, type Id, isUnread } from '@rockpool/client-core';
 import {
@@ -63,7 +63,7 @@ const ofMessages = texts('message', messageEnglish);
 const ofRinging = texts('ringing', ringingEnglish);
 
 const NOTICE_MS = 6_000;
-/** A borrowed computer shows nothing outside the page, because its system and its history would keep that. */
+/** A borrowed computer shows nothing outside the page, because its operating system and browser history would keep a record. */
 export function Notifier() {
   const { me } = useView();
   const hasChoices = useRestoredChoices();
@@ -80,7 +80,7 @@ function OwnNotifier() {
   const unread = useLasting(unreadCount(view, albumKey), isInUse);
   const { poolId, pane } = usePlace();
   const shown = [view.ownPool, ...view.pools].find((pool) => poolId && pool?.id === poolId);
-  // The browser's history keeps titles, where no lock protects them.
+  // A locked browser leaves the pool's name out of the title, because the browser's history stores titles unencrypted.
   const name = lock === undefined ? shown && poolName(shown) : undefined;
   const expiryMs = view.me?.devices.find(({ isThis }) => isThis)?.expiryMs;
   const chats = useMemo(() => chatsByDevice(hasNoLock ? view.pools : []), [hasNoLock, view.pools]);
@@ -106,7 +106,10 @@ function OwnNotifier() {
   return createPortal(<p className="notice">{t('downloaded', downloaded)}</p>, notices);
 }
 
-/** As JSON, so that a new view with the same chats saves nothing. */
+/**
+ * Maps the device ids of chat partners to chat ids. The result is JSON, so that a new view with the same chats compares
+ * equal and causes no write.
+ */
 function chatsByDevice(pools: ClientView['pools']): string {
   const pairs = pools.flatMap(({ id, chat, members }) => {
     const partner = chat && members.find(({ userId }) => userId === chat.partner.userId);
@@ -166,7 +169,8 @@ function useOpenedPlace(isLookedAt: boolean): void {
     void take().then((path) => {
       if (path !== undefined) location.hash = new URL(path, location.href).hash;
     });
-    // The page has followed this message itself, and must not go there again later.
+    // On an `open` message the page has already navigated, so the stored path is discarded to avoid going there again
+    // later.
     const onMessage = ({ data }: MessageEvent) => data.type === 'open' && void take();
     navigator.serviceWorker?.addEventListener('message', onMessage);
     return () => navigator.serviceWorker?.removeEventListener('message', onMessage);
@@ -184,7 +188,10 @@ function useTitle(count: number, pool: string | undefined): void {
   }, [count, pool]);
 }
 
-/** Closes the notifications of the pool on this screen, and of messages that were read anywhere, withdrawn or have expired. */
+/**
+ * Closes the notifications for the pool that is on the screen, and for messages that were read on any device, were
+ * withdrawn or have expired.
+ */
 function useClosing(isOn: boolean, view: ClientView, seenId: Id | undefined): void {
   const { pools, ownPool } = view;
   const close = useEffectEvent(() =>
@@ -198,20 +205,21 @@ function useClosing(isOn: boolean, view: ClientView, seenId: Id | undefined): vo
       if (pool.id === seenId) return true;
       if (entryId !== undefined && withdrawnIds(pool).includes(entryId)) return true;
       if (timeMs !== undefined && hasExpired(pool, timeMs, Date.now())) return true;
-      // A push may come long before its message, so close a notification only once the message is here and read.
+      // A push may come long before its message, so a notification is closed only once the message has arrived and been
+      // read.
       return !isDownload && pool.entries.some(({ id }) => id === entryId && !isUnread(pool, id));
     }, shownBy),
   );
   const all = useMemo(() => (ownPool ? [ownPool, ...pools] : pools), [ownPool, pools]);
   const read = all.map(({ unread, entries }) => (unread === 0 ? entries.at(-1)?.id : unread));
   const withdrawn = useMemo(() => (isOn ? all.flatMap(withdrawnIds) : []), [isOn, all]);
-  // When a message expires, one of these numbers changes.
+  // One of these counts changes when a message expires, which makes the effect run again.
   const kept = all.map((pool) => [pool.unread, pool.files.length]);
   const state = [isOn, seenId, ...read, ...withdrawn, ...kept].join();
   useEffect(() => {
     if (state) close().catch(logged('Notifications were not closed.'));
   }, [state]);
-  // A push may also come after its message was read here.
+  // A push may also arrive after its message was read on this device.
   useEffect(() => {
     const onMessage = ({ data }: MessageEvent) =>
       data.type === RECORDS_PUSHED && close().catch(logged('Notifications were not closed.'));
@@ -220,7 +228,10 @@ function useClosing(isOn: boolean, view: ClientView, seenId: Id | undefined): vo
   }, []);
 }
 
-/** Shows notifications for news. Returns the finished download that the page itself announces now. */
+/**
+ * Shows notifications for new messages and finished downloads. Returns the finished download that the page itself
+ * should currently announce.
+ */
 function useNews(isOn: boolean, showsText: boolean) {
   const { rockpool, runsEngine, seenPools } = useServices();
   const [downloaded, setDownloaded] = useState<{ readonly name: string }>();
@@ -250,7 +261,7 @@ function useNews(isOn: boolean, showsText: boolean) {
         says: sayingOf(entry),
         call: callUpdate(pool, entry),
       } as const;
-      // A page that is in use rings by itself.
+      // A page that is in use rings by itself, so an incoming call needs no notification.
       if (message.call === 'ringing' && isVisible && document.hasFocus()) continue;
       const about = { poolId: pool.id, entryId, timeMs: entry.timeMs };
       await showMessage(worker, about, message, preferences(showsText));
@@ -282,7 +293,7 @@ function useNews(isOn: boolean, showsText: boolean) {
 const RETRY_FIRST_MS = 2_000;
 const RETRY_MAX_MS = 10 * 60_000;
 
-/** Subscribes at each new connection, because the servers may have another key by then. */
+/** Subscribes to Web Push after each reconnection, because the servers may have another push key by then. */
 function usePush(isOn: boolean): void {
   const { rockpool, runsEngine } = useServices();
   const isOnline = useView().server.status === 'online';
@@ -319,7 +330,10 @@ function usePush(isOn: boolean): void {
   }, [rockpool, runsEngine, isOn, isOnline]);
 }
 
-/** Takes the records of pushes when pools have opened, when a node is reached, and when the worker has kept more. */
+/**
+ * Passes the records from pushes to the engine when pools have opened, when a node is reached, and when the service
+ * worker has stored more.
+ */
 function usePushedRecords({ me, pools, server }: ClientView): void {
   const { rockpool, runsEngine } = useServices();
   const hasChosen = useSetting('choice') !== null;
@@ -339,9 +353,11 @@ function usePushedRecords({ me, pools, server }: ClientView): void {
   }, [rockpool, state]);
 }
 
-// Shows notifications in the agent's window, which has no service worker (ADR 0045). They end with the page.
 
-/** Holds the open notifications by their tags. */
+/**
+ * The agent's window has no service worker (ADR 0045), so the page shows notifications itself, and they end with the
+ * page. This map has the open notifications by tag.
+ */
 const shown = new Map<string, Notification>();
 
 const windowNotifications: Notifying = {
@@ -361,7 +377,7 @@ const windowNotifications: Notifying = {
     [...shown.values()].filter((it) => tag === undefined || it.tag === tag),
 };
 
-// Close the notifications with the page, because a click on one would then lead nowhere.
+// The notifications are closed with the page, because a click on one would then lead nowhere.
 addEventListener('pagehide', () => {
   for (const notification of shown.values()) notification.close();
 });

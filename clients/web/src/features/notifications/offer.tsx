@@ -1,4 +1,4 @@
-// The steps after joining or inviting: the offer of notifications, and on phones that of the installed app.
+// The offers that appear after joining or inviting: to turn on notifications and, on phones, to install the app.
 
 import { X } from 'lucide-react';
 import { useState, useSyncExternalStore } from 'react';
@@ -32,7 +32,10 @@ export function OffersInList() {
   );
 }
 
-/** With one pane, a person joins and reopens inside the conversation, and may never see the list of pools. */
+/**
+ * In the single-pane layout the offer appears in the conversation, because a person joins and returns there, and may
+ * never see the list of pools.
+ */
 export function OfferInConversation() {
   const isOnePane = useMediaQuery(ONE_PANE);
   return useExpectsNews() && isOnePane && <NotificationsOffer topic="notifications" />;
@@ -44,7 +47,7 @@ function useExpectsNews(): boolean {
   return hasOthers && me?.temporaryUntilMs === undefined;
 }
 
-/** It stays until it is answered, because whoever overlooks it misses messages. */
+/** The offer stays until it is answered, because a person who overlooks it misses messages. */
 function NotificationsOffer({
   topic,
 }: {
@@ -72,7 +75,7 @@ function NotificationsOffer({
   );
 }
 
-/** It is gone at the next start, also without an answer. */
+/** The offer is not repeated after the next start, even if it was not answered. */
 function InstallOffer() {
   const { permission } = useNotificationSettings();
   const hasDeclinedNews = useSetting('choice') === 'off';
@@ -101,7 +104,7 @@ function Offer(props: {
   const { kind, isInList } = props;
   const isOfApp = kind === 'offer.app' || kind === 'offer.appOnly';
   const answer = (accepts: boolean) => {
-    // Answering removes the focused button, so move the focus first.
+    // Answering removes the focused button, so the focus is moved first.
     const next = isInList ? '.pool-rail-item[aria-current]' : '.conversation-back button';
     document.querySelector<HTMLElement>(next)?.focus();
     props.onAnswer(accepts);

@@ -1,4 +1,4 @@
-// Keeps the browser's subscription to Web Push in step with the person's choice and the servers' key.
+// Keeps the browser's Web Push subscription in sync with the person's choice and the servers' key.
 
 import type { Rockpool } from '@rockpool/client-core';
 import { timeZone } from '@rockpool/client-core/news';
@@ -10,14 +10,17 @@ type Manager = Pick<PushManager, 'getSubscription' | 'subscribe'>;
 
 const bytesOf = (buffer: ArrayBuffer | null | undefined) => new Uint8Array(buffer ?? []);
 
-/** Rejects if the browser cannot reach its push service, or has none. `isChecked`: the nodes were asked about this subscription. */
+/**
+ * Rejects if the browser cannot reach its push service, or has none. `isChecked` is true if the nodes have already been
+ * asked whether this subscription has ended.
+ */
 export async function subscribe(
   rockpool: Engine,
   manager: Manager,
   isChecked = false,
 ): Promise<PushState> {
   const answer = await rockpool.pushKey();
-  // Keep the existing subscription, which may still work.
+  // The existing subscription is kept, because it may still work.
   if (!answer.ok) return 'failed';
   if (answer.value === undefined) return unsubscribe(rockpool, manager).then(() => 'unoffered');
   const applicationServerKey = new Uint8Array(answer.value);
@@ -38,7 +41,10 @@ export async function subscribe(
   return told.ok ? 'on' : 'failed';
 }
 
-/** A browser may keep a subscription that its push service has ended, and would hand it out again. */
+/**
+ * Asks the nodes whether the push service has ended a subscription, because a browser may keep such a subscription and
+ * return it again.
+ */
 async function hasEnded(rockpool: Engine, { endpoint }: PushSubscription): Promise<boolean> {
   const answer = await rockpool.hasPushEnded(endpoint);
   return answer.ok && answer.value;

@@ -1,4 +1,4 @@
-// [PUSH-10] Hands the records that the service worker has kept to the engine, which verifies them.
+// [PUSH-10] Passes the records that the service worker has stored from pushes to the engine, which verifies them.
 
 import type { ClientView, Id, Rockpool } from '@rockpool/client-core';
 import { PERSONAL_INVITE_LIFE_MAX_MS } from '@rockpool/protocol/limits';
@@ -6,7 +6,10 @@ import type { changeState, KeptPush } from '../../platform/service-worker/notifi
 
 type Engine = Pick<Rockpool, 'view' | 'receivePushed'>;
 
-/** Deletes each copy once the engine has stored or refused its records. What it cannot judge without a node stays. */
+/**
+ * Deletes each stored push once the engine has stored or refused its records. A push that cannot be judged without
+ * reaching a node is kept.
+ */
 export async function takePushed(rockpool: Engine, change: typeof changeState): Promise<void> {
   const kept = (await change((state) => state))?.pushed ?? [];
   for (const [poolId, pushes] of Map.groupBy(kept, ({ pool }) => pool)) {
@@ -18,7 +21,10 @@ export async function takePushed(rockpool: Engine, change: typeof changeState): 
   }
 }
 
-/** [CHAT-11] Whether a push of this time may be for a chat or pool whose invite this device has yet to follow. */
+/**
+ * [CHAT-11] Returns whether a push from `timeMs` may belong to a chat or pool that this device is invited to but has
+ * not joined yet.
+ */
 export function mayJoinYet({ me }: ClientView, poolId: Id, timeMs = 0): boolean {
   const isOut =
     me?.leftPoolIds?.includes(poolId) || me?.removedFrom?.some((it) => it.poolId === poolId);

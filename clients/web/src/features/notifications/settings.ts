@@ -1,4 +1,4 @@
-// What the person has chosen for this browser, and what the browser allows. All tabs share it.
+// The person's notification settings for this browser, and the browser's permission. All tabs share the settings.
 
 import { NOTIFICATION_CHOICES } from '@rockpool/client-core/news';
 import { useEffect, useState, useSyncExternalStore } from 'react';
@@ -14,22 +14,23 @@ import { changeRow } from '../../platform/service-worker/notifications.ts';
 
 const KEYS = {
   ...NOTIFICATION_CHOICES,
-  /** A PushState, from the tab that subscribes. */
+  /** The tab that subscribes stores a `PushState` under this key. */
   push: 'rockpool.notifications.push',
-  /** Set once the offer to install has been answered. */
+  /** This key is set once the offer to install the app has been answered. */
   install: 'rockpool.notifications.install',
 } as const;
 
-/** Whether a closed browser is woken. `unoffered`: the servers send no pushes. */
+/** Whether pushes wake a closed browser. `unoffered` means that the servers send no pushes. */
 export type PushState = 'on' | 'unoffered' | 'failed';
 
-/** `uninstalled`: an iPhone or iPad, where only an app on the home screen may notify. */
+/** `uninstalled` means a browser tab on an iPhone or iPad, where only an app on the home screen may notify. */
 type Permission = NotificationPermission | 'unsupported' | 'uninstalled';
 
 const listeners = new Set<() => void>();
 
 /**
- * The permission is cached: reading it blocks until the browser's main process answers, and React would read it for each view.
+ * The permission is cached, because reading it blocks until the browser's main process answers, and React would read it
+ * for each view.
  */
 let knownPermission: Permission | undefined;
 
@@ -43,7 +44,7 @@ function subscribe(onChange: () => void): () => void {
   for (const type of ['storage', 'focus']) addEventListener(type, listener);
   return () => {
     listeners.delete(listener);
-    // Without a listener, a change would go unnoticed.
+    // The cache is dropped with the last listener, because a change of the permission would then go unnoticed.
     if (listeners.size === 0) knownPermission = undefined;
     for (const type of ['storage', 'focus']) removeEventListener(type, listener);
   };
@@ -58,8 +59,8 @@ export function setSetting(name: keyof typeof KEYS, value: string): void {
     );
 }
 
-// Browsers write localStorage seconds late, so a phone that ends the browser would turn notifications off again, or show their texts.
-// These two choices have a copy in IndexedDB.
+// The choices `choice` and `text` have a copy in IndexedDB. Browsers write localStorage seconds late, so a phone that
+// kills the browser could otherwise turn notifications off again, or show their texts.
 const CHOICES_ROW = 'choices';
 type Choices = Readonly<Record<string, string>>;
 
@@ -67,7 +68,7 @@ function keepsCopy(): boolean {
   return !isAgentWindow && !isBorrowedComputer && permissionHere() === 'granted';
 }
 
-/** False until the choices are those that the person has made last. */
+/** Returns false until the person's latest choices have been restored from IndexedDB. */
 export function useRestoredChoices(): boolean {
   const [isRestored, setRestored] = useState(() => !keepsCopy());
   useEffect(() => {
@@ -98,7 +99,8 @@ export function useNotificationSettings() {
     return knownPermission;
   });
   const choice = useSetting('choice');
-  // Chrome takes the permission from sites that are not visited, and a window has a new origin after each start of its agent.
+  // A granted permission can be lost: Chrome revokes it for sites that are not visited, and the desktop app's window
+  // has a new origin after each start of its agent.
   const isLost = choice === 'on' && (permission === 'default' || permission === 'denied');
   return {
     permission,

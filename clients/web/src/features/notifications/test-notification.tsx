@@ -1,4 +1,4 @@
-// Sends this browser a push by the way that members' pushes take, and says which step failed.
+// Sends this browser a test push along the same route as the members' pushes, and says which step failed.
 
 import type { Rockpool } from '@rockpool/client-core';
 import { isQuietNow } from '@rockpool/client-core/news';
@@ -38,7 +38,10 @@ export function TestNotification() {
   );
 }
 
-/** The operator needs it, if it is missing from the services that the server may use. */
+/**
+ * Returns the host name of the browser's push service. The operator needs the name if it is missing from the services
+ * that the server may use.
+ */
 async function pushHost(): Promise<string> {
   const registration = await navigator.serviceWorker.getRegistration();
   const subscription = await registration?.pushManager.getSubscription();

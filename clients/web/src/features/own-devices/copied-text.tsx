@@ -1,4 +1,5 @@
-// What `rockpool copy` has sent. It is no Markdown, and one tap puts it on this device's clipboard.
+// Shows a text that `rockpool copy` has sent. The text is not rendered as Markdown, and one tap puts it on this
+// device's clipboard.
 
 import { useState } from 'react';
 import type { MessageBodyProps } from '../../shell/feature.ts';

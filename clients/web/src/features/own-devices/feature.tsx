@@ -1,4 +1,4 @@
-// "My devices", the pool in which the devices of one person meet.
+// The feature for "My devices", the pool that contains only one person's devices.
 
 import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
@@ -19,19 +19,19 @@ import './own-pool.css';
 export const ownDevices: Feature = {
   pageBars: [atEnd(FirstSyncBanner)],
   messageBodies: [{ takes: (entry) => entry.clipboard !== undefined, Body: CopiedText }],
-  // People copy passwords, and the list of pools is always in sight.
+  // The list of pools does not preview a copied text, because people copy passwords and the list is always in sight.
   messageTraits: [({ clipboard }) => clipboard && { words: t('clipboard.words') }],
   ownDetailSections: [OwnPoolDetails],
 };
 
-/** Says what a device that is new in the account waits for, unless that is over in a moment. */
+/** Says what a device that is new in the account is waiting for, unless the wait is over in a moment. */
 function FirstSyncBanner() {
   const { rockpool } = useServices();
   const { me, pools } = useView();
   const takesLong = useSettled(me?.firstSync !== undefined, false);
   const stopWaiting = () => {
     rockpool.stopWaiting();
-    // The button disappears.
+    // The focused button disappears, so the focus moves to the message field.
     document.querySelector<HTMLElement>('main textarea')?.focus();
   };
   return (

@@ -1,3 +1,5 @@
+// Puts the state of a new device's first sync into words.
+
 import type { FirstSync, OwnDeviceView, PoolView } from '@rockpool/client-core';
 import { listInWords } from '../../ui/words.ts';
 import { t } from './texts.ts';
@@ -7,7 +9,7 @@ const NAMED_MAX = 3;
 type Device = Pick<OwnDeviceView, 'deviceId' | 'name' | 'kind' | 'online'>;
 type Pool = Pick<PoolView, 'id' | 'name' | 'hasInventedName' | 'chat'>;
 
-/** What a new device waits for, and what the person can do about it. */
+/** Returns what the new device is waiting for, and what the person can do about it. */
 export function firstSyncInWords(
   { deviceIds, poolIds }: FirstSync,
   devices: readonly Device[],

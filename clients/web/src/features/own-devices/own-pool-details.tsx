@@ -1,3 +1,5 @@
+// The details pane of "My devices".
+
 import type { Id, OwnDeviceView, PoolView, Transfer } from '@rockpool/client-core';
 import { ArrowDownToLine, ArrowUpFromLine } from 'lucide-react';
 import { useEffect, useState } from 'react';
@@ -17,7 +19,7 @@ import { t } from './texts.ts';
 import '../../ui/two-lines.css';
 import './own-pool.css';
 
-/** The details of "My devices": the devices, links and files, and what all devices have sent and received. */
+/** Shows the person's devices, file links and files, and what all the devices have sent and received. */
 export function OwnPoolDetails(props: {
   readonly pool: PoolView;
   readonly onShow: (entryId: Id) => void;
@@ -78,7 +80,7 @@ function presenceInWords({ isThis, online, lastSeenMs }: OwnDeviceView): string 
   return lastSeenMs === undefined ? t('offline') : lastSeenInWords(lastSeenMs, Date.now());
 }
 
-/** Number of transfers shown at first, and added by each press of the button. */
+/** The list shows this many transfers at first, and this many more with each press of its button. */
 const TRANSFERS_SHOWN = 20;
 /** The history is polled at this interval, because it is not part of the view and nothing reports its changes. */
 const REFRESH_MS = 2_000;

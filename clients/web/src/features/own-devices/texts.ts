@@ -1,3 +1,5 @@
+// The translated texts of "My devices".
+
 import english from '../../../messages/en/own-devices.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
 

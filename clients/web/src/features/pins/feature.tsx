@@ -1,4 +1,4 @@
-// Pinned and important messages.
+// The feature for pinned and important messages.
 
 import type { PoolView } from '@rockpool/client-core';
 import {
@@ -79,7 +79,10 @@ export const pins: Feature = {
   detailButtons: [MarkedButton],
 };
 
-/** An owner's action that sets or removes a mark, in the states of the message in which `fits` is true. */
+/**
+ * Creates an owner's action that pins a message, marks it as important, or undoes that. The action is offered only
+ * while `fits` returns true.
+ */
 function marking(
   name: 'pin' | 'unpin' | 'important' | 'confirm' | 'unconfirm' | 'unmark',
   Icon: LucideIcon,
@@ -107,7 +110,7 @@ function MarkedButton({ pool }: PoolProps) {
   );
 }
 
-/** Who must still confirm a message as important; after that, who has seen it. */
+/** Shows who must still confirm a message as important and, once it is confirmed, who has seen it. */
 function ImportanceNotice({ entry, tabIndex }: MessageProps) {
   const { importance } = entry;
   const { me, members, sharesSeen, allowed, run } = useMessageContext();
@@ -153,7 +156,7 @@ function ImportanceNotice({ entry, tabIndex }: MessageProps) {
 const markSeen: MessageAction['run'] = ({ id }, { rockpool, poolId, succeeds }) =>
   succeeds(rockpool.markSeen(poolId, id));
 
-/** A text is cut to this length, which is more than the widest bar shows. */
+/** The text in the bar is cut to this length, which is more than the widest bar can show. */
 const CHARACTERS_MAX = 300;
 
 /** Shows the newest pinned or important message, and leads to the list of all of them. */

@@ -1,3 +1,5 @@
+// The dialog that lists a pool's pinned and important messages.
+
 import type { PoolView } from '@rockpool/client-core';
 import { useState } from 'react';
 import english from '../../../messages/en/pins.json' with { type: 'json' };
@@ -13,7 +15,7 @@ import './marked.css';
 
 const t = texts('pins', english);
 
-/** This many are shown at first, and added by each press of the button. */
+/** The list shows this many messages at first, and this many more with each press of its button. */
 const MARKED_SHOWN = 50;
 
 export function MarkedDialog(props: { readonly pool: PoolView; readonly onClose: () => void }) {

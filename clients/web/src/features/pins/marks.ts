@@ -1,8 +1,10 @@
+// Sorts a pool's pinned and important messages into the groups that the page shows.
+
 import type { FileEntry, PoolView, TextEntry } from '@rockpool/client-core';
 
 export type Marked = TextEntry | FileEntry;
 
-/** The marked messages of a pool as this person sees them, the newest first. */
+/** Returns the messages newest first, without those of blocked people. */
 export function marksOf(pool: Pick<PoolView, 'marked' | 'ignored' | 'role' | 'members'>) {
   const all = (pool.marked ?? [])
     .filter(({ author }) => pool.ignored[author.userId]?.how !== 'blocked')
@@ -13,7 +15,7 @@ export function marksOf(pool: Pick<PoolView, 'marked' | 'ignored' | 'role' | 'me
   );
   return {
     shown: all.filter((it) => it.isPinned || isImportant(it)),
-    /** Only for owners. */
+    /** Only owners see the messages that still need confirmation. */
     unconfirmed,
     waitingForMe: unconfirmed.filter(({ importance }) => !importance?.userIds.includes(myId)),
   };

@@ -1,4 +1,4 @@
-// Sending where one is, as a card that opens the reader's map.
+// The feature that sends the person's location, as a card that opens the reader's map app.
 
 import { MapPin } from 'lucide-react';
 import { loadedSoon } from '../../platform/loaded-on-use.ts';
@@ -24,7 +24,7 @@ export const places: Feature = {
     ),
   },
   addChoices: [
-    // The dialog sends to everybody, which somebody who is whispering would not expect.
+    // The choice is hidden during a whisper, because the dialog sends to everybody, which the person would not expect.
     ({ pool, whisperTo }) =>
       mayWrite(pool) && maySend(pool) && whisperTo === undefined
         ? { text: inMenu('send'), Icon: MapPin, choose: () => openDialog('place') }

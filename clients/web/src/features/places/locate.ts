@@ -1,20 +1,21 @@
-// Finds where this device is. A phone's first fix often comes from the network, and a better one follows within seconds.
+// Finds this device's location. A phone's first fix often comes from the network, and a better fix follows within
+// seconds.
 
 import type { Spot } from './place-text.ts';
 
 export const GOOD_METRES = 100;
 /** How long to wait for a good fix after the first one. */
 const BETTER_WAIT_MS = 8_000;
-/** The time that the person takes to give permission does not count. */
+/** The timeout for the first fix excludes the time that the person needs to give permission. */
 const FIRST_WAIT_MS = 20_000;
 
 export interface Located {
   readonly state: 'searching' | 'found' | 'refused' | 'unavailable';
-  /** The best so far. */
+  /** The most accurate position so far. */
   readonly spot?: Spot;
 }
 
-/** Returns the function that stops it. */
+/** Returns a function that stops the search. */
 export function locate(
   geolocation: Pick<Geolocation, 'watchPosition' | 'clearWatch'>,
   after: (ms: number, run: () => void) => () => void,

@@ -1,8 +1,9 @@
-// The links to a place. Nothing is fetched from them until somebody follows one. Pure.
+// Pure functions that build the map links for a place. Nothing is fetched from a map service until somebody follows a
+// link.
 
 import type { Spot } from './place-text.ts';
 
-/** Five decimals are about a metre. */
+/** Five decimal places are accurate to about a metre. */
 export function degreesOf({ latitude, longitude }: Spot): readonly string[] {
   return [latitude.toFixed(5), longitude.toFixed(5)];
 }
@@ -16,7 +17,7 @@ export function textOfSpot(spot: Spot): string {
   return `📍 ${webLink(spot)} (±${Math.ceil(spot.accuracyMetres)} m)`;
 }
 
-/** Apple's systems ignore `geo:`, and open their map for their own address. An iPad calls itself a Macintosh. */
+/** Apple's systems ignore `geo:` links, but open their map app for maps.apple.com. An iPad reports itself as a Macintosh. */
 export function mapLink(spot: Spot, userAgent: string): string {
   const point = degreesOf(spot).join(',');
   if (/Android/.test(userAgent)) return `geo:${point}?q=${point}`;

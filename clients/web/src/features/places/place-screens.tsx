@@ -1,3 +1,5 @@
+// The card that shows a sent location, and the dialog that finds and sends one.
+
 import { MapPin } from 'lucide-react';
 import { useEffect, useState } from 'react';
 import english from '../../../messages/en/places.json' with { type: 'json' };
@@ -27,7 +29,7 @@ export function PlaceCard({ entry, tabIndex, mark }: MessageBodyProps) {
   );
 }
 
-/** It shows no map, because the server of the tiles would learn the place. */
+/** The card shows no map, because the server of the map tiles would learn the location. */
 function MapLink({ spot, tabIndex }: { readonly spot: Spot; readonly tabIndex?: number }) {
   const metres = Math.ceil(spot.accuracyMetres);
   return (

@@ -1,8 +1,8 @@
-// A place as a text with a link, which every release can open. Pure.
+// Parses a location from a message. A location is sent as a plain text with a link, so that every release can open it.
 
 import type { Message } from '../../shell/rights.ts';
 
-/** In degrees, with the radius in which the device was. */
+/** A position in degrees, with the radius within which the device was. */
 export interface Spot {
   readonly latitude: number;
   readonly longitude: number;
@@ -12,7 +12,7 @@ export interface Spot {
 const PLACE =
   /^📍 https:\/\/www\.openstreetmap\.org\/\?mlat=(-?\d+\.\d+)&mlon=(-?\d+\.\d+)&zoom=17 \(±(\d{1,8}) m\)$/u;
 
-/** Undefined for any other message. */
+/** Returns undefined if the message is not a location. */
 export function spotOf(entry: Message): Spot | undefined {
   const found = entry.kind === 'text' ? PLACE.exec(entry.text) : null;
   if (found === null) return undefined;

@@ -1,3 +1,5 @@
+// The dialog in which a member writes a new poll.
+
 import { Plus } from 'lucide-react';
 import { type FormEvent, type KeyboardEvent, useState } from 'react';
 import { isConfirmingWord } from '../../shell/composer/message-field.ts';
@@ -22,7 +24,7 @@ export function AskDialog({ pool, onClose }: PoolProps & { readonly onClose: () 
   const send = useSendApart(pool, 'public');
   const { form, change, clear } = useFormDraft(pool.id, 'poll', EMPTY);
   const { question, fields, isMultiple } = form;
-  // Only an added field takes the focus, and not one of a stored form.
+  // Only a newly added field gets the focus, not a field that was restored from a stored draft.
   const [firstCount] = useState(fields.length);
   // Empty fields are ignored, so the form needs no way to remove a field.
   const typed = fields.map((text) => text.trim());
@@ -41,7 +43,7 @@ export function AskDialog({ pool, onClose }: PoolProps & { readonly onClose: () 
     });
   };
   const addField = () => change({ fields: [...fields, ''] });
-  /** Enter goes on to the next answer, because a poll that is sent too early cannot be edited. */
+  /** Enter moves to the next answer instead of submitting, because a poll that is sent too early cannot be edited. */
   const onKeyDown = (event: KeyboardEvent<HTMLInputElement>) => {
     if (event.key !== 'Enter' || isConfirmingWord(event)) return;
     event.preventDefault();

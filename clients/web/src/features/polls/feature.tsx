@@ -1,4 +1,4 @@
-// Polls: a question with answers, among which the members of a pool vote.
+// The feature for polls, in which the members of a pool vote on the answers to a question.
 
 import type { ClientView, Id, PoolView, Rockpool } from '@rockpool/client-core';
 import { ChartBar, CircleStop } from 'lucide-react';

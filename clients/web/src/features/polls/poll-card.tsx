@@ -1,5 +1,5 @@
-// A poll in the conversation. A tap on an answer votes for it, and another one takes the vote back. All answers are
-// checkboxes, because the arrow keys would vote for each radio button that they pass.
+// Shows a poll in the conversation. A tap on an answer votes for it, and a second tap withdraws the vote. All answers
+// are checkboxes, because with radio buttons the arrow keys would vote for each answer that they pass.
 
 import type { ActionResult, TextEntry } from '@rockpool/client-core';
 import { type ReactNode, useId, useRef, useState } from 'react';
@@ -35,7 +35,7 @@ function describeOption(poll: Poll, place: number, showsAll: boolean) {
   };
 }
 
-/** The words and figures of a poll's card. */
+/** Returns the texts and figures that a poll's card shows. */
 export function describePoll(poll: Poll, showsAll = false): PollData {
   const { question, isMultiple, isClosed, options, voterCount } = poll;
   const rule = isClosed ? 'closed' : isMultiple ? 'chooseSeveral' : 'chooseOne';
@@ -73,7 +73,7 @@ export function Voting(props: {
   const { poll, tabIndex } = props;
   const { error, run } = useAction();
   const id = useId();
-  // The vote is shown at once, and a quick second tap builds on it.
+  // The vote is shown before the engine confirms it, and a quick tap on another answer builds on that pending vote.
   const [unsent, setUnsent] = useState<readonly number[]>();
   const [showsAll, setShowsAll] = useState(false);
   const voted = poll.options.flatMap(({ isMine }, place) => (isMine ? place : []));
@@ -82,7 +82,7 @@ export function Voting(props: {
   const chosen = unsent ?? voted;
   const last = useRef({ place: -1, timeMs: 0 });
   const choose = async (place: number, isOn: boolean, timeMs: number) => {
-    // The second tap of a double tap would undo the first.
+    // The second tap of a double tap is ignored, because it would undo the first.
     if (place === last.current.place && timeMs - last.current.timeMs <= DOUBLE_TAP_MS) return;
     last.current = { place, timeMs };
     const others = poll.isMultiple ? chosen.filter((it) => it !== place) : [];

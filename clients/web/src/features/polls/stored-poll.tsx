@@ -13,7 +13,7 @@ export interface PollData {
     readonly share: string;
     readonly names: string;
   }[];
-  /** The card has a button that shows all voters. */
+  /** True if the card has a button that shows all voters. */
   readonly hasButton: boolean;
 }
 

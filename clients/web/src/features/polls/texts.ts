@@ -1,3 +1,5 @@
+// The translated texts of polls.
+
 import english from '../../../messages/en/polls.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
 

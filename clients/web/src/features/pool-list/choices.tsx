@@ -1,3 +1,5 @@
+// The buttons and the menu that pin, archive and mute a pool.
+
 import type { PoolView } from '@rockpool/client-core';
 import { Archive, ArchiveRestore, Bell, BellOff, Pin, PinOff } from 'lucide-react';
 import { useState } from 'react';
@@ -25,7 +27,7 @@ function useChoices({ id, listPlace, notifyLevel }: PoolView) {
       : ({ label: t('archive'), Icon: Archive, place: 'archived' } as const),
   ].map(({ place, ...shown }, key) => ({
     ...shown,
-    // A button keeps the focus when its label changes.
+    // The React key is the position, so that a button keeps the focus when its label changes.
     key,
     choose: () => run(() => rockpool.setListPlace(id, place)),
   }));

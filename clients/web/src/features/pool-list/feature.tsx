@@ -1,4 +1,5 @@
-// Pinning and archiving a pool in its details, and also muting it in its menu in the list. The list itself is in `shell/rail/`.
+// The feature that pins and archives a pool from its details, and also mutes it from its menu in the list of pools. The
+// list itself is in `shell/rail/`.
 
 import type { Feature } from '../../shell/feature.ts';
 import { PlaceButtons, PoolMenu } from './choices.tsx';

@@ -1,4 +1,5 @@
-// A new pool with some people of this one, such as a committee. It is also the way on if the owners are gone, which nobody can prove.
+// The dialog that starts a new pool with some members of this pool, such as a committee. It also lets members carry on
+// if the owners are gone, which nobody can prove.
 
 import type { Id } from '@rockpool/client-core';
 import { useState } from 'react';

@@ -1,3 +1,5 @@
+// The dialog for a signed-in person who has opened an invite link or an operator's link.
+
 import { useState } from 'react';
 import english from '../../../messages/en/pools.json' with { type: 'json' };
 import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
@@ -14,15 +16,15 @@ import { useAction } from '../../ui/use-action.ts';
 
 const t = texts('pools', english);
 
-/** Asks a signed-in person who opened an invite link whether to join, or says why a link does not work. */
+/** Asks whether to join the pool, or says why the link does not work. */
 export function ArrivalDialog({ onClose }: { readonly onClose: () => void }) {
   const { rockpool } = useServices();
   const { server, arrival, me } = useView();
   const [name, setName] = useState('');
   const { busy, error, run } = useAction();
   if (arrival.kind === 'firstAdmin') {
-    // The link may belong to another cluster that now answers here; in that case, a bar offers to
-    // start anew.
+    // The link may belong to another cluster that has taken over this address. In that case a banner offers to start
+    // anew, so no dialog is shown.
     if (server.status !== 'online') return null;
     return (
       <Dialog title={t('hasAccount.title')} onClose={onClose}>
@@ -46,7 +48,7 @@ export function ArrivalDialog({ onClose }: { readonly onClose: () => void }) {
   return (
     <Dialog title={invitationInWords(arrival.names)} onClose={onClose}>
       <UncheckedNames names={arrival.names} />
-      {/* A link can open a window while the person types, so Enter must not join there. */}
+      {/* A link can open the desktop app's window while the person is typing, so the text gets the focus there, and Enter cannot join by accident. */}
       <p {...(isAgentWindow && { 'data-first': true, tabIndex: -1 })}>{t('invited.text')}</p>
       {me?.hasInventedName && me.firstSync === undefined && (
         <NameField name={name} onChange={setName} />

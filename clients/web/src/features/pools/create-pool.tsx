@@ -1,3 +1,5 @@
+// The forms and dialogs for creating a pool, and for joining one with a link.
+
 import type { Id, PoolView, Rockpool } from '@rockpool/client-core';
 import { POOL_NAME_BYTES_MAX, toCleanLine } from '@rockpool/protocol';
 import { Link, MonitorSmartphone, QrCode, Settings } from 'lucide-react';
@@ -26,7 +28,10 @@ const t = texts('pools', english);
 
 const LATE_OFFER_MAX_MS = 60_000;
 
-/** On a slow network, a person may make their first pool before the server has said that it has a mailbox. */
+/**
+ * Turns the mailbox on as soon as the server offers it. On a slow network, a person may create their first pool before
+ * the server has said that it has a mailbox.
+ */
 function turnOnOnceOffered(rockpool: Rockpool, poolId: Id): void {
   const check = () => {
     if (rockpool.view().me?.mailbox === undefined) return;
@@ -64,7 +69,7 @@ export function CreatePoolForm(props: {
         if (!created.ok) return;
         const { poolId } = created.value;
         if (!isKept) await rockpool.keepPool(poolId, false);
-        // If this fails, the mailbox is offered again at the first message that waits.
+        // If this call fails, the mailbox is suggested again when the first message has to wait.
         if (hasMailbox) await setKept(rockpool, { id: poolId }, kept);
         else if (chosen === undefined && !isOnServer) turnOnOnceOffered(rockpool, poolId);
         // A notice tells the person if the server's always-on device does not join.
@@ -78,7 +83,7 @@ export function CreatePoolForm(props: {
         value={name}
         required
         bytesMax={POOL_NAME_BYTES_MAX}
-        // Blanks alone would satisfy `required`.
+        // A name of only blanks is replaced by an empty string, because blanks would satisfy `required`.
         onChange={({ target }) => setName(toCleanLine(target.value) === '' ? '' : target.value)}
       />
       {props.children}
@@ -143,7 +148,7 @@ export function CreatePoolDialog(props: { readonly onClose: () => void }) {
 
 export const peopleHereInWords = () => t('peopleHere');
 
-/** An agent's window does not read links from its address. */
+/** The desktop app's window has no such button, because the window does not read invite links from its URL. */
 function JoinButton() {
   return (
     !isAgentWindow && (
@@ -164,7 +169,7 @@ export function JoinDialog(props: { readonly onClose: () => void }) {
   );
 }
 
-/** "Add people" in a private chat. Whoever joined the chat itself could read it. */
+/** "Add people" in a private chat creates a new pool, because anybody who joined the chat itself could read its messages. */
 export function PoolFromChatDialog(props: {
   readonly chat: PoolView;
   readonly onClose: () => void;
@@ -198,7 +203,7 @@ export function NoPools() {
     <>
       <h1>{t('first.title')}</h1>
       <p className="soft">{t('first.text')}</p>
-      {/* The only pool opens by itself, and the person may have gone elsewhere when the action ends. */}
+      {/* The form needs no `onCreated`: a person's only pool opens by itself, and the person may have gone elsewhere by the time that the action ends. */}
       <CreatePoolForm />
       <JoinButton />
       {ownPool !== undefined && (

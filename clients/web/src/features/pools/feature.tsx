@@ -1,4 +1,4 @@
-// Making, joining and changing a pool: its members, invites and rules.
+// The feature for creating, joining and changing a pool: its members, invites and rules.
 
 import { useDialog } from '../../platform/place/use-place.ts';
 import { useView } from '../../platform/services.ts';

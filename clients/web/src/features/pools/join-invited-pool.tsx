@@ -1,9 +1,11 @@
+// Acts on the invite link that a signed-in person has opened.
+
 import { useEffect } from 'react';
 import { openPool } from '../../platform/place/use-place.ts';
 import { useServices, useView } from '../../platform/services.ts';
 import { ArrivalDialog } from './arrival-dialog.tsx';
 
-/** Acts on the link that a signed-in person has opened: a member is taken to the pool, and others get a dialog. */
+/** A person who is a member already is taken to the pool, and anybody else gets a dialog. */
 export function JoinInvitedPool() {
   const { rockpool } = useServices();
   const { arrival } = useView();

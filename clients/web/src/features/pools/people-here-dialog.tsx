@@ -1,4 +1,5 @@
-// "Chat with people here": an ordinary pool whose messages last a day, with one invite for everybody around.
+// The dialog "Chat with people here", which creates an ordinary pool whose messages last a day, with one invite link
+// for everybody around.
 
 import type { Id } from '@rockpool/client-core';
 import { useState } from 'react';
@@ -27,7 +28,8 @@ export function PeopleHereDialog({ pools, onClose }: DialogProps) {
   const [invite, setInvite] = useState<MadeInvite>();
   const prepare = async (id: Id) => {
     setPoolId(id);
-    // The rules come first, so that nobody can join a pool that keeps what they write.
+    // The rules are set before the invite is created, so that nobody can join while the pool still keeps messages for
+    // ever.
     const made = await run(async () => {
       const ruled = await rockpool.setRules(id, { history: 'all', keptDays: 1 });
       return ruled.ok ? rockpool.invite(id, PEOPLE_MAX) : ruled;

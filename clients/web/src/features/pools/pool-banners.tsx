@@ -1,5 +1,5 @@
-// What a conversation asks for: a second owner, a new link in place of one whose welcome has stopped, or another name.
-// It also tells members of a time limit, and owners of a deleted account.
+// The banners of a conversation that ask for a second owner, for a new invite link when the old link's welcome has
+// stopped, or for a distinct name. Other banners tell members of a time limit, and owners of a deleted account.
 
 import { nameKey, type PoolView } from '@rockpool/client-core';
 import { Link, Timer, UserPlus, Users, UserX, X } from 'lucide-react';
@@ -56,7 +56,7 @@ export function useDeletedMemberBanner({ id, members, chat }: PoolView): PoolBan
   return { topic: 'deletedMember', content };
 }
 
-/** It ends once there is a current link for several people. */
+/** The banner disappears once the pool has an up-to-date link for several people. */
 export function useStaleLinkBanner(pool: PoolView): PoolBanner | undefined {
   const [, update] = useReducer((count: number) => count + 1, 0);
   const newest = pool.invites.findLast(({ usesLeft }) => usesLeft > 1);
@@ -80,7 +80,7 @@ export function useStaleLinkBanner(pool: PoolView): PoolBanner | undefined {
   return { topic: 'staleLink', content };
 }
 
-/** Of namesakes, those who have joined later are asked. */
+/** Of members with the same name, all but the first to join are asked to change their name. */
 export function useNamesakeBanner({ id, members, chat }: PoolView): PoolBanner | undefined {
   const [, update] = useReducer((count: number) => count + 1, 0);
   const me = members.find(({ isMe }) => isMe);
@@ -107,7 +107,10 @@ export function useNamesakeBanner({ id, members, chat }: PoolView): PoolBanner |
   return { topic: 'namesake', content };
 }
 
-/** An owner chooses the limit, but a member would find it only in the settings. */
+/**
+ * Only members get this banner: an owner has chosen the time limit, but a member would otherwise find it only in the
+ * settings.
+ */
 export function useTimeLimitBanner({ id, role, rules }: PoolView): PoolBanner | undefined {
   const [, update] = useReducer((count: number) => count + 1, 0);
   const count = rules?.keptDays ?? 0;

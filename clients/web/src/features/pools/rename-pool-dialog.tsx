@@ -1,3 +1,5 @@
+// The dialog in which an owner renames a pool.
+
 import type { PoolView } from '@rockpool/client-core';
 import { POOL_NAME_BYTES_MAX } from '@rockpool/protocol';
 import { useState } from 'react';

@@ -1,3 +1,5 @@
+// The dialog in which this person chooses a different name and picture for one pool.
+
 import type { MemberView, PoolView } from '@rockpool/client-core';
 import { DISPLAY_NAME_BYTES_MAX } from '@rockpool/protocol';
 import { useState } from 'react';
@@ -12,7 +14,6 @@ import { PictureField } from './picture-field.tsx';
 import type { SmallPicture } from './small-picture.ts';
 import { t } from './texts.ts';
 
-/** Another name and picture for this person in one pool. */
 export function AliasDialog(props: {
   readonly pool: PoolView;
   readonly member: MemberView;

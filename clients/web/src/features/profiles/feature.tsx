@@ -1,4 +1,4 @@
-// The name and picture of the person, in all pools or in one.
+// The feature for the person's name and picture, in all pools or in one pool.
 
 import { inSharedPool } from '../../shell/dialogs.tsx';
 import type { Feature } from '../../shell/feature.ts';

@@ -1,3 +1,5 @@
+// The field that previews the avatar of a person or pool, and chooses or removes its picture.
+
 import { useRef, useState } from 'react';
 import { Avatar } from '../../ui/avatar.tsx';
 import { Button } from '../../ui/button.tsx';
@@ -6,12 +8,11 @@ import { type Refusal, refusalInWords, type SmallPicture, smallPicture } from '.
 import { t } from './texts.ts';
 import './profile-dialog.css';
 
-/** Shows how a person or pool will look, and chooses or removes the picture. */
 export function PictureField(props: {
   readonly name: string;
   readonly hue: number;
   readonly picture: string | undefined;
-  /** Shown while there is no `picture`. */
+  /** The picture to show while there is no `picture`. */
   readonly usualPicture?: string | undefined;
   readonly square?: boolean;
   readonly onChange: (picture: SmallPicture | 'removed') => void;

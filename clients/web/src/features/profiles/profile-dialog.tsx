@@ -1,3 +1,5 @@
+// The dialog in which a person changes their name, colour and picture for all pools.
+
 import { DISPLAY_NAME_BYTES_MAX } from '@rockpool/protocol';
 import { useState } from 'react';
 import { useServices, useView } from '../../platform/services.ts';

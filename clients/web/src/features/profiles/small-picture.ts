@@ -6,7 +6,10 @@ import { bytesInWords } from '../../ui/words.ts';
 import { t } from './texts.ts';
 
 const PHOTO_BYTES_MAX = 100_000_000;
-/** Pairs of the side in pixels and the JPEG quality, the best first. The last pair makes even an image of noise small enough. */
+/**
+ * The compression settings to try, best first, as pairs of the side in pixels and the JPEG quality. The last pair makes
+ * even an image of noise small enough.
+ */
 const ATTEMPTS = [
   [192, 0.85],
   [192, 0.65],
@@ -32,7 +35,7 @@ export async function smallPicture(file: File): Promise<SmallPicture | Refusal> 
   const fault = await imageFault(file);
   if (fault === 'unreadable' && /\.hei[cf]$/i.test(file.name)) return 'heic';
   if (fault !== undefined) return fault;
-  // The person is told that the picture is unreadable.
+  // The error is dropped, because the caller tells the person that the picture is unreadable.
   const photo = await createImageBitmap(file).catch(() => undefined);
   if (photo === undefined) return 'unreadable';
   try {
@@ -52,7 +55,7 @@ function drawSquare(photo: ImageBitmap, side: number): HTMLCanvasElement | undef
   const canvas = Object.assign(document.createElement('canvas'), { width: side, height: side });
   const context = canvas.getContext('2d');
   if (context === null) return undefined;
-  // JPEG would make transparent parts black.
+  // The background is filled with white, because JPEG would make transparent areas black.
   context.fillStyle = 'white';
   context.fillRect(0, 0, side, side);
   context.imageSmoothingQuality = 'high';

@@ -1,4 +1,5 @@
-// Quit in the agent's window. It is a feature of its own, because it shows both the window's and the shared folders' parts.
+// The feature that quits the agent from its window. It is separate from the features for the window and for shared
+// folders, because its dialog uses components of both.
 
 import { Power } from 'lucide-react';
 import { isAgentWindow } from '../../platform/adapters/agent-window.ts';

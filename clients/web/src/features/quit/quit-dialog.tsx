@@ -20,7 +20,7 @@ export function QuitDialog({ onClose }: { readonly onClose: () => void }) {
   const read = useCallback(() => askAgent('unsentFolders', { waits: false }), [askAgent]);
   const { value: unsent = [], refresh } = usePolled(read, UNSENT_POLL_MS);
   const quit = async () => {
-    // A person who has not seen that changes stay behind is asked first.
+    // If folders have unsent changes that the dialog has not shown yet, it lists them and waits for a second click.
     if (unsent.length === 0) {
       const staying = await run(() => askAgent('unsentFolders', { waits: true }));
       if (!staying.ok || staying.value.length > 0) return refresh();

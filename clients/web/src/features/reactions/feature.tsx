@@ -1,4 +1,4 @@
-// Emoji at messages.
+// The feature for emoji reactions to messages.
 
 import { asEmoji } from '@rockpool/client-core';
 import { SmilePlus } from 'lucide-react';
@@ -32,7 +32,7 @@ function ReactionGrid({ entry, count }: { readonly entry: Message; readonly coun
   );
 }
 
-/** Any other emoji comes from the system's own picker, so that the page needs no list of them. */
+/** Emoji that are not in the grid are typed with the system's own picker, so that the page needs no list of all emoji. */
 function Picker({ entry, beside, onClose }: PopupProps) {
   const toggleReaction = useToggleReaction();
   const [typed, setTyped] = useState('');
@@ -112,7 +112,7 @@ function Reactions({ entry, tabIndex }: MessageProps) {
   );
 }
 
-/** The function adds this person's reaction, or removes it if it is there. */
+/** Returns a function that adds this person's reaction, or removes the reaction if it is already there. */
 function useToggleReaction() {
   const { me, run } = useMessageContext();
   return (entry: Message, emoji: string) =>

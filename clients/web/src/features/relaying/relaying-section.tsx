@@ -1,3 +1,5 @@
+// The section of the devices dialog that shows what this device relays for other devices, and sets its daily quota.
+
 import { useCallback, useId } from 'react';
 import english from '../../../messages/en/relaying.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
@@ -11,7 +13,6 @@ import './relaying-section.css';
 
 const t = texts('relaying', english);
 
-/** What this device relays for others, and its quota. */
 export function RelayingSection() {
   const { rockpool } = useServices();
   const { pools, ownPool } = useView();

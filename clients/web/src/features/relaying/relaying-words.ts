@@ -1,3 +1,5 @@
+// Puts this device's relaying and its quota into words.
+
 import { findMemberDevice, type PoolView, type Relaying } from '@rockpool/client-core';
 import english from '../../../messages/en/relaying.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
@@ -11,7 +13,7 @@ const MB = 1_000_000;
 const GB = 1000 * MB;
 const QUOTAS = [0, 100 * MB, 500 * MB, GB, 2 * GB, 5 * GB, 20 * GB, 100 * GB];
 
-/** A program may have set any other quota, which is then offered too. */
+/** The current quota is offered too, because a program may have set any value. */
 export function quotaOptions(current: number) {
   return [...new Set([...QUOTAS, current])]
     .sort((a, b) => a - b)

@@ -1,8 +1,10 @@
+// Builds placeholder rows for the list of pools on a new device, from the list that the account has saved.
+
 import type { ClientView, Me, PoolView } from '@rockpool/client-core';
 
 type Saved = NonNullable<Me['awaitedPools']>[number];
 
-/** The row shows only the text and the time of its message. */
+/** The other fields of the newest message are dummies, because a row shows only the message's text and time. */
 const UNKNOWN_ORIGIN = {
   id: '',
   kind: 'text',
@@ -12,10 +14,10 @@ const UNKNOWN_ORIGIN = {
   author: { userId: '', name: '', hue: 0 },
 } as const;
 
-/** A new device publishes many views, and a row is drawn again whenever it is another object. */
+/** The rows are cached, because a new device publishes many views, and a row is rendered again whenever its object changes. */
 const built = new WeakMap<Saved, PoolView>();
 
-/** The saved list of a new device, in the form that rows are drawn from. */
+/** Returns the saved pools as `PoolView` objects, from which the list of pools renders its rows. */
 export function awaitedRows({ me }: Pick<ClientView, 'me'>): readonly PoolView[] {
   return (me?.awaitedPools ?? []).map((saved) => {
     const row = built.get(saved) ?? rowOf(saved);

@@ -1,4 +1,5 @@
-// What comes back on a new phone: the line in Settings, its dialog, and the offer to accounts that lack it.
+// The feature that restores a person's data on a new phone: its row in Settings, its dialog, and the offer to accounts
+// that have not turned it on.
 
 import type { ClientView } from '@rockpool/client-core';
 import { LifeBuoy, X } from 'lucide-react';
@@ -46,7 +47,7 @@ function Offer() {
   if (offer === undefined || offer.key === ended || pageStorage().getItem(offer.key) !== null)
     return null;
   const end = () => {
-    // The focused button disappears.
+    // The focused button disappears with the banner, so the focus moves to the list of pools.
     document.querySelector<HTMLElement>('.pool-rail-item')?.focus();
     setEnded(offer.key);
     keepIfPossible(offer.key, '1');
@@ -54,7 +55,7 @@ function Offer() {
   const accept = async () => {
     const done = await run(() => rockpool.setRestorable(true));
     if (done.ok) end();
-    // The dialog says what comes back now, also if the passkey has given no secret.
+    // The dialog says what can be restored, so it also opens if the passkey has returned no secret.
     if (done.ok || done.error.code === 'RESTORE_NO_SECRET') openDialog('restore');
   };
   return (
@@ -79,7 +80,7 @@ function Offer() {
   );
 }
 
-/** `key` names the row that remembers that the offer has ended. Each further passkey has its own. */
+/** `key` is the storage key that remembers that the offer was answered. The offer for each further passkey has its own key. */
 function offerIn({ me, ownPool, pools }: ClientView) {
   if (me?.restore === undefined || me.firstSync || pools.length === 0) return undefined;
   if (ownPool?.backup === undefined) return { text: 'offer', key: ASKED_KEY } as const;

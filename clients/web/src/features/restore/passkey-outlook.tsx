@@ -1,3 +1,5 @@
+// The line below a passkey that says whether the passkey can restore the person's data.
+
 import type { Me } from '@rockpool/client-core';
 import { useServices } from '../../platform/services.ts';
 import { Button } from '../../ui/button.tsx';
@@ -5,7 +7,7 @@ import type { ActionState } from '../../ui/use-action.ts';
 import { unfinishedPasskeys } from './passkey-states.ts';
 import { passkeyOutlookInWords, t } from './texts.ts';
 
-/** The line below a passkey that says whether it brings the person's things back, with the step that makes it do so. */
+/** If the passkey cannot restore yet, a button sets that up. */
 export function PasskeyOutlook(
   props: Pick<ActionState, 'busy' | 'run'> & { readonly me: Me; readonly passkeyId: string },
 ) {

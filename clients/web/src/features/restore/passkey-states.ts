@@ -1,8 +1,11 @@
-// Which of the person's passkeys are worth a prompt on this device.
+// Decides for which of the person's passkeys a prompt on this device could set up or unlock the restore.
 
 import type { Me } from '@rockpool/client-core';
 
-/** Those that have not failed here, and that open the saved things or do not. */
+/**
+ * Returns the passkeys that have not failed on this device. `hasOpener` selects those that can already decrypt the
+ * saved data, or those that cannot yet.
+ */
 function untried({ passkeys, restore }: Me, hasOpener: boolean): readonly string[] {
   const { withoutOpener = [], withoutSecret = [] } = restore ?? {};
   return passkeys
@@ -10,7 +13,7 @@ function untried({ passkeys, restore }: Me, hasOpener: boolean): readonly string
     .filter((id) => !withoutSecret.includes(id) && withoutOpener.includes(id) !== hasOpener);
 }
 
-/** The passkeys that may bring the person's things back after one more prompt. */
+/** Returns the passkeys that may be able to restore the person's data after one more prompt. */
 export function unfinishedPasskeys(me: Me): readonly string[] {
   return me.restore?.isOn && !me.restore.isLocked ? untried(me, false) : [];
 }

@@ -1,3 +1,5 @@
+// The dialog that turns restoring on a new phone on or off, and unlocks the saved data.
+
 import type { ActionResult } from '@rockpool/client-core';
 import { useState } from 'react';
 import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
@@ -99,17 +101,21 @@ function OnOrOff({ isOn, action }: { readonly isOn: boolean; readonly action: Ac
   );
 }
 
-/** Chats from before there were backups have none, and each has its own switch. */
+/**
+ * Offers to turn on the backup for all private chats that have none. Chats that began before backups existed have none,
+ * and each chat has its own setting.
+ */
 function ChatBackups({ action }: { readonly action: ActionState }) {
   const { rockpool } = useServices();
   const { me, pools } = useView();
-  // A device that is still fetching may not know that the partner has decided against it.
+  // A chat that is still being downloaded is skipped, because this device may not know yet that the partner has decided
+  // against a backup.
   const chats = pools.filter(
     (it) => it.chat && it.role === 'owner' && it.backup === undefined && !it.mailbox?.isFetching,
   );
   if (chats.length === 0 || me?.firstSync) return null;
   const turnOn = async (): Promise<ActionResult> => {
-    // The focused button disappears.
+    // The focused button is about to disappear, so the focus moves to the dialog's first line.
     document.querySelector<HTMLElement>('dialog [data-first]')?.focus();
     const results = [];
     for (const { id } of chats) results.push(await rockpool.setBackup(id, true));

@@ -1,3 +1,5 @@
+// The translated texts about restoring on a new phone, and the choice of text for each state.
+
 import type { ClientView, Me } from '@rockpool/client-core';
 import english from '../../../messages/en/restore.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
@@ -5,7 +7,7 @@ import { mayUnlock, mayUnlockByPasskey, unfinishedPasskeys } from './passkey-sta
 
 export const t = texts('restore', english);
 
-/** What would come back if this device were lost, and the one step that improves it most. */
+/** Says what could be restored if this device were lost, and which single step would improve that most. */
 export function outlookInWords({ me, pools, ownPool }: ClientView): string {
   const restore = me?.restore;
   if (me === undefined || restore === undefined) return t('outlook.noServer');
@@ -26,14 +28,14 @@ export function outlookInWords({ me, pools, ownPool }: ClientView): string {
     : outlook;
 }
 
-/** Names only the keys that can unlock this device. */
+/** The text names only the kinds of keys that can unlock the saved data on this device. */
 export function lockedInWords(me: Me): string {
   if (!mayUnlock(me)) return t('locked.noKey');
   if (!mayUnlockByPasskey(me)) return t('locked.paper');
   return t(me.restore?.paperKeyOpens ? 'locked' : 'locked.passkey');
 }
 
-/** Whether this passkey brings the person's things back. Undefined while none does, or that is not known. */
+/** Says whether this passkey can restore the person's data. Returns undefined while restoring is off or locked. */
 export function passkeyOutlookInWords({ restore }: Me, passkeyId: string): string | undefined {
   if (!restore?.isOn || restore.isLocked) return undefined;
   if (!restore.withoutOpener?.includes(passkeyId))

@@ -1,4 +1,4 @@
-// A call in the conversation.
+// The line that a call leaves in the conversation.
 
 import { PhoneIncoming, PhoneMissed, PhoneOutgoing } from 'lucide-react';
 import { useServices } from '../../platform/services.ts';
@@ -30,7 +30,7 @@ export function CallLine({ entry, tabIndex, mark }: MessageBodyProps) {
   );
 }
 
-/** While a call is running, the bar above the conversation leads into it. */
+/** The button is hidden while a call is running, because the bar above the conversation then leads into the call. */
 function CallBack({ isMine, tabIndex }: { readonly isMine: boolean; readonly tabIndex: number }) {
   const { rockpool } = useServices();
   const { pool } = usePool(useMessageContext().poolId);

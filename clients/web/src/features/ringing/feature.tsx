@@ -1,4 +1,4 @@
-// Calls that ring, and the line that each leaves in the conversation.
+// The feature that makes calls ring, and shows each call as a line in the conversation.
 
 import { useView } from '../../platform/services.ts';
 import type { Feature } from '../../shell/feature.ts';

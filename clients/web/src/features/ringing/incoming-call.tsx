@@ -1,4 +1,4 @@
-// The dialog of a call that rings, over whatever is open.
+// The dialog for an incoming call, which appears above whatever is open.
 
 import type { Id, PoolView } from '@rockpool/client-core';
 import { Phone, PhoneOff, Video } from 'lucide-react';
@@ -22,7 +22,7 @@ import { t } from './texts.ts';
 import { useChosenTab } from './use-chosen-tab.ts';
 import './ringing.css';
 
-/** Shows one call at a time. Closing the dialog only silences it, and tells nobody. */
+/** Shows one call at a time. Closing the dialog only silences the ringing, and does not tell the caller. */
 export function IncomingCall() {
   const { pools, me } = useView();
   const isChosen = useChosenTab(`rockpool-ringing:${me?.deviceId}`);
@@ -38,7 +38,7 @@ export function IncomingCall() {
 function Ringing(props: {
   readonly pool: PoolView;
   readonly call: NonNullable<PoolView['incomingCall']>;
-  /** This device is in the call of another pool. */
+  /** True if this device is already in another pool's call. */
   readonly isBusy: boolean;
   readonly onClose: () => void;
 }) {
@@ -66,7 +66,7 @@ function Ringing(props: {
     take();
     return () => navigator.serviceWorker?.removeEventListener('message', onMessage);
   }, []);
-  // No button gets the focus, because the next key of somebody who is typing would press it.
+  // No button gets the focus, because somebody who is typing would press that button with their next key.
   return (
     <Dialog title={t(isVideo ? 'titleVideo' : 'title')} onClose={onClose}>
       <div className="ringing-caller" role="alert">

@@ -1,3 +1,5 @@
+// The status line and ring tone for the caller of an outgoing call.
+
 import type { PoolProps } from '../../shell/feature.ts';
 import { nameOf } from '../../shell/live/live-frames.tsx';
 import { listInWords } from '../../ui/words.ts';
@@ -5,7 +7,7 @@ import { useTone } from '../calls/use-tone.ts';
 import { t } from './texts.ts';
 import './ringing.css';
 
-/** Tells a caller what has become of the call, until somebody joins it. */
+/** Tells the caller whether the call is ringing, declined or unanswered, until somebody joins. */
 export function OwnCall({ pool }: PoolProps) {
   const { state, declinedBy = [] } = pool.ownCall ?? {};
   useTone(state === 'calling' ? 'outgoing' : undefined);

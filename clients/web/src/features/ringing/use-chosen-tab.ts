@@ -1,13 +1,16 @@
+// A hook that elects one tab of the browser, using a Web Lock.
+
 import { useEffect, useState } from 'react';
 
-/** True in one of the tabs that ask with this name: the one that the person has turned to last, or else any. */
+/** Returns true in exactly one of the tabs that use this name: the tab that the person turned to last, or else any tab. */
 export function useChosenTab(name: string): boolean {
   const [isChosen, setChosen] = useState(false);
   useEffect(() => {
     const gone = new AbortController();
     const { signal } = gone;
     const ended = new Promise((resolve) => signal.addEventListener('abort', resolve));
-    // A tab may take the lock from itself, and learns of the loss and of the grant in any order. So grants are counted.
+    // Grants are counted, because a tab may steal the lock from itself, and then learns of the loss and of the new
+    // grant in either order.
     let grants = 0;
     const count = (change: number) => {
       grants += change;
@@ -20,7 +23,7 @@ export function useChosenTab(name: string): boolean {
     const request = (options: LockOptions) =>
       navigator.locks.request(name, options, hold).catch((cause: Error) => {
         if (signal.aborted) return;
-        // Without locks, ringing in every tab is better than in none.
+        // If locks do not work, every tab counts as chosen, because ringing in every tab is better than in none.
         if (cause.name !== 'AbortError') return count(1);
         count(-1);
         void request({ signal });

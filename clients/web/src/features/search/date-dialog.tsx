@@ -1,3 +1,5 @@
+// The dialog that jumps to the first message of a day, or of the next day that has a message.
+
 import type { PoolView } from '@rockpool/client-core';
 import { useState } from 'react';
 import { openEntry, places } from '../../platform/place/use-place.ts';
@@ -10,7 +12,6 @@ import { useAction } from '../../ui/use-action.ts';
 import { startOfDay } from './search-form.ts';
 import { t } from './texts.ts';
 
-/** Leads to the first message of a day, or of the next day that has one. */
 export function DateDialog(props: { readonly pool: PoolView; readonly onClose: () => void }) {
   const { rockpool } = useServices();
   const { busy, error, run } = useAction();
@@ -21,7 +22,7 @@ export function DateDialog(props: { readonly pool: PoolView; readonly onClose: (
     if (timeMs === undefined || busy) return;
     const { dialog } = places.current();
     const found = await run(() => rockpool.showFrom(props.pool.id, { timeMs }));
-    // In a long history, the person may have closed the dialog meanwhile.
+    // Searching a long history takes time, so the person may have closed the dialog meanwhile.
     if (!found.ok || places.current().dialog !== dialog) return;
     if (found.value.entryId === undefined) setEmptyDay(day);
     else openEntry(props.pool.id, found.value.entryId);

@@ -6,7 +6,7 @@ const CHARACTERS_BEFORE = 30;
 const CHARACTERS_MAX = 240;
 
 export interface ExcerptPart {
-  /** In characters from the beginning of the text. */
+  /** The part's offset in characters from the beginning of the text. */
   readonly start: number;
   readonly text: string;
   readonly isFound: boolean;

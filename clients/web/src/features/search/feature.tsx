@@ -1,4 +1,4 @@
-// Finding messages by their words or their day.
+// The feature that finds messages by their words or their date.
 
 import { Search } from 'lucide-react';
 import { openDialog } from '../../platform/place/use-place.ts';

@@ -1,3 +1,5 @@
+// A message in a list outside the conversation, as a link to its place in the conversation.
+
 import type { FileEntry, PoolView, TextEntry } from '@rockpool/client-core';
 import { Paperclip } from 'lucide-react';
 import { useMemo } from 'react';
@@ -19,14 +21,13 @@ import './message-link.css';
 interface LinkProps {
   readonly pool: PoolView;
   readonly entry: TextEntry | FileEntry;
-  /** Shown after the author. */
+  /** A text that is shown after the author's name. */
   readonly note?: string | undefined;
-  /** Highlighted in the text. */
+  /** The words to highlight in the message's text. */
   readonly words?: string | undefined;
   readonly onOpen?: () => void;
 }
 
-/** A message in a list outside the conversation, which leads to its place there. */
 export function MessageLink(props: LinkProps) {
   return (
     <ErrorBoundary subject={props.entry} fallback={<PlainMessage entry={props.entry} />}>

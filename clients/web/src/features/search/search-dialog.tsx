@@ -1,3 +1,5 @@
+// The dialog that searches messages and shared files, in one pool or in all.
+
 import {
   type ActionError,
   type Id,
@@ -38,7 +40,8 @@ const WORDS_CHARACTERS_MAX = 200;
 const HITS_MAX = 1_000;
 
 /**
- * The last search from which a hit was opened, so that Back can restore it. It is not put in the address, which browsers store.
+ * The last search from which a hit was opened, so that Back can restore the search. It is not put into the URL, which
+ * browsers store.
  */
 let interrupted:
   | { readonly from: Id; readonly form: SearchForm; readonly limit: number; readonly entryId: Id }
@@ -46,7 +49,7 @@ let interrupted:
 
 export function SearchDialog(props: {
   readonly pools: readonly PoolView[];
-  /** This pool is searched at first. Without it, all pools are. */
+  /** The pool that is searched at first. If it is undefined, all pools are searched. */
   readonly poolId: Id | undefined;
   readonly onClose: () => void;
 }) {
@@ -70,7 +73,8 @@ export function SearchDialog(props: {
     setLimit(SEARCH_HITS);
     setLeftAt(undefined);
   };
-  // The empty query only reads the messages into memory, while the person begins to type.
+  // The results of an empty query are not shown. That query only reads the messages into memory while the person begins
+  // to type.
   const isAsked = Object.keys(answer?.query ?? {}).some((it) => it !== 'poolId' && it !== 'limit');
   const result = isAsked ? answer?.result : undefined;
   const hits = shownHits(result, pools);
@@ -150,7 +154,7 @@ function Fields(props: Parameters<typeof SearchFilters>[0]) {
           icon={<ListFilter />}
           aria-expanded={showsFilters}
           onClick={() => {
-            // Hiding the filters resets them. Otherwise they would exclude messages for no visible reason.
+            // Hiding the filters resets them, because hidden filters would exclude messages for no visible reason.
             if (showsFilters) onChange(NO_FILTERS);
             setShowsFilters(!showsFilters);
           }}
@@ -200,7 +204,7 @@ function moveAmongHits(event: KeyboardEvent<HTMLElement>): void {
 }
 
 function SearchFilters(props: {
-  /** These pools are searched. */
+  /** The pools that are being searched. */
   readonly pools: readonly PoolView[];
   readonly result: SearchResult | undefined;
   readonly form: SearchForm;
@@ -250,11 +254,11 @@ function SearchFilters(props: {
 const PAUSE_MS = 30;
 /** After this time without an answer, the person is told that the search still runs. */
 const SLOW_MS = 300;
-/** Hits are asked for again, because their messages can be edited or deleted while they are shown. */
+/** The search is repeated at this interval, because messages can be edited or deleted while their hits are shown. */
 const REFRESH_MS = 5_000;
 
 interface Answer {
-  /** The query to which these results belong. Until the next answer, it is not the newest one. */
+  /** The query to which these results belong. It lags behind the form until the next answer arrives. */
   readonly query: SearchQuery;
   readonly result?: SearchResult;
   readonly error?: ActionError;

@@ -1,16 +1,19 @@
-// What a person has entered in the search, and the query for it.
+// The values of the search form, and their conversion into a query.
 
 import type { Entry, Id, PersonView, PoolView, SearchQuery } from '@rockpool/client-core';
 import { shownName, withDistinctNames } from '../../ui/distinct-name.ts';
 
 type Author = Pick<PersonView, 'userId' | 'name'>;
 
-/** Empty texts stand for any value. Days are as a date field gives them: `2026-12-26`. */
+/** An empty string matches any value. Days are in the format of a date field: `2026-12-26`. */
 export interface SearchForm {
   readonly words: string;
   readonly poolId: Id;
   readonly userId: Id;
-  /** The person who was chosen last. The filter may know them only from hits that are gone. */
+  /**
+   * The author who was chosen last. The author is kept here because the filter may have known them only from hits that
+   * are no longer shown.
+   */
   readonly chosen?: Author | undefined;
   readonly kind: '' | 'file' | 'text';
   readonly firstDay: string;
@@ -27,7 +30,10 @@ export function hasReversedDays({ firstDay, lastDay }: SearchForm): boolean {
   return (startOfDay(firstDay) ?? -Infinity) > (startOfDay(lastDay) ?? Infinity);
 }
 
-/** The words to look for in the names of folders' files. Those have no author or day to filter by. */
+/**
+ * Returns the words to search for in the file names of shared folders. The result is empty if a filter is set, because
+ * those files have no author or day to filter by.
+ */
 export function fileWordsOf(form: SearchForm): string {
   const isFiltered = form.kind === 'text' || hasFilters({ ...form, kind: '' });
   return isFiltered ? '' : (queryOf(form).words ?? '');
@@ -35,7 +41,7 @@ export function fileWordsOf(form: SearchForm): string {
 
 export function queryOf(form: SearchForm): SearchQuery {
   const { poolId, userId, kind } = form;
-  // People put a phrase in quotation marks, which its message does not have.
+  // Quotation marks are removed, because people put them around a phrase, but the message does not contain them.
   const words = form.words.replace(/["“”„«»]/g, ' ').trim() || form.words.trim();
   const [sinceMs, beforeMs] = [startOfDay(form.firstDay), startOfDay(form.lastDay, 1)];
   return {
@@ -48,7 +54,7 @@ export function queryOf(form: SearchForm): SearchQuery {
   };
 }
 
-/** The members, and whoever else wrote one of the entries in view or is among `others`: people who have left. */
+/** Returns the members, plus the former members who wrote a loaded entry or are among `others`. */
 export function knownAuthors(
   pools: readonly Pick<PoolView, 'members' | 'entries' | 'earlier' | 'files'>[],
   others: readonly Author[],
@@ -65,7 +71,7 @@ export function knownAuthors(
   return [...members, ...former.values()];
 }
 
-/** The options of the filter by person. `members` has a person once for each pool, in which the name may differ. */
+/** Returns the options for the filter by author. `members` may list a person once for each pool, under different names. */
 export function authorOptions(members: readonly Author[]) {
   const people = [...Map.groupBy(members, ({ userId }) => userId)].map(([userId, all]) => {
     return { userId, name: [...new Set(all.map(({ name }) => name))].join(', ') };
@@ -75,7 +81,10 @@ export function authorOptions(members: readonly Author[]) {
     .sort((a, b) => a.text.localeCompare(b.text));
 }
 
-/** The start of a day in local time, in which a day may have 23 or 25 hours. Undefined if `day` is not a valid date. */
+/**
+ * Returns the start of a day in local time, where a day may have 23 or 25 hours. Returns undefined if `day` is not a
+ * valid date.
+ */
 export function startOfDay(day: string, daysLater = 0): number | undefined {
   const date = new Date(`${day}T00:00`);
   const timeMs = date.setDate(date.getDate() + daysLater);

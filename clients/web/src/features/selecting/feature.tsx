@@ -1,4 +1,4 @@
-// Selecting several messages, to copy, forward or delete them together.
+// The feature for selecting several messages, to copy, forward or delete them together.
 
 import { CircleCheck } from 'lucide-react';
 import english from '../../../messages/en/message-actions.json' with { type: 'json' };

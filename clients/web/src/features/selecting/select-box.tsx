@@ -1,3 +1,5 @@
+// The checkbox on each message while the person is selecting messages.
+
 import type { Id } from '@rockpool/client-core';
 import { Check } from 'lucide-react';
 import type { KeyboardEvent } from 'react';
@@ -9,10 +11,10 @@ import { selection } from './selection.ts';
 import { toggled } from './selection-rules.ts';
 import { t } from './texts.ts';
 
-/** The ids of the messages in the list, also of those that are not drawn now. The bar keeps them current. */
+/** The ids of all messages in the list, including those that are not rendered. The selection bar keeps the ids up to date. */
 export const listed: { ids: readonly Id[] } = { ids: [] };
 
-/** It covers its message, so that a press anywhere on that selects it. */
+/** The checkbox covers its whole message, so that a press anywhere on the message selects it. */
 export function SelectBox(props: MessageProps & { readonly selected: Selection }) {
   const { entry, selected } = props;
   const move = (event: KeyboardEvent<HTMLElement>) => {

@@ -53,7 +53,7 @@ export function SelectionBar(props: ListProps & { readonly selected: Selection }
   const finish = (words?: string) => {
     const row = boxOf(selected.lastId)?.closest('.entry');
     flushSync(() => selection.set(undefined));
-    // The focus returns to the button with which the selecting has begun, or at least to the list.
+    // The focus returns to the message's menu button, with which selecting began, or else to the list.
     const button = row?.isConnected ? row.querySelector<HTMLElement>('.entry-more button') : null;
     (button ?? document.querySelector<HTMLElement>('.entry-list'))?.focus({ preventScroll: true });
     if (words !== undefined) tell('good', words);
@@ -107,7 +107,7 @@ function lineOf(message: Message) {
   };
 }
 
-/** `actionOf` returns what a key does, if anything. Keys in dialogs and in fields for text are left alone. */
+/** `actionOf` returns what a key does, if anything. Keys that are pressed in a dialog or a text field are ignored. */
 function useKeys(actionOf: (event: KeyboardEvent) => (() => unknown) | undefined): void {
   const onKeyDown = useEffectEvent((event: KeyboardEvent) => {
     const isInField = isTyping() && !document.activeElement?.closest('.select-box');
@@ -126,7 +126,7 @@ function useKeys(actionOf: (event: KeyboardEvent) => (() => unknown) | undefined
 function RetractDialog(props: Parameters<typeof ForwardDialog>[0]) {
   const { rockpool } = useServices();
   const { busy, error, run } = useAction();
-  // The title does not count down while they are deleted.
+  // The messages are captured once, so that the number in the title does not count down while they are being deleted.
   const [messages] = useState(props.messages);
   const count = messages.length;
   async function retractAll(): Promise<ActionResult> {

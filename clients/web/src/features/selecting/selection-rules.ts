@@ -1,9 +1,12 @@
-// What a press does to the selection, and what is copied of it.
+// Computes how a press changes the selection, and which text is copied from the selection.
 
 import type { Id } from '@rockpool/client-core';
 import type { Selection } from './selection.ts';
 
-/** Toggles a message. With `listed`, the ids of all messages in order, those since the last one get the same state. */
+/**
+ * Toggles a message. If `listed` has the ids of all messages in order, the whole range from the last toggled message
+ * gets the same state.
+ */
 export function toggled({ ids, lastId }: Selection, id: Id, listed: readonly Id[] = []): Selection {
   const ends = [listed.indexOf(lastId), listed.indexOf(id)];
   const range = ends.includes(-1) ? [id] : listed.slice(Math.min(...ends), Math.max(...ends) + 1);
@@ -21,7 +24,7 @@ export interface CopiedLine {
   readonly text: string;
 }
 
-/** Of one message only the text is copied. Several say who has written each, and when. */
+/** A single message is copied as its bare text. With several messages, each line also has its time and author. */
 export function copiedText(lines: readonly CopiedLine[]): string {
   const shown = ({ time, name, text }: CopiedLine) =>
     lines.length === 1 ? text : `[${time}] ${name}: ${text}`;

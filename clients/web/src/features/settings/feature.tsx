@@ -1,4 +1,4 @@
-// The screen that leads to everything a person can set. Other features fill it.
+// The feature for the settings screen, whose rows other features supply.
 
 import { SETTINGS_DIALOG } from '../../shell/dialogs.tsx';
 import type { Feature } from '../../shell/feature.ts';

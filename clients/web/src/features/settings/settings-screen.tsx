@@ -1,3 +1,5 @@
+// The settings screen, which leads to everything that a person can set.
+
 import { ChevronRight } from 'lucide-react';
 import { type ReactNode, useId } from 'react';
 import english from '../../../messages/en/settings.json' with { type: 'json' };

@@ -1,4 +1,5 @@
-// Whether the pool's backup keeps a folder: the choice when sharing, the question for an older folder, and the setting.
+// The controls for whether the pool's backup keeps a shared folder: the choice when sharing, the question for an older
+// folder, and the setting.
 
 import type { FolderRequests } from '@rockpool/client-core/window';
 import { useEffect, useState } from 'react';
@@ -20,14 +21,17 @@ type Measured = {
 };
 type Fit = ReturnType<FolderRequests['backupFit']>['fit'];
 
-/** Undefined until the agent has measured, and if the servers do not tell their room. */
+/**
+ * Returns the folder's size and the backup's free space. The result is undefined until the agent has measured the
+ * folder, or if the servers do not report their free space.
+ */
 function useFit({ poolId, folder, choice, obeysGitignore = false }: Measured): Fit {
   const ask = useAgent();
   const [fit, setFit] = useState<Fit>();
   useEffect(() => {
     let isWanted = true;
     setFit(undefined);
-    // If this fails, the folder's state says later what does not fit.
+    // A failure is ignored, because the folder's state later reports anything that does not fit.
     void ask('backupFit', {
       poolId,
       obeysGitignore,
@@ -93,7 +97,10 @@ export function BackupSwitch({ folder }: Pick<ScreenProps, 'folder'>) {
   );
 }
 
-/** The folder goes on meanwhile. Either answer is a record of the pool, so no other computer of the person asks again. */
+/**
+ * The folder keeps syncing while the question is open. Either answer is stored as a record of the pool, so that the
+ * person's other computers do not ask again.
+ */
 export function BackupQuestion({ folder: { id, poolId } }: Pick<ScreenProps, 'folder'>) {
   const { request, busy, failure } = useRequest();
   const fit = useFit({ poolId, folder: id });

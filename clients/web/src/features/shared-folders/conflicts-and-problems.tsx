@@ -1,4 +1,4 @@
-// The files of a folder that need the person.
+// The screens that list a shared folder's conflicts, and its files that could not be synced.
 
 import type { FolderLists } from '@rockpool/client-core/window';
 import { File, FileWarning, FolderOpen } from 'lucide-react';
@@ -97,7 +97,7 @@ export function Conflicts({ folder }: ScreenProps) {
 export function Problems({ folder, show }: ScreenProps) {
   const listed = useList('folderProblems', folder);
   const { request, failure } = useRequest();
-  // The agent refuses a name that cannot be shared, so the directory of such a file is shown.
+  // The agent refuses a path whose name cannot be shared, so for such a file its directory is shown instead.
   const showInFolder = (path: string) =>
     request('showFolder', { folder: folder.id, ...(path !== '' && { path }) });
   const isWaiting = listed.page?.rows.some(({ reason }) => reason === 'unavailable');

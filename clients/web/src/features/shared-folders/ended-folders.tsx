@@ -1,3 +1,5 @@
+// The list of a pool's shared folders that have ended and can still be brought back.
+
 import { FolderX } from 'lucide-react';
 import { openDialog } from '../../platform/place/use-place.ts';
 import { useServices } from '../../platform/services.ts';

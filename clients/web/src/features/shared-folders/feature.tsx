@@ -1,4 +1,5 @@
-// Shared folders. The agent's window shows those of its computer, and a browser uses them as a guest.
+// The feature for shared folders. The agent's window shows the folders of its computer, and a browser accesses them as
+// an on-demand device.
 
 import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
 import type { Feature, PoolProps } from '../../shell/feature.ts';
@@ -8,7 +9,8 @@ import { useOnDemandBanner } from './on-demand-banner.tsx';
 import { PostedFile, postedFileOf } from './posted-file.tsx';
 
 const Section = isAgentWindow ? inWindow.Section : inBrowser.Section;
-// "My devices" has no choice of a backup beside it, so there is no point in saying that a folder needs one.
+// In a browser, "My devices" shows the section only if it has folders or a backup. Its details have no backup setting,
+// so saying that a folder needs a backup would not help.
 const InOwnDetails = ({ pool }: PoolProps) =>
   (isAgentWindow || pool.onDemandFolders || pool.backup?.isOn) && <Section pool={pool} />;
 

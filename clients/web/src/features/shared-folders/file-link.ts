@@ -1,4 +1,5 @@
-// A file of a folder in an address, and in a message. The message is plain text, so commands show it too.
+// Encodes a link to a shared folder's file in a URL, and in a message. The message is plain text, so the command line
+// shows it too.
 
 import type { Id } from '@rockpool/client-core';
 import { type Place, pathOf, placeOf } from '../../platform/place/place.ts';
@@ -13,7 +14,10 @@ export function linkInDialog(dialog: string | undefined): string | undefined {
   return dialog?.split('/')[2];
 }
 
-/** Another member chose the name, and it must not mention anybody in this person's message. */
+/**
+ * `@` is removed from the file's name, because another member chose the name, and it must not mention anybody in this
+ * person's message.
+ */
 export function postedText(name: string, origin: string, place: Place): string {
   return `📄 ${name.replace(/[@\s]+/gu, ' ').trim() || '…'}\n${origin}${pathOf(place)}`;
 }

@@ -1,4 +1,4 @@
-// The files of a folder, in the agent's window and on a guest.
+// The list of a shared folder's files, both in the agent's window and on an on-demand device.
 
 import { ArrowLeft, File, Folder } from 'lucide-react';
 import { type ReactNode, useEffect, useRef } from 'react';
@@ -42,18 +42,18 @@ export function FileList<Item extends FileRow>(props: {
   readonly name: string;
   readonly place: Place;
   readonly listed: Listed<Item>;
-  /** What a directory without rows says. */
+  /** The text that is shown for an empty directory. */
   readonly empty: string;
-  /** Said first about a row. */
+  /** Returns a remark that is shown before the row's other facts. */
   noteOn(row: Item): string | false | undefined;
   onEnter(place: Place): void;
   onOpen(row: Item): void;
-  /** Beside the directory's name. */
+  /** The children are shown beside the directory's name. */
   readonly children?: ReactNode;
 }) {
   const { path: directory, words } = props.place;
   const enter = (path: string) => props.onEnter({ path, words: '' });
-  // The button that has led into a directory disappears, so the directory's name takes the focus.
+  // The button that opened a directory disappears, so the focus moves to the directory's name.
   const heading = useRef<HTMLHeadingElement>(null);
   const before = useRef(directory);
   useEffect(() => {

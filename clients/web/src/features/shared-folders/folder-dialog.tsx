@@ -1,4 +1,5 @@
-// The dialog of one folder: how to join it, or its overview and the screens to which that leads.
+// The dialog of one shared folder. It shows how to join the folder, or the folder's overview and the screens to which
+// that leads.
 
 import { useEffect, useState } from 'react';
 import { usePlace } from '../../platform/place/use-place.ts';
@@ -19,7 +20,7 @@ import { type Browsing, FIRST_TAB } from './tabs.tsx';
 import { t } from './texts.ts';
 import { useFolders } from './use-agent.tsx';
 
-/** The agent needs a noticeable time for the changes of a folder with this many files, so such a folder opens with its files. */
+/** A folder with this many files opens on the tab of its files, because the agent needs a noticeable time to list its changes. */
 const LARGE_FOLDER_FILES = 20_000;
 
 export function FolderDialog({
@@ -31,11 +32,13 @@ export function FolderDialog({
 }) {
   const summary = useFolders()?.find((it) => it.id === id);
   const [screen, show] = useState(OVERVIEW);
-  // This is kept here, so that the person returns from another screen to where they were.
+  // The tab and directory are kept in this component, so that the person returns from another screen to where they
+  // were.
   const [browsing, browse] = useState<Browsing>(
     (summary?.here?.files ?? 0) < LARGE_FOLDER_FILES ? FIRST_TAB : { ...FIRST_TAB, tab: 'files' },
   );
-  // A folder that was shared a moment ago is not listed yet.
+  // A missing folder counts as gone only after a delay, because a folder that was shared a moment ago is not listed
+  // yet.
   const isGone = useSettled(summary === undefined, false);
   const folder = summary?.here && { ...summary, here: summary.here };
   const [ask, link, isJoined] = [useAgent(), linkInDialog(usePlace().dialog), folder !== undefined];

@@ -1,4 +1,4 @@
-// Folders with their states, as the agent's window lists them.
+// The list of shared folders with their states, in the agent's window.
 
 import type { FolderSummary } from '@rockpool/client-core/window';
 import {
@@ -36,7 +36,7 @@ export function StateIcon({ folder: { overall } }: { readonly folder: FolderSumm
 
 interface ListProps {
   readonly namesPools?: true;
-  /** Without it, a row cannot lead to the reason why changes stay, so it names that itself. */
+  /** Without this callback a row cannot lead to the folder's details, so the row itself says why changes are not sent. */
   readonly onOpen?: (id: string) => void;
 }
 

@@ -1,4 +1,4 @@
-// The files of shared folders among the results of a search.
+// Finds the files of shared folders that match a search, and lists them among its results.
 
 import type { Id, PoolView } from '@rockpool/client-core';
 import { File } from 'lucide-react';
@@ -27,7 +27,7 @@ export interface FoundFile {
   readonly link: string;
 }
 
-/** A browser searches all folders of the pools, and a window those that its computer has joined. */
+/** A browser searches all folders of the pools. The agent's window searches the folders that its computer has joined. */
 export function useFoundFiles(pools: readonly PoolView[], words: string): readonly FoundFile[] {
   const { rockpool, askAgent } = useServices();
   const joined = useFolders()?.filter(({ here }) => here) ?? [];
@@ -35,7 +35,7 @@ export function useFoundFiles(pools: readonly PoolView[], words: string): readon
     ...onDemandFolders.map(({ id, name, revision }) => ({ poolId, id, name, revision })),
     ...joined.filter((it) => it.poolId === poolId).map(({ id, name }) => ({ poolId, id, name })),
   ]);
-  // The text keeps its identity while the view changes elsewhere.
+  // The folders are serialised as JSON, so that the effect does not run again when unrelated parts of the view change.
   const searched = JSON.stringify(words === '' ? [] : folders);
   const [found, setFound] = useState({ words, files: [] as readonly FoundFile[] });
   useEffect(() => {

@@ -1,4 +1,5 @@
-// Going back in time: a deleted file, an earlier version of a file, and the whole folder as it was.
+// The screens that restore a deleted file, an earlier version of a file, or a whole shared folder as it was at some
+// time.
 
 import type { RestoredFiles } from '@rockpool/client-core/window';
 import { Clock, File, FileMinus, FilePlus, FileX, Folder, FolderOpen } from 'lucide-react';
@@ -18,7 +19,7 @@ import { authorInWords, errorOf, facts, nameOf, parentOf, whenInWords } from './
 
 const PLAN_ICONS = { restored: FilePlus, removed: FileMinus, unavailable: FileX };
 
-/** `outcome` says how the last attempt has ended. */
+/** `outcome` renders the result of the last attempt to restore. */
 function useRestore(folder: JoinedFolder) {
   const { request, busy, failure } = useRequest();
   const [done, setDone] = useState<{ readonly name: string; readonly files: RestoredFiles }>();
@@ -192,7 +193,7 @@ function Moments({ folder, show }: ScreenProps) {
   );
 }
 
-/** Shows what going back would change, and does it on request. */
+/** Shows what rewinding the folder would change, and rewinds it on request. */
 function Plan({ folder, show, timeMs }: ScreenProps & { readonly timeMs: number }) {
   const { request, busy, failure } = useRequest();
   const [result, setResult] = useState<{

@@ -1,4 +1,5 @@
-// Where a browser leads to a pool's shared folders. It cannot keep a directory, so it is a guest of the computers and the backup.
+// The section and dialog that lead to a pool's shared folders in a browser. A browser cannot sync a directory, so it is
+// an on-demand device that reads from the computers and the backup.
 
 import { FolderSync, Plus } from 'lucide-react';
 import { openDialog } from '../../platform/place/use-place.ts';

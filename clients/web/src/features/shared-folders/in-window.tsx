@@ -1,4 +1,5 @@
-// Where the agent's window leads to shared folders. The dialog's address is `shared-folders`, or that with `/new` or an id.
+// The buttons, banners and dialog that lead to shared folders in the agent's window. The dialog's address is
+// `shared-folders`, `shared-folders/new` or `shared-folders/ID`.
 
 import { FolderSync, Plus } from 'lucide-react';
 import { openDialog } from '../../platform/place/use-place.ts';
@@ -24,7 +25,7 @@ export function QuestionBars() {
   return useFolders()?.map(
     ({ id, name, here }) =>
       (here?.question || here?.backupChoice === 'asked') && (
-        // The question about the backup can wait, so it must not hide more urgent notes.
+        // The question about the backup can wait, so it must not hide more urgent banners.
         <Banner topic={here.question ? 'folderQuestion' : 'folderChanges'} key={id}>
           <div className="device-note device-note-long" role="alert">
             <p>{t(`bar.${here.question ?? 'backup'}`, { name })}</p>

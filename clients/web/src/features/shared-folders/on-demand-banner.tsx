@@ -1,4 +1,5 @@
-// What the conversation says about its pool's shared folders: that one is new, or that this device's changes are not safe yet.
+// The banner in a conversation that says that a shared folder is new, or that this device's changes to a folder are not
+// safe yet.
 
 import type { Id, PoolView } from '@rockpool/client-core';
 import { FolderSync, X } from 'lucide-react';
@@ -17,7 +18,8 @@ export function useOnDemandBanner({
   onDemandFolders = [],
 }: PoolView): PoolBanner | undefined {
   const isCovered = usePlace().dialog !== undefined;
-  // The folder's dialog may end what the note says, so that is read again when it closes.
+  // The files are read again when a dialog closes, because the folder's dialog may have resolved what the banner
+  // reports.
   const { files } = useUnadded(poolId, onDemandFolders.length > 0 && !isCovered);
   const [, update] = useReducer((count: number) => count + 1, 0);
   const lacking = onDemandFolders.find(({ id }) => files.some(({ folder }) => folder === id));

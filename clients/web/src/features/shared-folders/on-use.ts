@@ -1,4 +1,4 @@
-// What other features show of shared folders. It is rare, and so not in the first load.
+// The components of shared folders that other features show. They are rarely needed, so they are loaded on first use.
 
 import { LoadedOnUse } from '../../platform/loaded-on-use.ts';
 import { onUse } from '../../ui/on-use.tsx';

@@ -1,4 +1,4 @@
-// Names the shared folders that would be lost with a computer.
+// Names the shared folders whose only copy is on a given computer.
 
 import type { Id } from '@rockpool/client-core';
 import { useEffect, useState } from 'react';
@@ -10,7 +10,7 @@ import { t } from './state-words.ts';
 export function OnlyCopies({ deviceId }: { readonly deviceId: Id }) {
   const { rockpool } = useServices();
   const { pools, ownPool } = useView();
-  // A private chat has no records of its folders.
+  // Private chats are skipped, because they have no records of their folders.
   const ids = [...pools, ...(ownPool ? [ownPool] : [])]
     .flatMap(({ id, chat }) => (chat ? [] : id))
     .sort()
@@ -18,7 +18,7 @@ export function OnlyCopies({ deviceId }: { readonly deviceId: Id }) {
   const [names, setNames] = useState<readonly string[]>([]);
   useEffect(() => {
     let isWanted = true;
-    // A pool that cannot be opened tells the person that itself.
+    // Failures are ignored, because a pool that cannot be opened reports that to the person itself.
     void Promise.all(ids.split(',').map((id) => rockpool.foldersOnlyOn(id, deviceId))).then(
       (all) => {
         if (isWanted) setNames(all.flatMap((it) => (it.ok ? it.value : [])));

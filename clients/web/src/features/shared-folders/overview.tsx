@@ -1,4 +1,4 @@
-// The first screen of a folder: its state, what needs the person, and its tabs.
+// The first screen of a shared folder: its state, anything that needs the person's attention, and its tabs.
 
 import { FolderOpen, History, Pause, Play } from 'lucide-react';
 import { useCallback } from 'react';
@@ -118,7 +118,7 @@ export function Overview(props: ScreenProps & BrowsingProps) {
   );
 }
 
-/** While transfers are paused, the folder would otherwise seem to be stuck without a reason. */
+/** Says that transfers are paused, because the folder would otherwise seem to be stuck for no reason. */
 function HeldBack() {
   const ask = useAgent();
   const pause = usePolled(useCallback(() => ask('limits', { changes: {} }), [ask])).value?.pause;

@@ -1,4 +1,4 @@
-// What several screens of shared folders are made of.
+// The components and hooks that several screens of shared folders use.
 
 import type { ActionError } from '@rockpool/client-core';
 import { FOLDER_ROWS_MAX, type FolderPage } from '@rockpool/client-core/window';
@@ -12,7 +12,7 @@ import { t } from './texts.ts';
 
 const ROWS_AT_ONCE = 50;
 
-/** Undefined if this person is not in the pool any more. */
+/** Returns undefined if this person is no longer in the pool. */
 export function usePool(poolId: string) {
   const { pools, ownPool } = useView();
   return [ownPool, ...pools].find((it) => it?.id === poolId);
@@ -23,7 +23,7 @@ export function usePoolName(poolId: string): string | undefined {
   return pool && poolName(pool);
 }
 
-/** A line of a list. With `onOpen`, its name is a button that covers the line. */
+/** A row of a list. With `onOpen`, the row's name is a button that covers the whole row. */
 export function Row(props: {
   readonly icon: ReactNode;
   readonly name: string;
@@ -56,7 +56,7 @@ export interface Listed<Row> {
   readonly showMore: (() => void) | undefined;
 }
 
-/** How many rows of a list are wanted. */
+/** Returns how many rows of a list to request, and a function that requests more. */
 export function useRowCount(page: FolderPage<unknown> | undefined) {
   const [count, setCount] = useState(ROWS_AT_ONCE);
   const hasMore = (page?.total ?? 0) > count && count < FOLDER_ROWS_MAX;
@@ -92,7 +92,7 @@ export function List<Item>(props: {
   );
 }
 
-/** Says what a button has done. It takes the focus, because that button is about to disappear. */
+/** Reports the result of a button's action. The text gets the focus, because the button is about to disappear. */
 export function Outcome({ text }: { readonly text: string | undefined }) {
   const element = useRef<HTMLParagraphElement>(null);
   useEffect(() => {
@@ -108,7 +108,7 @@ export function Outcome({ text }: { readonly text: string | undefined }) {
   );
 }
 
-/** Something about the folder that the person should know, with the buttons that deal with it. */
+/** A notice about the folder, with the buttons that deal with it. */
 export function Note(props: { readonly text: ReactNode; readonly children?: ReactNode }) {
   return (
     <div className="synced-note">
@@ -118,7 +118,7 @@ export function Note(props: { readonly text: ReactNode; readonly children?: Reac
   );
 }
 
-/** The first words of a screen. They take the focus, so that a key press for the screen before has no effect. */
+/** The first paragraph of a screen. It gets the focus, so that a key press meant for the previous screen has no effect. */
 export function Lead({ children }: { readonly children: ReactNode }) {
   return (
     <p data-first tabIndex={-1}>

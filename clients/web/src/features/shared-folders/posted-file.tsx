@@ -1,3 +1,5 @@
+// A message that links to a file in a shared folder.
+
 import { File } from 'lucide-react';
 import { goTo, places } from '../../platform/place/use-place.ts';
 import type { MessageBodyProps } from '../../shell/feature.ts';

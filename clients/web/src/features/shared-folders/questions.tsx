@@ -1,4 +1,4 @@
-// What a folder asks its person, and the steps that are confirmed because they cannot simply be taken back.
+// The questions that a shared folder asks the person, and the confirmations of steps that cannot easily be undone.
 
 import type { FolderDetails } from '@rockpool/client-core/window';
 import { useState } from 'react';
@@ -74,7 +74,7 @@ export function Question(props: ScreenProps & { readonly details: FolderDetails 
 export function Confirm(props: ScreenProps & { readonly what: 'send' | 'giveUp' | 'leave' }) {
   const { folder, show, what } = props;
   const { directory, hasSecondCopy } = folder.here;
-  // The answer is for the question that the person has read, even if the folder has another one by now.
+  // The answer applies to the question that the person has read, even if the folder has a different question by then.
   const [question = 'emptied'] = useState(folder.here.question);
   const { request, busy, failure } = useRequest();
   const of = { folder: folder.id };

@@ -1,4 +1,4 @@
-// What the dialog of one folder can show.
+// The screens that the dialog of one shared folder can show.
 
 import type { JoinedFolder } from './use-agent.tsx';
 

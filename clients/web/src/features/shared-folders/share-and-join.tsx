@@ -1,4 +1,5 @@
-// The two ways in which this computer gets a shared folder. Both choose its directory in the same way.
+// The two ways in which this computer gets a shared folder: sharing one and joining one. Both choose the directory in
+// the same way.
 
 import type {
   Chosen,
@@ -27,13 +28,16 @@ import { t } from './texts.ts';
 import { useFolders, useRequest } from './use-agent.tsx';
 import { pathsInWords, writersInWords } from './words.ts';
 
-/** The protocol allows no longer name. */
+/** The protocol does not allow a longer folder name. */
 const NAME_BYTES_MAX = 100;
 const PREVIEW_POLL_MS = 500;
 
 type Found = ReturnType<FolderRequests['folderPlace']>;
 
-/** The directory that a folder of this name would get. `found` is undefined until the agent has looked at it. */
+/**
+ * Asks the agent which directory a folder of this name would get. `found` is undefined until the agent has checked the
+ * directory.
+ */
 function usePlace(name: string, obeysGitignore = false) {
   const ask = useAgent();
   const [place, setPlace] = useState<FolderPlace>({});
@@ -41,7 +45,7 @@ function usePlace(name: string, obeysGitignore = false) {
   useEffect(() => {
     let isWanted = name !== '' || place.choice !== undefined;
     if (isWanted) {
-      // If this fails, sharing or joining fails for the same reason, and says so.
+      // A failure is ignored, because sharing or joining then fails for the same reason, and reports it.
       void ask('folderPlace', { ...place, name, obeysGitignore }).then((it) => {
         if (isWanted && it.ok) setAnswer({ place, name, found: it.value });
       });
@@ -81,7 +85,7 @@ function useHasAlwaysOn(poolId: string): boolean {
   return members.some(({ devices }) => devices.some(({ kind }) => kind === 'anchor'));
 }
 
-/** It is shown only where it has an effect, or has had one. */
+/** The switch is shown only if the pool has an always-on device, or if the switch is already on. */
 export function KeptSwitch(props: {
   readonly poolId: string;
   readonly isOn: boolean;
@@ -254,7 +258,7 @@ export function Join({ folder }: { readonly folder: FolderSummary }) {
   );
 }
 
-/** Says how much joining fetches, and lets the person leave out directories. */
+/** Says how much data joining downloads, and lets the person leave out directories. */
 function Subfolders(props: {
   readonly folder: FolderSummary;
   readonly leftOut: readonly string[];

@@ -1,4 +1,5 @@
-// What of a folder this computer does without: files whose space is freed, and those that its ignore rules name.
+// The controls for the files that this computer does not store: files whose space was freed, and files that match its
+// ignore rules.
 
 import { IGNORE_RULES_CHARACTERS_MAX } from '@rockpool/client-core/window';
 import { CloudDownload, Eraser } from 'lucide-react';
@@ -12,7 +13,7 @@ import { OVERVIEW, type ScreenProps } from './screen.ts';
 import { t } from './texts.ts';
 import { type JoinedFolder, useRequest } from './use-agent.tsx';
 
-/** The buttons that free the space of a file or directory, and fetch it again. */
+/** The buttons that free the space of a file or directory, and download it again. */
 export function Space({
   folder: { id },
   path,

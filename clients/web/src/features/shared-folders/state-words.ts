@@ -1,4 +1,5 @@
-// Words for the state of a folder and for its backup. Only a window needs them, so they are not in the page's first load.
+// Puts the state of a shared folder and of its backup into words. Only the agent's window needs these texts, so they
+// are not in the page's first load.
 
 import type { FolderSummary } from '@rockpool/client-core/window';
 import english from '../../../messages/en/folder-state.json' with { type: 'json' };
@@ -24,7 +25,7 @@ export function stateInWords({ overall, unsent, people, here, isBackedUp }: Fold
   return common(`state.${overall}`);
 }
 
-/** Why changes stay on this computer. Undefined if none does. */
+/** Says why changes cannot be sent from this computer. Returns undefined if nothing blocks them. */
 export function obstacleInWords({ unsent }: FolderSummary): string | undefined {
   if (unsent?.reason === undefined) return undefined;
   const { reason, isForBackup } = unsent;

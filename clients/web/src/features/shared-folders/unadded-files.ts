@@ -1,4 +1,5 @@
-// A phone may end the page while it adds files to a folder. Their names are stored first, so that the next page can say which are missing.
+// Tracks files that were chosen for a shared folder but not added, because a phone may close the page meanwhile. The
+// names are stored first, so that the next page can say which files are missing.
 
 import type { Id, Rockpool } from '@rockpool/client-core';
 import { useEffect, useState } from 'react';
@@ -8,11 +9,14 @@ import { PAGE_ID } from '../../shell/composer/ended-pages.ts';
 const PREFIX = 'folder-';
 let count = 0;
 
-/** Resolves with a function for each file, to be called once it is added or the person knows that it is not. */
+/**
+ * Stores the files' names. Resolves to one function for each file, to be called once the file is added or the person
+ * knows that it was not.
+ */
 export function noteNames(rockpool: Rockpool, poolId: Id, folder: Id, files: readonly File[]) {
   const noting = files.map(async ({ name }) => {
     const key = `${PREFIX}${PAGE_ID}-${count++}`;
-    // The composer reads only the notes that have a `v`.
+    // The composer ignores this `note`, because it reads only those that have a `v` field.
     const note = new TextEncoder().encode(JSON.stringify({ folder, name }));
     await rockpool.keepOutgoing(poolId, key, note);
     return () => rockpool.forgetOutgoing(poolId, key);
@@ -26,7 +30,7 @@ interface Unadded {
   readonly name: string;
 }
 
-/** The files that other pages have not added to the pool's folders. */
+/** Returns the files that other page loads chose for the pool's folders, but did not add. */
 export function useUnadded(poolId: Id, hasFolders: boolean) {
   const { rockpool } = useServices();
   const [read, setRead] = useState<{ poolId?: Id; files: readonly Unadded[] }>({ files: [] });

@@ -1,4 +1,4 @@
-// How the screens of shared folders ask the agent.
+// The hooks through which the screens of shared folders query the agent.
 
 import type {
   AskAgent,
@@ -16,21 +16,21 @@ import { type Listed, useRowCount } from './parts.tsx';
 import { errorInWords } from './words.ts';
 
 const RETRY_MS = 1_000;
-/** How often an open list looks whether its folder has changed. */
+/** An open list checks at this interval whether its folder has changed. */
 const POLL_MS = 250;
-/** A list that follows a changing folder rests this many times as long as the agent took for it. */
+/** After each request, the list of a changing folder waits this many times as long as the agent took to answer. */
 const REST_FACTOR = 4;
 
 export type JoinedFolder = FolderSummary & Required<Pick<FolderSummary, 'here'>>;
 
 const summaries = new Observable<readonly FolderSummary[] | undefined>(undefined);
 
-/** Undefined until the agent has answered. */
+/** Returns undefined until the agent has answered. */
 export function useFolders(): readonly FolderSummary[] | undefined {
   return useObservable(summaries);
 }
 
-/** Keeps `useFolders` up to date. One part that is always on the page calls this. */
+/** Keeps `useFolders` up to date. A single component that is always on the page calls this hook. */
 export function useFollowFolders(): void {
   const ask = useAgent();
   useEffect(() => {
@@ -38,7 +38,7 @@ export function useFollowFolders(): void {
     const follow = async (known: { readonly digest?: string }) => {
       const answer = await ask('sharedFolders', known);
       if (isEnded) return;
-      // The window itself tells the person if the agent is gone.
+      // A failure is only retried, because the window itself tells the person if the agent is gone.
       if (!answer.ok) return void setTimeout(follow, RETRY_MS, {});
       summaries.set(answer.value.folders.toSorted((a, b) => a.name.localeCompare(b.name)));
       void follow({ digest: answer.value.digest });
@@ -50,7 +50,7 @@ export function useFollowFolders(): void {
   }, [ask]);
 }
 
-/** Runs requests for buttons. `failure` shows why the last one has failed. */
+/** Runs the agent requests that buttons start. `failure` renders the error of the last request. */
 export function useRequest() {
   const ask = useAgent();
   const { busy, error, run } = useAction();
@@ -58,7 +58,7 @@ export function useRequest() {
   return { request, busy, failure: error && <Failure error={errorInWords(error)} /> };
 }
 
-/** The first rows of a list. They are read again when the folder changes. */
+/** Returns the first rows of one of a folder's lists, and reads them again when the folder changes. */
 export function useList<Op extends keyof FolderLists>(
   op: Op,
   { id, state, here }: JoinedFolder,

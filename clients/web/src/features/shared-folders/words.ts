@@ -1,4 +1,5 @@
-// Words for what the agent reports. Its own texts are English and name commands, so none of them is shown.
+// Puts the agent's reports about shared folders into words. The agent's own texts are never shown, because they are in
+// English and name commands.
 
 import type { ActionError } from '@rockpool/client-core';
 import type {
@@ -50,7 +51,7 @@ export function errorOf(code: (typeof CODES)[number] | 'other'): Omit<ActionErro
 }
 
 export function errorInWords(error: ActionError): Omit<ActionError, 'code'> {
-  // The page has worded this one itself, as when the connection to the agent breaks.
+  // The page itself has worded a `DEVICE_FAILED` error, for example when the connection to the agent breaks.
   if (error.code === 'DEVICE_FAILED') return error;
   return errorOf(CODES.find((it) => it === (error.code as string)) ?? 'other');
 }
@@ -79,7 +80,7 @@ export function authorInWords({ person, device, isThisDevice }: FolderAuthorship
   return isThisDevice ? t('thisComputer') : computerInWords(person, device);
 }
 
-/** `waiting` says where the changes of this computer wait for it. */
+/** `waiting` is the text that says where this computer's changes wait for the peer. */
 export function peerInWords(peer: FolderPeer, waiting: string): string {
   const { isConnected, isStopped, isInMailbox, lacks, inStepMs } = peer;
   const hasAll = lacks?.files === 0;

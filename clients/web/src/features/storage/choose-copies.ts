@@ -1,12 +1,14 @@
+// Chooses which last copies of files to suggest for deletion when the device is short of space.
+
 import type { FileEntry, Id, PoolView, Rockpool, StorageView } from '@rockpool/client-core';
 
 type LastCopy = Extract<Awaited<ReturnType<Rockpool['lastCopies']>>, { ok: true }>['value'][number];
 export type Copy = LastCopy & { readonly pool: PoolView; readonly entry: FileEntry };
 
-/** The part of the limit that last copies should leave free, so that the next photo does not bring the question back. */
+/** Last copies should leave this fraction of the limit free, so that the next photo does not bring the question back. */
 const HEADROOM = 0.25;
 
-/** A private chat may show an entry in another pool than the one that stores it. */
+/** Finds the pool that shows each copy, because a private chat may show an entry that another pool stores. */
 export function inPools(copies: readonly LastCopy[], pools: readonly PoolView[]): readonly Copy[] {
   const shown = new Map(
     pools.flatMap((pool) => pool.files.map((entry) => [entry.id, { pool, entry }] as const)),
@@ -17,7 +19,10 @@ export function inPools(copies: readonly LastCopy[], pools: readonly PoolView[])
   });
 }
 
-/** What is chosen at first: the oldest files that make enough room or, if none is needed, those that exist only here. */
+/**
+ * Returns the preselected files: the oldest files that free enough space or, if no space is needed, the files that
+ * exist only on this device.
+ */
 export function copiesToFree(
   copies: readonly LastCopy[],
   { settings, lastCopyBytes = 0 }: StorageView,

@@ -1,4 +1,4 @@
-// The space that files take on this device.
+// The feature that shows and limits the space that files use on this device.
 
 import { HardDrive } from 'lucide-react';
 import english from '../../../messages/en/storage.json' with { type: 'json' };

@@ -1,4 +1,5 @@
-// Files that could be gone for everybody if this device deleted them. They go only after the person could save them.
+// Lists the files that could be lost for everybody if this device deleted them. Such files are deleted only after the
+// person has had a chance to save them.
 
 import type { ActionResult, Id, PoolView, StorageView } from '@rockpool/client-core';
 import { useEffect, useState } from 'react';
@@ -23,7 +24,7 @@ import './storage.css';
 
 const t = texts('storage', english);
 
-/** Below the list of pools, until the person has made room or raised the limit. */
+/** The banner stays below the list of pools until the person has freed space or raised the limit. */
 export function StorageFullBanner() {
   const { storageExcessBytes, isStorageFull } = useView().me ?? {};
   if (storageExcessBytes === undefined) return null;
@@ -71,7 +72,7 @@ export function LastCopies(props: Props) {
   );
 }
 
-/** Reads the list once, so that it does not change under the person's hands. */
+/** Reads the list only once, so that it does not change while the person is choosing. */
 function ReadCopies(props: Props) {
   const { rockpool } = useServices();
   const [read, setRead] = useState<Awaited<ReturnType<typeof rockpool.lastCopies>>>();
@@ -153,7 +154,10 @@ function Choice({ copies, storage, onFreed }: Props & { readonly copies: readonl
   );
 }
 
-/** The button that had the focus is gone, and a second press must not reach the one that deletes. */
+/**
+ * The question gets the focus, because the focused button is gone, and a second key press must not reach the button
+ * that deletes.
+ */
 function takeFocus(question: HTMLElement | null): void {
   question?.focus();
   question?.nextElementSibling?.scrollIntoView({ block: 'nearest' });

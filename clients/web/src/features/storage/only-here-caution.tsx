@@ -1,3 +1,5 @@
+// The warning about files of which a step would delete the only copy.
+
 import type { Id } from '@rockpool/client-core';
 import { useEffect } from 'react';
 import english from '../../../messages/en/storage.json' with { type: 'json' };
@@ -14,11 +16,14 @@ import { useStorage } from './pool-limit.tsx';
 const t = texts('storage', english);
 
 /**
- * Warns before a step that deletes the files of this device, or of all the person's devices, in one pool or in all. `named`: so
- * many have a warning already.
+ * Warns before a step that deletes the files of this device, or of all the person's devices, in one pool or in all.
+ * `named` is the number of files that another warning already covers.
  */
 export function OnlyHereCaution(props: {
-  /** The step should wait for this, because counting takes a moment with many pools. */
+  /**
+   * Called when the files have been counted. The step should wait for this call, because counting takes a moment with
+   * many pools.
+   */
   readonly onCounted: (isCounted: true) => void;
   readonly poolId?: Id;
   readonly named?: number;

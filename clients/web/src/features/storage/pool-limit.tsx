@@ -1,3 +1,5 @@
+// The limits on automatic downloads and on the cache, and the hooks that read this device's storage use and settings.
+
 import type { ActionResult, Id, Rockpool } from '@rockpool/client-core';
 import { useCallback, useEffect, useState } from 'react';
 import english from '../../../messages/en/storage.json' with { type: 'json' };
@@ -20,7 +22,7 @@ export function PoolLimit({ poolId }: { readonly poolId: Id }) {
   if (settings === undefined || isBorrowed) return null;
   const limit = settings.askAboveBytesByPool[poolId];
   const set = async (bytes: number) => {
-    // Another tab may have changed the limit of another pool.
+    // The settings are read again first, because another tab may have changed the limit of another pool.
     const now = await rockpool.fileSettings();
     if (!now.ok) return now;
     const { [poolId]: _, ...others } = now.value.askAboveBytesByPool;
@@ -41,7 +43,8 @@ export function PoolLimit({ poolId }: { readonly poolId: Id }) {
   );
 }
 
-// The sizes that a person can choose. A program may have set any other, which is then offered too.
+// The lists below have the sizes that a person can choose. The current size is offered too, because a program may have
+// set any value.
 
 const MB = 1_000_000;
 const GB = 1000 * MB;
@@ -72,7 +75,7 @@ function including(sizes: readonly number[], current: number): readonly number[]
 const readSettings = (rockpool: Rockpool) => rockpool.fileSettings();
 const readStorage = (rockpool: Rockpool) => rockpool.storage();
 
-/** It opens all sleeping pools. */
+/** Reading the storage use wakes all sleeping pools. */
 export function useStorage(refreshMs?: number) {
   const { value, ...rest } = useRead(readStorage, refreshMs);
   return { storage: value, ...rest };

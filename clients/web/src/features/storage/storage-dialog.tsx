@@ -1,3 +1,5 @@
+// The dialog that shows how much space files use on this device, frees space, and sets the limits.
+
 import type { FileSettings, Id, PoolView, StorageView } from '@rockpool/client-core';
 import { useState } from 'react';
 import english from '../../../messages/en/storage.json' with { type: 'json' };
@@ -21,10 +23,9 @@ import './storage.css';
 const t = texts('storage', english);
 
 const REFRESH_MS = 2_000;
-/** What one click frees at most. */
+/** One click frees at most this many bytes. */
 const FREED_BYTES = 2_000_000_000;
 
-/** What files use on this device, and its limits for them. */
 export function StorageDialog(props: {
   readonly pools: readonly PoolView[];
   readonly onClose: () => void;
@@ -35,7 +36,7 @@ export function StorageDialog(props: {
   const [freed, setFreed] = useState<number>();
   const onFreed = (bytes: number) => {
     setFreed(bytes);
-    // The button may be gone now.
+    // The focused button may have disappeared, so the focus moves to the summary.
     document.querySelector<HTMLElement>('.storage-use')?.focus();
   };
   const freeUp = async (bytes: number, poolId?: Id) => {
@@ -131,7 +132,8 @@ function PoolUses({ storage, pools, onFree }: UseProps & { readonly pools: reado
 }
 
 /**
- * A limit below the current use deletes files. It must be confirmed, because the arrow keys select every option that they pass.
+ * A limit below the current use deletes files. Such a limit must be confirmed, because the arrow keys select every
+ * option that they pass.
  */
 function Limits(props: {
   readonly storage: StorageView;

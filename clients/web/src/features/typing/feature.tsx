@@ -1,4 +1,4 @@
-// Says who is writing to a pool now: below its conversation, and in the list of pools.
+// The feature that shows who is typing in a pool, below its conversation and in the list of pools.
 
 import type { PoolView } from '@rockpool/client-core';
 import type { Feature, PoolProps } from '../../shell/feature.ts';
@@ -16,7 +16,7 @@ export const typing: Feature = {
   advancedSettings: [TypingSwitch],
 };
 
-/** It is no live region, because it would interrupt a screen reader at each pause of each writer. */
+/** The line is not an ARIA live region, because that would interrupt a screen reader whenever anybody starts or stops typing. */
 function TypingLine({ pool }: PoolProps) {
   const words = typingInWords(pool);
   return <div className="typing">{words && <p className="soft small">{words}</p>}</div>;

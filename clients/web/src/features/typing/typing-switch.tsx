@@ -1,3 +1,5 @@
+// The setting for whether other members see when this person is typing.
+
 import { useServices, useView } from '../../platform/services.ts';
 import { Failure } from '../../ui/failure.tsx';
 import { Switch } from '../../ui/switch.tsx';

@@ -1,4 +1,4 @@
-// Takes the link of this page, with its invite, to the installed app or to a real browser.
+// Helps a person move this page's URL, with its invite, to the installed app or from a web view to a real browser.
 
 import { Copy } from 'lucide-react';
 import { useState } from 'react';
@@ -11,8 +11,9 @@ import { t } from './texts.ts';
 import './carry-link.css';
 
 /**
- * The clipboard carries the invite into the app. iOS copies only cookies into the app's storage, and those reach the server.
- * A start address with the invite would stay in the icon, and open the used invite at each start.
+ * The invite gets into the installed app through the clipboard. iOS copies only cookies into the app's storage, and
+ * cookies would reveal the invite to the server. A start URL with the invite would stay in the app's icon, and open the
+ * used invite at each start.
  */
 export function IntoApp() {
   return (
@@ -42,11 +43,14 @@ export function OutOfWebView() {
   );
 }
 
-/** Some apps ignore these schemes, so the link can always be copied too. */
+/**
+ * Returns a URL that opens this page in the system's browser. Some apps ignore these URL schemes, so the link can
+ * always be copied too.
+ */
 function addressInBrowser(): string | undefined {
   const { href, protocol } = location;
   if (navigator.userAgent.includes('Android')) {
-    // Android reads the intent from the last `#`, so the fragment before it stays.
+    // Android reads the intent from the last `#`, so the page's own fragment before it is preserved.
     return `intent:${href.slice(protocol.length)}#Intent;scheme=${protocol.slice(0, -1)};end`;
   }
   return isWebKit() && navigator.maxTouchPoints > 0 ? `x-safari-${href}` : undefined;

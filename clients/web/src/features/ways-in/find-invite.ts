@@ -4,9 +4,9 @@ import { percentDecoded, possibleSecrets } from '@rockpool/client-core';
 import { decodeInviteLink } from '@rockpool/protocol';
 
 const PASTED_CHARS_MAX = 8_192;
-/** Further `#` in a text are not tried. */
+/** Only this many `#` characters in a text are tried as the start of an invite. */
 const FRAGMENTS_MAX = 16;
-/** Line breaks may have cut a fragment into so many pieces. */
+/** Line breaks may have cut a fragment into at most this many pieces. */
 const PIECES_MAX = 24;
 
 export type FoundInvite =
@@ -16,7 +16,8 @@ export type FoundInvite =
 
 /** `ownHost` includes the port, as `location.host` does. */
 export function findInvite(pasted: string, ownHost: string): FoundInvite {
-  // Mail puts `>` before each quoted line, and a text field turns line breaks into spaces.
+  // Quote marks are removed, because e-mail puts `>` before each quoted line, and a text field turns line breaks into
+  // spaces.
   const text = pasted.slice(0, PASTED_CHARS_MAX).replace(/\s>+/g, ' ');
   // The redirects of Outlook and Google have the whole link percent-encoded, with its `#`.
   const parts = percentDecoded(text).split('#', FRAGMENTS_MAX + 1);
@@ -31,7 +32,10 @@ export function findInvite(pasted: string, ownHost: string): FoundInvite {
   return found;
 }
 
-/** Only decoding tells a piece of the link from the word that follows it. The engine explains a link that is too new. */
+/**
+ * Joins more and more pieces until the invite decodes, because only decoding tells a piece of the link from the word
+ * after it. A link from a newer version is accepted, because the engine explains that case.
+ */
 function inviteAtStart(text: string): string | undefined {
   const pieces = text.split(/\s+/, PIECES_MAX);
   return pieces

@@ -1,3 +1,5 @@
+// The form into which a person pastes an invite link.
+
 import { ClipboardPaste } from 'lucide-react';
 import { useState } from 'react';
 import { Button } from '../../ui/button.tsx';
@@ -8,13 +10,13 @@ import { t } from './texts.ts';
 
 type Refusal = Exclude<FoundInvite, { kind: 'here' }> | { readonly kind: 'unread' };
 
-/** Opens a pasted invite. An installed app has no address bar, and iOS opens all links in the browser. */
+/** Pasting is needed because an installed app has no address bar, and iOS opens all links in the browser. */
 export function JoinForm() {
   const [text, setText] = useState('');
   const [refusal, setRefusal] = useState<Refusal>();
   const open = (pasted: string) => {
     const found = findInvite(pasted, location.host);
-    // The page starts anew when its fragment becomes a secret link.
+    // Setting the fragment is enough, because the page restarts when its fragment becomes a secret link.
     if (found.kind === 'here') location.replace(`#${found.fragment}`);
     else setRefusal(found);
   };

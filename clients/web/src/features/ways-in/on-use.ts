@@ -1,4 +1,5 @@
-// Most people open a link that just works, so these are not in the first load.
+// The components for invite links that need extra steps. They are loaded on first use, because for most people a link
+// just works.
 
 import { contentOnUse } from '../../ui/on-use.tsx';
 

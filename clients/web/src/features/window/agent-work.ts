@@ -1,4 +1,5 @@
-// Long work of the agent: its progress, how it is cancelled, and what it has saved.
+// Runs the agent's long operations from its window, with progress and cancellation, and remembers what the agent has
+// saved.
 
 import type { ActionError, ActionResult } from '@rockpool/client-core';
 import type { AskAgent, Chosen, OnProgress } from '@rockpool/client-core/window';
@@ -12,10 +13,10 @@ import { useAction } from '../../ui/use-action.ts';
 
 export const t = texts('computer', english);
 
-/** What the agent has saved last, until the person dismisses the note. */
+/** The file or folder that the agent saved last, until the person dismisses the banner. */
 export const lastSaved = new Observable<Chosen | undefined>(undefined);
 
-/** The agent's own remedies name commands, so the page has its own for what a person is likely to meet. */
+/** The agent's own remedies name commands, so the page has its own texts for the errors that a person is likely to meet. */
 const FAILURES = {
   SAVE_FULL: 'diskFull',
   SAVE_FAILED: 'notSaved',
@@ -42,14 +43,14 @@ export function inOwnWords<T>(result: ActionResult<T>): ActionResult<T> {
 
 const isCancelled = ({ code }: ActionError) => String(code) === 'WINDOW_CANCELLED';
 
-/** Only for the parts of a window. */
+/** Only components in the agent's window may use this hook. */
 export function useAgent(): AskAgent {
   const { askAgent } = useServices();
   if (askAgent === undefined) throw new Error('only a window has an agent');
   return askAgent;
 }
 
-/** Closing the component cancels the work. */
+/** Unmounting the component cancels the work. */
 export function useAgentWork() {
   const { busy, error, run } = useAction();
   const [progress, setProgress] = useState<{ readonly value: number; readonly max: number }>();
@@ -69,7 +70,7 @@ export function useAgentWork() {
   return { busy, progress, start, cancel, error: error && !isCancelled(error) ? error : undefined };
 }
 
-/** Resolves to the name under which it was saved; undefined if the person has cancelled it. */
+/** Resolves to the name under which the file was saved, or to undefined if the person cancelled. */
 export async function saveByAgent(
   askAgent: AskAgent,
   file: { readonly poolId: string; readonly entryId: string },

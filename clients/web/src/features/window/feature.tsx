@@ -1,4 +1,4 @@
-// The page as the window of an agent.
+// The feature that is active when the page runs as the window of an agent.
 
 import { Gauge, Wifi } from 'lucide-react';
 import { isAgentWindow } from '../../platform/adapters/agent-window.ts';

@@ -1,4 +1,4 @@
-// The first start of the app: the questions of `rockpool open`, until an agent runs.
+// The screens of the desktop app's first start, which ask the questions of `rockpool open` until an agent runs.
 
 import type { FirstStartFailure, FirstStartStep } from '@rockpool/client-core/window';
 import { type ReactNode, useState } from 'react';
@@ -22,7 +22,7 @@ type Answer = (answer: string) => void;
 export function FirstStart(props: {
   readonly step: FirstStartStep;
   readonly answer: Answer;
-  /** The code, or the digits to compare, as a browser shows them. */
+  /** The pairing code, or the digits to compare, rendered as in a browser. */
   readonly pairing: ReactNode;
 }) {
   const { step } = props;
@@ -110,7 +110,7 @@ function Server({ step, answer }: { readonly step: StepOf<'server'>; readonly an
         hint={t('server.hint')}
         value={text}
         onChange={({ target }) => setText(target.value)}
-        // So a new invite replaces the one from the last try.
+        // The text is selected, so that a pasted invite replaces the one from the last try.
         onFocus={({ target }) => target.select()}
         {...{ required: true, spellCheck: false, dir: 'ltr', 'data-first': true }}
       />
@@ -173,7 +173,7 @@ function GoBack({ answer }: { readonly answer: Answer }) {
   );
 }
 
-/** The agent's own remedies name commands, so the page has its own for what a person is likely to meet. */
+/** The agent's own remedies name commands, so the page has its own texts for the errors that a person is likely to meet. */
 const FAILURES = {
   WINDOW_LINK_UNKNOWN: 'noLink',
   WINDOW_NO_SERVER: 'noServer',

@@ -1,4 +1,4 @@
-// How fast and when this computer transfers files.
+// The dialog that sets how fast, and at which hours, this computer transfers files.
 
 import type { TransferLimitsView } from '@rockpool/client-core/window';
 import { useCallback } from 'react';
@@ -15,7 +15,7 @@ const RATES = [0, 100_000, 500_000, 1e6, 2e6, 5e6, 10e6, 50e6];
 const MINUTES_PER_DAY = 24 * 60;
 const HOURS = Array.from({ length: 24 }, (_, hour) => hour * 60);
 const ALWAYS = -1;
-/** The end of the hours when a person first chooses their start. */
+/** When a person first chooses a start time, the end is set this many minutes later. */
 const HOURS_MINUTES = 8 * 60;
 
 export function LimitsDialog({ onClose }: { readonly onClose: () => void }) {
@@ -98,7 +98,7 @@ function Hours(props: {
   );
 }
 
-/** `rockpool limits` can set values that the list lacks. */
+/** The current value is added to the list, because `rockpool limits` can set values that the list lacks. */
 function including(value: number, values: readonly number[]): readonly number[] {
   return [...new Set([...values, value])].sort((a, b) => a - b);
 }

@@ -1,4 +1,4 @@
-// Hands files to a computer on the same network, and takes them from one. No server takes part.
+// The dialog that sends files to a computer on the same network, or receives files from one. No server takes part.
 
 import type { ActionResult } from '@rockpool/client-core';
 import type {

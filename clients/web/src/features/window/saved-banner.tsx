@@ -1,3 +1,5 @@
+// The banner in the agent's window that says where a file was last saved, and shows it in the file manager.
+
 import type { Chosen } from '@rockpool/client-core/window';
 import { FolderOpen, X } from 'lucide-react';
 import { Banner } from '../../shell/banners/banner.tsx';
@@ -7,7 +9,6 @@ import { useObservable } from '../../ui/observable.ts';
 import { useAction } from '../../ui/use-action.ts';
 import { inOwnWords, lastSaved, t, useAgent } from './agent-work.ts';
 
-/** The bar above the panes that leads to what was saved last. */
 export function SavedBar() {
   const saved = useObservable(lastSaved);
   return (

@@ -1,4 +1,5 @@
-// What the agent's window tells the person: that it did not come from a server, what it cannot do, and why it has ended.
+// The notices of the agent's window: that its page did not come from a server, what the window cannot do, and why its
+// agent has ended.
 
 import { ShieldCheck } from 'lucide-react';
 import english from '../../../messages/en/window.json' with { type: 'json' };
@@ -57,7 +58,7 @@ const WEB_CLIENT_DIALOGS = {
   firstSync: 'devices',
 } as const;
 
-/** Tells the person where to do what the agent's window cannot. */
+/** Tells the person to use the web client for a task that the agent's window cannot do. */
 export function InWebClient({ what }: { readonly what: keyof typeof WEB_CLIENT_DIALOGS }) {
   const href = publicOrigin() + pathOf({ dialog: WEB_CLIENT_DIALOGS[what] });
   const address = (
@@ -68,10 +69,10 @@ export function InWebClient({ what }: { readonly what: keyof typeof WEB_CLIENT_D
   return <p>{rich(t, `inWebClient.${what}`, { address })}</p>;
 }
 
-/** An end that the person has asked for in this window needs no explanation. */
+/** Remembers that the person asked to quit in this window, so that the agent's end needs no explanation. */
 export const quitting = { isAsked: false };
 
-/** It offers no reload: the port of an agent that has stopped may belong to any program. */
+/** The page offers no reload, because the port of a stopped agent may belong to any other program. */
 export function NoAgent({
   reason,
 }: {

@@ -1,4 +1,4 @@
-// [FOLD-25] Joins a computer's folder to its backup, and decides when this computer uploads.
+// [FOLD-25] Connects a computer's copy of a folder to the folder's backup, and decides when this computer uploads.
 
 import { FolderBackup, IN_BACKUP } from '@rockpool/client-core/folders';
 import { BUNDLES, VERSIONS_MAX } from '../limits.ts';
@@ -12,12 +12,15 @@ export const HEAD_ROWS = 'p/';
 export class ComputerBackup extends FolderBackup {
   readonly #deps: BundlesDeps;
   readonly #slot: UploadSlot;
-  /** The index and the backup in which `keepOutranked` has last looked. */
+  /** Identifies the states of the index and the backup that `keepOutranked` searched last, so that the search is not repeated. */
   #searched: readonly [string, object] | undefined;
-  /** The last report of this run. One that does not count, as after a word from a clock that is ahead, must not be repeated. */
+  /**
+   * Remembers the last report of this run. A report may have no effect, for example after a record from a clock that is
+   * ahead, and must then not be repeated.
+   */
   #reported: string | undefined;
 
-  /** `isRunning`: the folder works, and knows its disk. */
+  /** `isRunning` returns true if the folder is working and knows what is on its disk. */
   constructor(deps: BundlesDeps, isRunning: () => boolean) {
     const { folder, mail, topic, onNewer } = deps;
     const { ledger, bin, stop, wake } = folder.context;
@@ -60,10 +63,10 @@ export class ComputerBackup extends FolderBackup {
           : isRunning() && folder.context.mayWrite() && !folder.puller.isBusy,
       onChanged: (hasRead) => {
         if (hasRead) folder.puller.retry('unavailable');
-        // [FOLD-14] The backup has all batches of the last 30 days.
+        // [FOLD-14] The history can start earlier, because the backup has all batches of the last 30 days.
         if (earliestMs < (folder.settings.historySinceMs ?? Infinity) && this.reading === 'done')
           folder.change({ historySinceMs: earliestMs }).catch(folder.context.fail);
-        // The end of that turn tells whoever shows the state.
+        // The folder is woken, because the end of its next pass notifies everything that shows the state.
         wake();
       },
     });
@@ -71,7 +74,7 @@ export class ComputerBackup extends FolderBackup {
     this.#slot = slot;
   }
 
-  /** Ends the pause between parcels, and the wait for other devices. Unlike `hurry`, it can be called again and again. */
+  /** Ends the pause between bundles, and the wait for other devices. Unlike `hurry`, this method is safe to call repeatedly. */
   endPause(): void {
     if (this.#slot.isHurried) return;
     this.#slot.isHurried = true;
@@ -83,7 +86,10 @@ export class ComputerBackup extends FolderBackup {
     super.hurry();
   }
 
-  /** [FOLD-17] Tells the pool whether the backup has all of this copy. All members store each report, so a small save makes none. */
+  /**
+   * [FOLD-17] Tells the pool whether the backup has all of this computer's copy of the folder. All members store each
+   * report, so saving a small change causes no report.
+   */
   async report(): Promise<void> {
     const { folder, mail, topic, computers } = this.#deps;
     const [state, own] = [this.state(), computers().find(({ device }) => device === topic.self)];
@@ -99,7 +105,10 @@ export class ComputerBackup extends FolderBackup {
     this.#reported = report;
   }
 
-  /** [FOLD-25] The computer that would make the conflict copy may be off for ever. */
+  /**
+   * [FOLD-25] Makes conflict copies of the backup's outranked versions whose authors are offline, because the computer
+   * that would normally make the copy may never return.
+   */
   async keepOutranked(): Promise<void> {
     const { folder, mail, topic, computers } = this.#deps;
     const { batches } = folder.context.ledger;
@@ -121,11 +130,11 @@ export class ComputerBackup extends FolderBackup {
 
 class UploadSlot {
   readonly pace: BundlePace;
-  /** It ends once nothing is owed. */
+  /** While this flag is set, uploads skip all pauses. The flag is cleared once no batch is owed to the backup. */
   isHurried = false;
   readonly #deps: BundlesDeps;
   readonly #newest: () => string | undefined;
-  /** Since when others have added nothing to the backup, although it was their turn. */
+  /** Records since when the other devices have added nothing to the backup, although the upload is their job. */
   #waiting: { readonly newest: string | undefined; readonly sinceMs: number } | undefined;
 
   constructor(deps: BundlesDeps, newest: () => string | undefined) {
@@ -147,8 +156,9 @@ class UploadSlot {
   }
 
   /**
-   * A batch is left to its author while that is on, and otherwise to the computer with the lowest number. A guest can upload a batch
-   * only as long as it has its parcel.
+   * Returns the batches that this device should upload. A batch is uploaded by its author while the author is online,
+   * and otherwise by the computer with the lowest number. An on-demand device can upload a batch only while it still
+   * has the batch's bundle.
    */
   #ownShareOf(ids: readonly string[]): readonly string[] {
     const { folder, mail, topic, computers } = this.#deps;

@@ -1,4 +1,4 @@
-// Runs the sending and receiving of one folder's parcels beside the folder's turns.
+// Sends and receives one folder's bundles, outside the folder's own work queue.
 
 import type { Log } from '@rockpool/client-core';
 import { ComputerBackup } from './backup.ts';
@@ -27,7 +27,7 @@ export class BundleExchange {
     this.#forOnDemandDevices = new OnDemandBundleSender(deps, this.backup);
   }
 
-  /** Called after each turn of the folder, and whenever the pool may have changed. */
+  /** Starts any work that is due. Called after each pass of the folder, and whenever the pool may have changed. */
   check(): void {
     this.backup.check();
     if (!this.#mayWork) return;
@@ -36,19 +36,19 @@ export class BundleExchange {
     if (!this.#isRunning && performance.now() >= this.#restsUntilMs) void this.#run();
   }
 
-  /** Whether a parcel is being packed, or guests still wait for one. */
+  /** Returns true if a bundle is being packed, or if on-demand devices are still waiting for a bundle. */
   get isBusy(): boolean {
     return this.#isRunning || this.#forOnDemandDevices.isSending;
   }
 
-  /** What waits for a pause goes now. */
+  /** Ends all pauses, so that delayed bundles are sent at once. */
   hurry(): void {
     this.sender.pace.hurry();
     this.#forOnDemandDevices.pace.hurry();
     if (this.backup.isOn) this.backup.endPause();
   }
 
-  /** The pool has closed. Its next opening reads the parcels again. */
+  /** Called when the pool has closed. The bundles are read again when the pool is next opened. */
   close(): void {
     this.#restsUntilMs = Infinity;
     this.backup.close();
@@ -80,7 +80,8 @@ export class BundleExchange {
         await this.#forOnDemandDevices.send();
       }
     } catch (cause) {
-      // Most often a file has changed while it was packed, and its next batch is on the way.
+      // The usual cause is that a file changed while it was being packed, and then the file's next batch is already on
+      // the way.
       if (!context.stop.aborted) this.#log.warn('A parcel was not sent or taken, for now.', cause);
       this.#restsUntilMs = Math.max(
         this.#restsUntilMs,

@@ -1,4 +1,5 @@
-// Decides when the next parcel goes. Each leaves records that all members store, so a file that keeps changing must not send one each time.
+// Decides when the next bundle is sent. Each bundle adds records that all members store, so a file that keeps changing
+// must not cause a bundle for every change.
 
 import type { Folder } from '../folder.ts';
 import { BUNDLES } from '../limits.ts';
@@ -14,12 +15,12 @@ export class BundlePace {
     this.#pauseMs = pauseMs;
   }
 
-  /** Whether something is due, and has not gone yet. */
+  /** Returns true if changes are waiting for their bundle to be sent. */
   get isWaiting(): boolean {
     return this.#dueMs !== undefined;
   }
 
-  /** If it is too early, the folder is woken at the right time. */
+  /** Returns true if the next bundle may be sent. If the pause has not ended yet, the folder is woken when the pause ends. */
   isTime(): boolean {
     const { context, puller } = this.#folder;
     const [nowMs, [oldestMs = 0]] = [performance.now(), this.#sentMs];
@@ -27,11 +28,12 @@ export class BundlePace {
       this.#sentMs.length === BUNDLES.burst && nowMs - oldestMs < BUNDLES.burst * this.#pauseMs;
     this.#dueMs ??= nowMs + (isFrequent ? this.#pauseMs : context.timing.bundleMs);
     if (nowMs < this.#dueMs) context.wake(this.#dueMs - nowMs);
-    // The content of other devices' batches may still be on its way.
+    // No bundle is sent while the puller is busy, because the content of other devices' batches may still be
+    // downloading.
     return nowMs >= this.#dueMs && !puller.isBusy;
   }
 
-  /** Ends the present pause. */
+  /** Ends the current pause. */
   hurry(): void {
     if (this.#dueMs === undefined || this.#dueMs <= performance.now()) return;
     this.#dueMs = 0;
@@ -42,7 +44,10 @@ export class BundlePace {
     this.#dueMs = undefined;
   }
 
-  /** Full parcels are no sign of a file that keeps changing. */
+  /**
+   * Records that a bundle is being sent. Full bundles do not count towards the pause, because they are no sign of a
+   * file that keeps changing.
+   */
   onSending(isFull: boolean): void {
     if (!isFull) this.#sentMs = [...this.#sentMs, performance.now()].slice(-BUNDLES.burst);
     this.#dueMs = undefined;

@@ -1,4 +1,5 @@
-// [FOLD-22] Leaves a folder's list and its newest small files in the mailbox, for the time when all its computers are off.
+// [FOLD-22] Uploads a folder's file list and its newest small files to the mailbox, so that on-demand devices can read
+// them while all of the folder's computers are offline.
 
 import {
   type Bundle,
@@ -10,14 +11,14 @@ import { BundlePace } from './bundle-pace.ts';
 import { contentOf, pack } from './packing.ts';
 import type { BundlesDeps } from './sender.ts';
 
-/** At least what a small file adds to a parcel beyond its content. */
+/** This estimate covers the bytes that a small file adds to a bundle beyond its content. */
 const FILE_OVERHEAD_BYTES = 600;
 
 export class OnDemandBundleSender {
   readonly pace: BundlePace;
   readonly #deps: BundlesDeps;
   readonly #backup: FolderBackup;
-  /** Own parcels whose current batches are to go again. */
+  /** The set has this device's bundles whose current batches must be sent again in a new bundle. */
   readonly #retired = new WeakSet<Bundle>();
 
   constructor(deps: BundlesDeps, backup: FolderBackup) {
@@ -26,7 +27,7 @@ export class OnDemandBundleSender {
     this.pace = new BundlePace(deps.folder, FOR_ON_DEMAND_DEVICES.pauseMs);
   }
 
-  /** Whether the mailbox is about to get something. */
+  /** Returns true if a bundle is due or is still being uploaded to the mailbox. */
   get isSending(): boolean {
     const { folder, mail } = this.#deps;
     const { obstacle, files } = mail.mailbox();
@@ -53,11 +54,12 @@ export class OnDemandBundleSender {
       own.includes(it) ? !this.#retired.has(it) : !this.#isOutdated(it) && bundles.canCome(it),
     );
     const uploaded = new Set(usable.flatMap(({ batches }) => batches));
-    // With 0 the mailbox is nearly full, or has not answered yet.
+    // A `bytesMax` of 0 means that the mailbox is nearly full or has not answered yet.
     const due = bytesMax ? this.#ownShareOf([...current.difference(uploaded)].reverse()) : [];
     if (due.length === 0) this.pace.onNothingDue();
     else if (bytesMax && this.pace.isTime()) return this.#upload(due, bytesMax);
-    // Until their successors are in the mailbox, guests are better off with an old list than with none.
+    // Retired bundles stay until their replacements are in the mailbox, because an old file list is better for
+    // on-demand devices than no list.
     const isAwaited = (this.#backup.state()?.files ?? 0) > 0 && !isWanted;
     const isReplaced =
       !isAwaited && bytesMax !== 0 && due.length === 0 && usable.every(this.#isUploaded);
@@ -81,7 +83,7 @@ export class OnDemandBundleSender {
     );
   }
 
-  /** The stored batches, the oldest first. None if they are too many. */
+  /** Returns the ids of the stored batches, oldest first, or no ids if the batches are too large in total. */
   #listed(bytesMax: number): readonly string[] {
     const { batches } = this.#deps.folder.context.ledger;
     const { ids } = batches.list(0, Infinity);
@@ -98,7 +100,10 @@ export class OnDemandBundleSender {
       if (isFull || isUseless(it) || this.#isOutdated(it)) this.#retired.add(it);
   }
 
-  /** Of the computers that are on, a batch's author sends it. If that is not among them, the one with the lowest number does. */
+  /**
+   * Returns the batches that this computer should send. A batch is sent by its author if the author is an online
+   * computer, and otherwise by the online computer with the lowest number.
+   */
   #ownShareOf(ids: readonly string[]): readonly string[] {
     const { folder, mail, topic, computers } = this.#deps;
     const on = computers().filter(
@@ -131,7 +136,10 @@ function bytesOf(bundles: readonly Bundle[]): number {
   return bundles.reduce((sum, { size }) => sum + size, 0);
 }
 
-/** The hashes of the newest small files. Content counts once for each of its paths, because each may go in another parcel. */
+/**
+ * Returns the hashes of the newest small files that fit into `bytesMax`. The same content counts once for each of its
+ * paths, because each path may be sent in a different bundle.
+ */
 function newestContent(index: FolderIndex, bytesMax: number): ReadonlySet<string> {
   const small = [...index.paths()]
     .flatMap((path) => index.versions(path))

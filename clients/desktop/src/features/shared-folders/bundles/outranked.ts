@@ -1,4 +1,5 @@
-// [FOLD-21] A guest has no disk on which a version that does not count could become a conflict copy, so a computer makes it.
+// [FOLD-21] Makes conflict copies of versions that lost against another version. A computer does this for on-demand
+// devices, which have no directory on disk for such a copy.
 
 import { isSameContent, settingAside } from '@rockpool/client-core/folders';
 import type { FolderChange } from '@rockpool/protocol/live';

@@ -1,4 +1,5 @@
-// [FOLD-19] The batches that this device must bring to each other copy of a folder, by the number of that copy.
+// [FOLD-19] Tracks the batches that this device must still deliver to each other copy of a folder. Each copy is
+// identified by its number.
 
 import type { Rows } from '../rows.ts';
 
@@ -6,7 +7,7 @@ const PREFIX = 'o/';
 const PRESENT = Uint8Array.of(1);
 
 export class Owed {
-  /** Rises with each change. */
+  /** The revision increases with each change. */
   revision = 0;
   readonly #rows: Rows;
   readonly #byCopy = new Map<number, Set<string>>();
@@ -15,7 +16,7 @@ export class Owed {
     this.#rows = rows;
   }
 
-  /** The row without a batch says that the copy is known. */
+  /** Loads the owed batches. A row without a batch id only records that the copy is known. */
   async load(): Promise<void> {
     for (const [key] of await this.#rows.list(PREFIX)) {
       const [copy, batch] = key.split('/');
@@ -43,7 +44,7 @@ export class Owed {
     this.#put(copy, '', undefined);
   }
 
-  /** The batch is owed to all copies. */
+  /** Marks the batch as owed to all known copies. */
   add(batch: string): void {
     for (const [copy, batches] of this.#byCopy) {
       batches.add(batch);
@@ -51,7 +52,7 @@ export class Owed {
     }
   }
 
-  /** Returns whether any of them was owed. */
+  /** Marks the batches as delivered to the copy. Returns true if any of the batches was still owed. */
   settle(copy: number, batches: Iterable<string>): boolean {
     const settled = [...batches].filter((batch) => this.#byCopy.get(copy)?.delete(batch));
     for (const batch of settled) this.#put(copy, batch, undefined);

@@ -1,4 +1,4 @@
-// [FOLD-19] Chooses what goes into a parcel.
+// [FOLD-19] Chooses the batches and files that go into a bundle.
 
 import {
   type BundleContent,
@@ -18,18 +18,21 @@ import { readChunk } from '../read-chunk.ts';
 
 export interface Packed {
   readonly batches: Bytes[];
-  /** The size of each file, by its hash. */
+  /** Maps each file's hash to the file's size. */
   readonly files: Map<string, number>;
 }
 
 export interface Packing {
-  /** The batches in the order in which they should go. */
+  /** The batch ids are in the order in which the batches should be sent. */
   readonly ids: readonly string[];
-  /** The largest parcel that can ever go. A file that does not fit beside its batch is left out. */
+  /**
+   * This is the size of the largest bundle that can ever be sent. A file that does not fit together with its batch is
+   * omitted.
+   */
   readonly bytesMax: number;
-  /** The room that a batch has now. One that needs more waits. */
+  /** Returns the space that is currently available for the batch. A batch that needs more space waits for a later bundle. */
   freeBytesFor(id: string): number;
-  /** Content that is left out, most often because the recipients have it. */
+  /** Content with these hashes is omitted, usually because the recipients already have the content. */
   readonly had: Pick<ReadonlySet<string>, 'has'>;
   readonly stop: AbortSignal;
 }
@@ -63,7 +66,7 @@ export function contentOf(context: FolderContext, packed: Packed): BundleContent
   return { ...packed, get };
 }
 
-/** How many files of the batch a parcel of this size cannot have. */
+/** Returns how many files of the batch do not fit into a bundle of `bytesMax` bytes. */
 export function tooLargeFiles(ledger: Ledger, id: string, bytesMax: number): number {
   const batch = wholeBytesOf(ledger, id) > bytesMax ? ledger.batches.get(id) : undefined;
   if (batch === undefined) return 0;
@@ -72,10 +75,13 @@ export function tooLargeFiles(ledger: Ledger, id: string, bytesMax: number): num
   return count(Infinity) - count(bytesMax);
 }
 
-/** A window asks for the state several times a second, which must not decode all batches each time. */
+/**
+ * The sizes are cached, because a window asks for the state several times a second, and each request would otherwise
+ * decode all batches.
+ */
 const wholeBytes = new WeakMap<Summary, number>();
 
-/** The size of a parcel with this batch and all content that it names. */
+/** Returns the size of a bundle with this batch and all content that the batch refers to. */
 function wholeBytesOf({ batches }: Ledger, id: string): number {
   const summary = batches.summaryOf(id);
   if (summary === undefined) return 0;
@@ -90,7 +96,10 @@ function wholeBytesOf({ batches }: Ledger, id: string): number {
   return bytes;
 }
 
-/** The smallest files come first, so that one which is too large keeps out no other. */
+/**
+ * Returns the files to pack with a batch. The smallest files come first, so that a file that is too large displaces no
+ * other file.
+ */
 function filesOf(
   ledger: Ledger,
   id: string,
@@ -111,8 +120,10 @@ function filesOf(
   return files;
 }
 
-/** The content that was, at `hadMs`, at the paths that these batches delete. So a renamed directory is not sent again. It is a guess,
- * which the receipts correct. */
+/**
+ * Returns the hashes of the content that was, at `hadMs`, at the paths that these batches delete. Omitting that content
+ * avoids resending a renamed directory. The result is a guess, which the receipts correct.
+ */
 export async function movedContent(
   ledger: Ledger,
   ids: readonly string[],

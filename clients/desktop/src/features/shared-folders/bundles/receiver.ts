@@ -1,4 +1,5 @@
-// [FOLD-19] Takes the parcels for one folder: stores their batches, lends their content to downloads, and confirms them.
+// [FOLD-19] Receives the bundles for one folder: stores their batches, makes their content available to downloads, and
+// confirms each bundle.
 
 import {
   acceptedChanges,
@@ -14,7 +15,7 @@ import { keepOutranked } from './outranked.ts';
 import type { BundlesDeps } from './sender.ts';
 
 interface Download {
-  /** Set once this device has all its batches. */
+  /** `files` is set once this device has all batches of the bundle. */
   files?: readonly FolderChange[] | undefined;
   content?: BundleContent | undefined;
 }
@@ -27,7 +28,10 @@ export class BundleReceiver {
     this.#deps = deps;
   }
 
-  /** The parcels with changes that the index lacks. One that the mailbox has dropped counts while its sender may still return. */
+  /**
+   * Returns the bundles with changes that the index lacks. A bundle that the mailbox has dropped still counts while its
+   * sender may return.
+   */
   awaited(): readonly Bundle[] {
     const { folder, mail, topic } = this.#deps;
     const { batches } = folder.context.ledger;
@@ -70,7 +74,7 @@ export class BundleReceiver {
   async #fetchBundle(bundle: Bundle, download: Download): Promise<void> {
     const { folder, mail } = this.#deps;
     const { context, puller } = folder;
-    // A connected computer may be sending the same files.
+    // The bundle waits while the puller is busy, because a connected computer may be sending the same files.
     if (download.files && puller.isBusy) return;
     if (download.files && bundle.to === undefined) await keepOutranked(folder, download.files);
     if (download.files && !this.#needs(bundle, download))
@@ -85,7 +89,7 @@ export class BundleReceiver {
     download.files ??= await this.#store(bundle, download.content);
   }
 
-  /** Undefined unless this device has had all batches of the parcel. */
+  /** Returns the file changes of the bundle's batches, or undefined if this device has not received all of those batches. */
   #storedFiles(bundle: Bundle, replaced: ReadonlyMap<string, ReplacedBatch>): Download['files'] {
     const { batches } = this.#deps.folder.context.ledger;
     const found = bundle.batches.flatMap((id) => batches.get(id) ?? replaced.get(id)?.bytes ?? []);
@@ -93,13 +97,17 @@ export class BundleReceiver {
     return found.flatMap((bytes) => decoded(bytes).changes).filter(({ kind }) => kind === 'file');
   }
 
-  /** Undefined if a batch may count later. */
+  /**
+   * Stores the bundle's batches, and returns their file changes. Returns undefined if a batch cannot be accepted yet
+   * but may be accepted later.
+   */
   async #store(bundle: Bundle, content: BundleContent): Promise<Download['files']> {
     const { folder, topic, mail, onNewer } = this.#deps;
     const { device, timeMs } = bundle;
     const { ledger, clock, wake } = folder.context;
     const { settings } = folder;
-    // [FOLD-21] The file was fixed while its sender was a member, so this device can vouch for it.
+    // [FOLD-21] The bundle's content was fixed while its sender was still a member, so this device can vouch for the
+    // bundle.
     const isVouchedFor = bundle.to === undefined && mail.bundles.isBeforeEnd(bundle);
     const sender = isVouchedFor ? topic.self : device;
     const read = await Promise.all(
@@ -109,7 +117,7 @@ export class BundleReceiver {
     if (read.some((it) => typeof it === 'string') || ledger.index.size >= VERSIONS_MAX)
       return undefined;
     const nowMs = Math.floor(clock.nowMs());
-    // [FOLD-14] Times count only from writers.
+    // [FOLD-14] The bundle's time is trusted only if the sender may write to the folder.
     const madeMs = isWriter(topic, settings.definition, device) ? Math.min(nowMs, timeMs) : nowMs;
     wake();
     return content.batches.flatMap((bytes, at) => {
@@ -120,7 +128,10 @@ export class BundleReceiver {
     });
   }
 
-  /** Whether the parcel may have content that this device still needs. Of a guest's files it may have the only copy. */
+  /**
+   * Returns true if the bundle may have content that this device still needs. A bundle from an on-demand device may
+   * have the only copy of its files.
+   */
   #needs({ to }: Bundle, { files = [], content }: Download): boolean {
     const { context, puller } = this.#deps.folder;
     const { ledger } = context;
@@ -138,10 +149,12 @@ export class BundleReceiver {
   async #confirm(bundle: Bundle, files: readonly FolderChange[]): Promise<void> {
     const { folder, mail } = this.#deps;
     const { ledger, save, mayWrite } = folder.context;
-    // A computer that only reads makes no conflict copy if another file takes the name.
+    // A read-only computer does not confirm an on-demand device's bundle, because such a computer makes no conflict
+    // copy if another file takes the name.
     if (bundle.to === undefined && !mayWrite()) return;
     const misses = files.some(({ path }) => folder.puller.problems.get(path) === 'unavailable');
-    // The guest may be gone before the other computers are on.
+    // This computer takes over the delivery of an on-demand device's batches, because that device may be gone before
+    // the other computers come online.
     for (const id of bundle.to ? [] : bundle.batches)
       if (ledger.batches.has(id)) ledger.owed.add(id);
     await folder.enqueue(save);

@@ -1,4 +1,5 @@
-// [FOLD-19] Sends the changes of one folder in parcels to its computers that are off, and withdraws those that have done their work.
+// [FOLD-19] Sends one folder's changes in bundles to the folder's offline computers, and withdraws the bundles that are
+// no longer needed.
 
 import type {
   Bundle,
@@ -19,23 +20,29 @@ export interface BundlesDeps {
   readonly folder: Folder;
   readonly mail: FolderMail;
   readonly topic: Parameters<typeof isWriter>[0] & { readonly self: string };
-  /** The folder's computers, with this one. */
+  /** Returns the folder's computers, including this computer. */
   computers(): readonly Computer[];
   followings(): readonly Following[];
-  /** A parcel has a batch that only a newer version can read. */
+  /** Called when a bundle has a batch that only a newer release can read. */
   onNewer(): void;
 }
 
-/** Where a batch is on its way to a computer, or why it does not get there. `byBackup`: the backup is about to have it. */
+/**
+ * Says how far a batch has come on its way to a computer, or why the batch is not sent. `left` means uploaded, and
+ * `byBackup` means that the backup is about to have the batch.
+ */
 export type Delivery = 'left' | 'sending' | 'byBackup' | UnsentReason;
 
 export class BundleSender {
   readonly pace: BundlePace;
   readonly #deps: BundlesDeps;
   readonly #backup: FolderBackup;
-  /** What the last attempt that found no room has depended on, and the revision of the debts then. */
+  /**
+   * Describes the last attempt that found no space. `basis` identifies the attempt's inputs, and `revision` is the
+   * revision of the owed batches at that time.
+   */
   #withoutSpace: { readonly basis: string; readonly revision: number } | undefined;
-  /** Own parcels whose batches are to go again, together. */
+  /** The set has this device's bundles whose batches must be sent again, merged into one bundle. */
   readonly #merged = new WeakSet<Bundle>();
 
   constructor(deps: BundlesDeps, backup: FolderBackup) {
@@ -44,20 +51,20 @@ export class BundleSender {
     this.pace = new BundlePace(deps.folder, BUNDLES.pauseMs);
   }
 
-  /** Whether the mailbox or the backup has all that this device owes to the computer. */
+  /** Returns true if the mailbox or the backup has every batch that this device owes to the computer. */
   hasUploadedAllFor(computer: Computer): boolean {
     const deliveries = this.#deliveriesTo(computer);
     return deliveries.size > 0 && deliveries.values().every((it) => it === 'left');
   }
 
-  /** For each other computer (hex): the batches that are owed to it, by id. */
+  /** Maps each other computer's device id (hex) to the delivery status of the batches owed to that computer, by batch id. */
   deliveries(): ReadonlyMap<string, ReadonlyMap<string, Delivery>> {
     const copies = this.#deps.folder.context.ledger.owed.copies();
     const known = this.#others().filter(({ number }) => copies.includes(number));
     return new Map(known.map((it) => [it.device, this.#deliveriesTo(it)]));
   }
 
-  /** How many files of the batch are too large for any parcel. None while the mailbox is off. */
+  /** Returns how many files of the batch are too large for any bundle. Returns 0 while the mailbox is off. */
   tooLargeFiles(id: string): number {
     const { folder, mail } = this.#deps;
     const bytesMax = largestBundle(mail.mailbox().limitBytes ?? Infinity);
@@ -72,7 +79,7 @@ export class BundleSender {
     const { obstacle, files } = mail.mailbox();
     const isByMail = mail.fileBytesMax() !== undefined && mail.bundles.isAway(device);
     const packed = isByMail ? (obstacle ?? 'sending') : 'needsComputer';
-    // The computer must first fetch what waits for it.
+    // If the budget is used up, the computer must first download the bundles that are waiting for it.
     const isOverBudget = this.#withoutSpace?.revision === owed.revision;
     const unpacked = packed === 'sending' && isOverBudget ? 'needsComputer' : packed;
     const all = new Map<string, Delivery>([...owed.to(number)].map((id) => [id, unpacked]));
@@ -93,7 +100,10 @@ export class BundleSender {
     return all;
   }
 
-  /** Learns what is owed to whom. It does not wait, because a connection may close at any moment. */
+  /**
+   * Updates which batches are owed to which computer. The method is synchronous, because a connection may close at any
+   * moment.
+   */
   takeStock(): void {
     const { ledger, wake } = this.#deps.folder.context;
     const [{ owed }, others] = [ledger, this.#others()];
@@ -132,7 +142,8 @@ export class BundleSender {
     const had = await movedContent(ledger, ids, wasWrong ? 0 : hadMs, stop);
     const packed = await pack(ledger, {
       ...{ ids, stop, had, bytesMax: largestBundle(fileBytesMax) },
-      // What a new computer lacks from before its time must leave room for new changes.
+      // Batches from before a new computer joined may use only half of the budget, so that space remains for new
+      // changes.
       freeBytesFor: (id) => (madeMsOf(id) < joinedMs ? freeBytes - budget / 2 : freeBytes),
     });
     this.#withoutSpace = packed.batches.length === 0 ? { basis, revision } : undefined;
@@ -155,7 +166,10 @@ export class BundleSender {
     return forComputers.filter((it) => mail.bundles.isOwn(it));
   }
 
-  /** A computer that has joined later gets all batches, because their authors may be gone. */
+  /**
+   * Returns the batches that are owed to a newly seen computer. A computer that joined after this device is owed the
+   * batches of all authors, because those authors may be gone.
+   */
   #firstDebt(computer: Computer): readonly string[] {
     const { folder, topic, computers } = this.#deps;
     const { batches } = folder.context.ledger;
@@ -165,7 +179,7 @@ export class BundleSender {
     return batches.ids().filter((id) => batches.madeMsOf(id) >= inStepMs && (isLater || isOwn(id)));
   }
 
-  /** When this copy last had all files of this device; 0 if never. */
+  /** Returns the time at which the computer's copy last had all files of this device, or 0 if the copy never had them all. */
   #inStepMs({ device, ms }: Computer): number {
     const { folder, topic } = this.#deps;
     const records = folder.devices.all().filter(([id]) => topic.describe(id).id === device);
@@ -187,7 +201,7 @@ export class BundleSender {
       const receipt = receiptOf(bundle);
       if (!receipt || this.#wasTooThin(bundle, number)) continue;
       if (!ledger.owed.settle(number, bundle.batches) || ledger.owed.to(number).size > 0) continue;
-      // It is not in step with this device while it awaits the changes of a third one.
+      // The computer is not in sync with this device while it still awaits the changes of a third device.
       const awaited = all.filter((it) => it.to?.includes(number) && !receiptOf(it));
       if (awaited.some((it) => !mail.bundles.isOwn(it))) continue;
       folder.devices.track(device, receipt, Math.floor(clock.nowMs()));
@@ -195,17 +209,20 @@ export class BundleSender {
     }
   }
 
-  /** Its batches stay owed, and go again with all their content. */
+  /**
+   * Returns true if the bundle omitted content that the recipient turned out to lack. The bundle's batches then stay
+   * owed, and are sent again with all their content.
+   */
   #wasTooThin(bundle: Bundle, copy: number): boolean {
     return bundle.isThin && this.#deps.mail.bundles.receiptsOf(bundle).get(copy)?.misses === 1;
   }
 
-  /** The own parcels that bring something to this copy. */
+  /** Returns this device's bundles that deliver something to the given copy. */
   #addressedTo(copy: number, bundles = this.#own()): readonly Bundle[] {
     return bundles.filter((it) => it.to?.includes(copy) && !this.#wasTooThin(it, copy));
   }
 
-  /** The own parcels that bring an owed batch, and need no successor. */
+  /** Returns this device's bundles that contain an owed batch and need no replacement. */
   #current(): readonly Bundle[] {
     const [{ owed }, { bundles }] = [this.#deps.folder.context.ledger, this.#deps.mail];
     const isOwed = ({ to, batches }: Bundle) =>
@@ -213,7 +230,7 @@ export class BundleSender {
     return this.#own().filter((it) => !this.#merged.has(it) && !bundles.isOld(it) && isOwed(it));
   }
 
-  /** With too many parcels, the smaller half is sent again as one. */
+  /** If there are too many bundles, the smaller half is sent again as one bundle. */
   #mergeIfMany(): void {
     const current = this.#current().toSorted((a, b) => b.size - a.size);
     if (current.length < BUNDLES.countMax) return;
@@ -221,8 +238,9 @@ export class BundleSender {
   }
 
   /**
-   * Until its successor has left, a computer is better off with an outdated parcel than with none. Such parcels have
-   * limits of their own, so that they never keep their successors out. Beyond those, the oldest go.
+   * Returns the bundles to withdraw. An outdated bundle stays until its replacement is uploaded, because an outdated
+   * bundle is better for a computer than none. Outdated bundles have separate limits, so that they never block their
+   * replacements. Beyond those limits, the oldest bundles are withdrawn.
    */
   #unneeded(): readonly Bundle[] {
     const { folder, mail } = this.#deps;
@@ -239,7 +257,8 @@ export class BundleSender {
     const waiting = this.#others()
       .filter(waits)
       .map(({ number }) => number);
-    // One that is old tells its recipients that they lack something, even if the mailbox has dropped its file.
+    // An old bundle is still useful even if the mailbox has dropped its file, because its record tells the recipients
+    // that they lack something.
     const isOfUse = (it: Bundle) =>
       (mail.bundles.isUploaded(it) || mail.bundles.isOld(it)) &&
       waiting.some((copy) => it.to?.includes(copy) && !mail.bundles.receiptsOf(it).has(copy));
@@ -254,7 +273,7 @@ export class BundleSender {
     return outdated.filter((it) => !kept.includes(it));
   }
 
-  /** The computers that are off, each with the batches that it lacks and that no parcel brings it, from the mailbox or the backup. */
+  /** Maps each offline computer to the batches that it lacks and that no bundle in the mailbox or the backup delivers to it. */
   #due(): ReadonlyMap<Computer, readonly string[]> {
     const { folder, mail } = this.#deps;
     const { owed, batches } = folder.context.ledger;

@@ -1,6 +1,9 @@
-// [FOLD-15] Decides which files leave a bin that is too full.
+// [FOLD-15] Decides which files are deleted from a bin that is over its limit.
 
-/** `last`: all that is left of a deleted file. `previous`: the version before the present one. `surplus`: any other. */
+/**
+ * Ranks a file in the bin. `last` is the only remaining version of a deleted file, `previous` is the version before the
+ * current version, and `surplus` is any other version.
+ */
 export type Worth = 'last' | 'previous' | 'surplus';
 
 export interface Weighed {
@@ -11,7 +14,10 @@ export interface Weighed {
 
 const RANKS: Readonly<Record<Worth, number>> = { last: 0, previous: 1, surplus: 2 };
 
-/** Among files of equal worth the small ones stay, so that one large file that is saved often pushes out only itself. */
+/**
+ * Returns the files that exceed the limit. Among files of equal `Worth` the small files stay, so that a large file that
+ * is saved often displaces only its own versions.
+ */
 export function overflowOf<T extends Weighed>(files: readonly T[], limitBytes: number): T[] {
   let freeBytes = limitBytes;
   return files
@@ -27,7 +33,7 @@ export function overflowOf<T extends Weighed>(files: readonly T[], limitBytes: n
     });
 }
 
-/** Of versions that differ only a little in size, the newer ones stay. */
+/** Groups similar sizes, so that among versions that differ only a little in size, the newer versions stay. */
 function sizeClass({ bytes }: Weighed): number {
   return Math.ceil(Math.log2(bytes) / 2);
 }

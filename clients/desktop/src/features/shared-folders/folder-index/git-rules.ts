@@ -1,4 +1,4 @@
-// [FOLD-29] What a set of `.gitignore` files leaves out.
+// [FOLD-29] Decides which paths a set of `.gitignore` files excludes.
 
 import { ancestorsOf, childOf, nameOf } from '@rockpool/client-core/folder-paths';
 import ignore from 'ignore';
@@ -7,14 +7,17 @@ import { decodeIgnoreRules } from './ignore-text.ts';
 export const GITIGNORE = '.gitignore';
 const IN_GIT = /(?:^|\/)\.git(?:\/|$)/i;
 
-/** The patterns of each `.gitignore`, by its directory. */
+/** Maps each directory to the patterns of its `.gitignore` file. */
 export type Patterns = ReadonlyMap<string, readonly string[]>;
 
 export function isGitignore(path: string): boolean {
   return nameOf(path) === GITIGNORE;
 }
 
-/** Like git, this accepts any bytes. A comment in Latin-1 or a line that PowerShell has appended must not void the other rules. */
+/**
+ * Accepts any bytes, as git does, because a comment in Latin-1 or a line appended by PowerShell must not invalidate the
+ * other rules.
+ */
 export function patternsIn(bytes: Uint8Array): readonly string[] {
   const text = decodeIgnoreRules(bytes) ?? new TextDecoder().decode(bytes).replaceAll('\0', '');
   return text
@@ -24,7 +27,7 @@ export function patternsIn(bytes: Uint8Array): readonly string[] {
     .filter((line) => !/^(?:#|!?\/?$)/.test(line) && isWellFormed(line));
 }
 
-/** The library throws at some malformed patterns, with which git matches nothing. */
+/** The `ignore` library throws on some malformed patterns, whereas git treats such patterns as matching nothing. */
 function isWellFormed(pattern: string): boolean {
   try {
     matcherOf([pattern.replace(/^!/, '')]).test('a');
@@ -38,7 +41,7 @@ function matcherOf(patterns: readonly string[]): ignore.Ignore {
   return ignore({ ignorecase: false, allowRelativePaths: true }).add(patterns);
 }
 
-/** Rewrites a pattern of a directory so that it means the same at the top of the folder. */
+/** Rewrites a pattern from a subdirectory so that the pattern has the same meaning at the top of the folder. */
 function fromTop(directory: string, pattern: string): string {
   if (directory === '') return pattern;
   const sign = pattern.startsWith('!') ? '!' : '';
@@ -50,14 +53,14 @@ function fromTop(directory: string, pattern: string): string {
 
 export class GitRules {
   readonly patterns: Patterns;
-  /** By the innermost directory that has patterns. */
+  /** Caches the matchers, keyed by the innermost directory that has patterns. */
   readonly #matchers = new Map<string, ignore.Ignore>();
 
   constructor(patterns: Patterns = new Map()) {
     this.patterns = patterns;
   }
 
-  /** Undefined removes the directory's file. */
+  /** Returns rules in which the directory has the given patterns. Passing undefined removes the directory's `.gitignore`. */
   with(directory: string, patterns: readonly string[] | undefined): GitRules {
     const all = new Map(this.patterns);
     if (patterns === undefined) all.delete(directory);
@@ -65,7 +68,7 @@ export class GitRules {
     return new GitRules(all);
   }
 
-  /** A `.gitignore` is left out only with its directory, because the other computers need its rules. */
+  /** A `.gitignore` file is excluded only if its directory is excluded, because the other computers need the file's rules. */
   ignores(path: string, isFolder: boolean): boolean {
     if (IN_GIT.test(path)) return true;
     if (this.patterns.size === 0 || path === '') return false;
@@ -81,7 +84,10 @@ export class GitRules {
     return matcher.ignores((isFolder ? childOf(path, '') : path).normalize('NFC'));
   }
 
-  /** The directories whose rules may let more through in `next`. Adding a pattern or dropping an exception never does. */
+  /**
+   * Returns the directories whose rules in `next` may exclude fewer paths. Adding a pattern or dropping an exception
+   * never loosens the rules.
+   */
   loosenedIn(next: GitRules): readonly string[] {
     return [...new Set([...this.patterns.keys(), ...next.patterns.keys()])].filter((directory) => {
       const [before, after] = [this.#of(directory), next.#of(directory)];

@@ -1,11 +1,11 @@
-// What a folder's batches, the replaced ones included, say about its past.
+// Reconstructs a folder's history from its batches, including the replaced batches.
 
 import { FolderIndex, isSameContent } from '@rockpool/client-core/folders';
 import type { FolderChange } from '@rockpool/protocol/live';
 
 export interface DatedBatch {
   readonly id: string;
-  /** The device, in hex. */
+  /** The author is a device id in hex. */
   readonly author: string;
   readonly madeMs: number;
   readonly changes: readonly FolderChange[];
@@ -14,10 +14,10 @@ export interface DatedBatch {
 export interface PastChange {
   readonly path: string;
   readonly action: 'added' | 'changed' | 'deleted' | 'renamed';
-  /** The path before a rename. */
+  /** For a rename, this is the previous path. */
   readonly from?: string;
   readonly size: number;
-  /** The hash of the content. */
+  /** This is the hash of the file's content. */
   readonly data: string;
   readonly author: string;
   readonly timeMs: number;
@@ -29,13 +29,13 @@ export function indexAt(batches: readonly DatedBatch[], timeMs: number): FolderI
   return index;
 }
 
-/** The file versions that each path has had. Both `batches` and each resulting list are sorted oldest first. */
+/** Returns the file versions that each path has had. Both `batches` and each resulting list are sorted oldest first. */
 export function filesOf(batches: readonly DatedBatch[]): ReadonlyMap<string, FolderChange[]> {
   const files = batches.flatMap(({ changes }) => changes.filter(({ kind }) => kind === 'file'));
   return Map.groupBy(files, ({ path }) => path);
 }
 
-/** What has happened to files and links. `batches` and the result have the oldest first. */
+/** Returns the changes to files and symbolic links. Both `batches` and the result are sorted oldest first. */
 export function changesIn(batches: readonly DatedBatch[]): readonly PastChange[] {
   const present = new Map<string, FolderChange>();
   return batches.flatMap(({ author, madeMs: timeMs, changes }) => {

@@ -1,4 +1,4 @@
-// The lists about a shared folder as it is now.
+// Builds a window's lists of the current files, conflicts and problems of a shared folder.
 
 import {
   childrenIn,
@@ -57,7 +57,7 @@ export const filesIn: Lister<FolderLists['folderFiles']> = ({ folder }, listing)
   });
 };
 
-/** What is on this disk at and below a path, and what this device does not fetch. */
+/** Counts the files at and below `top` that are on this disk, and the files that this device does not fetch. */
 export function spaceOf({ context: { ledger, tree, gitignores }, settings }: Folder, top: string) {
   const sizeOf = (files: readonly { readonly size: number }[]) => ({
     files: files.length,
@@ -81,7 +81,7 @@ export const conflictsIn: Lister<FolderLists['folderConflicts']> = async (task, 
   const [{ folder }, authorOf] = [task, await authorsIn(task)];
   return pageOf(conflictsOf(folder), listing, ({ path }) => {
     const { original } = namesOfConflict(path);
-    // Both versions were written under the original's name.
+    // The author is looked up under the original's name, because both versions were written under that name.
     const versionAt = (at: string) => {
       const by = authorOf(original, folder.context.ledger.held(at)?.data);
       return { ...fileAt(folder, at), ...(by && { by }) };

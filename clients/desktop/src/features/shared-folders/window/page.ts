@@ -1,4 +1,4 @@
-// A window gets only the first rows of a list, because a folder may have millions of files.
+// Cuts a list down to the first rows that a window asks for, because a folder may have millions of files.
 
 import { matcherOf } from '@rockpool/client-core/folders';
 import type { FolderListing, FolderPage } from '@rockpool/client-core/window';
@@ -26,7 +26,7 @@ export async function awaitedPageOf<Item, Row>(
   return { rows: await inGroups(items.slice(0, count), rowOf), total: items.length };
 }
 
-/** Whether a path has all words that the person has typed. */
+/** Returns a predicate that tests whether a path contains all the words that the person has typed. */
 export function matcher({ words = '' }: FolderListing): (path: string) => boolean {
   return matcherOf(words);
 }

@@ -1,4 +1,4 @@
-// The lists about a shared folder's past.
+// Builds a window's lists of the changes, deleted files and versions of a shared folder.
 
 import { once } from 'node:events';
 import { ancestorsOf } from '@rockpool/client-core/folder-paths';
@@ -15,19 +15,19 @@ import { historyStartMs } from '../rewind.ts';
 import { awaitedPageOf, type Lister, matcher, pageOf } from './page.ts';
 
 interface Past {
-  /** Differs once there are further changes, or other devices to ask. */
+  /** The cache key changes when there are further changes, or other devices to ask. */
   readonly key: string;
   readonly hasAskedOthers: boolean;
   readonly newestFirst: Promise<readonly PastChange[]>;
 }
 
-/** Reading the history of a large folder takes seconds, so it is kept while a person looks through it. */
+/** Reading the history of a large folder takes seconds, so the history is cached while a person browses it. */
 const pasts = new WeakMap<Folder, Past>();
 
 function pastOf(task: FolderTask): Past['newestFirst'] {
   const { folders, folder } = task;
   const { ledger, sources, stop } = folder.context;
-  // A folder that is at work would keep the request waiting, so it shows only what this device remembers.
+  // A busy folder would keep the request waiting, so for a busy folder only this device's own history is shown.
   const isAtRest = isRunning(task) && stateOf(folders, folder) !== 'working';
   const key = [ledger.batches.newestSeq, sources.size].join();
   const kept = pasts.get(folder);
@@ -37,7 +37,7 @@ function pastOf(task: FolderTask): Past['newestFirst'] {
   pasts.set(folder, { key, newestFirst, hasAskedOthers: isAtRest });
   const forget = () => pasts.get(folder)?.newestFirst === newestFirst && pasts.delete(folder);
   setTimeout(forget, LISTED_PAST_KEPT_MS).unref();
-  // The caller gets the failure.
+  // A failure only clears the cache here, because the caller receives the same rejection.
   newestFirst.catch(forget);
   return newestFirst;
 }
@@ -50,7 +50,7 @@ function authorship({ folders, folder }: FolderTask, change: PastChange): Folder
   return { timeMs: change.timeMs, person, ...device, isThisDevice: id === deps.self };
 }
 
-/** Returns a function that says who last wrote some content at a path. */
+/** Returns a function that tells who last wrote the given content at a path. */
 export async function authorsIn(task: FolderTask) {
   const past = await pastOf(task);
   return (path: string, data: string | undefined): FolderAuthorship | undefined => {
@@ -61,9 +61,13 @@ export async function authorsIn(task: FolderTask) {
   };
 }
 
-/** Returns the function that marks a row if neither this device nor a connected one has the content of any of its versions. */
+/**
+ * Returns a function that marks a row as gone if neither this device nor a connected device has the content of any of
+ * the row's versions.
+ */
 function goneMarker({ folders, folder }: FolderTask) {
-  // In doubt, a row has no mark: a paused device sends nothing, and one that is at work or limited would keep the list waiting.
+  // In doubt, a row is not marked as gone. A paused device sends nothing, and a busy or throttled device would keep the
+  // list waiting.
   const isUnsure = folders.followings(folder).some((it) => it.isStopped);
   const deadline = AbortSignal.timeout(PROBING_MS);
   const late = once(deadline, 'abort').then(() => true);
@@ -108,7 +112,7 @@ export const deletedList: Lister<FolderLists['folderDeleted']> = async (task, li
   return awaitedPageOf([...rows], listing, async ([path, deletions]) => {
     const [newest] = deletions;
     const count = path !== newest.path && { files: deletions.length };
-    // Bringing back takes the newest version that is to be had.
+    // All versions are checked, because a restore uses the newest version that is available.
     const versions = deletions.flatMap((it) => byPath.get(it.path) ?? []);
     const gone = await markIfGone(versions);
     return { ...authorship(task, newest), path, ...count, ...gone };
@@ -119,7 +123,7 @@ export const versionList: Lister<FolderLists['folderVersions']> = async (task, l
   const past = await pastOf(task);
   const present = task.folder.context.ledger.index.target(listing.path ?? '')?.data;
   const all = past.filter(({ path, action }) => path === listing.path && action !== 'deleted');
-  // Content that has been brought back is listed once, with its newest time.
+  // Content that has been restored is listed only once, with its newest time.
   const versions = [...Map.groupBy(all, ({ data }) => data).values()].flatMap(([it]) => it ?? []);
   const markIfGone = goneMarker(task);
   return awaitedPageOf(versions, listing, async (change) => {
@@ -139,7 +143,7 @@ export const momentList: Lister<FolderLists['folderMoments']> = async (task, lis
       run.paths.add(change.path);
     } else runs.push({ first: change, paths: new Set([change.path]) });
   }
-  // Before the oldest run, the folder was empty or its state is unknown.
+  // The oldest run of changes is omitted, because before that run the folder was empty or its state is unknown.
   const startMs = historyStartMs(task.folder.context);
   const reachable = runs.slice(0, -1).filter(({ first }) => first.timeMs > startMs);
   return pageOf(reachable, listing, ({ first, paths }) => {

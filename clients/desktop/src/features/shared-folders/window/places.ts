@@ -1,4 +1,4 @@
-// The places on the disk that a window's requests stand for.
+// Resolves a window's requests to paths on the disk.
 
 import { existsSync, realpathSync } from 'node:fs';
 import { homedir } from 'node:os';
@@ -11,7 +11,10 @@ import type { RequestContext } from '../../../agent/request.ts';
 import type { Folder } from '../folder.ts';
 import { reasonOf } from '../problem.ts';
 
-/** The name may come from another person, so it is made safe. A directory that another shared folder has is passed over. */
+/**
+ * Chooses the directory for a folder. The name may come from another person, so the name is sanitised. A directory that
+ * belongs to another shared folder is skipped.
+ */
 export function directoryFor(
   { caller, sharedFolders }: RequestContext,
   { choice, isInside, name }: FolderPlace & { readonly name: string },
@@ -26,7 +29,10 @@ export function directoryFor(
   }
 }
 
-/** The path itself, or the nearest directory above it. Links are passed over, because they may lead out of the folder. */
+/**
+ * Returns the path if it exists, or else the nearest directory above the path. Symbolic links are skipped, because they
+ * may lead out of the folder.
+ */
 export function nearestOnDisk({ context: { tree } }: Folder, path?: string): string {
   const isThere = (it: string) => {
     try {

@@ -1,4 +1,5 @@
-// How a window learns the state of shared folders. A summary needs no look at single files, so it is cheap for any folder.
+// Builds the summaries from which a window learns the state of shared folders. A summary examines no single files, so
+// it is cheap for a folder of any size.
 
 import { hash } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -25,7 +26,7 @@ import type { OfferedFolder, SharedFolders } from '../shared-folders.ts';
 
 type Subject = Omit<FolderTask, 'gone'>;
 
-/** Resolves as soon as the summaries have another digest than `known`. */
+/** Resolves as soon as the digest of the summaries differs from `known`. */
 export async function nextSummaries(context: RequestContext, known: string | undefined) {
   for (;;) {
     if (known !== undefined) await sleep(SUMMARY_POLL_MS, undefined, { signal: context.gone });

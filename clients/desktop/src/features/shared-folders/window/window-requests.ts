@@ -1,4 +1,5 @@
-// What a window may ask about shared folders. Each request checks its input, and passes it on to what the commands use too.
+// Defines a window's requests about shared folders. Each request validates its input, and calls the same code that the
+// commands use.
 
 import { mkdir } from 'node:fs/promises';
 import { childrenIn, inListOrder, totalOf } from '@rockpool/client-core/folders';
@@ -183,7 +184,8 @@ export const FOLDER_SCREENS = windowRequests<FolderRequests>({
       how: oneOf('fetch', 'send'),
     }),
     async (input, context) => {
-      // An answer to another question could send losses that the person has not seen.
+      // The answer is refused if the folder's question has changed, because the answer could then send losses that the
+      // person has not seen.
       if (questionOf(taskOf(context, input)) !== input.question)
         throw new AgentError('SHARED_FOLDER_UNUSABLE');
       const how = input.how === 'send' ? 'delete' : 'fetch';
@@ -245,7 +247,7 @@ function run({ rockpool, sharedFolders: folders, gone }: RequestContext, asked: 
   return rowsFor({ rockpool, folders }, asked, gone);
 }
 
-/** A command may name a folder by the beginning of its name. A window must give its id. */
+/** A command may name a folder by a prefix of its name, but a window must give the folder's id. */
 function runOn(context: RequestContext, input: OfFolder, asked: FolderRequest) {
   return run(context, { ...asked, folder: taskOf(context, input).folder.settings.id });
 }

@@ -1,4 +1,5 @@
-// Asks in a window for whatever keeps the agent from running: a server, an account, or the passphrase.
+// Asks the person, in a window, for whatever the agent still needs in order to run: a server, an account, or the
+// passphrase.
 
 import { once } from 'node:events';
 import type { Environment } from '@rockpool/cli';
@@ -18,14 +19,17 @@ import { ensureAgent } from '../start-agent.ts';
 import { joinAccount } from './join-account.ts';
 import { Questions } from './questions.ts';
 
-/** After these, the stored data is of no use to this device any more. */
+/** After these errors, the stored data is of no use to this device any more. */
 const NEEDS_NEW_START = ['AGENT_REMOVED', 'AGENT_KEYRING_EMPTY'];
 const WRONG_PASSPHRASE = ['AGENT_PASSPHRASE_WRONG', 'AGENT_PASSPHRASE_UNFIT'];
 const NO_ACCOUNT = ['WINDOW_NO_ACCOUNT', 'WINDOW_SIGNED_OUT'];
 
 export interface FirstStart {
   readonly dataDirectory: string;
-  /** What `rockpool open` was given. Any web page can pass a link, so the person must confirm its server. */
+  /**
+   * This is the link that was passed to `rockpool open`. Any web page can pass a link, so the person must confirm the
+   * link's server.
+   */
   readonly link: OpenedLink | undefined;
   readonly browser: string | undefined;
   readonly env: Environment;
@@ -33,7 +37,7 @@ export interface FirstStart {
   tell(line: string): void;
 }
 
-/** Resolves to true when the window shows the agent's pools, and to false if the person has closed it before. */
+/** Resolves to true when the window shows the agent's pools, and to false if the person closes the window first. */
 export async function firstStart(start: FirstStart): Promise<boolean> {
   const questions = new Questions();
   start.interrupted.addEventListener('abort', () => questions.close());
@@ -61,13 +65,16 @@ export async function firstStart(start: FirstStart): Promise<boolean> {
 }
 
 class Setup {
-  /** Each has a file with its link, which it deletes when the questions have ended. */
+  /**
+   * Each promise stands for an opened browser tab, and settles once the temporary file with the tab's link is deleted,
+   * after the questions have ended.
+   */
   readonly openings: Promise<void>[] = [];
   readonly #start: FirstStart;
   readonly #questions: Questions;
   #text: string;
   #passphrase: string | undefined;
-  /** Why the last try has failed. The next question shows it. */
+  /** Says why the last attempt failed. The next question shows this failure. */
   #failure: FirstStartFailure | undefined;
 
   constructor(start: FirstStart, questions: Questions) {
@@ -89,7 +96,8 @@ class Setup {
       if (NO_ACCOUNT.includes(failure.code)) await this.#join();
       else if (NEEDS_NEW_START.includes(failure.code)) {
         await this.#questions.ask({ kind: 'startAnew', failure });
-        // Somebody who came by an invite has never typed the address, and may not know it.
+        // The saved server is filled in, because somebody who joined by an invite has never typed the address and may
+        // not know it.
         this.#text ||= (await savedServer(dataDirectory)) ?? '';
         await deleteDeviceData(dataDirectory);
         this.#passphrase = undefined;
@@ -109,7 +117,8 @@ class Setup {
     } else this.#failure = failure.failure;
     const failed = await this.#try(async () => {
       const { origin, fragment } = readTyped(this.#text);
-      // A device whose sign-in has expired keeps its messages, which belong to its server.
+      // A device whose sign-in has expired must keep its server, because the device's stored messages belong to that
+      // server.
       await chooseServer(dataDirectory, origin, hasAccount);
       const passphrases: PassphrasePort = { ask: (purpose) => this.#askPassphrase(purpose) };
       await joinAccount({
@@ -127,7 +136,7 @@ class Setup {
     return this.#passphrase;
   }
 
-  /** Resolves to undefined if the work succeeds. */
+  /** Resolves to the failure, or to undefined if the work succeeds. */
   async #try(work: () => Promise<unknown>): Promise<FirstStartFailure | undefined> {
     try {
       await work();
@@ -156,7 +165,10 @@ class Setup {
   }
 }
 
-/** People leave out `https://`, and a server on this computer has `http://`. `rockpool://` stands for either. */
+/**
+ * Parses a typed address. People omit `https://`, and a server on this computer uses `http://`, so a missing scheme
+ * becomes `rockpool://`, which stands for either.
+ */
 function readTyped(text: string): OpenedLink {
   return readLink(text.includes('://') ? text : `rockpool://${text.trim()}`);
 }

@@ -1,4 +1,5 @@
-// Adds this computer to an account. The passkey works only in a browser at the server's address, so the person confirms there.
+// Adds this computer to an account. The passkey works only in a browser at the server's address, so the person confirms
+// in that browser.
 
 import { createRockpool, type Rockpool } from '@rockpool/client-core';
 import { joinsUnasked } from '../../../agent/joins-unasked.ts';
@@ -17,13 +18,16 @@ export interface Joining {
   readonly questions: Questions;
   readonly dataDirectory: string;
   readonly origin: string;
-  /** The fragment of an invite, which the person accepts in the browser first. */
+  /** This is the fragment of an invite link. The person first accepts the invite in the browser. */
   readonly invite: string | undefined;
   readonly passphrases: PassphrasePort;
   openInBrowser(address: string): void;
 }
 
-/** Also resolves, without an account, if the person wants to use another invite. */
+/**
+ * Resolves when the computer has joined the account. Also resolves, without an account, if the person wants to use
+ * another invite.
+ */
 export async function joinAccount(joining: Joining): Promise<void> {
   const { questions, dataDirectory, origin, passphrases } = joining;
   const storeFailed = Promise.withResolvers<never>();
@@ -34,7 +38,8 @@ export async function joinAccount(joining: Joining): Promise<void> {
   });
   const rockpool = createRockpool(platform);
   const join = async () => {
-    // A store that this short run leaves half filled must not pass for that of an earlier release.
+    // The call comes first, so that a store that this short run leaves half filled is not mistaken for the store of an
+    // earlier release.
     await joinsUnasked(platform.store);
     const engine = { rockpool, clock: platform.clock };
     void questions.show({ kind: 'looking', host: new URL(origin).host });
@@ -51,7 +56,7 @@ export async function joinAccount(joining: Joining): Promise<void> {
   await Promise.race([join(), storeFailed.promise]).finally(() => rockpool.stop().finally(close));
 }
 
-/** Resolves to false if the person goes back. */
+/** Guides the person through accepting the invite. Resolves to false if the person goes back. */
 async function leadThroughInvite({ questions, origin, invite, openInBrowser }: Joining) {
   if (invite === undefined) return true;
   const { host } = new URL(origin);

@@ -1,4 +1,4 @@
-// The page of a first start, as `rockpool open` talks to it.
+// Lets `rockpool open` show the steps of a first start in a page, and receive the person's answers.
 
 import { once } from 'node:events';
 import { type Callable, Rpc, TAB_PROTOCOL } from '@rockpool/client-core/remote';
@@ -8,19 +8,19 @@ import { URL_CHARACTERS_MAX } from '../../../agent/request.ts';
 import type { Admission } from '../admissions.ts';
 import { channelOf } from '../window-client.ts';
 
-/** A page that reloads is back within this time. */
+/** A page that reloads reconnects within this time. */
 const RETURN_MS = 5_000;
 
 export class Questions {
-  /** Gets the answers that `ask` does not wait for. */
+  /** This callback receives the answers that `ask` is not waiting for. */
   onAnswer: (answer: string) => void = () => {};
   readonly #closed = new AbortController();
-  /** Each connected page, with the function that shows a step there. */
+  /** Maps each connected page to the function that shows a step in that page. */
   readonly #pages = new Map<WebSocket, Callable | undefined>();
   #step: FirstStartStep = { kind: 'working' };
   #timer: NodeJS.Timeout | undefined;
 
-  /** Aborts when the person has closed the window. */
+  /** The signal aborts when the person has closed the window. */
   get closed(): AbortSignal {
     return this.#closed.signal;
   }
@@ -48,13 +48,13 @@ export class Questions {
     });
   }
 
-  /** Resolves once each page has the step, or has gone. */
+  /** Resolves once each page has received the step or has disconnected. */
   async show(step: FirstStartStep): Promise<void> {
     this.#step = step;
     await Promise.allSettled(Array.from(this.#pages.values(), (show) => show?.(step)));
   }
 
-  /** Rejects if the window is closed first. */
+  /** Shows a step, and resolves to the person's answer. Rejects if the window is closed first. */
   async ask(step: FirstStartStep): Promise<string> {
     this.closed.throwIfAborted();
     const answer = new Promise<string>((resolve) => {

@@ -1,3 +1,5 @@
+// The screens that turn the lock of this browser on or off. The lock encrypts the stored data with a passkey.
+
 import { type Bytes, fromHex, toHex } from '@rockpool/protocol';
 import { useEffect, useState } from 'react';
 import english from '../../../../messages/en/lock.json' with { type: 'json' };
@@ -30,7 +32,6 @@ const CHALLENGE_BYTES = 32;
 
 type State = 'explaining' | 'asking' | 'converting' | 'failed';
 
-/** Turns the lock of this browser on or off. */
 export function ChangeLock(props: {
   readonly takeStorage: () => Promise<BrowserStorage>;
   readonly onCancel: () => void;
@@ -59,7 +60,7 @@ export function ChangeLock(props: {
     const turn = lock === undefined ? turnLockOn : turnLockOff;
     await turn(await browserPlaces(storage), confirmed, setShare);
     releaseLeaveGuards();
-    // The address must not name this dialog, or it would open again after the reload.
+    // The URL must not name this dialog, or the dialog would open again after the reload.
     places.replace({ ...places.current(), dialog: undefined });
     location.reload();
   };
@@ -113,7 +114,10 @@ async function beginLock(rpId: string, passkeys: readonly Bytes[]): Promise<Conf
   return typeof answer === 'string' ? answer : createLock({ ...answer, rpId, salt });
 }
 
-/** Any passkey of the account will do, so that a lock whose passkey is lost can be turned off while the page is open. */
+/**
+ * Any passkey of the account is accepted, so that a lock whose passkey is lost can still be turned off while the page
+ * is open.
+ */
 async function confirmEnd(lock: Lock, allow: readonly Bytes[]): Promise<Confirmed> {
   const challenge = crypto.getRandomValues(new Uint8Array(CHALLENGE_BYTES));
   const { rpId } = lock.record;
@@ -137,7 +141,10 @@ function Explanation() {
   );
 }
 
-/** The engine has stopped, so only a reload helps. No data is lost: the old form is deleted only after it was converted. */
+/**
+ * Reports a failed conversion. The engine has stopped, so only a reload helps. No data is lost, because the old copy is
+ * deleted only after it has been converted.
+ */
 function Failed() {
   return (
     <Step>
@@ -169,7 +176,8 @@ export function LockSection({ onChange }: { readonly onChange: () => void }) {
   useEffect(() => {
     if (lock === undefined) void mayHaveSecrets().then(setIsPossible);
   }, [lock]);
-  // Checks again when the devices change, as they do with new keys. Then it polls, because the old keys are deleted a moment later.
+  // The check for exposed keys runs again when the devices change, as they do when keys are replaced. The effect then
+  // polls, because the old keys are deleted a moment later.
   const devices = me?.devices;
   useEffect(() => {
     const check = () => void lock?.hasExposedKeys().then(setHasExposedKeys, () => {});
@@ -178,7 +186,7 @@ export function LockSection({ onChange }: { readonly onChange: () => void }) {
     return () => clearInterval(timer);
   }, [lock, devices, hasExposedKeys]);
 
-  // Only a passkey can lock.
+  // Locking needs a passkey, so an account without one gets no offer to lock.
   if (!isPossible || (lock === undefined && me?.passkeys.length === 0)) return null;
   const locking = lock && toHex(lock.record.credential);
   const isPasskeyRemoved =

@@ -36,7 +36,7 @@ export async function openLocked(
   lockRow: Uint8Array,
   { show, deleteAll }: LockedPage,
 ): Promise<UnlockedStorage> {
-  // Browsers may keep a page that was left, and show it again with "Back".
+  // With "Back", a browser may restore the unlocked page from its back/forward cache, so such a page is reloaded.
   addEventListener('pageshow', ({ persisted }) => {
     if (persisted) location.reload();
   });

@@ -1,10 +1,12 @@
+// The error messages for a passkey that cannot lock or unlock the browser.
+
 import english from '../../../../messages/en/lock.json' with { type: 'json' };
 import { texts } from '../../../platform/language/texts.ts';
 import { ownError } from '../../../ui/own-error.ts';
 
 const t = texts('lock', english);
 
-/** What to do if a passkey gives no secret, or a wrong one. */
+/** Each message says what to do if a passkey returns no secret, or the wrong secret. */
 export const PASSKEY_FAILURES = {
   cancelled: ownError(t, 'cancelled'),
   unsupported: ownError(t, 'unsupported'),

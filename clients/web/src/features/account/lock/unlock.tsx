@@ -1,3 +1,5 @@
+// The screen that asks for the passkey to unlock a locked browser.
+
 import { KeyRound } from 'lucide-react';
 import { useEffect, useState } from 'react';
 import english from '../../../../messages/en/lock.json' with { type: 'json' };

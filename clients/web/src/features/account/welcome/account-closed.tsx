@@ -1,10 +1,11 @@
+// The page that is shown once, after a person has closed their account.
+
 import { useView } from '../../../platform/services.ts';
 import { Button } from '../../../ui/button.tsx';
 import { OperatorContact } from '../../../ui/operator.tsx';
 import { WelcomeFrame } from '../../../ui/welcome-frame.tsx';
 import { t } from './other-texts.ts';
 
-/** Shown once, after a person has closed their account. */
 export function AccountClosed() {
   const { register } = useView().server;
   const way = register === 'everybody' || register === 'admin' ? register : 'invited';

@@ -1,3 +1,5 @@
+// The page that explains why Rockpool cannot run in this browser, and what to do.
+
 import type { Capabilities } from '@rockpool/client-core';
 import { fromEngine } from '../../../platform/language/language.ts';
 import { Failure } from '../../../ui/failure.tsx';
@@ -5,7 +7,6 @@ import { WelcomeFrame } from '../../../ui/welcome-frame.tsx';
 import { OutOfWebView } from '../../ways-in/on-use.ts';
 import { t } from './texts.ts';
 
-/** Explains why Rockpool cannot run in this browser, and what to do. */
 export function Blocked({ by }: { readonly by: Capabilities['blockedBy'] }) {
   if (by === undefined) return null;
   return (

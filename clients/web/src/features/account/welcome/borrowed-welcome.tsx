@@ -1,3 +1,5 @@
+// The page that signs in on somebody else's computer, for a limited time.
+
 import { KeyRound } from 'lucide-react';
 import { useState } from 'react';
 import { useServices, useView } from '../../../platform/services.ts';
@@ -11,7 +13,6 @@ import { SignInFailure } from './sign-in-failure.tsx';
 const HOUR_MS = 3_600_000;
 const HOURS = [1, 4, 12, 24] as const;
 
-/** Signs in on a computer of somebody else, for a limited time. */
 export function BorrowedWelcome() {
   const { rockpool } = useServices();
   const { server } = useView();

@@ -1,9 +1,10 @@
+// The screen that creates an account with a paper key, for a person who cannot create a passkey.
+
 import type { RefObject } from 'react';
 import { useServices } from '../../../platform/services.ts';
 import { CreatePaperKey } from '../create-paper-key.tsx';
 import { t } from '../texts.ts';
 
-/** Makes an account for a person who can make no passkey. */
 export function JoinWithPaperKey(props: {
   readonly name: string;
   readonly isRestorable: boolean;

@@ -1,3 +1,5 @@
+// The dialog for a sign-in that has failed because the account has the maximum number of devices.
+
 import type { ActionError, ActionResult } from '@rockpool/client-core';
 import { useState } from 'react';
 import english from '../../../../messages/en/make-room.json' with { type: 'json' };
@@ -15,12 +17,15 @@ const t = texts('make-room', english);
 
 interface Props {
   readonly error: ActionError;
-  /** Signs in once more, after removing these devices. */
+  /** Removes the given devices and tries to sign in again. */
   readonly signIn: (removedIds: readonly string[]) => Promise<ActionResult>;
   readonly onClose: () => void;
 }
 
-/** Lets a person at the limit of devices choose which to remove. Their names are sealed, so only kinds and dates are known here. */
+/**
+ * Lets the person choose which devices to remove. Device names are encrypted, so only kinds and dates can be shown
+ * before signing in.
+ */
 export function RemoveDevices({ error: first, signIn, onClose }: Props) {
   const { busy, error, run } = useAction();
   const [devices, setDevices] = useState(first.devices ?? []);

@@ -1,3 +1,5 @@
+// The translated texts of the less common welcome pages.
+
 import english from '../../../../messages/en/other-welcomes.json' with { type: 'json' };
 import { texts } from '../../../platform/language/texts.ts';
 

@@ -1,3 +1,5 @@
+// The form with which a person who has lost every passkey signs in with the paper key.
+
 import { KeyRound } from 'lucide-react';
 import { useState } from 'react';
 import { useServices, useView } from '../../../platform/services.ts';
@@ -9,7 +11,6 @@ import { PaperKeyField } from '../paper-key-field.tsx';
 import { t } from './other-texts.ts';
 import { SignInFailure } from './sign-in-failure.tsx';
 
-/** Brings a person back who has lost every passkey. */
 export function PaperKeySignIn() {
   const { rockpool } = useServices();
   const { busy, error, run, forgetError } = useAction();
@@ -46,7 +47,7 @@ export function PaperKeySignIn() {
           >
             {t('paper.withPasskey')}
           </Button>
-          {/* No browser says whether the person has anywhere to store a passkey. */}
+          {/* Signing in without a new passkey is always offered, because no browser says whether the person has anywhere to store a passkey. */}
           <Button busy={isBusy} onClick={() => use(false)}>
             {t('paper.withoutPasskey')}
           </Button>

@@ -1,3 +1,5 @@
+// The welcome page at the address for phones.
+
 import { rich } from '../../../platform/language/rich.ts';
 import { useServices, useView } from '../../../platform/services.ts';
 import { Button } from '../../../ui/button.tsx';
@@ -9,7 +11,7 @@ import { PairThisDevice } from '../pair-this-device.tsx';
 import { t as phoneText } from './other-texts.ts';
 import { t } from './texts.ts';
 
-/** The first page at the address for phones. Passkeys do not work there, so it offers pairing alone. */
+/** Passkeys do not work at the address for phones, so the page offers only pairing. */
 export function PhoneWelcome() {
   const { rockpool } = useServices();
   const { server, linking, arrival } = useView();
@@ -26,7 +28,7 @@ export function PhoneWelcome() {
     <WelcomeFrame title={phoneText('phone.title')}>
       <p>{phoneText(needsAccount ? 'phone.noAccount' : 'phone.lead')}</p>
       {error !== undefined && error.code !== 'LINK_CANCELLED' && <Failure error={error} />}
-      {/* Also while there is no account: this page is not told when the first one is made. */}
+      {/* The button is shown even while the servers have no account, because this page is not told when the first account is created. */}
       <Button
         variant="primary"
         busy={busy || server.status !== 'online'}

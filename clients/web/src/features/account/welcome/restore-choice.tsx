@@ -1,15 +1,20 @@
+// The switch on the sign-up form that makes a new account restorable from the servers' backup.
+
 import { decodeKnownFields, map, uint } from '@rockpool/protocol';
 import { useEffect, useState } from 'react';
 import { Switch } from '../../../ui/switch.tsx';
 import { t } from './texts.ts';
 
-/** [BOX-2] Only servers that keep backups answer in this form. */
+/** [BOX-2] Only servers that keep backups send an answer that matches this schema. */
 const infoSchema = map({ v: uint(), backup: map({ usedPercent: uint() }) });
 const INFO_BYTES_MAX = 1024;
-/** The form waits this long for the answer, so that a quick person gets the same default as a slow one. */
+/** The form waits this long for the server's answer, so that a quick person gets the same default as a slow one. */
 const ANSWER_WAIT_MS = 5_000;
 
-/** Whether a new account is to be restorable, and the switch for that. It is off where the switch is not shown. */
+/**
+ * Returns whether a new account is to be restorable, and the switch for that choice. The choice is off if the switch is
+ * not shown.
+ */
 export function useRestoreChoice(isNeeded: boolean) {
   const [isOn, setOn] = useState<boolean>();
   const [hasAsked, setAsked] = useState(false);
@@ -19,7 +24,7 @@ export function useRestoreChoice(isNeeded: boolean) {
       const body = new Uint8Array(await (await fetch('/mailbox')).arrayBuffer());
       if (decodeKnownFields(body, infoSchema, INFO_BYTES_MAX).ok) setOn((chosen) => chosen ?? true);
     };
-    // Without an answer, the list of pools makes the offer later.
+    // If the server does not answer, the list of pools offers the choice later.
     void ask()
       .catch(() => setOn(undefined))
       .then(() => setAsked(true));

@@ -1,4 +1,4 @@
-// What a device without an account can do, and how the page says so.
+// Decides what a device without an account can do, and chooses the welcome page's title and introduction.
 
 import type { Arrival, ClientView, ServerView } from '@rockpool/client-core';
 import { fromEngine } from '../../../platform/language/language.ts';
@@ -32,7 +32,8 @@ function wordsFor(arrival: Arrival, server: ServerView): WelcomeWords {
   const { unclaimed } = server;
   switch (arrival.kind) {
     case 'firstAdmin':
-      // Operators also make links for later accounts, and only a try would show that one is used.
+      // Operators also make such links for later accounts, and the page cannot tell that a link is used up without
+      // trying it.
       if (server.status === 'online' && !unclaimed) {
         return {
           title: t('operatorLink.title'),

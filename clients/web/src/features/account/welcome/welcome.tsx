@@ -1,3 +1,5 @@
+// The welcome page, on which a device without an account signs in, pairs or creates an account.
+
 import { type Capabilities, type ClientView, clockText } from '@rockpool/client-core';
 import { DISPLAY_NAME_BYTES_MAX } from '@rockpool/protocol';
 import { KeyRound, MonitorSmartphone, Smartphone, Usb } from 'lucide-react';
@@ -23,21 +25,20 @@ import { SignInFailure } from './sign-in-failure.tsx';
 import { t } from './texts.ts';
 import { canCreate, canPair, welcomeWords } from './welcome-words.ts';
 
-/** The further screens, by the key of their title. */
+/** The screens that can be opened from the welcome page. Each name is also the text key of the screen's title. */
 type Way = 'usePaperKey' | 'withLink' | 'inApp' | 'withPaperKey';
 
 const JoinWithPaperKey = contentOnUse(
   async () => (await import('./join-with-paper-key.tsx')).JoinWithPaperKey,
 );
 
-/** As in the web views of Android. */
+/** Android's web views, for example, have no WebAuthn. */
 const lacksPasskeys = typeof PublicKeyCredential === 'undefined';
 
 const SCREENS = { withLink: <JoinForm />, inApp: <IntoApp /> };
 
-/** The page for a device without an account. */
 export function Welcome(props: {
-  /** Shown while another device adds this one. */
+  /** The screen that is shown while another device adds this device. */
   readonly pairing: ReactNode;
   readonly paperKey: ReactNode;
 }) {
@@ -48,7 +49,7 @@ export function Welcome(props: {
   const [name, setName] = useState('');
   const nameForm = useRef<HTMLFormElement>(null);
   const paperCode = useRef<string>(undefined);
-  // Browsers do not say whether the person would not make a passkey, or could not.
+  // Browsers do not say whether the person declined to create a passkey or was unable to.
   const [hasPasskeyFailed, setPasskeyFailed] = useState(false);
   const { arrival, server } = view;
   const mayCreate = canCreate(arrival, server);
@@ -85,7 +86,7 @@ export function Welcome(props: {
       {t(to)}
     </Button>
   );
-  // Inside another app, which can install nothing either, the device offers no passkeys.
+  // In another app's web view, the device offers no passkeys, and the page cannot be installed either.
   const hasPasskeys = view.capabilities.thisDevice;
   const isInWebView = lacksPasskeys || (error?.code === 'PASSKEY_UNAVAILABLE' && !hasPasskeys);
   const isNewcomer = arrival.kind === 'invite' && !signsIn;
@@ -130,7 +131,7 @@ export function Welcome(props: {
       {suggestsApp ? wayButton('inApp', 'primary') : form}
       {offersPaper && <p className="small">{t('noPasskey')}</p>}
       {offersPaper && wayButton('withPaperKey', 'plain')}
-      {/* Somebody who is invited sees one way in. */}
+      {/* An invited newcomer sees only one way to join; the other options are collapsed. */}
       {isNewcomer ? (
         <details className="welcome-more">
           <summary>{t('more')}</summary>
@@ -194,7 +195,10 @@ function OtherWays(props: {
   );
 }
 
-/** Otherwise it focuses the field, which says what is wrong. Nobody should write down a code, and only then have the name refused. */
+/**
+ * Returns whether the name is valid, and otherwise focuses the field, which says what is wrong. The check comes first
+ * so that nobody writes down a paper key and then has the name refused.
+ */
 function acceptsName(form: HTMLFormElement | null, name: string): boolean {
   if (form?.reportValidity() === false) return false;
   const fits = tooLongInWords(name, DISPLAY_NAME_BYTES_MAX) === undefined;

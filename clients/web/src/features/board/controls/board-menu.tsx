@@ -1,3 +1,5 @@
+// The whiteboard's menu, which saves the board as an image and opens the side panels.
+
 import { ArchiveRestore, Download, Ellipsis, Keyboard, List } from 'lucide-react';
 import { type ReactNode, type RefObject, useState } from 'react';
 import { flushSync } from 'react-dom';

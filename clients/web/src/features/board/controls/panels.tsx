@@ -1,4 +1,4 @@
-// The panels beside the board: a text list of its shapes, one of the erased shapes, and its keyboard shortcuts.
+// The panels beside the board, which list its shapes, its erased shapes and its keyboard shortcuts.
 
 import { X } from 'lucide-react';
 import { type KeyboardEvent, type ReactNode, useState } from 'react';
@@ -11,7 +11,7 @@ import { t } from '../texts.ts';
 
 export type PanelName = 'shapes' | 'erased' | 'keys';
 
-/** The number of shapes shown at first, and added by each press of the button. */
+/** A list shows this many shapes at first, and this many more with each press of its button. */
 const SHAPES_SHOWN = 50;
 const KEYS = [
   'arrows',

@@ -1,3 +1,5 @@
+// Shows the pointers of the other people on the board, each in that person's colour.
+
 import type { MemberView } from '@rockpool/client-core';
 import { MousePointer2 } from 'lucide-react';
 import { useSyncExternalStore } from 'react';
@@ -6,7 +8,6 @@ import type { BoardConnection } from '../board-connection.ts';
 import type { Editor } from '../edit/editor.ts';
 import { toScreen } from '../model/camera.ts';
 
-/** Where the others point, each in the person's colour. */
 export function Pointers(props: {
   readonly editor: Editor;
   readonly connection: BoardConnection;

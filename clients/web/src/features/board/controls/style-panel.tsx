@@ -1,3 +1,5 @@
+// The board's style controls, and the field in which a text shape is typed.
+
 import { PaintBucket } from 'lucide-react';
 import { type KeyboardEvent, useState } from 'react';
 import { IconButton } from '../../../ui/button.tsx';
@@ -14,7 +16,10 @@ function usePalette(): readonly string[] {
   return PALETTES[useMediaQuery('(prefers-color-scheme: dark)') ? 'dark' : 'light'];
 }
 
-/** Colour, size and filling of the selected shapes, or of the next ones. On a phone it is folded into one button. */
+/**
+ * Sets the colour, size and filling of the selected shapes, or of the next shapes drawn. On a phone the panel is folded
+ * into one button.
+ */
 export function StylePanel(props: {
   readonly editor: Editor;
   readonly selected: readonly Shape[];

@@ -1,5 +1,6 @@
-// Copies, cuts and pastes shapes. The shapes stay in this page. The system's clipboard gets their texts and a mark, so that it
-// no longer has what was copied before, and so that a paste can tell whether something else was copied since.
+// Copies, cuts and pastes shapes. The copied shapes stay in this page's memory. The system's clipboard gets their texts
+// and a random token, which replaces its previous content and lets a paste detect whether something else was copied
+// since.
 
 import { frameOf, middleOf } from '../model/geometry.ts';
 import { newId, type Patch, type Shape, TEXT_LENGTH_MAX } from '../model/shape.ts';
@@ -14,7 +15,7 @@ type Transfer = Pick<DataTransfer, 'getData' | 'setData'> & { readonly files: It
 
 let copied: { mark: string; shapes: readonly Shape[]; pieces: Patch } | undefined;
 
-/** False if nothing is selected. */
+/** Returns false if nothing is selected. */
 export function copy(editor: Editor, data: Transfer, isCut: boolean): boolean {
   const shapes = editor.selected;
   if (shapes.length === 0) return false;
@@ -31,7 +32,7 @@ export function copy(editor: Editor, data: Transfer, isCut: boolean): boolean {
   return true;
 }
 
-/** Adds what was pasted or dropped. Shapes and texts go to the pointer. */
+/** Adds pasted or dropped content to the board. Shapes and texts are placed at the pointer. */
 export function paste(editor: Editor, data: Transfer): void {
   endTyping(editor);
   const { x, y } = editor.state.camera;
@@ -44,7 +45,7 @@ export function paste(editor: Editor, data: Transfer): void {
     endTyping(editor);
   } else if (mark === copied?.mark) {
     const [fromX, fromY] = middleOf(frameOf(copied.shapes) ?? [0, 0, 0, 0]);
-    // The pieces are stored again, because the records that have them may expire before the copy does.
+    // The images' pieces are stored again, because the original records may expire before the copy does.
     const pieces = new Map([...copied.pieces].filter(([, piece]) => piece !== undefined));
     addCopies(editor, copied.shapes, [point[0] - fromX, point[1] - fromY], pieces);
   } else editor.set({ problem: 'elsewhere' });

@@ -1,4 +1,4 @@
-// What buttons and keys do to the selection, and the steps of typing a text and adding an image.
+// The commands that buttons and keys apply to the selection, and the steps of typing a text and adding an image.
 
 import { logged } from '../../../platform/log.ts';
 import { areaOf, showing } from '../model/camera.ts';
@@ -49,7 +49,7 @@ export function duplicate(editor: Editor): void {
   addCopies(editor, editor.selected, [offset, offset]);
 }
 
-/** `pieces` are those of images that this board lacks. */
+/** `pieces` has the data of any copied images that this board lacks. */
 export function addCopies(
   editor: Editor,
   shapes: readonly Shape[],
@@ -83,7 +83,7 @@ export function setStyle(editor: Editor, part: 0 | 1 | 2, value: number): void {
   editor.commit(draftOf(shapes));
 }
 
-/** Selects a shape, brings it on the screen, and says what it is. */
+/** Selects a shape, scrolls it into view, and announces it to screen readers. */
 export function goToShape(editor: Editor, shape: Shape): void {
   const { sorted } = editor.model;
   const pointer = middleOf(shape.box);
@@ -109,7 +109,7 @@ function withText(shape: Shape, text: string, scale = 1): Shape {
   return { ...shape, body: { kind: 'text', text }, box };
 }
 
-/** Opens the text field: for a text that is there, or for a new one at a point. */
+/** Opens the text field for an existing text shape, or for a new text at a point. */
 export function beginTyping(editor: Editor, at: Shape | Point): void {
   const { style, mayWrite } = editor.state;
   if (!mayWrite || ('id' in at && at.body.kind !== 'text')) return;
@@ -134,7 +134,10 @@ export function type(editor: Editor, text: string): void {
   editor.move({ draft: draftOf([typing]) });
 }
 
-/** Closes the text field. Only a changed text is stored, in the shape as others have left it since. A blank text is erased. */
+/**
+ * Closes the text field. The text is stored only if it has changed, and other people's changes to the rest of the shape
+ * are kept. A blank text is erased.
+ */
 export function endTyping(editor: Editor): void {
   const { typing, textBefore } = editor.state;
   if (typing === undefined) return;
@@ -153,7 +156,10 @@ export function endTyping(editor: Editor): void {
   saySelection(editor);
 }
 
-/** Puts the images in the middle of the screen, each a little beside the one before, and tells if a file is none. */
+/**
+ * Puts the images in the middle of the screen, each slightly offset from the previous one. Shows an error if a file is
+ * not a usable image.
+ */
 export async function addImages(editor: Editor, files: readonly Blob[]): Promise<void> {
   let isRefused = false;
   for (const [at, file] of files.entries()) {
@@ -164,7 +170,7 @@ export async function addImages(editor: Editor, files: readonly Blob[]): Promise
   if (isRefused) editor.set({ problem: 'image' });
 }
 
-/** The image takes at most half of the screen. */
+/** The image is scaled to at most half of the screen's width and height. */
 function addImage(editor: Editor, small: SmallImage, offset: number): void {
   const area = areaOf(editor.state.camera);
   const scale = Math.min(1, area[2] / 2 / small.width, area[3] / 2 / small.height);
@@ -181,7 +187,7 @@ function addImage(editor: Editor, small: SmallImage, offset: number): void {
   saySelection(editor);
 }
 
-/** The frame around the selection, as it is dragged. */
+/** Returns the selected shapes and the frame around them, including any drag in progress. */
 export function selectionFrame(editor: Editor) {
   const { draft } = editor.motion;
   const ids = [...editor.state.selection];

@@ -1,4 +1,4 @@
-// Says what a shape is and where, for those who do not see it.
+// Describes a shape and its position in words, for people who cannot see the board.
 
 import { upright } from '../model/geometry.ts';
 import { COLORS, type Shape } from '../model/shape.ts';

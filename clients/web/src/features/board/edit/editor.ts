@@ -1,4 +1,4 @@
-// What this person does on a board: the tool, the selection, the camera, and the change that is not finished yet.
+// This person's editing state on a board: the tool, the selection, the camera, and the unfinished change.
 
 import type { BoardModel } from '../model/board-model.ts';
 import { type Camera, fittedTo } from '../model/camera.ts';
@@ -40,16 +40,16 @@ export const TOOLS = [
 ] as const;
 export type Tool = (typeof TOOLS)[number];
 
-/** What React shows. A new object after each change. */
+/** The state that React renders. Every change creates a new object. */
 export interface EditorState {
   readonly tool: Tool;
   readonly style: Style;
   readonly camera: Camera;
-  /** The ids of the selected shapes. Some of these may have been erased since. */
+  /** The ids of the selected shapes, some of which may have been erased since they were selected. */
   readonly selection: ReadonlySet<string>;
-  /** The text in the text field. */
+  /** The text shape that is being edited in the text field. */
   readonly typing?: Shape | undefined;
-  /** What the text field had when it opened. */
+  /** The text that the field had when it opened. */
   readonly textBefore?: string | undefined;
   readonly mayWrite: boolean;
   readonly isOwner?: boolean;
@@ -58,14 +58,14 @@ export interface EditorState {
   readonly problem?: 'full' | 'image' | 'export' | 'elsewhere' | undefined;
 }
 
-/** The state that changes with each move of the pointer. Only the canvas shows it. */
+/** The state that changes with each move of the pointer. Only the canvas shows this state, not React. */
 export interface Motion {
   readonly draft: Draft;
   /** The pointer's position in board coordinates. */
   readonly pointer?: Point | undefined;
   /** The pointer was moved with the keyboard, so no mouse pointer shows where it is. */
   readonly isKeyboard?: boolean;
-  /** The other corner of the area that is being selected. */
+  /** The corner at which the selection rectangle began. `pointer` is the opposite corner. */
   readonly selectingFrom?: Point | undefined;
 }
 
@@ -82,7 +82,10 @@ export class Editor {
   };
   motion: Motion = { draft: NO_DRAFT };
   readonly #store: (patch: Patch) => void;
-  /** The values of the shapes that this page has deleted. Undo writes them again, because their records are retracted. */
+  /**
+   * The values of the shapes that this page has deleted, by shape id. Undo writes the values again, because their
+   * records have been retracted.
+   */
   readonly #deleted = new Map<string, Patch>();
   readonly #listeners = new Set<() => void>();
 
@@ -95,7 +98,7 @@ export class Editor {
     model.subscribe(() => this.set({}));
   }
 
-  /** Called for changes of `state`, `motion` and the shapes. */
+  /** The listener is called when `state`, `motion` or any shape changes. */
   readonly subscribe = (listener: () => void): (() => void) => {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
@@ -133,7 +136,7 @@ export class Editor {
     this.set({ selection, ...(shapes.length > 0 && { tool: 'select' }) });
   }
 
-  /** The layer of the next shape. */
+  /** Returns the layer for a new shape, which is above all existing shapes. */
   layer(offset = 0): number {
     return Math.min(LAYER_MAX, (this.model.sorted.at(-1)?.layer ?? 0) + 1 + offset);
   }
@@ -148,7 +151,7 @@ export class Editor {
     this.set({ camera: fittedTo(this.state.camera, frame) });
   }
 
-  /** Stores a change as one step that can be undone. False if there is none, or it is refused. */
+  /** Stores a change as one step that can be undone. Returns false if the draft changes nothing, or if the change is refused. */
   commit(draft: Draft, pieces: Patch = new Map()): boolean {
     const { model } = this;
     const added = [...draft].filter(([id, shape]) => shape && !model.shape(id)).length;
@@ -156,10 +159,10 @@ export class Editor {
     const patch = new Map(patchOf(draft, (id) => lastShapeOf(id, model.get)));
     for (const [id, shape] of draft) {
       const isErased = model.get(ERASED + id) === 1;
-      // An erased shape comes back by being committed, and is not erased twice.
+      // Committing an erased shape restores it, and erasing it a second time writes nothing.
       if (isErased && shape !== undefined) patch.set(ERASED + id, 0);
       else if (isErased) patch.delete(ERASED + id);
-      // As with messages, only its author or an owner can delete it for good.
+      // As with messages, only a shape's author or an owner can delete the shape permanently.
       else if (patch.has(ERASED + id) && (this.state.isOwner || model.origins.isMine(id)))
         patch.set(LAYER + id, DELETED);
     }
@@ -173,7 +176,7 @@ export class Editor {
     return isStored;
   }
 
-  /** False if there is nothing to undo or redo. */
+  /** Returns false if there is nothing to undo or redo. */
   step(way: 'undo' | 'redo'): boolean {
     const patch: Patch = this.state.mayWrite ? this.history[way]() : new Map();
     const revived = [...patch.keys()].flatMap((key) =>
@@ -194,7 +197,8 @@ export class Editor {
         continue;
       }
       this.#deleted.set(id, contentOf(id, get));
-      // The pieces may be somebody else's, whose page must learn which image has lost a shape.
+      // The body is written again because the image's pieces may be in somebody else's records. That person's page must
+      // learn which image the deleted shape showed.
       if (imageOf(id, get) !== undefined) patch.set(BODY + id, get(BODY + id));
     }
     this.#store(patch);

@@ -24,7 +24,7 @@ import { describe } from './describe.ts';
 import { draftOf, type Editor } from './editor.ts';
 import { beginSelecting, type Gesture, type Press } from './selecting.ts';
 
-/** The width of a shape that was placed without dragging, on the screen. */
+/** A shape that is placed without dragging gets this width, in screen pixels. */
 const PLACED_PIXELS = 120;
 const DRAG_PIXELS_MIN = 4;
 const ERASER_CHECKS_MAX = 32;
@@ -138,7 +138,7 @@ function inWholeAngles(across: number, down: number): Point {
   return [length * Math.cos(angle), length * Math.sin(angle)];
 }
 
-/** Leaves images alone, so that what is drawn on one can be erased. An image is selected and then erased. */
+/** The eraser skips images, so that drawings on top of an image can be erased. To erase an image, the person selects it first. */
 function beginErasing(editor: Editor, first: Press): Gesture {
   const radius = first.radius / editor.state.camera.zoom;
   const erased = new Map<string, undefined>();
@@ -146,7 +146,7 @@ function beginErasing(editor: Editor, first: Press): Gesture {
   const move: Gesture['move'] = (moves) => {
     const to = moves.at(-1)?.point ?? from;
     const [x, y, across, down] = between(from, to);
-    // Check several points along the way, because a fast pointer jumps over thin lines.
+    // Several points along the pointer's path are checked, because a fast pointer jumps over thin lines.
     const count = Math.min(ERASER_CHECKS_MAX, Math.ceil(Math.hypot(across, down) / radius) || 1);
     const points = Array.from({ length: count }, (_, at): Point => {
       return [x + (across * (at + 1)) / count, y + (down * (at + 1)) / count];

@@ -1,4 +1,5 @@
-// Stores the open text field with each key, as a draft is stored, because a phone ends a page without any event.
+// Saves the board's open text field after each keystroke, like a message draft, because a phone may close a page
+// without any event.
 
 import type { Id } from '@rockpool/client-core';
 import type { PageStorage } from '../../../platform/adapters/borrowed-computer.ts';
@@ -15,7 +16,10 @@ interface Typed {
 
 export class KeptTyping {
   readonly #storage: PageStorage;
-  /** It is among the pool's drafts, so it is encrypted like them, and erased when the person leaves the pool. */
+  /**
+   * The key is among those of the pool's drafts, so the text is encrypted like a draft, and erased when the person
+   * leaves the pool.
+   */
   readonly #key: string;
   #kept: Typed | undefined;
 
@@ -24,7 +28,10 @@ export class KeptTyping {
     this.#key = `rockpool-draft/${userId}/${poolId}/board`;
   }
 
-  /** Follows the field until the returned function is called. A closed field's text stays until `onStored`. */
+  /**
+   * Saves every change to the text field until the returned function is called. After the field closes, its text stays
+   * saved until `onStored`.
+   */
   follow(editor: Editor): () => void {
     let last: Shape | undefined;
     return editor.subscribe(() => {
@@ -44,7 +51,7 @@ export class KeptTyping {
     if (isSame(patch.get(BODY + id), body)) this.#keep(undefined);
   }
 
-  /** Opens the field that an earlier page has left. Call it once the board is read. */
+  /** Reopens the text field with the text that an earlier page saved. Call this once the board has been read. */
   restore(editor: Editor): void {
     const stored = this.#storage.getItem(this.#key);
     if (stored === null || editor.state.typing !== undefined || !editor.state.mayWrite) return;

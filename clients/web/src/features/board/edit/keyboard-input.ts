@@ -44,7 +44,7 @@ const ARROWS: Readonly<Record<string, Point>> = {
 const STEP_PIXELS = 10;
 const LONG_STEP_PIXELS = 50;
 const CURSOR_RADIUS_PIXELS = 8;
-/** Steps of the selection that follow each other within this time become one record. */
+/** Arrow-key moves of the selection that follow each other within this time are stored as one record. */
 const STEPS_PAUSE_MS = 500;
 
 export class KeyboardInput {
@@ -55,7 +55,10 @@ export class KeyboardInput {
   #gesture: Gesture | undefined;
   #stepsTimer: ReturnType<typeof setTimeout> | undefined;
 
-  /** `root` also contains the buttons. Shortcuts work while a button has the focus, except for the keys that it needs itself. */
+  /**
+   * `root` contains the board's buttons as well as `surface`. Shortcuts also work while a button has the focus, except
+   * for the keys that the button needs.
+   */
   constructor(editor: Editor, surface: HTMLElement, root: HTMLElement, signal: AbortSignal) {
     this.#editor = editor;
     this.#surface = surface;
@@ -110,7 +113,8 @@ export class KeyboardInput {
     const run = event.ctrlKey || event.metaKey ? this.#withControl(event) : this.#alone(event);
     if (run === undefined || event.altKey) return false;
     this.finish();
-    // The button that has the focus may be about to vanish, and a new tool is of use only on the board.
+    // The focus moves to the board, because the focused button may be about to vanish, and a newly chosen tool is of
+    // use only there.
     this.#surface.focus();
     run();
     return true;
@@ -232,7 +236,7 @@ export class KeyboardInput {
     else if (this.isDrawing) editor.say(t('said.begun'));
   }
 
-  /** Selects the next or previous shape, from the bottom to the top and round again. */
+  /** Selects the next or previous shape in the order of layers, wrapping around at the ends. */
   #goOn(by: 1 | -1): void {
     const editor = this.#editor;
     this.finish();

@@ -1,4 +1,5 @@
-// Mouse, fingers and pen on the board. One pointer leads the tool; two fingers, the wheel and the middle button move the camera.
+// Handles mouse, touch and pen input on the board. A single pointer operates the tool; two fingers, the wheel and the
+// middle button move the camera.
 
 import { panned, toBoard, zoomed } from '../model/camera.ts';
 import { between, clamp, middleOf } from '../model/geometry.ts';
@@ -17,11 +18,11 @@ export class PointerInput {
   readonly #editor: Editor;
   readonly #surface: HTMLElement;
   readonly #keys: KeyboardInput;
-  /** Where each pointer that is down was last, on the screen. */
+  /** The last screen position of each pressed pointer, by pointer id. */
   readonly #down = new Map<number, Point>();
   #gesture: Gesture | undefined;
   #isPenDown = false;
-  /** Once a pen was used, fingers only move the view: the hand rests on the screen between two strokes, too. */
+  /** Once a pen has been used, touches only move the camera, because the hand also rests on the screen between strokes. */
   #hasPen = false;
 
   constructor(editor: Editor, surface: HTMLElement, keys: KeyboardInput, signal: AbortSignal) {
@@ -42,7 +43,7 @@ export class PointerInput {
     on('dblclick', (event) => this.#onDoubleClick(event));
     // After a tap, the default action of `mousedown` would take the focus from the text field that has just opened.
     on('mousedown', (event) => event.preventDefault());
-    // Otherwise Chromium drops the tap that follows a fast stroke; see `claimDrag`.
+    // Without `preventDefault`, Chromium drops the tap that follows a fast stroke; see `claimDrag`.
     on('touchmove', (event) => event.cancelable && event.preventDefault());
     on('contextmenu', (event) => event.preventDefault());
   }
@@ -65,7 +66,7 @@ export class PointerInput {
 
   #onDown(event: PointerEvent): void {
     const editor = this.#editor;
-    // Ignore touches while a pen is down: they come from the hand that rests on the screen.
+    // Touches are ignored while a pen is down, because they come from the hand that rests on the screen.
     if (this.#isPenDown && event.pointerType === 'touch') return;
     const wasTyping = editor.state.typing !== undefined;
     endTyping(editor);
@@ -138,7 +139,7 @@ export class PointerInput {
     this.#editor.move({ draft: NO_DRAFT, selectingFrom: undefined });
   }
 
-  /** Browsers report a pinch on a touchpad as the wheel with Ctrl. */
+  /** Browsers report a pinch on a touchpad as a wheel event with Ctrl pressed. */
   #onWheel(event: WheelEvent): void {
     event.preventDefault();
     const { camera } = this.#editor.state;

@@ -19,14 +19,14 @@ export interface Press {
   readonly point: Point;
   /** The distance within which the press hits a shape, in screen pixels. */
   readonly radius: number;
-  /** From 0 to 1, if a pen reports it. */
+  /** The pressure from 0 to 1, if a pen reports it. */
   readonly pressure?: number | undefined;
-  /** Shift is held. */
+  /** True while Shift is pressed. */
   readonly isConstrained?: boolean;
 }
 
 export interface Gesture {
-  /** All positions since the last call. */
+  /** `presses` has all positions since the previous call. */
   move(presses: readonly Press[]): void;
   end(): void;
 }
@@ -48,7 +48,7 @@ export function handlesOf(shapes: readonly Shape[], frame: Box, zoom: number): r
   return corners.map((corner) => [corner & 1 ? x + width : x, corner & 2 ? y + height : y]);
 }
 
-/** The selected shapes after a handle has moved. Texts and images keep their proportions. */
+/** Returns the shapes as resized by moving a handle of their frame. Texts and images keep their proportions. */
 export function resized(
   shapes: readonly Shape[],
   frame: Box,

@@ -1,4 +1,5 @@
-// The shapes of a board: those of its records, in a Yjs document, and on top this person's changes that are being stored.
+// The shapes of a board: a Yjs document built from the board's records, overlaid with this person's changes that are
+// still being stored.
 
 import type { BoardUpdate } from '@rockpool/client-core';
 import { equalBytes } from '@rockpool/protocol';
@@ -16,9 +17,12 @@ import {
 } from './shape.ts';
 import { asClient, decodePatch, ROOT, splitPatch } from './updates.ts';
 
-/** At most this many records with the same order are applied. Each takes the next free Yjs client id. */
+/** At most this many records with the same `order` are applied. Each such record gets the next free Yjs client id. */
 const SAME_ORDER_MAX = 256;
-/** A large erasure takes several records. A record's order grows by 2,048 each millisecond, so this is a fifth of a second. */
+/**
+ * A large erasure spans several records, so records whose `order` is this close count as one erasure. The order grows
+ * by 2,048 per millisecond, so this is a fifth of a second.
+ */
 const ONE_ERASURE_ORDERS = 200 * 2_048;
 
 export interface ShapeChange {
@@ -40,7 +44,10 @@ export interface Unstored {
 }
 
 export class BoardModel {
-  /** An update was left out. Its record is signed and so not damaged: most likely a newer version wrote it. */
+  /**
+   * True if an update could not be decoded and was skipped. Its record is signed and so cannot be damaged; most likely
+   * a newer version wrote it.
+   */
   hasUnreadable = false;
   origins = new Origins();
   readonly #listeners = new Set<(change: ModelChange) => void>();
@@ -65,13 +72,13 @@ export class BoardModel {
     return this.#shapes.size;
   }
 
-  /** From the bottom to the top. A shape that is added on top is appended to the same array. */
+  /** The shapes from the bottom layer to the top. A shape that is added on top is appended to the same array. */
   get sorted(): readonly Shape[] {
     this.#sorted ??= [...this.#shapes.values()].sort(byLayer);
     return this.#sorted;
   }
 
-  /** The erased shapes, the newest first. Shapes that were erased at once are in one list. */
+  /** The erased shapes, newest first, grouped into one list for each erasure. */
   get erased(): readonly (readonly Shape[])[] {
     const all = [...this.origins.erasures].sort(([, a], [, b]) => b.order - a.order);
     const lists: Shape[][] = [];
@@ -86,12 +93,13 @@ export class BoardModel {
     return lists;
   }
 
-  /** Applies updates from the start until `isTimeUp`, and returns their number. Invalid ones are left out. */
+  /** Applies the updates in order until `isTimeUp`, and returns how many were processed. Invalid updates are skipped. */
   apply(updates: readonly BoardUpdate[], isTimeUp = () => false): number {
     const keys: string[] = [];
     const arrived = new Set<Unstored>();
     let count = 0;
-    // One transaction for all, because each costs time in proportion to the number of clients.
+    // All updates share one transaction, because the cost of a transaction is proportional to the number of Yjs
+    // clients.
     Y.transact(
       this.#doc,
       () => {
@@ -120,7 +128,10 @@ export class BoardModel {
     return count;
   }
 
-  /** Shows an own change at once. It stays until its updates arrive as records, or until `takeBack`. */
+  /**
+   * Shows this person's change at once. The change overlays the document until its updates arrive as records, or until
+   * `takeBack` is called.
+   */
   change(patch: Patch): readonly Unstored[] {
     const parts = splitPatch(patch).map(([part, update]) => ({ patch: part, update }));
     this.#unstored = [...this.#unstored, ...parts];

@@ -1,4 +1,4 @@
-// Which part of the board is on the screen.
+// The camera, which determines the area of the board that is on the screen.
 
 import { BOARD_DISTANCE_MAX } from '@rockpool/protocol/limits';
 import { clamp, middleOf } from './geometry.ts';
@@ -6,11 +6,11 @@ import type { Box, Point } from './shape.ts';
 
 const ZOOM_MIN = 0.05;
 const ZOOM_MAX = 8;
-/** The share of the screen that a fitted box fills, so that the toolbars cover none of it. */
+/** A fitted box fills this fraction of the screen, so that the toolbars cover none of it. */
 const FITTED_SHARE = 0.75;
 
 export interface Camera {
-  /** The point of the board in the middle of the screen. */
+  /** `x` and `y` are the point of the board that is in the middle of the screen. */
   readonly x: number;
   readonly y: number;
   readonly zoom: number;

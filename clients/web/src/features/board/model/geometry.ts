@@ -1,4 +1,4 @@
-// Where shapes are: their bounds, their lines, and what a pointer touches.
+// The geometry of shapes: their bounds, their outlines, and hit testing.
 
 import { BOARD_DISTANCE_MAX } from '@rockpool/protocol/limits';
 import { type Box, type Point, type Shape, STEPS_PER_PIXEL } from './shape.ts';
@@ -39,7 +39,7 @@ export function middleOf([x, y, width, height]: Box): Point {
   return [x + width / 2, y + height / 2];
 }
 
-/** The smallest box around the given upright boxes. Undefined if there are none. */
+/** Returns the smallest box around the given boxes, whose sizes must not be negative. Returns undefined if there are no boxes. */
 export function unionOf(boxes: Iterable<Box>): Box | undefined {
   let [left, top, right, bottom] = [Infinity, Infinity, -Infinity, -Infinity];
   for (const box of boxes) {
@@ -66,7 +66,10 @@ export function boundsOf(shape: Shape): Box {
   return grown(upright(shape.box), marginOf(shape));
 }
 
-/** Whether a shape may paint in an upright area. It runs for each shape in each picture, so it allocates nothing. */
+/**
+ * Returns whether a shape may paint inside an area of non-negative size. This function runs for every shape in every
+ * repaint, so it allocates nothing.
+ */
 export function reaches(shape: Shape, area: Box): boolean {
   const { box } = shape;
   const margin = marginOf(shape);
@@ -100,7 +103,7 @@ export function pointsOf(steps: readonly number[], width: number, height: number
   ]);
 }
 
-/** The points of a shape's line, relative to the x and y of its box. */
+/** Returns the points of a shape's outline, relative to the x and y of its box. */
 function lineOf({ body, box: [, , width, height] }: Shape): readonly Point[] {
   if (body.kind === 'pen') return pointsOf(body.steps, width, height);
   if (body.kind === 'ellipse') {
@@ -114,7 +117,10 @@ function lineOf({ body, box: [, , width, height] }: Shape): readonly Point[] {
   return corners.map((corner) => [corner & 1 ? width : 0, corner & 2 ? height : 0]);
 }
 
-/** Whether a point is within `radius` of what a shape paints. An empty rectangle or ellipse is only its line. */
+/**
+ * Returns whether a point is within `radius` of what a shape paints. For an unfilled rectangle or ellipse, only the
+ * outline counts.
+ */
 export function touches(shape: Shape, point: Point, radius: number): boolean {
   const near = grown([...point, 0, 0], radius);
   if (!reaches(shape, near)) return false;

@@ -6,9 +6,9 @@ import { BODY, ERASED, idOf, imageOf, isDeleted, isPieceKey, type Patch } from '
 type Origin = Pick<BoardUpdate, 'id' | 'order' | 'isMine'>;
 
 export class Origins {
-  /** By id of a shape, the newest record that has erased it. */
+  /** The newest record that erased each shape. The keys are shape ids. */
   readonly erasures = new Map<string, Origin>();
-  /** By id of a shape, the oldest record with its body. */
+  /** The oldest record that set each shape's body. The keys are shape ids. */
   readonly #creations = new Map<string, Origin>();
   readonly #keys = new Map<Origin, readonly string[]>();
   #mayHaveDeleted = false;
@@ -27,14 +27,15 @@ export class Origins {
     }
   }
 
-  /** A shape without a record is one that this page is still storing. */
+  /** A shape without a record counts as this person's, because this page is still storing it. */
   isMine(shape: string): boolean {
     return this.#creations.get(shape)?.isMine ?? true;
   }
 
   /**
-   * Returns each record once that holds nothing but deleted shapes and their images, if this person may retract it. The record that
-   * deletes a shape stays, so that a change that arrives late cannot show the shape again.
+   * Returns the records that contain only deleted shapes and their images, and that this person may retract. Each
+   * record is returned only once. The record that deletes a shape is kept, so that a late change cannot bring the shape
+   * back.
    */
   takeDeleted(get: (key: string) => unknown, isOwner: boolean): readonly Id[] {
     if (!this.#mayHaveDeleted) return [];
@@ -55,7 +56,7 @@ export class Origins {
     return taken;
   }
 
-  /** The images that only deleted shapes show, each with its newest deletion. Copies of a shape share its image. */
+  /** Returns the images that only deleted shapes show, each with its newest deletion. Copies of a shape share its image. */
   #imagesOf(deleted: ReadonlyMap<string, Origin>, get: (key: string) => unknown) {
     const images = new Map<string | undefined, Origin>();
     for (const [shape, deletion] of [...deleted].sort(([, a], [, b]) => a.order - b.order))

@@ -1,5 +1,5 @@
-// What is on a whiteboard, and how each value is checked. Every shape has five fields, each under a key of its own, so
-// that one person can move a shape while another one changes its colour.
+// The types of a whiteboard's shapes, and the checks for their stored values. Every shape has five fields, each under
+// its own key, so that one person can move a shape while another changes its colour.
 
 import {
   array,
@@ -70,15 +70,21 @@ export interface Shape {
   readonly layer: number;
 }
 
-/** New values by key: the letter of a field and the id of a shape, or the number of a piece and the id of an image. */
+/**
+ * A set of new values. A key is either a field's letter followed by a shape's id, or a piece's number followed by an
+ * image's id.
+ */
 export type Patch = ReadonlyMap<string, unknown>;
-/** Shapes as they should be, by id. Undefined erases one. */
+/** The intended state of some shapes, by shape id. An undefined value erases the shape. */
 export type Draft = ReadonlyMap<string, Shape | undefined>;
 
 export const ERASED = 'e';
 export const LAYER = 'l';
 export const BODY = 'b';
-/** The layer of an erased shape that is deleted for good. Its records are retracted, so it is not offered for restoring. */
+/**
+ * This layer marks an erased shape as permanently deleted. The shape's records are retracted, so it is not offered for
+ * restoring.
+ */
 export const DELETED = 0;
 const FIELDS = [
   [BODY, 'body'],
@@ -104,7 +110,10 @@ export function isValid(key: string, value: unknown): boolean {
   return check !== undefined && ID.test(idOf(key)) && check(value) === undefined;
 }
 
-/** Undefined if it is erased, or if the record with one of its fields is missing. `get` gives checked values only. */
+/**
+ * Returns undefined if the shape is erased, or if the record with one of its fields is missing. `get` must return only
+ * validated values.
+ */
 export function shapeOf(id: string, get: (key: string) => unknown): Shape | undefined {
   return get(ERASED + id) === 1 ? undefined : lastShapeOf(id, get);
 }
@@ -113,7 +122,7 @@ export function isDeleted(id: string, get: (key: string) => unknown): boolean {
   return get(ERASED + id) === 1 && get(LAYER + id) === DELETED;
 }
 
-/** The id of the image that a shape shows. A deleted shape still names it. */
+/** Returns the id of the image that a shape shows, even if the shape is deleted. */
 export function imageOf(id: string, get: (key: string) => unknown): string | undefined {
   const body = get(BODY + id) as Body | undefined;
   return body?.kind === 'image' ? body.image : undefined;
@@ -127,7 +136,7 @@ export function contentOf(id: string, get: (key: string) => unknown): Patch {
   return new Map(keys.flatMap((key) => (get(key) === undefined ? [] : [[key, get(key)] as const])));
 }
 
-/** Like shapeOf, but also of a shape that is erased and can be restored. */
+/** Like `shapeOf`, but also returns a shape that is erased and can be restored. */
 export function lastShapeOf(id: string, get: (key: string) => unknown): Shape | undefined {
   const [body, box, style, layer] = FIELDS.map(([letter]) => get(letter + id));
   if ([body, box, style, layer].includes(undefined) || isDeleted(id, get)) return undefined;

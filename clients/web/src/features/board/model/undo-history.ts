@@ -1,5 +1,5 @@
-// Undoes and redoes this person's changes by new changes. A field that somebody else has changed since stays as it is,
-// and a new shape stays if somebody else has changed any of its fields.
+// Undoes and redoes this person's changes by writing new changes. A field that somebody else has changed since is left
+// alone, and a new shape is kept if somebody else has changed any of its fields.
 
 import { DELETED, ERASED, idOf, isPieceKey, isSame, LAYER, type Patch } from './shape.ts';
 
@@ -8,7 +8,7 @@ const STEPS_MAX = 200;
 type Change = readonly [key: string, values: readonly [before: unknown, after: unknown]];
 type Step = ReadonlyMap<Change[0], Change[1]>;
 
-/** A field of a shape that the step has made. It is kept only to notice changes by others. */
+/** Tests for a field of a shape that the step created. Such a field is recorded only to detect other people's changes. */
 const isNewField = ([, [before]]: Change) => before === undefined;
 
 export class UndoHistory {
@@ -28,14 +28,14 @@ export class UndoHistory {
     return this.#undone.length > 0;
   }
 
-  /** To be called before the patch is applied. */
+  /** Records a step. This method must be called before the patch is applied. */
   add(patch: Patch): void {
     const step = new Map<string, readonly [unknown, unknown]>();
     for (const [key, after] of patch) {
       const before = this.#valueOf(key);
       const isLayer = key.startsWith(LAYER);
       if (!isPieceKey(key)) step.set(key, [before ?? (isLayer ? DELETED : undefined), after]);
-      // A key cannot be removed, so a new shape is taken back by erasing it.
+      // A key cannot be removed, so the creation of a shape is undone by erasing the shape.
       if (before === undefined && !isPieceKey(key)) step.set(ERASED + idOf(key), [1, 0]);
     }
     if (this.#done.push(step) > STEPS_MAX) this.#done.shift();

@@ -1,6 +1,6 @@
-// [BOARD-1] Writes and reads the Yjs updates of a board. Each sets keys of one map and refers to no other update, so it
-// counts whichever records are missing. It is written as client 0, and applied as the client that its record's order
-// names: of two values for one key, Yjs keeps that of the greater client.
+// [BOARD-1] Encodes and decodes the Yjs updates of a board. Each update sets keys of one map and refers to no other
+// update, so it applies even if other records are missing. An update is written with client id 0, and applied with its
+// record's `order` as the client id, because Yjs resolves a conflict on a key in favour of the greater client id.
 
 import { BOARD_UPDATE_BYTES_MAX } from '@rockpool/protocol/limits';
 import * as Y from 'yjs';
@@ -49,18 +49,19 @@ function splitBySize(patch: Patch): Parts {
   );
 }
 
-/** Undefined unless the update does nothing but set keys, each once and to a valid value. Never throws. */
+/** Returns undefined unless the update only sets keys, each once and to a valid value. This function never throws. */
 export function decodePatch(update: Uint8Array): Patch | undefined {
   if (update.length > BOARD_UPDATE_BYTES_MAX || clientAt(update) === undefined) return undefined;
   try {
-    // Decode a copy, because the decoder would read past the end of a view into its underlying buffer.
+    // A copy is decoded, because the decoder would read past the end of a view into its underlying buffer.
     const { structs, ds } = Y.decodeUpdate(new Uint8Array(update));
     const patch = new Map<string, unknown>();
     for (const item of structs) {
       if (!(item instanceof Y.Item) || item.length !== 1) return undefined;
       const { content, parentSub: key } = item;
       const isPlain = content instanceof Y.ContentAny || content instanceof Y.ContentBinary;
-      // Only an item without neighbours names its parent.
+      // A Yjs item names its parent only if it has no neighbours, so this check also refuses items that refer to other
+      // items.
       if (!isPlain || key === null || (item.parent as unknown) !== ROOT) return undefined;
       const [value] = content.getContent();
       if (patch.has(key) || !isValid(key, value)) return undefined;
@@ -85,7 +86,10 @@ export function asClient(update: Uint8Array, client: number): Uint8Array {
   return changed;
 }
 
-/** An update begins with its number of clients, 1; its number of items, in one or two bytes; the client; the clock, 0. */
+/**
+ * Returns the offset of the client id, or undefined if the update's header is not as expected. The header is: the
+ * number of clients (1), the number of items (one or two bytes), the client id (0) and the clock (0).
+ */
 function clientAt(update: Uint8Array): number | undefined {
   const at = (update[1] ?? 0) < 128 ? 2 : 3;
   const hasCount = (update[at - 1] ?? 128) < 128;

@@ -1,4 +1,4 @@
-// A board as a PNG or SVG file. Both have the light colours on white, whatever the theme.
+// Exports a board as a PNG or SVG file. Both formats use the light palette on white, whatever the theme.
 
 import { boundsOf, grown, lineWidthOf, unionOf, upright } from '../model/geometry.ts';
 import type { Box, Shape } from '../model/shape.ts';
@@ -18,7 +18,7 @@ import {
 import { aim, paint } from './painter.ts';
 
 const MARGIN_PIXELS = 24;
-/** Safari makes no canvas of over 4096 by 4096 pixels. */
+/** Safari cannot create a canvas larger than 4096 by 4096 pixels. */
 const PNG_SIDE_MAX = 4_096;
 const PNG_SCALE = 2;
 const WORK_MS_MAX = 20;
@@ -57,7 +57,7 @@ export async function toPng(shapes: readonly Shape[], images: Images): Promise<B
   return png;
 }
 
-/** `get` gives the pieces of images. Each image is in the file once, however many shapes show it. */
+/** `get` supplies the pieces of images. Each image is embedded once, however many shapes show it. */
 export async function toSvg(shapes: readonly Shape[], get: (key: string) => unknown) {
   const [x, y, width, height] = pageOf(shapes).map(rounded);
   const size = `width="${width}" height="${height}"`;

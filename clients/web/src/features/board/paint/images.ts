@@ -1,4 +1,4 @@
-// The images of a board: makes them small enough for a few records, and decodes those whose pieces are all here.
+// Compresses a board's images to fit into a few records, and decodes the images whose pieces have all arrived.
 
 import { concatBytes } from '@rockpool/protocol';
 import { imageFault } from '../../../ui/shown-images.ts';
@@ -9,7 +9,8 @@ type ImageBody = Extract<Body, { kind: 'image' }>;
 export const IMAGE_FILE_BYTES_MAX = 100_000_000;
 const SIDE_PIXELS_MAX = 1_600;
 /**
- * Pairs of the longer side in pixels and the quality, the best first. The last pair makes even an image of noise small enough.
+ * The compression settings to try, best first, as pairs of the longer side in pixels and the quality. The last pair
+ * makes even an image of noise small enough.
  */
 const ATTEMPTS = [
   [SIDE_PIXELS_MAX, 0.85],
@@ -25,10 +26,13 @@ export interface SmallImage {
   readonly height: number;
 }
 
-/** The result has none of the file's metadata, such as a location. Undefined if the file is no image, or too large. */
+/**
+ * The result has none of the file's metadata, such as a location. Returns undefined if the file is not an image, or is
+ * too large.
+ */
 export async function smallImage(file: Blob): Promise<SmallImage | undefined> {
   if (file.size > IMAGE_FILE_BYTES_MAX || (await imageFault(file)) !== undefined) return undefined;
-  // The person is told that the file is no usable image.
+  // The error is dropped, because the caller tells the person that the file is not a usable image.
   const image = await createImageBitmap(file).catch(() => undefined);
   if (image === undefined) return undefined;
   try {
@@ -57,7 +61,8 @@ async function compress(image: ImageBitmap, canvas: OffscreenCanvas, quality: nu
   context.drawImage(image, 0, 0, canvas.width, canvas.height);
   const webp = await canvas.convertToBlob({ type: 'image/webp', quality });
   if (webp.type === 'image/webp') return new Uint8Array(await webp.arrayBuffer());
-  // Safari writes no WebP, and JPEG would make transparent parts black.
+  // Safari cannot encode WebP, so JPEG is used. The background is filled with white, because JPEG would make
+  // transparent areas black.
   context.globalCompositeOperation = 'destination-over';
   context.fillStyle = 'white';
   context.fillRect(0, 0, canvas.width, canvas.height);
@@ -65,7 +70,7 @@ async function compress(image: ImageBitmap, canvas: OffscreenCanvas, quality: nu
   return new Uint8Array(await jpeg.arrayBuffer());
 }
 
-/** Undefined while a piece is missing, and for other formats than WebP and JPEG. */
+/** Joins an image's pieces. Returns undefined while a piece is missing, or if the format is neither WebP nor JPEG. */
 export function fileOf({ image, pieces }: ImageBody, get: (key: string) => unknown) {
   const parts = Array.from({ length: pieces }, (_, at) => get(at + image));
   if (!parts.every((part) => part instanceof Uint8Array)) return undefined;
@@ -80,7 +85,7 @@ interface Loading {
   done?: Promise<unknown>;
 }
 
-/** Keeps image elements, whose pixels the browser may drop and decode again. */
+/** Caches images as image elements, so that the browser may drop their pixels and decode them again. */
 export class Images {
   readonly #get: (key: string) => unknown;
   readonly #onLoaded: (image: string) => void;
@@ -91,7 +96,7 @@ export class Images {
     this.#onLoaded = onLoaded;
   }
 
-  /** Undefined until it is loaded, and if it cannot be shown. */
+  /** Returns undefined until the image has loaded, or if it cannot be shown. */
   get(body: ImageBody): HTMLImageElement | undefined {
     return this.#load(body).element;
   }
@@ -118,7 +123,8 @@ export class Images {
       element.src = URL.createObjectURL(new Blob([file.bytes], { type: file.type }));
     }).then(() => {
       URL.revokeObjectURL(element.src);
-      // Only the header is read so far. It may state so many pixels that they would fill the memory.
+      // The browser has read only the header so far. An oversized image is refused here, before decoding it could
+      // exhaust the memory.
       const side = Math.max(element.naturalWidth, element.naturalHeight);
       if (side === 0 || side > SIDE_PIXELS_MAX) return;
       loading.element = element;

@@ -1,21 +1,24 @@
-// How shapes look, as data that both the canvas and the SVG file use.
+// The colours, fonts and paths of shapes, which both the canvas and the SVG export use.
 
 import { getStroke } from 'perfect-freehand';
 import { arrowHeadOf, lineWidthOf, pointsOf } from '../model/geometry.ts';
 import { PRESSURE_MAX, type Shape } from '../model/shape.ts';
 
-/** In the order of COLORS. Each has a contrast of at least 4.5:1 to its ground. */
+/** The colours are in the order of COLORS. Each colour has a contrast of at least 4.5:1 against its background. */
 export const PALETTES = {
   light: ['#10242b', '#c4361e', '#a85c00', '#0b7a5c', '#1c64c8', '#7346c4'],
   dark: ['#e6f0ee', '#ff9479', '#f5c35b', '#4ade9a', '#7db8ff', '#c3adff'],
 } as const;
 export const FILL_OPACITY = 0.18;
-/** An exported SVG file is usually opened where Inter is missing. The fallback is Arial, because it is no wider. */
+/**
+ * An exported SVG file is usually opened where the Inter font is missing. The fallback is Arial, because Arial is no
+ * wider than Inter.
+ */
 export const FONT_FAMILY = 'Inter, Arial, sans-serif';
 /** Text is set at this size, and scaled to its box. */
 export const FONT_PIXELS = 20;
 export const LINE_PIXELS = 25;
-/** From the top of a line to its baseline. */
+/** The distance from the top of a line of text to its baseline. */
 export const BASELINE_PIXELS = 19.75;
 const CORNER_RADIUS = 12;
 
@@ -81,7 +84,7 @@ export function isFilled({ body, style }: Shape): boolean {
   return style[2] === 1 && (body.kind === 'rectangle' || body.kind === 'ellipse');
 }
 
-/** By how much the lines of a text are scaled to fill the height of its box. */
+/** Returns the factor by which a text is scaled to fill the height of its box. */
 export function textScaleOf({ box }: Shape, text: string): number {
   return Math.abs(box[3]) / (text.split('\n').length * LINE_PIXELS);
 }

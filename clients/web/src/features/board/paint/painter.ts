@@ -53,7 +53,10 @@ function isDot({ box }: Shape, zoom: number): boolean {
   return Math.max(Math.abs(box[2]), Math.abs(box[3]), 8) * zoom < DOT_PIXELS;
 }
 
-/** Estimates the cost of painting a shape; a rectangle costs 1. Timing would not work, as a canvas defers most of the work. */
+/**
+ * Estimates the cost of painting a shape; a rectangle costs 1. Measuring the time would not work, because a canvas
+ * defers most of the work.
+ */
 export function costOf(shape: Shape, zoom: number): number {
   const { body } = shape;
   if (isDot(shape, zoom)) return 0.1;
@@ -93,7 +96,7 @@ export function paint(
   context.restore();
 }
 
-/** Leaves out the points that are less than a pixel from the one before. */
+/** Skips each point that is less than a screen pixel from the previous point. */
 function paintHairline(
   context: CanvasRenderingContext2D,
   { box }: Shape,

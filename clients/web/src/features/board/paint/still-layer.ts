@@ -1,6 +1,6 @@
-// The picture of all shapes that nobody is changing. It is painted once, so a stroke takes the same time on a full board
-// as on an empty one. A new picture is painted on a second canvas over as many frames as it needs; meanwhile the old one
-// is moved and scaled.
+// A cached picture of all shapes that nobody is changing, so that drawing a stroke is as fast on a full board as on an
+// empty one. A new picture is painted on a second canvas over as many frames as it needs; meanwhile the old picture is
+// moved and scaled.
 
 import type { ShapeChange } from '../model/board-model.ts';
 import { areaOf, type Camera, toBoard, toScreen } from '../model/camera.ts';
@@ -50,7 +50,7 @@ export class StillLayer {
     else this.#changes.push(change);
   }
 
-  /** Returns whether it needs another frame. */
+  /** Returns true if another frame is needed to finish the picture. */
   render(scene: Scene): boolean {
     const { camera, shapes } = scene;
     const changes = this.#changes;
@@ -86,7 +86,7 @@ export class StillLayer {
     this.#mend(scene, job.changes);
   }
 
-  /** Paints only the area that has changed, unless too much is in it. */
+  /** Repaints only the area that has changed. If that area has too many shapes, a full repaint is scheduled instead. */
   #mend({ shapes, hidden, appearance }: Scene, changes: readonly ShapeChange[]): void {
     const camera = this.#camera;
     if (camera === undefined || changes.length === 0) return;

@@ -1,4 +1,4 @@
-// Photos and videos in the conversation: one of them, or the grid of an album.
+// Shows photos and videos in the conversation, either singly or as the grid of an album.
 
 import type { FileEntry, Id } from '@rockpool/client-core';
 import { toBase64url } from '@rockpool/protocol';
@@ -19,9 +19,12 @@ import { Tile, TileWith } from './tile.tsx';
 import { wantedMenu } from './wanted-menu.ts';
 import './albums.css';
 
-/** Room is kept for the rest of an album until its sender has added nothing for this long. They may have cancelled it. */
+/**
+ * Placeholders are shown for an album's missing files until the sender has added nothing for this long, and so may have
+ * cancelled the rest.
+ */
 const GROWING_MS = 30_000;
-/** Panoramas and screenshots of long pages are cut to these shapes. */
+/** Panoramas and screenshots of long pages are cropped to these aspect ratios. */
 const RATIO_MIN = 0.66;
 const RATIO_MAX = 2.2;
 const RATIO_UNKNOWN = 4 / 3;
@@ -31,13 +34,16 @@ const view = ({ id }: FileEntry) => openDialog(`view/${id}`);
 
 const columnsFor = (count: number) => (count <= 4 ? 2 : count <= 9 ? 3 : 4);
 
-/** Only what has travelled with the entry decides on the shape, so that it does not change when the file arrives. */
+/** The aspect ratio depends only on the entry's preview, so that the layout does not change when the file arrives. */
 function ratioOf({ preview }: FileEntry): number {
   const { width = RATIO_UNKNOWN, height = 1 } = preview ?? {};
   return Math.min(RATIO_MAX, Math.max(RATIO_MIN, width / height));
 }
 
-/** Undefined if the album may still grow, or has a line or card below it. `mayStore` is asked for each preview. */
+/**
+ * Describes an album for the stored screen. Returns undefined if the album may still grow, or has a status line or card
+ * below it. `mayStore` is called for each preview.
+ */
 export function describeAlbum(
   files: readonly FileEntry[],
   mayStore: (bytes: number) => boolean,
@@ -97,7 +103,7 @@ export function Album(props: {
               key={entry.id}
               {...{ entry, poolId }}
               isLarge={columns === 2}
-              // The viewer's arrow keys lead to the others.
+              // Only the first tile is a tab stop, because the viewer's arrow keys lead to the other files.
               tabIndex={entry === first ? tabIndex : -1}
               onOpen={view}
             >
@@ -133,16 +139,16 @@ function Single(props: {
   );
 }
 
-/** The number of further files that the sender has announced, and until when room is kept for them. */
+/** Returns the number of further files that the sender has announced, and until when placeholders are shown for them. */
 function announced(files: readonly FileEntry[]) {
-  // The newest file may not know its place yet.
+  // The newest file may not have its `album` position yet.
   const placed = files.findLastIndex((file) => file.album !== undefined);
   const { album, timeMs = 0 } = files[placed] ?? {};
   const lacking = album ? Math.max(0, album.count - album.index - (files.length - placed)) : 0;
   return { lacking, untilMs: timeMs + GROWING_MS };
 }
 
-/** The number of files that the sender is still preparing. */
+/** Returns the number of files that the sender is still preparing. */
 function useComing(files: readonly FileEntry[]): number {
   const { lacking, untilMs } = announced(files);
   const [nowMs, setNowMs] = useState(Date.now);
@@ -155,7 +161,10 @@ function useComing(files: readonly FileEntry[]): number {
   return isGrowing ? lacking : 0;
 }
 
-/** Opens the menu of one of these files when the viewer asks for it. Returns a ref for the element beside which it opens. */
+/**
+ * Opens the menu of one of these files when the viewer asks for that. Returns a ref for the element beside which the
+ * menu opens.
+ */
 function useWantedMenu(files: readonly FileEntry[]) {
   const { run } = useMessageContext();
   const frame = useRef<HTMLElement>(null);

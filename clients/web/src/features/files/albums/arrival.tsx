@@ -1,3 +1,5 @@
+// The download status below an album or a voice message.
+
 import type { FileEntry, Id } from '@rockpool/client-core';
 import { useServices } from '../../../platform/services.ts';
 import { forEachPart } from '../../../shell/message/albums.ts';
@@ -13,7 +15,10 @@ import { t } from '../texts.ts';
 import { noteWords, transferWords } from '../transfer-words.ts';
 import './albums.css';
 
-/** One line for all files of an album, or for a voice message: how much is here, and one button. Nothing once all is here. */
+/**
+ * Shows one line for all the files, with the amount downloaded and one button. The line disappears once all files are
+ * complete.
+ */
 export function Arrival(props: {
   readonly files: readonly FileEntry[];
   readonly poolId: Id;
@@ -23,7 +28,7 @@ export function Arrival(props: {
   const { rockpool } = useServices();
   const { busy, error, run } = useAction();
   const lacking = files.filter(({ transfer }) => transfer.state !== 'complete');
-  // What needs the person comes before what goes on by itself.
+  // A file that needs the person's action takes precedence over a download that continues by itself.
   const next =
     lacking.find(({ transfer }) => transfer.state === 'failed' || transfer.isOriginalLost) ??
     lacking.find(({ transfer }) => transfer.state === 'receiving') ??
@@ -33,7 +38,7 @@ export function Arrival(props: {
     const note = files.map((file) => noteWords(file)).find(Boolean);
     return note && <p className="soft small">{note}</p>;
   }
-  // The card has the remedies.
+  // A failed file is shown as a card, because the card has the buttons that fix the failure.
   if (next.transfer.state === 'failed' || next.transfer.isOriginalLost)
     return <FileCard entry={next} poolId={poolId} />;
   const sum = (bytesOf: (file: FileEntry) => number) =>
@@ -51,7 +56,7 @@ export function Arrival(props: {
   };
   const act = step === 'pause' ? 'pauseFile' : 'fetchFile';
   const download = () => forEachPart(lacking, (id) => rockpool[act](poolId, id));
-  // Pictures are not covered with sentences. The message's details have them.
+  // The text is kept short so that it does not cover the pictures. The message's details have the full explanation.
   const shortWords = next.transfer.onRequest ? transferWords(whole) : t('notHereYet');
   const line = (
     <div className="arrival">

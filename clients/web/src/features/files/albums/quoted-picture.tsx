@@ -1,3 +1,5 @@
+// The thumbnail in the quote of a reply to a photo.
+
 import type { FileEntry, Id } from '@rockpool/client-core';
 import { useSyncExternalStore } from 'react';
 import { useServices } from '../../../platform/services.ts';
@@ -6,7 +8,7 @@ import { isPicture } from '../../../shell/pictures/preview-kind.ts';
 import { useThumbnail } from './thumbnails.ts';
 import './albums.css';
 
-/** Shows which photo a reply means, because its file name does not tell. */
+/** Shows which photo a reply refers to, because the file name alone does not tell. */
 export function QuotedPicture({ entryId }: { readonly entryId: Id }) {
   const { rockpool } = useServices();
   const { poolId } = useMessageContext();

@@ -1,3 +1,5 @@
+// One photo or video in the full-screen viewer.
+
 import type { FileEntry, Id } from '@rockpool/client-core';
 import { useEffect, useEffectEvent, useState } from 'react';
 import { readWhole } from '../../../platform/adapters/file-source.ts';
@@ -13,12 +15,12 @@ import { useThumbnail } from './thumbnails.ts';
 
 export type Size = { readonly width: number; readonly height: number };
 
-/** A photo or video in the viewer. Its preview stands in until the file is here. */
+/** The preview is shown until the file has arrived. */
 export function Slide(props: {
   readonly entry: FileEntry;
   readonly poolId: Id;
   readonly isShown: boolean;
-  /** Reports the size, which the preview may have lacked or misstated. */
+  /** Called with the picture's real size, which the preview may have lacked or misstated. */
   readonly onSize: (size: Size) => void;
 }) {
   const { entry, poolId, isShown } = props;

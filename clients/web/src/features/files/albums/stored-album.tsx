@@ -5,7 +5,7 @@ import { type CSSProperties, useMemo } from 'react';
 import './albums.css';
 
 export interface AlbumData {
-  /** The preview of each picture in base64url, or an empty text. */
+  /** The preview of each picture in base64url, or an empty string if none is stored. */
   readonly tiles: readonly string[];
   readonly ratio: number;
   readonly columns: number;

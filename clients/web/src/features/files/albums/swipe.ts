@@ -1,5 +1,6 @@
-// PhotoSwipe moves and zooms the slides. Its own controls and contents are not used: it writes them as HTML, which the page's
-// Trusted Types forbid. So it gets an empty element for each slide, which React fills.
+// Wraps PhotoSwipe, which moves and zooms the viewer's slides. PhotoSwipe's own controls and contents are not used,
+// because it writes them as HTML, which the page's Trusted Types forbid. Instead it gets an empty element for each
+// slide, which React fills.
 
 import type { Id } from '@rockpool/client-core';
 import PhotoSwipe from 'photoswipe';
@@ -7,7 +8,7 @@ import { useEffect, useEffectEvent, useRef, useState } from 'react';
 import { claimDrag } from '../../../ui/touch.ts';
 import 'photoswipe/style.css';
 
-/** The strip at the lower edge of a video in which browsers show its controls. */
+/** The height of the strip at the lower edge of a video in which browsers show the video's controls. */
 const VIDEO_CONTROLS_PX = 72;
 
 export interface SlideData {
@@ -51,7 +52,7 @@ export function useSwipe(options: {
       preload: [1, 1],
       tapAction: () => latest().onTap(),
       imageClickAction: 'zoom',
-      // The dialog around it does these.
+      // The surrounding dialog handles Escape and the focus.
       ...{ escKey: false, trapFocus: false, returnFocus: false },
       ...{ close: false, zoom: false, counter: false, preloader: false },
       ...{ arrowPrev: false, arrowNext: false },
@@ -94,7 +95,7 @@ export function useSwipe(options: {
     boxes,
     step: (by: -1 | 1) => instance.current?.goTo(instance.current.potentialIndex + by),
     toggleZoom: () => instance.current?.toggleZoom(),
-    /** To be called when `dataOf` gives a slide another size. */
+    /** This method must be called when `dataOf` returns a different size for a slide. */
     resize(id: Id): void {
       const content = instance.current?.contentLoader.getContentByIndex(ids.indexOf(id));
       const { width, height } = options.dataOf(id);

@@ -1,3 +1,5 @@
+// The translated texts of albums and the photo viewer.
+
 import english from '../../../../messages/en/albums.json' with { type: 'json' };
 import { texts } from '../../../platform/language/texts.ts';
 

@@ -1,5 +1,5 @@
-// The image that stands for a photo or video: the preview that has travelled with it, or one that is drawn from the file. Only
-// the most recent ones stay in memory.
+// Loads the thumbnail of a photo or video: either the preview that was sent with the message, or an image drawn from
+// the file. Only the most recently used thumbnails stay in memory.
 
 import type { FileEntry, FilePreview, Id, Rockpool } from '@rockpool/client-core';
 import { SerialQueue } from '@rockpool/client-core/turns';
@@ -14,13 +14,13 @@ import { type ImageFault, imageSize } from '../../../ui/shown-images.ts';
 import { useFileFromBackup } from '../../backup/files.ts';
 
 const KEPT_MAX = 200;
-/** A preview is outside input, and ten kilobytes can state millions of pixels. */
+/** Larger previews are refused. A preview is untrusted input, and ten kilobytes can declare millions of pixels. */
 const PREVIEW_SIDE_PIXELS_MAX = 512;
 const SHARP_SIDE_PIXELS = 1024;
 const QUALITY = 0.85;
-/** A file is read into memory to draw it. */
+/** Larger files get no drawn thumbnail, because drawing reads the whole file into memory. */
 const DRAWN_BYTES_MAX = 50_000_000;
-/** Pictures that only scroll by are not drawn from their files. */
+/** Drawing waits this long, so that pictures that only scroll past are not drawn from their files. */
 const DRAW_DELAY_MS = 150;
 
 export interface Thumbnail extends Omit<FilePreview, 'image'> {
@@ -30,24 +30,24 @@ export interface Thumbnail extends Omit<FilePreview, 'image'> {
   readonly image?: Uint8Array;
 }
 
-/** The least recently used comes first. */
+/** The cache of thumbnails, with the least recently used thumbnail first. */
 const kept = new Map<string, Thumbnail>();
-/** Files are drawn one at a time, because a photo needs some hundred megabytes for a moment. */
+/** Thumbnails are drawn one at a time, because decoding a photo briefly needs some hundred megabytes. */
 const drawings = new SerialQueue();
 
-/** The image of a preview that this page has shown lately. Its size has been checked. */
+/** Returns the image bytes of a preview that this page has shown recently. The image's size has already been checked. */
 export function shownPreview({ id }: FileEntry): Uint8Array | undefined {
   return kept.get(`${id}/preview/true`)?.image;
 }
 
-/** With `isLarge`, a photo gets sharper once its file is here. */
+/** With `isLarge`, a photo gets a sharper thumbnail once its file has arrived. */
 export function useThumbnail(poolId: Id, entry: FileEntry, isLarge = false): Thumbnail {
   useFileFromBackup(poolId, entry);
   const { rockpool } = useServices();
   const { id, name, size, mediaType } = entry;
   const isSharp = isLarge && previewKind(entry) === 'image';
   const canDraw = entry.transfer.state === 'complete' && size <= DRAWN_BYTES_MAX;
-  // The preview can arrive after its file.
+  // The key changes when the preview arrives, which can be after its file.
   const previewKey = `${id}/preview/${entry.preview !== undefined}`;
   const drawnKey = `${id}/drawn/${isSharp}`;
   const [shown, setShown] = useState(() => kept.get(drawnKey) ?? kept.get(previewKey));
@@ -82,7 +82,8 @@ async function readPreview(rockpool: Rockpool, poolId: Id, id: Id): Promise<Thum
   const read = await rockpool.readPreview(poolId, id);
   const { image, ...facts } = read.ok ? read.value : {};
   if (image === undefined) return facts;
-  // Browsers tell the formats of pixels apart by their content. The type keeps them from taking it for SVG.
+  // Browsers detect raster formats from the content, so the exact type does not matter. The type only prevents the data
+  // from being read as SVG.
   const blob = new Blob([image as Uint8Array<ArrayBuffer>], { type: 'image/webp' });
   const size = await imageSize(blob);
   const isSmall = size && Math.max(size.width, size.height) <= PREVIEW_SIDE_PIXELS_MAX;
@@ -93,7 +94,7 @@ async function draw(content: Blob, isSharp: boolean): Promise<Thumbnail> {
   const still = await stillOf(content, isSharp ? SHARP_SIDE_PIXELS : PREVIEW_SIDE_PIXELS);
   if (typeof still === 'string') return { fault: still };
   const { canvas, ...facts } = still;
-  // A drawing would lose the motion and the transparency of a sticker.
+  // GIFs and possible stickers are shown as they are, because a drawn copy would lose their animation and transparency.
   const isSmall = Math.max(facts.width, facts.height) <= SHARP_SIDE_PIXELS;
   const mayBeSticker = isSmall && /\/(png|webp|avif)$/.test(content.type);
   const isItself = isSharp && (mayBeSticker || content.type === 'image/gif');
@@ -103,7 +104,7 @@ async function draw(content: Blob, isSharp: boolean): Promise<Thumbnail> {
   };
 }
 
-/** Returns the thumbnail that is kept, because two places may have loaded the same one. */
+/** Returns the cached thumbnail, which may be an earlier one, because two components may have loaded the same thumbnail. */
 function keep(key: string, thumbnail: Thumbnail): Thumbnail {
   const known = kept.get(key) ?? thumbnail;
   if (known !== thumbnail) URL.revokeObjectURL(thumbnail.url ?? '');

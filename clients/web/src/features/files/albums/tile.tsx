@@ -1,3 +1,5 @@
+// The thumbnail button of a photo or video.
+
 import type { FileEntry, Id } from '@rockpool/client-core';
 import { Image, ImageOff, Play } from 'lucide-react';
 import type { ReactNode } from 'react';
@@ -11,11 +13,11 @@ interface TileProps {
   readonly entry: FileEntry;
   readonly tabIndex?: number;
   readonly onOpen: (entry: FileEntry) => void;
-  /** Shown over a corner. */
+  /** The children are shown over a corner of the picture. */
   readonly children?: ReactNode;
 }
 
-/** A photo or video that fills the box that it is given, and opens the viewer. */
+/** The tile fills the box that it is given, and opens the viewer when pressed. */
 export function Tile(props: TileProps & { readonly poolId: Id; readonly isLarge?: boolean }) {
   const thumbnail = useThumbnail(props.poolId, props.entry, props.isLarge);
   return <TileWith {...props} thumbnail={thumbnail} />;

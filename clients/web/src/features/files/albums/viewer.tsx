@@ -1,4 +1,4 @@
-// Photos and videos on the whole screen.
+// The full-screen viewer for photos and videos.
 
 import type { FileEntry, Id, PoolView } from '@rockpool/client-core';
 import {
@@ -31,7 +31,7 @@ import { wantedMenu } from './wanted-menu.ts';
 import './viewer.css';
 
 const SIZE_UNKNOWN = { width: 1600, height: 1200 };
-/** Slides never grow beyond their size. A video gets this one, so that it fills the screen. */
+/** PhotoSwipe never enlarges a slide beyond its size, so a video is given this size to make it fill the screen. */
 const VIDEO_SIDE_PIXELS = 4096;
 
 interface ViewerProps {
@@ -87,7 +87,7 @@ export function Viewer(
       aria-label={t('viewer')}
       data-controls={hasControls}
       onKeyDown={() => setHasControls(true)}
-      // React passes on the event of a dialog that was opened from this one.
+      // React also bubbles the `close` event of a dialog that was opened from the viewer, so the target is checked.
       onClose={({ target, currentTarget }) => target === currentTarget && onClose()}
     >
       <header className="full-viewer-head">
@@ -185,7 +185,7 @@ function slideData(file: FileEntry | undefined, measured: Size | undefined): Sli
   return { width: width * scale, height: height * scale, isZoomable: !isVideo };
 }
 
-/** `stage` is set once the dialog is open, because slides need to measure it. */
+/** `stage` is set only once the dialog is open, because the slides need to measure the stage. */
 function useFullScreenDialog() {
   const dialog = useRef<HTMLDialogElement>(null);
   const [element, setStage] = useState<HTMLElement | null>(null);
@@ -194,7 +194,8 @@ function useFullScreenDialog() {
     if (!dialog.current?.open) dialog.current?.showModal();
     setOpen(true);
   }, []);
-  // The browser returns the focus only if a dialog is closed before it is removed, as it is by Back.
+  // The dialog is closed on unmounting, as after Back, because the browser restores the focus only if a dialog is
+  // closed before it is removed.
   useLayoutEffect(() => {
     const opened = dialog.current;
     return () => opened?.close();

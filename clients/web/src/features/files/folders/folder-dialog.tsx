@@ -1,3 +1,5 @@
+// The dialog that lists the folder of a message, and saves the whole folder or single files.
+
 import type { ActionResult, FileEntry, Id } from '@rockpool/client-core';
 import { FileArchive, FolderDown } from 'lucide-react';
 import { useEffect, useMemo, useRef, useState } from 'react';
@@ -24,7 +26,6 @@ const t = texts('folders', english);
 
 const PATHS_NAMED_MAX = 3;
 
-/** Lists the folder of a message, and saves all of it or single files. */
 export function FolderDialog(props: {
   readonly poolId: Id;
   readonly entry: FileEntry;
@@ -107,7 +108,7 @@ function Content(received: Received) {
   );
 }
 
-/** One thing is saved at a time. Closing the dialog cancels the saving of the whole folder. */
+/** Only one save runs at a time. Closing the dialog cancels the saving of the whole folder. */
 function useSaving(received: Received) {
   const services = useServices();
   const { busy, error, run } = useAction();

@@ -1,3 +1,5 @@
+// The searchable list of a received folder's contents.
+
 import { useVirtualizer } from '@tanstack/react-virtual';
 import { Download, Folder } from 'lucide-react';
 import { useMemo, useRef, useState } from 'react';
@@ -11,12 +13,12 @@ import type { ReceivedMember } from './received-folder.ts';
 const t = texts('folders', english);
 
 const ROW_PX = 48;
-/** A shorter list needs no search. */
+/** A list with fewer rows than this gets no search field. */
 const FILTER_ROWS_MIN = 8;
 /** Longer lists keep the sender's order, because sorting them would block the page. */
 const SORTED_ROWS_MAX = 50_000;
 
-/** The files of a folder, and its empty folders. Only the rows in view are rendered. */
+/** Lists a folder's files and its empty subfolders. Only the rows in view are rendered. */
 export function MemberList(props: {
   readonly members: readonly ReceivedMember[];
   readonly onSave: (member: ReceivedMember) => void;

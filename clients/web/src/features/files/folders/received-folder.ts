@@ -1,4 +1,4 @@
-// Opens the folder of a message, also before it is downloaded.
+// Opens the folder of a message, even before its archive has been downloaded.
 
 import {
   type ActionResult,
@@ -19,9 +19,9 @@ import { ownError } from '../../../ui/own-error.ts';
 const t = texts('folders', english);
 
 export interface ReceivedMember extends ArchivedMember {
-  /** This is the path as the sender has named it. */
+  /** The path as the sender named it. */
   readonly shownPath: string;
-  /** It is saved under these names, from the outermost folder inward. */
+  /** The path components under which the member is saved, starting with the outermost folder. */
   readonly names: readonly string[];
   readonly isRenamed: boolean;
 }
@@ -65,7 +65,7 @@ export async function receivedMembers(
   return { ok: true, value };
 }
 
-/** Small files lie side by side, so one read from the engine serves many of them. */
+/** Caches whole blocks, because small files lie side by side in the archive, so one read from the engine serves many files. */
 function inBlocks(read: FileSource['read']): FileSource['read'] {
   const kept = new Map<number, Promise<Uint8Array>>();
   return async (offset, length) => {

@@ -10,7 +10,10 @@ import { type SaveOptions, saveZip } from '../save-zip.ts';
 import type { ReceivedMember } from './received-folder.ts';
 import { type WrittenFolder, writeFolder } from './write-folder.ts';
 
-/** A larger file is downloaded from this device's storage, if the folder is complete there. */
+/**
+ * A file larger than this is not copied into memory, but saved straight from this device's storage if the folder is
+ * complete there.
+ */
 const IN_MEMORY_BYTES_MAX = 64 * 1024 * 1024;
 const PROGRESS_MS = 100;
 
@@ -20,7 +23,7 @@ export interface Received {
   readonly members: readonly ReceivedMember[];
 }
 
-/** Undefined if the person cancelled it. */
+/** The value is undefined if the person cancelled the saving. */
 type Saved = ActionResult<WrittenFolder | undefined>;
 
 export async function saveFileOfFolder(
@@ -83,7 +86,7 @@ async function intoFolder(...request: Parameters<typeof writeFolder>): Promise<S
 
 export function zipOf(name: string, bytes: number, members: readonly ReceivedMember[]) {
   const byPath = new Map(members.map((member) => [[name, ...member.names].join('/'), member]));
-  // A sender may list one folder twice.
+  // The map has removed duplicate paths, because a sender may list the same folder twice.
   const files = Array.from(byPath, ([path, member]) => {
     const { kind, modifiedMs } = member;
     return { path, kind, modifiedMs, content: () => slicesOf(member) };

@@ -1,10 +1,11 @@
-// Writes a received folder into a directory of the person. All of it goes into a new folder, so nothing is replaced.
+// Writes a received folder into a directory that the person has chosen. Everything goes into a new subfolder, so
+// nothing is overwritten.
 
 import { numberedFileName } from '@rockpool/client-core';
 import { writeContent } from '../save-to-disk.ts';
 import type { ReceivedMember } from './received-folder.ts';
 
-/** Browsers take milliseconds to close a file, however small it is. */
+/** Several files are written in parallel, because browsers take milliseconds to close a file, however small it is. */
 const FILES_AT_ONCE = 8;
 const NUMBER_MAX = 10_000;
 
@@ -70,7 +71,7 @@ async function newFolder(parent: FileSystemDirectoryHandle, name: string) {
     } catch (cause) {
       const fault = cause instanceof DOMException ? cause.name : '';
       if (fault === 'NotFoundError') return parent.getDirectoryHandle(tried, { create: true });
-      // Otherwise a file has that name.
+      // A `TypeMismatchError` means that a file has this name, so the next name is tried.
       if (fault !== 'TypeMismatchError') throw cause;
     }
   }

@@ -1,4 +1,6 @@
-/** The path of a PDF.js character map in the build. It includes the version, because browsers cache assets for ever. */
+// Names the files in the build that contain the character maps of PDF.js.
+
+/** The path includes the version of PDF.js, because browsers cache assets for ever. */
 export function cmapPath(version: string, name: string): string {
   return `assets/cmaps-${version}-${name}`;
 }

@@ -1,5 +1,5 @@
-// An address from which a player gets a file. The service worker answers it with the parts that this page reads.
-// In a window, the agent answers it.
+// Creates a URL from which a media player streams a file. The service worker answers requests for the URL with byte
+// ranges that this page reads. In a window of the desktop app, the agent answers them.
 
 import type { FileSource } from '@rockpool/client-core';
 import { WINDOW_FILES_PATH } from '@rockpool/client-core/window';
@@ -16,12 +16,15 @@ export interface MediaUrl {
   release(): void;
 }
 
-/** False in some private windows, on a borrowed computer, and after a forced reload. */
+/**
+ * Returns false if no service worker controls the page: in some private windows, on a borrowed computer, and after a
+ * forced reload.
+ */
 export function canStream(): boolean {
   return isAgentWindow || Boolean(navigator.serviceWorker?.controller);
 }
 
-/** `onUnavailable` is called when no device sends a part. Undefined if the file cannot be played here. */
+/** `onUnavailable` is called when no device sends a requested range. Returns undefined if the file cannot be played here. */
 export async function mediaUrl(
   file: FileSource,
   blobs: AppServices['blobs'],

@@ -1,3 +1,5 @@
+// Shows a PDF page by page, using PDF.js.
+
 import type { FileSource } from '@rockpool/client-core';
 import { ChevronLeft, ChevronRight } from 'lucide-react';
 import type { PDFDocumentProxy } from 'pdfjs-dist';
@@ -15,10 +17,9 @@ import { cmapPath } from './cmap-path.ts';
 
 const t = texts('preview', english);
 
-/** A page has this many pixels on its longer side, enough to read small print after zooming in. */
+/** A page is drawn with this many pixels on its longer side, enough to read small print after zooming in. */
 const PAGE_PIXELS = 2400;
 
-/** Shows a PDF page by page. */
 export function PdfPages({ file }: { readonly file: FileSource }) {
   const [pdf, setPdf] = useState<PDFDocumentProxy | 'failed'>();
   const [page, setPage] = useState(1);
@@ -54,7 +55,7 @@ export function PdfPages({ file }: { readonly file: FileSource }) {
   );
 }
 
-/** Screen readers get the text inside the canvas. */
+/** The page's text is put inside the canvas element, where screen readers find it. */
 function Page({ pdf, number }: { readonly pdf: PDFDocumentProxy; readonly number: number }) {
   const canvas = useRef<HTMLCanvasElement>(null);
   const [text, setText] = useState<string | null>('');
@@ -64,7 +65,7 @@ function Page({ pdf, number }: { readonly pdf: PDFDocumentProxy; readonly number
   return text === null ? <p role="alert">{t('noPdf')}</p> : <canvas ref={canvas}>{text}</canvas>;
 }
 
-/** Returns the text of the page. */
+/** Draws a page on the canvas, and returns the page's text. */
 async function draw(pdf: PDFDocumentProxy, number: number, canvas: HTMLCanvasElement | null) {
   const page = await pdf.getPage(number);
   const { width, height } = page.getViewport({ scale: 1 });
@@ -76,18 +77,20 @@ async function draw(pdf: PDFDocumentProxy, number: number, canvas: HTMLCanvasEle
   return items.map((item) => ('str' in item ? item.str + (item.hasEOL ? '\n' : '') : '')).join('');
 }
 
-// Opens a PDF with PDF.js, which is loaded from the servers at first use. It draws pages, and runs no script of a document.
 
-/** Scanned documents need these. Fonts that a document does not contain are replaced by the system's. */
+/**
+ * Scanned documents need these image decoders. No fonts are supplied: the system's fonts replace those that a document
+ * does not embed.
+ */
 const DECODERS = new Map([
   ['jbig2.wasm', jbig2Url],
   ['openjpeg.wasm', openjpegUrl],
 ]);
 
-/** The document chooses this name, so it must not lead to another path. */
+/** The document chooses the name of a character map, so the name must not be able to lead to another path. */
 const CMAP_NAME = /^[\w-]+\.bcmap$/;
 
-/** The class through which PDF.js of this version asks for the files that a document needs. */
+/** Returns the class through which PDF.js fetches the data files that a document needs. */
 function dataFiles(version: string) {
   return class {
     async fetch({ filename }: { readonly filename: string }): Promise<Uint8Array> {
@@ -100,7 +103,10 @@ function dataFiles(version: string) {
   };
 }
 
-/** `closed` ends the document and its worker. */
+/**
+ * Opens a PDF with PDF.js, which is loaded from the servers at first use and runs none of a document's scripts.
+ * Aborting `closed` ends the document and its worker.
+ */
 async function openPdf(file: FileSource, closed: AbortSignal): Promise<PDFDocumentProxy> {
   const loading: Promise<typeof import('pdfjs-dist')> = import(/* @vite-ignore */ libraryUrl);
   const [pdfjs, data] = await Promise.all([loading, file.read(0, file.size)]);
@@ -115,7 +121,7 @@ async function openPdf(file: FileSource, closed: AbortSignal): Promise<PDFDocume
     maxImageSize: IMAGE_PIXELS_MAX,
   });
   closed.addEventListener('abort', () => {
-    // The worker ends in the next line, whatever state it is in.
+    // A failure is ignored, because the next line terminates the worker whatever state it is in.
     task.destroy().catch(() => {});
     port.terminate();
   });

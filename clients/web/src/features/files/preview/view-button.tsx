@@ -1,3 +1,5 @@
+// The button on a file's card that opens the viewer or player.
+
 import type { FileEntry } from '@rockpool/client-core';
 import { Eye, Play } from 'lucide-react';
 import english from '../../../../messages/en/preview.json' with { type: 'json' };
@@ -14,7 +16,10 @@ export function playsInCard(entry: FileEntry): boolean {
   return entry.transfer.state === 'complete' && isPlayable(entry);
 }
 
-/** Opens what the card does not show by itself. Audio and video need not be here yet. */
+/**
+ * The button appears only for files that the card does not show by itself. Audio and video can be played before they
+ * are complete.
+ */
 export function ViewButton({ entry }: { readonly entry: FileEntry }) {
   const { id, name, transfer } = entry;
   const kind = previewKind(entry);

@@ -1,4 +1,4 @@
-// Shows a PDF, a text or a player, as large as the window allows.
+// The dialog that shows a PDF, a text or a media player, as large as the window allows.
 
 import type { ActionResult, FileEntry, FileSource, Id } from '@rockpool/client-core';
 import { useEffect, useRef, useState } from 'react';
@@ -48,7 +48,7 @@ export function Opened({ entry, poolId }: Props) {
   return <Content file={opened.value} />;
 }
 
-/** Not for images. */
+/** Shows a PDF, a text, audio or video. Images are not supported here. */
 export function Content({ file }: { readonly file: FileSource }) {
   const kind = previewKind(file);
   if (kind === 'pdf') return <PdfPages file={file} />;
@@ -62,7 +62,7 @@ function Player({ file }: { readonly file: FileSource }) {
   const fail = (first: typeof fault) => setFault((before) => before ?? first);
   const [lacksPicture, setLacksPicture] = useState(false);
   const isStopped = fault !== undefined;
-  /** Playing goes on at this place after it has stopped. */
+  /** The playback position is remembered, so that playing resumes there after an interruption. */
   const seconds = useRef(0);
   const notePosition = (event: { readonly currentTarget: HTMLMediaElement }) => {
     seconds.current = event.currentTarget.currentTime;
@@ -103,7 +103,7 @@ function Player({ file }: { readonly file: FileSource }) {
           playsInline
           onLoadedMetadata={({ currentTarget }) => {
             if (seconds.current > 0) currentTarget.currentTime = seconds.current;
-            // Without a decoder for the picture, browsers play the sound and report no error.
+            // If a browser cannot decode the video track, it plays the audio and reports no error.
             setLacksPicture('videoWidth' in currentTarget && currentTarget.videoWidth === 0);
             if (isFocusLost()) currentTarget.focus();
           }}

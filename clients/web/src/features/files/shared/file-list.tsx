@@ -1,3 +1,5 @@
+// The list of the files that were shared in a pool, other than photos and videos.
+
 import type { FileEntry, Id, PoolView } from '@rockpool/client-core';
 import { Download, FolderOpen } from 'lucide-react';
 import { memo, useState } from 'react';
@@ -13,7 +15,7 @@ import { showFolder } from '../file-card.tsx';
 import { saveToDisk } from '../save-to-disk.ts';
 import { t } from '../texts.ts';
 
-/** Number of files shown at first, and added by each press of the button. */
+/** The list shows this many files at first, and this many more with each press of its button. */
 const FILES_SHOWN = 100;
 
 /** A file's name leads to its message, and complete files can be saved. */

@@ -1,3 +1,5 @@
+// The list of the web addresses that were shared in a pool.
+
 import type { ActionError, Id, PoolView, Rockpool, TextEntry } from '@rockpool/client-core';
 import { MessageSquareText } from 'lucide-react';
 import { useEffect, useState } from 'react';
@@ -12,7 +14,7 @@ import { failedUnexpectedly } from '../../../ui/own-error.ts';
 import { dateInWords } from '../../../ui/words.ts';
 import { t } from '../albums/texts.ts';
 
-/** Number of messages that are looked for at first, and added by each press of the button. */
+/** The search looks for this many messages at first, and this many more with each press of the button. */
 const MESSAGES_SHOWN = 100;
 /** Every web address contains one of these strings, so a search for them finds the messages with links. */
 const BEGINNINGS = ['://', 'www.'];
@@ -24,7 +26,7 @@ interface Found {
   readonly error?: ActionError;
 }
 
-/** The web addresses in all texts of a pool that this device stores. */
+/** Lists the web addresses in all of a pool's texts that this device stores. */
 export function LinkList({ pool }: { readonly pool: PoolView }) {
   const { rockpool } = useServices();
   const [limit, setLimit] = useState(MESSAGES_SHOWN);
@@ -80,7 +82,7 @@ export function LinkList({ pool }: { readonly pool: PoolView }) {
   );
 }
 
-/** Each search reads more of the history, the newest first. */
+/** Each call searches further back in the history, so the caller repeats the call until `isDone` is true. */
 async function findLinks(rockpool: Rockpool, poolId: Id, limit: number): Promise<Found> {
   const texts = new Map<Id, TextEntry>();
   let [hasMore, isRead] = [false, true];

@@ -1,3 +1,5 @@
+// The grid of the photos and videos that were shared in a pool.
+
 import type { FileEntry, Id } from '@rockpool/client-core';
 import { useVirtualizer } from '@tanstack/react-virtual';
 import { useEffect, useRef, useState } from 'react';

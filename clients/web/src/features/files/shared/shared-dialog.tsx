@@ -1,4 +1,5 @@
-// Everything that was shared in a pool, newest first. The address is `shared/PART`, and `shared/media/ENTRY` with the viewer.
+// The dialog that lists everything that was shared in a pool, newest first. Its address is `shared/PART`, or
+// `shared/media/ENTRY` while the viewer is open.
 
 import type { FileEntry } from '@rockpool/client-core';
 import { useMemo } from 'react';
@@ -31,7 +32,8 @@ export function SharedDialog({ pool, id, onClose }: DialogProps & PoolProps) {
   }, [pool.files, pool.ignored]);
   const viewedId = place.dialog?.split('/')[2];
   const viewed = media.find((file) => file.id === viewedId);
-  // Closing either dialog is an event that comes after the address has changed.
+  // The `close` event of either dialog may fire after the address has already changed, and must then not navigate
+  // again.
   const closeViewer = () =>
     places.current().dialog === place.dialog &&
     places.returnTo({ ...place, dialog: 'shared/media' });

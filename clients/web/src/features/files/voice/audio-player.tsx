@@ -1,3 +1,5 @@
+// The player for voice messages and other audio files.
+
 import type { FileEntry, Id } from '@rockpool/client-core';
 import { Pause, Play } from 'lucide-react';
 import { useState, useSyncExternalStore } from 'react';
@@ -16,7 +18,7 @@ const SLIDER_KEYS = /^(Arrow|Page|Home|End)/;
 
 type Props = { readonly entry: FileEntry; readonly poolId: Id };
 
-/** `share` is the part that has been played, from 0 to 1. */
+/** `share` is the fraction that has been played, from 0 to 1. */
 export function Bars({
   waveform,
   share,
@@ -30,7 +32,10 @@ export function Bars({
   ));
 }
 
-/** Plays a complete audio file. With a waveform it is a voice message, whose file name says nothing. */
+/**
+ * Plays a complete audio file. A file with a waveform is a voice message, whose meaningless file name is left out of
+ * the labels.
+ */
 export function AudioPlayer(props: Props & { readonly waveform?: readonly number[] }) {
   const { entry, poolId, waveform } = props;
   const { rockpool } = useServices();
@@ -61,7 +66,7 @@ export function AudioPlayer(props: Props & { readonly waveform?: readonly number
           step="any"
           value={seconds}
           disabled={durationSeconds === undefined}
-          // The list of messages would scroll with these keys.
+          // The slider's keys must not reach the list of messages, which would scroll.
           onKeyDown={(event) =>
             SLIDER_KEYS.test(event.key) && !event.altKey && event.stopPropagation()
           }

@@ -1,6 +1,8 @@
+// Formats the duration of a voice message or video.
+
 import { countdownInWords } from '../../../ui/words.ts';
 
-/** In whole seconds, like the position of a player, but never 0. */
+/** The duration is rounded down to whole seconds, like a player's position, but is never shown as 0. */
 export function durationInWords(durationMs: number): string {
   return countdownInWords(Math.max(1, Math.floor(durationMs / 1000)) * 1000);
 }

@@ -1,3 +1,5 @@
+// The panel that controls a voice message while its conversation is not on the screen.
+
 import type { Id, PoolView } from '@rockpool/client-core';
 import { Pause, Play, X } from 'lucide-react';
 import { useEffect, useSyncExternalStore } from 'react';
@@ -14,7 +16,7 @@ import { lastPlayed, stopPlaying, type Track } from './track.ts';
 
 const t = texts('voice', english);
 
-/** Lets a voice message play on while its conversation is not on the screen. Playing ends when its file or pool is gone. */
+/** Lets a voice message keep playing outside its conversation. Playback stops when the file or its pool is gone. */
 export function PlayingPanel(props: {
   readonly pools: readonly PoolView[];
   readonly shownId: Id | undefined;

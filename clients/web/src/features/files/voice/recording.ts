@@ -14,13 +14,13 @@ import { ownError } from '../../../ui/own-error.ts';
 const t = texts('voice', english);
 
 export const RECORDING_MS_MAX = 15 * 60_000;
-/** This much is lost at most if the page ends while it records. */
+/** The recorder delivers data this often, so at most this much is lost if the page closes during a recording. */
 const SLICE_MS = 1_000;
-/** This is enough for speech. The longest recording then has 3.6 MB. */
+/** This bit rate is enough for speech, and limits the longest recording to 3.6 MB. */
 const BITS_PER_SECOND = 32_000;
 /**
- * The formats in which browsers record, with the endings of their files. The first that a browser knows is used. Only
- * Firefox records Ogg; Chromium cannot play its WebM.
+ * The recording formats and their file extensions. The first format that the browser supports is used. Ogg comes first
+ * for Firefox, the only browser that records it, because Chromium cannot play Firefox's WebM.
  */
 const FORMATS = [
   ['audio/ogg', 'ogg'],
@@ -38,7 +38,7 @@ const FAILURES = new Map([
   ['NotSupportedError', UNSUPPORTED],
 ]);
 
-/** It gets an empty file with the name and type of the recording. */
+/** Begins to store a recording while it is made. The argument is an empty file with the recording's name and type. */
 type Keep = (named: File) => Recording['kept'];
 
 export async function startRecording(keep: Keep): Promise<Recording | ActionError> {

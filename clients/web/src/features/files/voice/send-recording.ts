@@ -1,3 +1,5 @@
+// Sends or discards the voice recording in a draft.
+
 import { withAudience } from '../../../shell/composer/choose-audience.ts';
 import type { Recording } from '../../../shell/composer/draft.ts';
 import type { ComposerProps } from '../../../shell/feature.ts';
@@ -7,14 +9,14 @@ export function discardRecording({ stop, kept }: Recording): void {
   kept?.forget();
 }
 
-/** Sends the draft's recording. `close` must run its argument, which takes the recording out of the draft. */
+/** `close` must run its argument, which removes the recording from the draft. */
 export function sendRecording(
   { pool, draft, outbox }: Omit<ComposerProps, 'disabled'>,
   { close, onEmpty }: { close(end: () => void): void; onEmpty(): void },
 ): void {
   const { recording } = draft;
   if (recording === undefined) return;
-  // The microphone must not record while a question is open.
+  // The recording stops first, because the microphone must not be on while a confirmation dialog is open.
   recording.stop();
   withAudience({ pool, draft, way: 'field' }, async (to) => {
     close(() => {

@@ -1,12 +1,13 @@
-// Plays audio files, one at a time. The list removes rows that scroll away, so a track can outlive its card.
+// Plays audio files, one at a time. The list of messages unmounts rows that scroll away, so a track can outlive its
+// card.
 
 import type { FileEntry, Id, Rockpool } from '@rockpool/client-core';
 import { readWhole } from '../../../platform/adapters/file-source.ts';
 import { Observable } from '../../../ui/observable.ts';
 
-/** A file is played from memory. */
+/** The size is limited because a file is played from memory. */
 const PLAYED_BYTES_MAX = 100_000_000;
-/** Smaller files are read when their card appears, if only that tells their duration. */
+/** A file up to this size is read as soon as its card appears, if there is no other way to learn its duration. */
 const PRELOADED_BYTES_MAX = 5_000_000;
 const AFTER_ANY_END_SECONDS = 1e9;
 const SPEEDS = [1, 1.5, 2];
@@ -22,7 +23,7 @@ export interface TrackState {
 export const lastPlayed = new Observable<Track | undefined>(undefined);
 
 export function isPlayable({ mediaType, size }: FileEntry): boolean {
-  // A playlist would name other addresses.
+  // Playlists are refused, because they would make the browser fetch other URLs.
   const isAudio = mediaType.startsWith('audio/') && !/mpegurl|scpls/i.test(mediaType);
   return isAudio && size > 0 && size <= PLAYED_BYTES_MAX;
 }
@@ -100,7 +101,7 @@ export class Track {
     const fail = () => this.#audio === audio && this.#change({ isBroken: true, isPlaying: false });
     audio.onerror = fail;
     audio.ondurationchange = () => {
-      // Files of MediaRecorder may state no duration. The browser finds it when it seeks the end.
+      // Files from MediaRecorder may state no duration. Seeking beyond the end makes the browser find the duration.
       if (audio.duration === Number.POSITIVE_INFINITY) audio.currentTime = AFTER_ANY_END_SECONDS;
       else if (audio.ontimeupdate === null) this.#onReady(audio);
       else if (Number.isFinite(audio.duration)) this.#change({ durationSeconds: audio.duration });

@@ -1,3 +1,5 @@
+// The composer's button that records a voice message, and the controls during the recording.
+
 import type { ActionError } from '@rockpool/client-core';
 import { Mic, SendHorizontal, Trash2, X } from 'lucide-react';
 import { useEffect, useRef, useState } from 'react';
@@ -21,12 +23,12 @@ import './voice-button.css';
 const t = texts('voice', english);
 
 const TICK_MS = 250;
-/** The limit is shown for this long before it is reached. */
+/** The time limit is announced this long before the recording reaches it. */
 const LIMIT_NOTICE_MS = 60_000;
 
 /**
- * Records a voice message. Meanwhile its controls cover the element that contains this one. The recording is part of the draft:
- * it stops when the person goes to another one, and is kept until it is sent or discarded.
+ * During a recording, the controls cover the button's parent element. The recording belongs to the draft: it stops when
+ * the person switches to another draft, and is kept until it is sent or discarded.
  */
 export function VoiceButton({ pool, draft, outbox, disabled }: ComposerProps) {
   const frame = useRef<HTMLDivElement>(null);
@@ -48,7 +50,7 @@ export function VoiceButton({ pool, draft, outbox, disabled }: ComposerProps) {
     );
     isStarting.current = false;
     if (!('stop' in started)) setError(started);
-    // The person may have left while the browser asked for the permission.
+    // The person may have left the conversation while the browser asked for permission.
     else if (frame.current === null || shown.current.whisperTo !== whisperTo)
       discardRecording(started);
     else draft.setRecording(started);
@@ -90,9 +92,11 @@ function Controls(props: {
   const { pane } = usePlace();
   const { elapsedMs, hasEnded } = useElapsed(props.recording);
   useLeaveGuard(true);
-  // A narrow window keeps the conversation behind other panes. The microphone must not be on unseen.
+  // In a narrow window, other panes can cover the conversation. Recording then stops, because the microphone must not
+  // be on unnoticed.
   const isCovered = useMediaQuery(ONE_PANE) && pane !== undefined;
-  // A phone mutes the microphone of a hidden page, or keeps it on unseen.
+  // Recording also stops when a phone hides the page, because the phone either mutes the microphone or keeps it on
+  // unnoticed.
   const isAway = !usePageVisible() && isTouchScreen();
   useEffect(() => {
     if (isCovered || isAway) props.recording.stop();

@@ -1,3 +1,5 @@
+// A voice message in the conversation, with its waveform and download status.
+
 import type { FileEntry, Id } from '@rockpool/client-core';
 import { Play } from 'lucide-react';
 import english from '../../../../messages/en/voice.json' with { type: 'json' };
@@ -12,7 +14,7 @@ import { isPlayable } from './track.ts';
 
 const t = texts('voice', english);
 
-/** The bars of a voice message whose sender has measured none. */
+/** This flat waveform is shown for a voice message whose sender supplied none. */
 const EVEN_WAVEFORM: readonly number[] = Array(WAVEFORM_BARS).fill(48);
 
 type Props = { readonly entry: FileEntry; readonly poolId: Id };

@@ -1,3 +1,5 @@
+// The dialog that creates, shows and withdraws a pool's invite links.
+
 import type { PoolView } from '@rockpool/client-core';
 import { Check, Copy, Share2 } from 'lucide-react';
 import { useEffect, useRef, useState } from 'react';
@@ -25,21 +27,21 @@ import './open-invites.css';
 
 const t = texts('invite', english);
 
-/** How many people one link can admit. */
+/** The choices for how many people one link can admit. */
 const GROUPS = [1, 5, 20, 100];
-/** For how many days a link can work. The first is the default. */
+/** The choices for how many days a link works. The first is the default. */
 const DAYS = [7, 14, 30] as const;
 
-/** The dialog makes a link for several people unasked only on servers with a mailbox. */
+/** By default, a link admits several people only on servers with a mailbox. */
 function useDefaultUses({ mailbox }: PoolView): number {
   const { me } = useView();
   return me?.mailbox !== undefined || mailbox?.isOn ? Math.max(...GROUPS) : 1;
 }
 
-/** Shows the last link while it works. Otherwise it creates one when it opens. */
+/** Shows the last link if it still works. Otherwise the dialog creates a new link when it opens. */
 export function InviteDialog(props: {
   readonly pool: PoolView;
-  /** The last link that was made here. */
+  /** The last link that was created in this browser. */
   readonly made: MadeInvite | undefined;
   readonly onMade: (invite: MadeInvite) => void;
   readonly onClose: () => void;
@@ -49,7 +51,8 @@ export function InviteDialog(props: {
   const isOnline = status === 'online';
   const { busy, error, run } = useAction();
   const history = props.pool.rules?.history ?? 'all';
-  // A link that is made here is shown in any case: one member's wrong clock can stop the welcome of every new one.
+  // Only a link that was stale when the dialog opened is replaced. A new link is always shown, because one member's
+  // wrong clock can stop the welcome of every new link.
   const [staleId] = useState(props.pool.staleInviteIds?.find((id) => id === props.made?.id));
   const isStale = staleId !== undefined && staleId === props.made?.id;
   const isCurrent = (props.made?.history ?? 'all') === history && !isStale;
@@ -123,7 +126,7 @@ export function InviteDialog(props: {
   );
 }
 
-/** The last person who has joined since the dialog began to show its last link. */
+/** Returns the last person who has joined since the dialog began to show its current link. */
 function useNewcomer({ members }: PoolView, inviteId: string | undefined) {
   const [before, setBefore] = useState({ inviteId, members });
   if (inviteId !== undefined && inviteId !== before.inviteId) setBefore({ inviteId, members });
@@ -208,7 +211,7 @@ function LocalLinkCaution() {
   );
 }
 
-/** The invites of a pool that can still be used, whoever made them. */
+/** Lists the pool's invites that can still be used, whoever created them. */
 function OpenInvites({ pool }: { readonly pool: PoolView }) {
   const { rockpool } = useServices();
   const { busy, error, run } = useAction();

@@ -1,3 +1,5 @@
+// A hook that remembers the last invite link that was created for a pool.
+
 import type { InviteView, PoolRules, PoolView } from '@rockpool/client-core';
 import { useEffect, useState } from 'react';
 import { keepIfPossible, pageStorage } from '../../../platform/adapters/borrowed-computer.ts';
@@ -6,13 +8,16 @@ import { useView } from '../../../platform/services.ts';
 export interface MadeInvite extends InviteView {
   /** The link was made for this number of people. */
   readonly uses: number;
-  /** The number of days that was chosen for it. */
+  /** The number of days for which the link was created. */
   readonly days?: number;
-  /** The link itself says whether the history is hidden, so it is not offered again once that has changed. */
+  /**
+   * The history rule when the link was created. The link itself says whether the history is hidden, so the link is not
+   * offered again once the rule has changed.
+   */
   readonly history?: PoolRules['history'];
 }
 
-/** The last link that was made in a pool. It is stored while it works, and leaving the pool erases it with the drafts. */
+/** The link stays in the page's storage for as long as it works. Leaving the pool erases the link along with the drafts. */
 export function useMadeInvite({ id, invites }: PoolView) {
   const key = `rockpool-invite-draft/${useView().me?.userId}/${id}`;
   const [made, setMade] = useState(() => storedAt(key));

@@ -1,4 +1,5 @@
-// Repeats a change of a membership in the other pools that this person owns. Pools know nothing of each other.
+// Repeats a change of somebody's membership in the other pools that this person owns, because pools know nothing of
+// each other.
 
 import type { ActionResult, Id, MemberView, PoolView } from '@rockpool/client-core';
 import { useState } from 'react';
@@ -19,7 +20,7 @@ export interface Outcomes {
 
 type Change = (pool: PoolView, member: MemberView) => Promise<ActionResult>;
 
-/** `fits` says whether the change applies to the member as another pool has them. */
+/** `fits` says whether the change applies to the member's state in another pool. */
 export function useAlsoIn(
   pool: PoolView,
   member: MemberView,

@@ -1,3 +1,5 @@
+// The controls for muting and blocking members.
+
 import {
   type Ignored,
   type IgnoredPerson,
@@ -12,7 +14,7 @@ import { PersonName } from '../../../ui/person-name.tsx';
 import { useAction } from '../../../ui/use-action.ts';
 import { t } from './texts.ts';
 
-/** Whom this person muted or blocked in the pool, also those who are no members any more. */
+/** Lists the people whom this person has muted or blocked in the pool, including former members. */
 export function IgnoredPeople({ pool }: { readonly pool: PoolView }) {
   const { rockpool } = useServices();
   const { busy, error, run } = useAction();

@@ -1,3 +1,5 @@
+// The dialogs for leaving a pool, and for stepping down as an owner.
+
 import { mayLackOwnMessages, type PoolView, unsentIn } from '@rockpool/client-core';
 import { useState } from 'react';
 import { useServices } from '../../../platform/services.ts';
@@ -14,7 +16,7 @@ import { UnsentCaution } from '../../account/unsent-caution.tsx';
 import { OnlyHereCaution } from '../../storage/only-here-caution.tsx';
 import { t } from './texts.ts';
 
-/** Leaves a pool. The only owner first chooses another one. */
+/** A pool's only owner must choose a successor before leaving. */
 export function LeaveDialog(props: { readonly pool: PoolView; readonly onClose: () => void }) {
   const { pool, onClose } = props;
   const { rockpool } = useServices();
@@ -23,7 +25,8 @@ export function LeaveDialog(props: { readonly pool: PoolView; readonly onClose: 
   const needsOwner = isOnlyOwner(pool);
   const heirs = others.filter(({ isDeleted }) => !isDeleted);
   const [chosen, setChosen] = useState<string>();
-  // The chosen member may turn out to be deleted while the dialog is open.
+  // The choice falls back to the first candidate, because the chosen member's account may turn out to be deleted while
+  // the dialog is open.
   const heir = (heirs.find(({ userId }) => userId === chosen) ?? heirs[0])?.userId ?? '';
   const lacksHeir = needsOwner && heirs.length === 0;
   const mayLoseFiles =
@@ -84,7 +87,7 @@ export function LeaveDialog(props: { readonly pool: PoolView; readonly onClose: 
   );
 }
 
-/** Gives up the rights of an owner. The engine tells the only owner what to do first. */
+/** Gives up the rights of an owner. If the person is the only owner, the engine's error says what to do first. */
 export function StepDownDialog(props: { readonly pool: PoolView; readonly onClose: () => void }) {
   const { pool, onClose } = props;
   const { rockpool } = useServices();

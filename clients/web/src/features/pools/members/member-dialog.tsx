@@ -1,3 +1,5 @@
+// The dialog for one member, in which this person mutes, silences, promotes or removes that member.
+
 import type { ActionResult, MemberView, PoolView } from '@rockpool/client-core';
 import { useState } from 'react';
 import { useServices } from '../../../platform/services.ts';
@@ -27,7 +29,10 @@ interface MemberProps {
   readonly onClose: () => void;
 }
 
-/** What this person can change about the member `id`. The outcomes are kept here, because they outlast the membership. */
+/**
+ * `id` is the member's user id. The outcomes are kept in this component, because they must still be shown after the
+ * member is removed.
+ */
 export function MemberDialog({ pool, id, onClose }: DialogProps & PoolProps) {
   const [outcomes, setOutcomes] = useState<Outcomes>();
   const member = pool.members.find(({ userId, isMe }) => userId === id && !isMe);
@@ -79,7 +84,10 @@ function Member(props: MemberProps) {
   );
 }
 
-/** A button that has just become its opposite waits, because a second tap may come too late for `ignoreStraySecondTaps`. */
+/**
+ * Returns true briefly after a button has changed to its opposite action. The button is blocked meanwhile, because a
+ * second tap may come too late for `ignoreStraySecondTaps`.
+ */
 function useHasTurned(isOn: boolean): boolean {
   return useSettled(isOn, isOn) !== isOn;
 }
@@ -109,7 +117,8 @@ function Role({ pool, member, onOutcomes, onClose }: MemberProps) {
   const isOwner = role === 'owner';
   const hasTurned = useHasTurned(isOwner);
   const also = useAlsoIn(pool, member, (it) => it.role === role && (!isOwner || it.isRemovable));
-  // An owner may have made or seen any of the open invites, so the dialog warns that they will end.
+  // An owner may have made or seen any of the open invites, so demoting an owner ends the invites, and the dialog warns
+  // of that.
   const invitesEnd = pool.invites.length > 0 ? t('role.invitesEnd') : '';
   const label = t(isOwner ? 'role.makeMember' : 'role.makeOwner');
   const changeIn = ({ id }: PoolView) => rockpool.setRole(id, userId, isOwner ? 'member' : 'owner');
@@ -153,7 +162,10 @@ function OwnerChoices(
   );
 }
 
-/** A deleted account can use no invite, and an owner's removal ends them anyway. */
+/**
+ * Returns the invites that a removal offers to withdraw. A deleted account cannot use an invite, and removing an owner
+ * ends the invites anyway.
+ */
 function invitesFor({ invites }: PoolView, { role, isDeleted }: MemberView) {
   return role === 'member' && !isDeleted ? invites : [];
 }

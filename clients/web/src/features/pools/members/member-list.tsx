@@ -1,3 +1,5 @@
+// The list of members in a pool's details, and the buttons for this person's own membership.
+
 import { type DeviceView, findMemberDevice, type Id, type MemberView } from '@rockpool/client-core';
 import { Ellipsis, LoaderCircle, Pencil, Unplug } from 'lucide-react';
 import { memo, useState } from 'react';
@@ -19,10 +21,10 @@ import { presenceInWords, t } from './texts.ts';
 import '../../../ui/two-lines.css';
 
 const NOBODY: readonly MemberView[] = [];
-/** A longer list is folded, so that what follows it stays within reach. */
+/** A list with more members than this is folded, so that the sections below it stay within reach. */
 const UNFOLDED_MAX = 8;
 
-/** The pool's members, and on request the connections to their devices. */
+/** Lists the pool's members and, on request, the connections to their devices. */
 export function MemberList({ pool }: PoolProps) {
   const [hasDevices, setHasDevices] = useState(false);
   const [showsAll, setShowsAll] = useState(false);
@@ -95,7 +97,7 @@ export function MembershipButtons({ pool: { chat, members, role } }: PoolProps) 
   );
 }
 
-/** Memoized: unchanged members keep their object identity, so only changed ones are rendered again. */
+/** The row is memoised. Unchanged members keep their object identity, so only changed members are rendered again. */
 const Member = memo(function Member({
   poolId,
   member,
@@ -112,7 +114,10 @@ const Member = memo(function Member({
   readonly isSilenced: boolean;
   /** Whether the person who looks at the list is an owner. */
   readonly isOwner: boolean;
-  /** The members whose devices may relay for this one's. Empty while none does, so that the row stays memoized. */
+  /**
+   * The members among whose devices to look for this member's relay. The list is empty while no device relays, so that
+   * the row stays memoised.
+   */
   readonly relays: readonly MemberView[];
 }) {
   const presence = presenceOf(member);
@@ -132,7 +137,7 @@ const Member = memo(function Member({
           )}
           {isSilenced && <span className="details-role">{t('silenced')}</span>}
         </p>
-        {/* Most members are offline most of the time, which only the lack of a dot shows. */}
+        {/* Most members are offline most of the time, so only the missing dot on the avatar shows that, and the text is for screen readers. */}
         <p className={isPlainlyOffline && !hasDevices ? 'visually-hidden' : 'soft small'}>
           {presenceInWords(member)}
         </p>
@@ -174,7 +179,8 @@ function Device(props: {
   return (
     <li
       className="details-device small"
-      // A device that cannot connect concerns the person, because messages do not reach it.
+      // A device with a connection error is shown even while devices are hidden, because messages do not reach that
+      // device.
       hidden={!props.isShown && error === undefined}
       data-path={device.isThis ? 'direct' : device.path}
       data-trouble={device.error?.code}

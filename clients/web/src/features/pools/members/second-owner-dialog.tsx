@@ -1,3 +1,5 @@
+// The dialog in which a pool's only owner chooses a second owner.
+
 import { useState } from 'react';
 import { useServices } from '../../../platform/services.ts';
 import type { DialogProps, PoolProps } from '../../../shell/feature.ts';
@@ -9,7 +11,7 @@ import { SelectField } from '../../../ui/select-field.tsx';
 import { useAction } from '../../../ui/use-action.ts';
 import { t } from './texts.ts';
 
-/** Nobody is chosen in advance, because an owner can remove members. */
+/** Nobody is preselected, because an owner has the power to remove members. */
 export function SecondOwnerDialog({ pool, onClose }: DialogProps & PoolProps) {
   const { rockpool } = useServices();
   const { busy, error, run } = useAction();

@@ -1,3 +1,5 @@
+// The translated texts about a pool's members.
+
 import type { MemberView } from '@rockpool/client-core';
 import english from '../../../../messages/en/members.json' with { type: 'json' };
 import { texts } from '../../../platform/language/texts.ts';

@@ -1,3 +1,5 @@
+// The field that sets for how long messages are kept.
+
 import { type ActionResult, KEPT_DAYS_MAX } from '@rockpool/client-core';
 import { useRef, useState } from 'react';
 import english from '../../../../messages/en/rules.json' with { type: 'json' };
@@ -17,15 +19,15 @@ export function keptInWords(days: number): string {
   return days % 365 === 0 ? t('years', { count: days / 365 }) : t('days', { count: days });
 }
 
-/** How long messages are kept. A shorter time deletes some, so it needs a second step. */
+/** A shorter time deletes messages, so choosing one needs a confirmation. */
 export function KeptField(props: {
-  /** `own`: this device, in "My devices". */
+  /** The setting is for the whole `pool`, for this device (`here`), or for this device in "My devices" (`own`). */
   readonly where: 'pool' | 'here' | 'own';
   /** With 0 days there is no limit. */
   readonly days: number;
-  /** No longer time is offered. With 0 there is no limit. */
+  /** Only times shorter than this are offered. 0 means no limit. */
   readonly daysMax?: number | undefined;
-  /** Says what else a shorter time would cost. */
+  /** Returns a warning about what else a shorter time would delete. */
   readonly lossAt?: (days: number) => string | undefined;
   readonly onChange: (days: number) => Promise<ActionResult>;
 }) {
@@ -44,7 +46,7 @@ export function KeptField(props: {
   };
   const loss = shorter === undefined ? undefined : props.lossAt?.(shorter);
   const useful = OFFERED_DAYS.filter((it) => !daysMax || it < daysMax);
-  // A program may have set any number of days.
+  // The current value is offered too, because a program may have set any number of days.
   const offered = [...new Set([0, days, ...useful])].sort((a, b) => a - b);
   return (
     <div className="dialog-form" ref={frame}>

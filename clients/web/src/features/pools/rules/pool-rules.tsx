@@ -1,3 +1,5 @@
+// The fields and the list that show a pool's rules.
+
 import {
   CONFIRMATIONS_MAX,
   DEFAULT_RULES,
@@ -20,7 +22,7 @@ const t = texts('rules', english);
 const WRITERS = ['everybody', 'owners'] as const;
 const HISTORIES = ['all', 'sinceJoining'] as const;
 
-/** The rules as owners change them. */
+/** The fields with which owners change the rules. */
 export function RuleFields({ pool }: { readonly pool: PoolView }) {
   const { rockpool } = useServices();
   const { error, run } = useAction();
@@ -88,7 +90,7 @@ export function ImportanceField({ pool }: { readonly pool: PoolView }) {
   );
 }
 
-/** The rules as members read them. */
+/** The read-only list of the rules, for members who are not owners. */
 export function RuleList({ pool }: { readonly pool: PoolView }) {
   if (pool.rules === undefined && lacksHistory(pool)) return <p>{t('notHereYet')}</p>;
   const rules = pool.rules ?? DEFAULT_RULES;

@@ -1,3 +1,5 @@
+// The dialog with a pool's settings: those that owners choose for everybody, and those that each person chooses alone.
+
 import type { PoolView } from '@rockpool/client-core';
 import english from '../../../../messages/en/rules.json' with { type: 'json' };
 import { texts } from '../../../platform/language/texts.ts';
@@ -15,7 +17,7 @@ import './settings-dialog.css';
 
 const t = texts('rules', english);
 
-/** What owners decide for a pool, and what each person decides. Changes take effect at once. */
+/** Changes take effect at once, so the dialog has no button for saving. */
 export function SettingsDialog(props: { readonly pool: PoolView; readonly onClose: () => void }) {
   const { pool } = props;
   const { rockpool } = useServices();

@@ -1,4 +1,5 @@
-// Adds chosen files to a folder. Questions come after all that needs none, because the person may lock the phone at any time.
+// Adds chosen files to a shared folder. The files that need no confirmation are added before any question is asked,
+// because the person may lock the phone at any time.
 
 import type { ActionResult, Id, Rockpool } from '@rockpool/client-core';
 import { Plus } from 'lucide-react';
@@ -47,7 +48,7 @@ async function addAll(
         unsure.push(file);
         continue;
       }
-      // A phone may give all chosen photos one name, and none of them is meant to replace another.
+      // A phone may give all chosen photos the same name, so a repeated name keeps both files instead of replacing one.
       const name = file.name.toLowerCase();
       const ifTaken = answer ?? (names.has(name) ? 'keepBoth' : 'refuse');
       names.add(name);
@@ -72,7 +73,7 @@ async function addAll(
   if (added.ok && unsure.length > 0 && (await askAboutLocation(unsure))) added = await add(unsure);
   const answer = added.ok && taken.length > 0 ? await ask(taken) : undefined;
   if (answer) added = await add(taken, answer);
-  // The person has declined the others, or sees the failure.
+  // The remaining files need no reminder, because the person has declined them or sees the failure.
   await Promise.all(ends.map((end) => end()));
   return added;
 }
@@ -82,7 +83,7 @@ interface Question {
   answer(answer: Answer): void;
 }
 
-/** It belongs to the whole dialog, so that adding goes on while the person looks at a file. */
+/** This state belongs to the whole dialog, so that adding continues while the person looks at a file. */
 export function useAdding() {
   const { rockpool } = useServices();
   const { busy, error, run } = useAction();
@@ -109,7 +110,7 @@ export function useAdding() {
         if (isThere) setThere((before) => [...before, file]);
       },
       async ask(taken) {
-        // Nobody can be asked once the dialog is closed, and this answer loses nothing.
+        // Nobody can be asked once the dialog is closed, so both files are kept, which loses nothing.
         if (!isShown.current) return 'keepBoth';
         const answered = await new Promise<Answer>((answer) => setQuestion({ taken, answer }));
         setQuestion(undefined);
@@ -128,7 +129,7 @@ const named = (files: readonly File[]) => ({
   others: files.length - 1,
 });
 
-/** Neither answer is a default, because a photo may only happen to have the name of another. */
+/** Neither answer is the default, because a photo may have the same name as another by chance. */
 export function ReplaceQuestion({
   taken,
   answer,
@@ -151,7 +152,7 @@ export function ReplaceQuestion({
 export function AddFiles(props: {
   readonly target: Target;
   readonly adding: Adding;
-  /** Further buttons. */
+  /** Further buttons, which are shown beside the button for adding. */
   readonly children: ReactNode;
 }) {
   const { busy, error, progress, there, add } = props.adding;

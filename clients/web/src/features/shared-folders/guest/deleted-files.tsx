@@ -1,4 +1,4 @@
-// Brings deleted files back. Only what the engine has found the content of is offered.
+// Restores deleted files of a shared folder. Only the files whose content the engine has found are offered.
 
 import type { ActionResult, OnDemandDeletion } from '@rockpool/client-core';
 import { File, Folder } from 'lucide-react';
@@ -36,7 +36,7 @@ function useDeleted({ pool, folder }: OpenFolder, path?: string) {
   return { read, outcome, busy, failure: error && <Failure error={error} />, restore };
 }
 
-/** Follows a deletion on this device. */
+/** Offers to undo a deletion that was just made on this device. */
 export function Undo(props: OpenFolder & { readonly path: string }) {
   const { path } = props;
   const { read, outcome, busy, failure, restore } = useDeleted(props, path);

@@ -1,4 +1,5 @@
-// Brings back what a file was before it was replaced. Nothing is shown for a file of which the backup has no earlier version.
+// Lists the earlier versions of a file, and restores one. Nothing is shown if the backup has no earlier version of the
+// file.
 
 import type { OnDemandVersion } from '@rockpool/client-core';
 import { Clock } from 'lucide-react';
@@ -33,7 +34,7 @@ export function EarlierVersions({ pool, folder, path }: OpenFolder & { readonly 
     const restored = await run(() => rockpool.restoreFolderVersion(pool.id, folder.id, path, hash));
     if (restored.ok) setOutcome(t('versionIsBack', { time }));
   };
-  // The list goes, because a second tap would hit the version that was just replaced.
+  // The list is hidden after a restore, because a second tap would hit the version that was just replaced.
   if (outcome !== undefined) return <Outcome text={outcome} />;
   return (
     versions.length > 0 && (

@@ -1,4 +1,5 @@
-// How a folder stands on a guest. "Up to date" is said only of one in the backup, because a computer may itself lack changes.
+// Shows the state of a shared folder on an on-demand device. Only a backed-up folder is called "Up to date", because a
+// computer may itself lack changes.
 
 import type { OnDemandPage } from '@rockpool/client-core';
 import { CircleCheck, RefreshCw } from 'lucide-react';

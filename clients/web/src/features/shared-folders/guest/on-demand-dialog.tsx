@@ -1,4 +1,5 @@
-// One shared folder in a browser. Its address is `shared-folders/ID`, that with `/LINK` for a file, or `shared-folders/new`, in the folder's pool.
+// The dialog of one shared folder in a browser. Within the folder's pool, its address is `shared-folders/ID`,
+// `shared-folders/ID/LINK` for a file, or `shared-folders/new`.
 
 import type { ActionResult, OnDemandPage, OnDemandRow } from '@rockpool/client-core';
 import { FolderPlus, FolderSync, FolderX, History, Pencil, Trash2 } from 'lucide-react';
@@ -102,7 +103,7 @@ function FolderDialog({ pool, id = '', onClose }: Pick<DialogProps, 'pool' | 'id
   );
 }
 
-/** It is a dialog of its own, because Android's Back closes the topmost dialog, and must lead to the list. */
+/** A file gets its own dialog, because Android's Back closes the topmost dialog, and must lead back to the list. */
 function FileDialog(
   props: OpenFolder & {
     readonly link: string;
@@ -172,7 +173,7 @@ function useListing(
 function Files(
   props: OpenFolder & {
     readonly adding: Adding;
-    /** What the person has just deleted. */
+    /** The path that the person has just deleted. */
     readonly deleted: string | undefined;
     readonly place: Place;
     readonly setPlace: (place: Place) => void;

@@ -1,4 +1,4 @@
-// What a guest does with one file or directory of a shared folder.
+// The screens on which an on-demand device opens, renames or deletes one file or directory of a shared folder.
 
 import type {
   ActionResult,
@@ -52,7 +52,7 @@ export function OpenedFile(
     ActionResult<FileSource> & { readonly wasOnline: boolean; readonly earlier?: FileSource }
   >();
   const { isOnline } = folder;
-  // A file that was away opens by itself when a computer comes.
+  // A file that was unavailable is opened again automatically when a computer comes online.
   const isDue = opened === undefined || (!opened.ok && isOnline && !opened.wasOnline);
   useEffect(() => {
     if (!isDue || row.kind !== 'file') return;

@@ -1,4 +1,5 @@
-// A folder that begins on a phone has no computer, so it exists for as long as the pool's backup keeps it.
+// The screens that start and end a shared folder from a browser. A folder that is started on a phone has no computer,
+// so it exists only while the pool's backup keeps it.
 
 import type { PoolView } from '@rockpool/client-core';
 import { FolderSync } from 'lucide-react';
