@@ -28,7 +28,7 @@ import { FormerVersions } from '../../clients/desktop/src/features/shared-folder
 import { Rows } from '../../clients/desktop/src/features/shared-folders/rows.ts';
 import { InPlaceOriginals } from '../../clients/desktop/src/platform/adapters/in-place-originals.ts';
 import { openMasterKey } from '../../clients/desktop/src/platform/adapters/master-key.ts';
-import { isCopiedBack } from '../../clients/desktop/src/platform/adapters/store-marker.ts';
+import { isRestoredCopy } from '../../clients/desktop/src/platform/adapters/store-marker.ts';
 import { decodeOriginal, stampOf } from '../../clients/desktop/src/platform/originals/original.ts';
 import { OwnMedia } from '../../clients/web/src/features/calls/own-media.ts';
 import { chosenLanguage } from '../../clients/web/src/platform/language/choice.ts';
@@ -540,7 +540,7 @@ for (const [commit, forms] of rare.rareSamples()) {
       passphrases: { ask: async () => undefined },
     });
     t.same([toHex(key)], Object.values(forms.keyring));
-    if (forked) t.ok(isCopiedBack(at('store')), 'the mark of a store shows that this is a copy');
+    if (forked) t.ok(isRestoredCopy(at('store')), 'the mark of a store shows that this is a copy');
     t.same(readLauncherFile(directory)?.nodes, rare.NODES);
     const pem = readFileSync(at(`certificate/phone-${rare.PHONE_ADDRESS}.pem`));
     const { cert } = await phoneCertificate(directory, rare.PHONE_ADDRESS, last.cluster.nowMs);

@@ -13,8 +13,8 @@ export {
 export { type CoseKey, parseCoseKey } from './chain/cose.ts';
 export { isPasskeyOrigin, isRelatedOrigin } from './chain/credential.ts';
 export {
+  type DecodedEnvelope,
   encodeEnvelope,
-  type OpenEnvelope,
   type OpenPoolEnvelope,
   type OpenUserEnvelope,
   peekPoolStatement,

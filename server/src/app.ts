@@ -134,10 +134,10 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     isSilent: watch.isSilent,
   });
   const deps = compose(options, { app, cluster, settings, mailboxes, watch, addresses });
-  const greetAnew = () => deps.gateway.greetAnew(cluster.identity.name);
+  const resendHello = () => deps.gateway.greetAnew(cluster.identity.name);
   cluster.onClusterVersion((clusterVersion) => {
     app.log.info({ clusterVersion }, 'the level of the cluster has risen');
-    greetAnew();
+    resendHello();
   });
   cluster.nodes.onPeerChange(({ connected }) => {
     if (connected && connectedPeers(cluster).length === 1) deps.gateway.checkSockets();
@@ -153,10 +153,10 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   });
   const closers: Closer[] = [
     () => cluster.stop(),
-    deps.clock.start(greetAnew),
+    deps.clock.start(resendHello),
     addresses.start(cluster, network.addressesOf),
     // Devices ask for the push keys only once per connection, so they are greeted again when the keys change.
-    deps.pushSecret.start(greetAnew),
+    deps.pushSecret.start(resendHello),
     new CutOffWatch(cluster, () => {
       deps.gateway.sendToReverseProxy();
       deps.apps.sendToReverseProxy();

@@ -7,7 +7,7 @@ import { renameSync } from '@rockpool/system/files';
 
 const FILE_BYTES_MAX = 10_000_000;
 /** This suffix is added to the name of the previous log file. */
-export const FORMER = '.old';
+export const PREVIOUS_LOG_SUFFIX = '.old';
 
 export class BoundedLog extends Writable {
   readonly #path: string;
@@ -38,7 +38,7 @@ export class BoundedLog extends Writable {
   #rotate(): void {
     this.#bytes = 0;
     try {
-      if (existsSync(this.#path)) renameSync(this.#path, `${this.#path}${FORMER}`);
+      if (existsSync(this.#path)) renameSync(this.#path, `${this.#path}${PREVIOUS_LOG_SUFFIX}`);
       const next = openSync(this.#path, 'a', 0o600);
       closeSync(this.#file);
       this.#file = next;

@@ -3,7 +3,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { json } from 'node:stream/consumers';
 import t from 'tap';
-import { Alerts, LASTING_ROUNDS } from '../src/admin/alerts.ts';
+import { Alerts, ROUNDS_UNTIL_DUE } from '../src/admin/alerts.ts';
 import { postAlert } from '../src/alerts/webhook.ts';
 import { nameProblems } from '../src/cli/dotenv-names.ts';
 import { readConfig } from '../src/config.ts';
@@ -40,7 +40,7 @@ function threeNodes() {
   };
   NAMES.forEach(start);
   /** Returns what is sent while these problems last. */
-  const during = async (words: readonly string[], rounds = 3 * LASTING_ROUNDS) => {
+  const during = async (words: readonly string[], rounds = 3 * ROUNDS_UNTIL_DUE) => {
     problems = words;
     for (let round = 0; round < rounds; round++)
       await Promise.all([...running.values()].map((node) => node.round()));
@@ -51,7 +51,7 @@ function threeNodes() {
 
 t.test('[ADM-6] a problem that lasts is sent once, and so is its end', async (t) => {
   const { during } = threeNodes();
-  t.same([...(await during(['a blip'], LASTING_ROUNDS - 1)), ...(await during([]))], []);
+  t.same([...(await during(['a blip'], ROUNDS_UNTIL_DUE - 1)), ...(await during([]))], []);
   t.same(await during(['90 MB are free']), ['Problem: 90 MB are free. Act.']);
   t.same([...(await during([], 1)), ...(await during(['80 MB are free']))], []);
   t.same(await during([]), ['Resolved: 90 MB are free.']);
@@ -77,7 +77,7 @@ t.test(
 
 t.test('[ADM-6] a problem is resolved whose sender has died just after sending it', async (t) => {
   const { during, running } = threeNodes();
-  t.same(await during(['no backup'], LASTING_ROUNDS), ['Problem: no backup. Act.']);
+  t.same(await during(['no backup'], ROUNDS_UNTIL_DUE), ['Problem: no backup. Act.']);
   running.delete('1');
   t.same(await during([]), ['Resolved: no backup.']);
 });
@@ -94,7 +94,7 @@ t.test('[ADM-6] a node that was cut off does not send what it saw meanwhile', as
   const { during, undelivering, running } = threeNodes();
   for (const name of ['2', '3']) running.delete(name);
   undelivering.add('1');
-  await during(['the others are away'], LASTING_ROUNDS + 2);
+  await during(['the others are away'], ROUNDS_UNTIL_DUE + 2);
   undelivering.clear();
   t.same([...(await during(['the others are away'], 1)), ...(await during([]))], []);
 });

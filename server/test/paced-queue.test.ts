@@ -1,14 +1,14 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import t from 'tap';
-import { PART_MS, PacedQueue } from '../src/limits/paced-queue.ts';
+import { PacedQueue, TIME_SLICE_MS } from '../src/limits/paced-queue.ts';
 
 t.test('a part of the work is short, and longer after a long turn', async (t) => {
   let nowMs = 0;
   let workMs = 0;
   function* work() {
     while (workMs < 30) {
-      nowMs += PART_MS.min;
-      workMs += PART_MS.min;
+      nowMs += TIME_SLICE_MS.min;
+      workMs += TIME_SLICE_MS.min;
       yield undefined;
     }
   }
@@ -20,7 +20,12 @@ t.test('a part of the work is short, and longer after a long turn', async (t) =>
     await nextTurn();
     partsMs.push(workMs - beforeMs);
   }
-  t.same(partsMs, [PART_MS.min, PART_MS.min, 8 * PART_MS.shareOfRest, PART_MS.max]);
+  t.same(partsMs, [
+    TIME_SLICE_MS.min,
+    TIME_SLICE_MS.min,
+    8 * TIME_SLICE_MS.shareOfRest,
+    TIME_SLICE_MS.max,
+  ]);
 });
 
 t.test('callers that wait continue in their order, one part in each turn', async (t) => {
@@ -31,7 +36,7 @@ t.test('callers that wait continue in their order, one part in each turn', async
     await queue.wait();
     // Work counts even if it comes several promises later.
     for (const _ of [1, 2, 3]) await Promise.resolve();
-    nowMs += PART_MS.min;
+    nowMs += TIME_SLICE_MS.min;
     begun.push(caller);
   };
   for (const caller of [1, 2, 3]) void call(caller);
@@ -46,7 +51,7 @@ t.test('[GW-25] short jobs that come one by one within a turn share its part', a
   let done = 0;
   const queue = new PacedQueue(() => nowMs);
   const next = () => {
-    nowMs += PART_MS.min / 2;
+    nowMs += TIME_SLICE_MS.min / 2;
     done += 1;
     return { done: true, value: undefined } as const;
   };

@@ -3,7 +3,7 @@ import { PassThrough } from 'node:stream';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { turnUntil } from '@rockpool/system/testing';
 import t from 'tap';
-import { PART_MS, PacedQueue } from '../src/limits/paced-queue.ts';
+import { PacedQueue, TIME_SLICE_MS } from '../src/limits/paced-queue.ts';
 import { pacedUpgrades } from '../src/ws/paced-upgrades.ts';
 
 /** Each upgrade takes a whole part. */
@@ -12,7 +12,7 @@ function arriveTogether(count: number) {
   const server = new Server();
   const upgraded: number[] = [];
   pacedUpgrades(server, new PacedQueue(() => nowMs)).on('upgrade', ({ url }) => {
-    nowMs += PART_MS.min;
+    nowMs += TIME_SLICE_MS.min;
     upgraded.push(Number(url));
   });
   const sockets = Array.from({ length: count }, () => new PassThrough());

@@ -8,7 +8,7 @@ import { RATE_LIMITS, RateLimits } from '../src/limits/rate-limits.ts';
 import { DelayedPushes } from '../src/push/delayed-pushes.ts';
 import { Forwarder } from '../src/push/forwarder.ts';
 import { nextStep } from '../src/push/push-secret.ts';
-import { deriveKeyPair, encrypt, open } from '../src/push/seals.ts';
+import { decrypt, deriveKeyPair, encrypt } from '../src/push/seals.ts';
 import { ownSigner } from '../src/push/signers.ts';
 import {
   defaultContact,
@@ -244,14 +244,14 @@ t.test(
     for (const length of [0, 1, 640]) {
       const [plain, info] = [new Uint8Array(randomBytes(length)), randomBytes(90)];
       const encrypted = await encrypt(pair.point, plain, info);
-      const wrong = [open(other, encrypted, info), open(pair, encrypted, info.subarray(1))];
+      const wrong = [decrypt(other, encrypted, info), decrypt(pair, encrypted, info.subarray(1))];
       for (const [at, byte] of encrypted.entries())
         wrong.push(
-          open(pair, encrypted.with(at, byte ^ 2), info),
-          open(pair, encrypted.slice(0, at), info),
+          decrypt(pair, encrypted.with(at, byte ^ 2), info),
+          decrypt(pair, encrypted.slice(0, at), info),
         );
       t.same((await Promise.all(wrong)).filter(Boolean), []);
-      t.strictSame(await open(pair, encrypted, info), plain);
+      t.strictSame(await decrypt(pair, encrypted, info), plain);
     }
   },
 );

@@ -23,7 +23,7 @@ export const MAILBOX_MUTANTS = [
   ]),
   ...mutantsOf('clients/core/src/features/restore/keyrings.ts', THIEVES, [
     ['an opener needs no proof', 'isVouchedFor(crypto, it, chain)', 'true'],
-    ['the halves of a pair need not fit', ' && isWhole(crypto, it)', ''],
+    ['the halves of a pair need not fit', ' && isMatchingPair(crypto, it)', ''],
     ['a damaged ring stays', ' || !this.#merged.has(toHex(name)))', ')'],
   ]),
   ...mutantsOf(source('key-rules'), test('key-rules'), [
@@ -180,7 +180,7 @@ export const MAILBOX_MUTANTS = [
     ['a chain counts as read without a server', "result === 'offline' || ", ''],
     [
       'a chain counts as read after a passing refusal',
-      "typeof result === 'object' && isPassing(result.code)",
+      "typeof result === 'object' && isTransient(result.code)",
       'false',
     ],
   ]),

@@ -8,13 +8,13 @@ import { join } from 'node:path';
 import { connect, createServer } from 'node:tls';
 import { furtherDevice, stopAll, twoInAPool } from '@rockpool/client-core/testing';
 import t, { type Test } from 'tap';
-import { greet, type Self } from '../src/features/nearby/greeting.ts';
+import { handshake, type Self } from '../src/features/nearby/greeting.ts';
 import { chooseReceiver } from '../src/features/nearby/nearby-send.ts';
 import { parseAddress } from '../src/features/nearby/nearby-task.ts';
 import { ownDevice } from '../src/features/nearby/own-receiver.ts';
 import { type Receiving, startReceiver } from '../src/features/nearby/receiver.ts';
 import { type Sending, sendNearby } from '../src/features/nearby/send-nearby.ts';
-import { OPEN_KEY, TLS, Wire } from '../src/features/nearby/wire.ts';
+import { NearbyConnection, OPEN_KEY, TLS } from '../src/features/nearby/wire.ts';
 import { temporaryPath } from '../src/platform/saving/temporary-files.ts';
 import { runCommand } from '../testing/index.ts';
 
@@ -235,7 +235,7 @@ t.test('a name that is not UTF-8 keeps its bytes', async (t) => {
   t.same(readdirSync(t.testdirName, 'buffer'), [Buffer.from('café', 'latin1')]);
 });
 
-async function dial(port: number): Promise<Wire> {
+async function dial(port: number): Promise<NearbyConnection> {
   const pskCallback = () => ({ psk: OPEN_KEY, identity: 'rockpool' });
   const socket = connect({
     ...TLS,
@@ -245,12 +245,12 @@ async function dial(port: number): Promise<Wire> {
     checkServerIdentity: () => undefined,
   });
   await once(socket, 'secureConnect');
-  return new Wire(socket);
+  return new NearbyConnection(socket);
 }
 
-async function offerByHand(port: number): Promise<Wire> {
+async function offerByHand(port: number): Promise<NearbyConnection> {
   const wire = await dial(port);
-  await greet(wire, 'sender', { name: 'Eve' });
+  await handshake(wire, 'sender', { name: 'Eve' });
   await wire.send('ask');
   await wire.receive('listening');
   await wire.send('offer', { count: 1, size: 1, first: 'photo.jpg', kind: 'file' });

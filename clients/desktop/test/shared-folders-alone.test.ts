@@ -6,7 +6,7 @@ import { until } from '@rockpool/system/testing';
 import t from 'tap';
 import { restoreFiles } from '../src/features/shared-folders/folder-past.ts';
 import type { FolderRequest } from '../src/features/shared-folders/folder-request.ts';
-import { scanAndTell } from '../src/features/shared-folders/folder-waits.ts';
+import { scanAndPublish } from '../src/features/shared-folders/folder-waits.ts';
 import { FREE_BYTES_MIN } from '../src/features/shared-folders/limits.ts';
 import { type TestDevice, TIMING } from './kit/folder-devices.ts';
 import { binOf, holds, networkFor, pair, taskOf } from './kit/folder-pair.ts';
@@ -20,7 +20,7 @@ async function alone(test: Parameters<typeof pair>[0], binBytes = 2 ** 30) {
   await a.join({ binBytes });
   const after = async (change: () => unknown) => {
     change();
-    await scanAndTell(taskOf(a));
+    await scanAndPublish(taskOf(a));
     await until('a rests', () => a.state === 'alone');
   };
   return { a, after };
@@ -64,7 +64,7 @@ t.test('[FOLD-16] the version from before a conflict comes back', async (t) => {
   network.cut(a, b);
   for (const it of [a, b]) {
     it.write('plan', `by ${it.user[0]}`);
-    await scanAndTell(taskOf(it));
+    await scanAndPublish(taskOf(it));
   }
   network.connect(a, b);
   await network.agree();

@@ -4,7 +4,7 @@ import { VirtualTime } from '@rockpool/client-core/testing';
 import { until } from '@rockpool/system/testing';
 import t from 'tap';
 import { errorsOf, type FolderError } from '../src/features/shared-folders/folder-errors.ts';
-import { scanAndTell } from '../src/features/shared-folders/folder-waits.ts';
+import { scanAndPublish } from '../src/features/shared-folders/folder-waits.ts';
 import { DAY_MS } from '../src/features/shared-folders/limits.ts';
 import { ERROR_LASTS_MS, ErrorNotifier } from '../src/features/tray/error-notifier.ts';
 import { textsIn } from '../src/features/tray/texts.ts';
@@ -34,7 +34,7 @@ t.test('a pause, a full disk and a conflict are troubles, until they end', async
   network.cut(a, b);
   for (const it of [a, b]) {
     it.write('plan', `by ${it.user[0]}`);
-    await scanAndTell(taskOf(it));
+    await scanAndPublish(taskOf(it));
   }
   network.connect(a, b);
   await network.agree();
@@ -48,7 +48,7 @@ t.test('days without another device are a trouble only with changes that it lack
   t.strictSame(kindsOf(a), []);
   a.clockAheadMs = 2 * DAY_MS;
   a.write('plan', 'edited');
-  await scanAndTell(taskOf(a));
+  await scanAndPublish(taskOf(a));
   t.strictSame(kindsOf(a), []);
   a.clockAheadMs = 4 * DAY_MS;
   t.strictSame(kindsOf(a), ['noSecondCopy']);

@@ -6,7 +6,7 @@ import { getHeapStatistics } from 'node:v8';
 import { until } from '@rockpool/system/testing';
 import t from 'tap';
 import { LARGE_FILE_BYTES } from '../src/features/shared-folders/limits.ts';
-import { releaseMemoryAtRest, releaseMemorySoon } from '../src/platform/release-memory.ts';
+import { releaseMemorySoon, releaseMemoryWhenIdle } from '../src/platform/release-memory.ts';
 import type { TestDevice } from './kit/folder-devices.ts';
 import { holds, pair } from './kit/folder-pair.ts';
 
@@ -26,7 +26,7 @@ t.test('garbage is given back to the system once the agent rests', async (t) => 
   const garbage = Array.from({ length: 16 }, () => new Array<number>(2 ** 20).fill(0));
   const before = heapMib();
   garbage.length = 0;
-  releaseMemoryAtRest(20);
+  releaseMemoryWhenIdle(20);
   await t.resolves(until('the heap shrinks', () => heapMib() < before - 100));
 });
 

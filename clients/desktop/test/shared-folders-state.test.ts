@@ -4,7 +4,10 @@ import t from 'tap';
 import { errorsOf } from '../src/features/shared-folders/folder-errors.ts';
 import { standingOf } from '../src/features/shared-folders/folder-facts.ts';
 import { rowsOf } from '../src/features/shared-folders/folder-rows.ts';
-import { folderWarnings, stayingWarning } from '../src/features/shared-folders/folder-warnings.ts';
+import {
+  folderWarnings,
+  unsentAtStopWarning,
+} from '../src/features/shared-folders/folder-warnings.ts';
 import { folderLines } from '../src/features/shared-folders/folder-words.ts';
 import { sendLastChanges } from '../src/features/shared-folders/last-changes.ts';
 import { BUNDLES, DAY_MS } from '../src/features/shared-folders/limits.ts';
@@ -54,7 +57,7 @@ t.test('[FOLD-19] a parcel stays in the mailbox until its successor is there', a
 /** The time does not run out, however slow the machine is. Resolves to the warnings. */
 async function sendLast(pool: FolderPool, { folders, client }: Member) {
   const staying = await pool.during(sendLastChanges(folders, Infinity));
-  return staying.map((it) => stayingWarning(client.view, folders, it).message);
+  return staying.map((it) => unsentAtStopWarning(client.view, folders, it).message);
 }
 
 t.test('[FOLD-19] before it stops, a computer sends its last save without the pause', async (t) => {

@@ -11,7 +11,12 @@ import type { OverallFolderState } from '../src/features/shared-folders/folder-r
 import { drawIcon } from '../src/features/tray/draw-icon.ts';
 import { IconProcess } from '../src/features/tray/icon-process.ts';
 import { menuOf } from '../src/features/tray/menu.ts';
-import { GATHER_MS, Notifier, RING_AGAIN_MS, type Wishes } from '../src/features/tray/notifier.ts';
+import {
+  GATHER_MS,
+  type NotificationSettings,
+  Notifier,
+  RING_AGAIN_MS,
+} from '../src/features/tray/notifier.ts';
 import { iconOpener } from '../src/features/tray/open-icon.ts';
 import { syncOf } from '../src/features/tray/sync-state.ts';
 import { textsIn } from '../src/features/tray/texts.ts';
@@ -31,7 +36,7 @@ async function notified(t: Test) {
     show: ({ title, body }) => events.push(`${title === b.pool.name ? 'pool' : title} | ${body}`),
     close: () => events.push('closed'),
   });
-  const wishes: { -readonly [Key in keyof Wishes]: Wishes[Key] } = {
+  const wishes: { -readonly [Key in keyof NotificationSettings]: NotificationSettings[Key] } = {
     notifies: true,
     showsText: true,
     texts: ENGLISH,

@@ -4,7 +4,7 @@ import { stopAll, type TestClient, twoInAPool } from '@rockpool/client-core/test
 import t from 'tap';
 import { BoardConnection } from '../src/features/board/board-connection.ts';
 import { draftOf, Editor } from '../src/features/board/edit/editor.ts';
-import { KeptTyping } from '../src/features/board/edit/kept-typing.ts';
+import { SavedTyping } from '../src/features/board/edit/kept-typing.ts';
 import { BoardModel } from '../src/features/board/model/board-model.ts';
 import { moved } from '../src/features/board/model/geometry.ts';
 import { type Body, patchOf, type Shape } from '../src/features/board/model/shape.ts';
@@ -134,7 +134,7 @@ t.test('a text in the open field outlasts its page, until it is stored', async (
     removeItem: (key: string) => void values.delete(key),
   };
   const page = (poolId = 'pool', model = new BoardModel()) => {
-    const [editor, kept] = [new Editor(model, () => {}), new KeptTyping(storage, 'ada', poolId)];
+    const [editor, kept] = [new Editor(model, () => {}), new SavedTyping(storage, 'ada', poolId)];
     kept.follow(editor);
     kept.restore(editor);
     return Object.assign(editor, { kept });

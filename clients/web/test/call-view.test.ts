@@ -1,6 +1,6 @@
 // Who is shown in a call, and where.
 import t from 'tap';
-import { arrange, type Box, type Shape } from '../src/features/calls/arrange.ts';
+import { type AspectRatio, arrange, type Box } from '../src/features/calls/arrange.ts';
 import { largeOf, nextSpeaker, type Partner, tilesOf } from '../src/features/calls/partners.ts';
 
 const [WIDE, UPRIGHT] = [16 / 9, 9 / 16];
@@ -14,13 +14,13 @@ const overlap = (a: Box, b: Box) =>
   Math.min(a.x + a.width, b.x + b.width) - Math.max(a.x, b.x) > 0.01 &&
   Math.min(a.y + a.height, b.y + b.height) - Math.max(a.y, b.y) > 0.01;
 
-function* mixtures(count: number): Generator<Shape[]> {
+function* mixtures(count: number): Generator<AspectRatio[]> {
   if (count === 0) return yield [];
   for (const rest of mixtures(count - 1))
     for (const shape of [WIDE, UPRIGHT, undefined]) yield [shape, ...rest];
 }
 
-function faultsOf(room: typeof PHONE, shapes: readonly Shape[], large?: number): string[] {
+function faultsOf(room: typeof PHONE, shapes: readonly AspectRatio[], large?: number): string[] {
   const boxes = arrange(room, shapes, large);
   const hasCorner = shapes.length === 2 && large !== undefined;
   return shapes.flatMap((shape, at) => {

@@ -2,6 +2,6 @@
 
 export { Voting } from '../src/features/polls/poll-card.tsx';
 export { Silence } from '../src/features/pools/members/member-dialog.tsx';
-export { KeptField } from '../src/features/pools/rules/kept-field.tsx';
+export { RetentionField } from '../src/features/pools/rules/kept-field.tsx';
 export { RuleFields } from '../src/features/pools/rules/pool-rules.tsx';
 export { ServicesContext } from '../src/platform/services.ts';

@@ -9,9 +9,13 @@ import type { AppServices } from '../src/platform/services.ts';
 import type * as Controls from './control-modules.ts';
 import { importFromPage } from './page-modules.ts';
 
-const { KeptField, RuleFields, ServicesContext, Silence, Voting } = await importFromPage<
-  typeof Controls
->('../test/control-modules.ts');
+const {
+  RetentionField: KeptField,
+  RuleFields,
+  ServicesContext,
+  Silence,
+  Voting,
+} = await importFromPage<typeof Controls>('../test/control-modules.ts');
 
 type Draw = (isFirst: boolean) => ReactNode;
 

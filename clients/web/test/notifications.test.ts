@@ -9,7 +9,7 @@ import {
 import { encodeRecordHeader, joinRecord } from '@rockpool/protocol';
 import t from 'tap';
 import { subscribe } from '../src/features/notifications/push-subscription.ts';
-import { takePushed } from '../src/features/notifications/pushed-records.ts';
+import { applyPushedRecords } from '../src/features/notifications/pushed-records.ts';
 import {
   isReminderDue,
   type NotifiedMessage,
@@ -320,9 +320,9 @@ t.test('[PUSH-10] a page deletes the pushes that the engine has judged', async (
       if (received.push(records.length) === 1) state = state && withPush(state, 1, pushOf('new'));
       return { ok: poolId === 'p' || status === 'online' };
     },
-  } as unknown as Parameters<typeof takePushed>[0];
+  } as unknown as Parameters<typeof applyPushedRecords>[0];
   const take = async () => {
-    await takePushed(rockpool, async (change) => {
+    await applyPushedRecords(rockpool, async (change) => {
       state = change(state);
       return state;
     });

@@ -4,7 +4,7 @@ import t from 'tap';
 import { fileMenu, nextStep } from '../src/features/files/next-step.ts';
 import {
   copyWords,
-  noteWords,
+  hintWords,
   pathWords,
   transferWords,
 } from '../src/features/files/transfer-words.ts';
@@ -120,12 +120,12 @@ t.test('the card offers one step, and the menu those that fit beside it', async 
 
 t.test('the question before a download says who has the file', async (t) => {
   const asked = { state: 'waiting', onRequest: true } as const;
-  t.equal(noteWords(file({ ...asked, peopleOnline: 2 })), '2 people online have all of it');
-  t.match(noteWords(file(asked)), /^Nobody who is online has all of it/);
-  t.match(noteWords(file({ ...asked, isOriginalLost: true })), /Attach it again/);
-  t.match(noteWords(file({ ...asked, lacksSpace: true })), /this device is almost full/);
+  t.equal(hintWords(file({ ...asked, peopleOnline: 2 })), '2 people online have all of it');
+  t.match(hintWords(file(asked)), /^Nobody who is online has all of it/);
+  t.match(hintWords(file({ ...asked, isOriginalLost: true })), /Attach it again/);
+  t.match(hintWords(file({ ...asked, lacksSpace: true })), /this device is almost full/);
   t.match(
-    noteWords({ ...file({ withoutSpace: ['Ben'] }), mine: true }),
+    hintWords({ ...file({ withoutSpace: ['Ben'] }), mine: true }),
     /space on a device of Ben/,
   );
 });

@@ -18,7 +18,7 @@ import {
 } from './statements.ts';
 
 /** A well-formed envelope. Its signatures and authority have not been checked. */
-export interface OpenEnvelope<Statement> {
+export interface DecodedEnvelope<Statement> {
   readonly statement: Statement;
   readonly envelope: Envelope;
   /** The statement's seq, or 0 for a genesis. */
@@ -28,12 +28,12 @@ export interface OpenEnvelope<Statement> {
   readonly bytes: number;
 }
 
-export interface OpenUserEnvelope extends OpenEnvelope<UserStatement> {
+export interface OpenUserEnvelope extends DecodedEnvelope<UserStatement> {
   /** The user whose chain the entry belongs to. For a genesis, the reference is derived from the entry itself. */
   readonly user: Ref;
 }
 
-export interface OpenPoolEnvelope extends OpenEnvelope<PoolStatement> {
+export interface OpenPoolEnvelope extends DecodedEnvelope<PoolStatement> {
   readonly pool: Ref;
   readonly author: Author;
 }
@@ -87,7 +87,7 @@ function decodePoolEnvelope(envelopeBytes: Bytes): Result<OpenPoolEnvelope> {
 function decodeEnvelope<S extends { readonly kind: string }>(
   envelopeBytes: Bytes,
   schema: Schema<S>,
-): Result<OpenEnvelope<S>> {
+): Result<DecodedEnvelope<S>> {
   const decoded = decodeCbor(envelopeBytes, envelopeSchema, ENVELOPE_BYTES_MAX);
   if (!decoded.ok) return asChainRefusal(decoded);
   const { link: chainEntry } = decoded.value;

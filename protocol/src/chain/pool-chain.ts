@@ -71,7 +71,7 @@ export function validatePoolChainEntry(
   if (!position.ok) return position;
   const withAuthor = updateAuthorHead(state, opened.value, position.value);
   if (!withAuthor.ok) return withAuthor;
-  const next = changeOf(withAuthor.value, opened.value, statement, author);
+  const next = applyStatement(withAuthor.value, opened.value, statement, author);
   if (!next.ok) return next;
   const inviteKey = statement.kind === 'pool.join' ? next.value.inviteKey : undefined;
   const checks = requiredSignatures(opened.value, author, position.value.timeMs, inviteKey);
@@ -87,7 +87,7 @@ export function validatePoolChainEntry(
 }
 
 /** Applies the statement to `state`, in which the caller has already updated the position and the author's head. */
-function changeOf(
+function applyStatement(
   state: PoolState,
   opened: OpenPoolEnvelope,
   statement: Exclude<PoolStatement, PoolGenesis>,

@@ -29,8 +29,8 @@ export function endMember(
   if (statement.device !== undefined) {
     // The device must already be revoked in its user's chain. Otherwise a thief with one device could end the logs of
     // the same user's other devices.
-    const isShutOut = findDevice(author, statement.device)?.ended !== undefined;
-    if (!isOwn || !isShutOut) {
+    const isRevoked = findDevice(author, statement.device)?.ended !== undefined;
+    if (!isOwn || !isRevoked) {
       return refuse('CHAIN_AUTHORITY', 'only a device that its own user has shut out can be ended');
     }
     return accept(withoutInvitesOf(state, ending));
@@ -44,7 +44,7 @@ export function endMember(
       ? accept(state)
       : refuse('CHAIN_AUTHORITY', 'only owners may end the logs of a former member');
   }
-  const refusal = isOwn ? undefined : refuseOver(ending, ended);
+  const refusal = isOwn ? undefined : refuseUnlessMayOverrule(ending, ended);
   if (refusal !== undefined) return refusal;
   if (state.members.length > 1 && isLastOwner(state, ended)) {
     return refuse('CHAIN_AUTHORITY', 'the last owner cannot leave while others are members');
@@ -66,7 +66,7 @@ export function changeRole(
   if (changed.role === role) return refuse('CHAIN_USED', 'the member has this role already');
   if (role === 'owner')
     return accept(withMember(state, changed, { ...changed, role, ownerSeq: seq }));
-  const refusal = changed === changing ? undefined : refuseOver(changing, changed);
+  const refusal = changed === changing ? undefined : refuseUnlessMayOverrule(changing, changed);
   if (refusal !== undefined) return refusal;
   if (isLastOwner(state, changed)) return refuse('CHAIN_AUTHORITY', 'a pool needs an owner');
   const { ownerSeq: _former, ...member } = changed;
@@ -103,7 +103,7 @@ export function mayOverrule(author: MemberEntry, other: MemberEntry): boolean {
   );
 }
 
-function refuseOver(author: MemberEntry, other: MemberEntry): Refusal | undefined {
+function refuseUnlessMayOverrule(author: MemberEntry, other: MemberEntry): Refusal | undefined {
   return mayOverrule(author, other)
     ? undefined
     : refuse('CHAIN_AUTHORITY', 'only an owner of longer standing may end or lower this member');

@@ -5,7 +5,7 @@ import { type Bytes, equalBytes } from '../encoding/bytes.ts';
 import { accept, type Refusal, type Result, refuse } from '../encoding/result.ts';
 import type { Head, Ref } from '../encoding/schema.ts';
 import { CHAIN_BYTES_MAX, CHAIN_ENTRIES_MAX } from '../limits.ts';
-import type { OpenEnvelope } from './envelope.ts';
+import type { DecodedEnvelope } from './envelope.ts';
 import type { DeviceEntry, UserState } from './state-rows.ts';
 import type { Signature } from './statements.ts';
 
@@ -21,7 +21,7 @@ export interface Position {
 /** Returns the position of a chain that has only its genesis. */
 export function firstPosition(
   ref: Ref,
-  opened: OpenEnvelope<unknown>,
+  opened: DecodedEnvelope<unknown>,
   logTimeMs: number,
 ): Position {
   return { ref, seq: 0, head: opened.hash, timeMs: logTimeMs, chainBytes: opened.bytes };
@@ -30,7 +30,7 @@ export function firstPosition(
 /** Returns the position after one more entry, or a refusal if the entry does not continue the chain. */
 export function nextPosition(
   state: Position,
-  opened: OpenEnvelope<unknown>,
+  opened: DecodedEnvelope<unknown>,
   chainEntry: { readonly ref: Ref; readonly seq: number; readonly prev: Bytes },
   logTimeMs: number,
 ): Result<Position> {

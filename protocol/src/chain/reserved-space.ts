@@ -17,10 +17,10 @@ export function checkReservedSpace({
   state,
   statement,
 }: ValidatedChainEntry<Position, UserStatement | PoolStatement>): Refusal | undefined {
-  const isOpen =
+  const hasUnreservedSpace =
     state.seq <= CHAIN_ENTRIES_MAX - CHAIN_RESERVED_ENTRIES &&
     state.chainBytes <= CHAIN_BYTES_MAX - CHAIN_RESERVED_BYTES;
-  return isOpen || revokesAccess(statement)
+  return hasUnreservedSpace || revokesAccess(statement)
     ? undefined
     : refuse('CHAIN_QUOTA', 'the rest of the chain is reserved for links that take something back');
 }

@@ -32,7 +32,7 @@ export function validateUserChange(
   const possession = newPaperKeySignature(opened, statement);
   if (!possession.ok) return possession;
   const checks = [check, ...possession.value];
-  const devices = shutOut(state, statement, by);
+  const devices = revokeDevices(state, statement, by);
   if (!devices.ok) return devices;
   const credentials = changedPasskeys(state.credentials, statement);
   if (!credentials.ok) return credentials;
@@ -145,7 +145,7 @@ function signedBy(
  * A device that signed itself out can still be revoked by a passkey or the paper key. Otherwise a thief could sign a
  * stolen device out to keep its records valid for ever.
  */
-function shutOut(
+function revokeDevices(
   state: UserState,
   { devices: ids = [], seq }: UserChange,
   by: EndedBy,

@@ -12,7 +12,7 @@ export const UNDECODABLE =
   'is not text in UTF-8, Windows-1252 or UTF-16 with its byte order mark, or it mixes encodings';
 
 /** These patterns detect text that was decoded, wholly or partly, with the wrong encoding. */
-const MISREAD = {
+const WRONG_ENCODING_PATTERNS = {
   /** Zero bytes indicate UTF-16, which Windows PowerShell appends to files, or a file that is not text. */
   zeros: /^[^\n\0]*\0|\0[\t-~]\0/,
   /** ASCII that is read as UTF-16 looks Chinese, and its line end becomes a letter of Gurmukhi. */
@@ -34,20 +34,21 @@ const MISREAD = {
  */
 export function decodeText(bytes: Uint8Array, { isCut = false } = {}): string | undefined {
   const marked = getBOMEncoding(bytes);
-  const unicode = strictly(marked ?? 'utf-8', bytes, isCut);
-  const text = unicode ?? (marked === null ? western(bytes) : undefined);
-  if (text === undefined || MISREAD.zeros.test(text)) return undefined;
-  if (marked?.startsWith('utf-16') && MISREAD.asciiInUtf16.test(text)) return undefined;
+  const unicode = decodeStrictly(marked ?? 'utf-8', bytes, isCut);
+  const text = unicode ?? (marked === null ? decodeWindows1252(bytes) : undefined);
+  if (text === undefined || WRONG_ENCODING_PATTERNS.zeros.test(text)) return undefined;
+  if (marked?.startsWith('utf-16') && WRONG_ENCODING_PATTERNS.asciiInUtf16.test(text))
+    return undefined;
   // Concatenated files have a byte order mark at the start of each part.
   return text.replace(/^\ufeff+/gm, '');
 }
 
 /** Never refuses a file name and loses none of its bytes, so that a receiver can restore the name. */
 export function decodeFileName(bytes: Uint8Array): string {
-  return strictly('utf-8', bytes) ?? new TextDecoder('windows-1252').decode(bytes);
+  return decodeStrictly('utf-8', bytes) ?? new TextDecoder('windows-1252').decode(bytes);
 }
 
-function strictly(encoding: string, bytes: Uint8Array, stream = false): string | undefined {
+function decodeStrictly(encoding: string, bytes: Uint8Array, stream = false): string | undefined {
   try {
     return new TextDecoder(encoding, { fatal: true, ignoreBOM: true }).decode(bytes, { stream });
   } catch (cause) {
@@ -56,10 +57,13 @@ function strictly(encoding: string, bytes: Uint8Array, stream = false): string |
   }
 }
 
-function western(bytes: Uint8Array): string | undefined {
+function decodeWindows1252(bytes: Uint8Array): string | undefined {
   const text: string = new TextDecoder('windows-1252').decode(bytes);
-  if (MISREAD.controls.test(text) || MISREAD.utf8.test(new TextDecoder().decode(bytes)))
+  if (
+    WRONG_ENCODING_PATTERNS.controls.test(text) ||
+    WRONG_ENCODING_PATTERNS.utf8.test(new TextDecoder().decode(bytes))
+  )
     return undefined;
-  const inWords = text.match(MISREAD.accents)?.join('').length ?? 0;
+  const inWords = text.match(WRONG_ENCODING_PATTERNS.accents)?.join('').length ?? 0;
   return 3 * inWords > text.replace(/\p{ASCII}+/gu, '').length ? undefined : text;
 }

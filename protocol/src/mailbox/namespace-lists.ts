@@ -36,7 +36,7 @@ export class NamespaceLists {
     const known = this.#lists.get(device);
     if (known?.ticket.expiry !== ticket.expiry || !equalBytes(known.ticket.pool, ticket.pool))
       return undefined;
-    const [cursors, left] = [new Map<number, Bytes>(moved), new Set(skipped)];
+    const [cursors, skippedIndexes] = [new Map<number, Bytes>(moved), new Set(skipped)];
     return known.boxes.flatMap(([pool, first], place) => {
       const cursor = cursors.get(place) ?? first;
       const namespace = {
@@ -44,7 +44,7 @@ export class NamespaceLists {
         ticket: { ...ticket, pool },
         cursor: cursor.length > 0 ? cursor : undefined,
       };
-      return left.has(place) ? [] : [namespace];
+      return skippedIndexes.has(place) ? [] : [namespace];
     });
   }
 

@@ -59,9 +59,9 @@ const listed = {
 const streamSchema = map({ account, ...named, ...listed });
 export type MailboxStream = SchemaType<typeof streamSchema>;
 
-const partSchema = map({ account, ...named, ...range });
-export type MailboxSlice = SchemaType<typeof partSchema>;
-const parts = array(partSchema, MAILBOX_SLICES_MAX, 1);
+const sliceSchema = map({ account, ...named, ...range });
+export type MailboxSlice = SchemaType<typeof sliceSchema>;
+const parts = array(sliceSchema, MAILBOX_SLICES_MAX, 1);
 
 const itemSchema = map({ ...named, ...range, lifeMs: uint(), data }, { reader: account });
 export type MailboxItem = SchemaType<typeof itemSchema>;

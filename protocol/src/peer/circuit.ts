@@ -72,18 +72,19 @@ export function pieceNonce(count: number): Bytes {
  * These bytes take the place of a block frame's transfer number and offset. No block has such an offset, so the two
  * kinds of frame cannot be confused.
  */
-const MARK = new Uint8Array(8).fill(0xff);
-const HEADER_BYTES = MARK.length + 16;
+const BULK_PIECE_PREFIX = new Uint8Array(8).fill(0xff);
+const HEADER_BYTES = BULK_PIECE_PREFIX.length + 16;
 
 export function encodeBulkPiece(circuit: Bytes, piece: Bytes): Bytes {
-  return concatBytes(MARK, circuit, piece);
+  return concatBytes(BULK_PIECE_PREFIX, circuit, piece);
 }
 
 /** Returns undefined for a block frame. The result shares the memory of `frame`. */
 export function readBulkPiece(frame: Bytes): { circuit: Bytes; piece: Bytes } | undefined {
-  if (frame.length <= HEADER_BYTES || MARK.some((byte, at) => frame[at] !== byte)) return undefined;
+  if (frame.length <= HEADER_BYTES || BULK_PIECE_PREFIX.some((byte, at) => frame[at] !== byte))
+    return undefined;
   return {
-    circuit: frame.subarray(MARK.length, HEADER_BYTES),
+    circuit: frame.subarray(BULK_PIECE_PREFIX.length, HEADER_BYTES),
     piece: frame.subarray(HEADER_BYTES),
   };
 }

@@ -8,7 +8,7 @@ export {
   SEEN_LOGS_MAX,
 } from '../limits.ts';
 export { ALBUM_ID_BYTES, type Preview, previewSchema } from './kinds/previews.ts';
-export { meaningOf } from './meaning-of.ts';
+export { kindPropertiesOf } from './meaning-of.ts';
 export { SECOND_KINDS } from './second-bodies.ts';
 export {
   decodeWhisperContent,
@@ -21,6 +21,6 @@ export {
   WRAPPED_KEYS_MAX,
   type WrappedKeyContent,
   whisperContext,
-  whisperSlot,
+  whisperSlotIndex,
   whisperTag,
 } from './whisper.ts';

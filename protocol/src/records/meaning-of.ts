@@ -16,7 +16,7 @@ const FIRST_KINDS = new Map<string, Declared>(
   } satisfies Record<(typeof RECORD_KINDS)[number], Declared>),
 );
 
-export function meaningOf(header: Pick<AnyHeader, 'kind' | 'flags'>): Declared {
+export function kindPropertiesOf(header: Pick<AnyHeader, 'kind' | 'flags'>): Declared {
   // Only the headers of second logs have flags.
   return (header.flags === undefined ? FIRST_KINDS : SECOND_KINDS).get(header.kind) ?? UNKNOWN;
 }

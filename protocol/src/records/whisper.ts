@@ -62,7 +62,7 @@ export function whisperTag(slots: Bytes): Bytes {
 }
 
 /** `place` is the device's index among all devices that its user's chain has ever listed. */
-export function whisperSlot(side: 'author' | 'recipient', place: number): number {
+export function whisperSlotIndex(side: 'author' | 'recipient', place: number): number {
   return (side === 'author' ? 0 : USER_DEVICES_MAX) + (place % USER_DEVICES_MAX);
 }
 

@@ -9,7 +9,7 @@ const ROUND_MS = 15_000;
  * A problem is reported as begun or resolved only after this many consecutive rounds, which take a minute. A node's
  * restart takes less time, and so causes no alert.
  */
-export const LASTING_ROUNDS = 5;
+export const ROUNDS_UNTIL_DUE = 5;
 /**
  * Discord accepts 2,000 characters, and the first line needs space for a host name. Lines that do not fit are sent in
  * the next round.
@@ -90,11 +90,11 @@ export class Alerts {
       if (alerts.failures === failures ? id < this.#ports.nodeId : alerts.failures < failures)
         isSender = false;
     }
-    this.#openWhatHasEnded(overview.findings);
+    this.#openEndedProblems(overview.findings);
     const changes = changesOf(this.state.open, overview);
-    const due = this.#lasting(changes);
+    const due = this.#dueChanges(changes);
     // The node that sends the alerts may be one round ahead of this node.
-    const isNear = !isSender && this.#rounds.values().some((it) => it >= LASTING_ROUNDS - 1);
+    const isNear = !isSender && this.#rounds.values().some((it) => it >= ROUNDS_UNTIL_DUE - 1);
     this.#nearlySent = changes.flatMap(({ finding, isOver }) => (isNear && !isOver ? finding : []));
     if (isSender && due.length > 0) await this.#send(due, overview.time);
   }
@@ -103,7 +103,7 @@ export class Alerts {
    * Marks ended problems that another node may have sent as open, so that they get a "Resolved" alert. A problem that
    * persists is sent again anyway.
    */
-  #openWhatHasEnded(findings: readonly Finding[]): void {
+  #openEndedProblems(findings: readonly Finding[]): void {
     const unknown = this.#perhapsSent.filter(notIn(this.state.open));
     const ended = unknown.filter(notIn(findings));
     this.#perhapsSent = unknown.filter(notIn(ended));
@@ -123,11 +123,11 @@ export class Alerts {
     } else if (other.sentMs > sentMs) this.state = { ...other, failures };
   }
 
-  #lasting(changes: readonly Change[]): readonly Change[] {
+  #dueChanges(changes: readonly Change[]): readonly Change[] {
     const idOf = ({ finding, isOver }: Change) => `${isOver} ${keyOf(finding)}`;
     const roundsOf = (change: Change) => this.#rounds.get(idOf(change)) ?? 0;
     this.#rounds = new Map(changes.map((change) => [idOf(change), roundsOf(change) + 1]));
-    const isDue = changes.some((change) => roundsOf(change) >= LASTING_ROUNDS);
+    const isDue = changes.some((change) => roundsOf(change) >= ROUNDS_UNTIL_DUE);
     // The services of a failed machine are found dead one after another, so changes that are not yet due are sent in
     // the same alert.
     return isDue ? changes.filter((change) => roundsOf(change) > 1) : [];

@@ -29,7 +29,7 @@ export function dailyName(realm: string, day: number, isEncrypted: boolean): str
 }
 
 /** Adds the time of day to a daily backup's name. Daily backups never replace or delete a file with such a name. */
-export function lastingName(name: string, madeMs: number): string {
+export function permanentName(name: string, madeMs: number): string {
   const time = new Date(madeMs).toISOString().slice(11, 19).replaceAll(':', '');
   return name.replace('.backup', `-${time}.backup`);
 }

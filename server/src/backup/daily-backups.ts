@@ -13,8 +13,8 @@ import {
   dailyBackupsOf,
   dailyName,
   dayOf,
-  lastingName,
   outdated,
+  permanentName,
 } from './backup-names.ts';
 import type { ClusterBackupKey } from './cluster-backup-key.ts';
 import { MIRROR_FAULT_FILE, mirrorFault, STILL_COPYING } from './mirror-names.ts';
@@ -77,7 +77,7 @@ export class DailyBackups {
   #mirror: { readonly fault: string; readonly sinceMs: number } | undefined;
   #timer: NodeJS.Timeout | undefined;
   #running: Promise<void> = Promise.resolve();
-  #lasting: Promise<void> = Promise.resolve();
+  #permanentBackupWrite: Promise<void> = Promise.resolve();
   #isStopped = false;
 
   constructor(options: DailyBackupsOptions) {
@@ -115,7 +115,7 @@ export class DailyBackups {
   async stop(): Promise<void> {
     this.#isStopped = true;
     clearTimeout(this.#timer);
-    await Promise.all([this.#running, this.#lasting]);
+    await Promise.all([this.#running, this.#permanentBackupWrite]);
   }
 
   /**
@@ -133,7 +133,7 @@ export class DailyBackups {
       const isBehind = this.#behindSinceMs !== undefined || this.#writtenFor !== publicKey;
       if (same === undefined || isBehind) {
         if (same !== undefined && same.madeMs < createdMs && this.#written === undefined) {
-          await rename(path, join(directory, lastingName(same.name, same.madeMs)));
+          await rename(path, join(directory, permanentName(same.name, same.madeMs)));
         }
         await this.#write(path, publicKey);
         if (same === undefined) log.info({ path }, 'wrote the backup of today');
@@ -162,8 +162,8 @@ export class DailyBackups {
    * failure is logged and not thrown.
    */
   writeBeforeRise(): Promise<void> {
-    this.#lasting = this.#lasting.then(() => this.#writeBeforeRise());
-    return this.#lasting;
+    this.#permanentBackupWrite = this.#permanentBackupWrite.then(() => this.#writeBeforeRise());
+    return this.#permanentBackupWrite;
   }
 
   async #writeBeforeRise(): Promise<void> {
@@ -176,7 +176,7 @@ export class DailyBackups {
       if (!isWanted()) return;
       const publicKey = key.current;
       const name = dailyName(cluster.identity.realm, dayOf(nowMs()), publicKey !== undefined);
-      const path = join(directory, lastingName(name, nowMs()));
+      const path = join(directory, permanentName(name, nowMs()));
       const bytes = await backup(publicKey !== undefined);
       try {
         if (!isWanted()) return;

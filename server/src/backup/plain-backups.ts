@@ -10,7 +10,7 @@ import { equalBytes } from '@rockpool/protocol';
 import { syncDirectory } from '@rockpool/system/files';
 import { RESTORED_PUSH_KEYS_KEY } from '../directory/keys.ts';
 import { backupFailure, codeOf, exists, writeBackupFile } from './backup-file.ts';
-import { isPlainBackupOf, lastingName } from './backup-names.ts';
+import { isPlainBackupOf, permanentName } from './backup-names.ts';
 
 interface PlainBackupsOptions {
   readonly directory: string;
@@ -59,9 +59,9 @@ export class PlainBackups {
     // Only the newer of two backups of the same day is kept, unless either backup belongs to a former cluster.
     const areBothKept = twinMs !== undefined && Math.min(twinMs, madeMs) < createdMs;
     if (twinMs === undefined || twinMs < madeMs || areBothKept) {
-      const target = join(directory, `${areBothKept ? lastingName(name, madeMs) : name}.age`);
+      const target = join(directory, `${areBothKept ? permanentName(name, madeMs) : name}.age`);
       const options = { publicKey, madeMs, mayReplace: true };
-      await reading(path, (file) => writeBackupFile(target, file, options));
+      await withReadStream(path, (file) => writeBackupFile(target, file, options));
       await syncDirectory(directory);
     }
     await rm(path, { force: true });
@@ -69,9 +69,9 @@ export class PlainBackups {
   }
 
   async #strip(path: string, madeMs: number): Promise<void> {
-    if (!(await reading(path, hasPushKeys))) return;
+    if (!(await withReadStream(path, hasPushKeys))) return;
     const options = { publicKey: undefined, madeMs, mayReplace: true };
-    await reading(path, (file) =>
+    await withReadStream(path, (file) =>
       writeBackupFile(path, copyBackup(file, [RESTORED_PUSH_KEYS_KEY, null]), options),
     );
     this.#options.log.info({ path }, 'removed the keys for pushes from an unencrypted backup');
@@ -79,7 +79,7 @@ export class PlainBackups {
 }
 
 /** Closes the file after `use`, because a reader that stops early does not close its source. */
-async function reading<T>(path: string, use: (file: ReadStream) => Promise<T>): Promise<T> {
+async function withReadStream<T>(path: string, use: (file: ReadStream) => Promise<T>): Promise<T> {
   const handle = await open(path);
   const file = handle.createReadStream();
   try {

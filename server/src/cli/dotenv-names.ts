@@ -14,7 +14,10 @@ const SHARED_PREFIX = /^(MACHINES?|RELAY|STUN)_/i;
 const EDITS_MAX = 2;
 const COMPOSE_NAMES = ['COMPOSE_FILE', 'COMPOSE_PROJECT_NAME'];
 /** The compose file of this version passes on all of these mailbox variables. */
-const OF_MAILBOX: readonly string[] = Object.values({ ...MAILBOX_VARIABLES, ...BUCKET_VARIABLES });
+const MAILBOX_VARIABLE_NAMES: readonly string[] = Object.values({
+  ...MAILBOX_VARIABLES,
+  ...BUCKET_VARIABLES,
+});
 const NEEDED_FILES = new Map([
   ['MACHINE_ADDRESS', 'docker-compose.yml:machines.yml'],
   ['CLUSTER_SECRET', 'docker-compose.yml:machines.yml:further-machine.yml'],
@@ -43,7 +46,7 @@ export function nameProblems(content: string, env: Environment, ownFiles: string
       return `${name} in .env has no effect without the line COMPOSE_FILE=${files}`;
     }
     if (env[name] !== undefined || known.includes(name) || usedByOperator.has(name)) return [];
-    if (OF_MAILBOX.includes(name))
+    if (MAILBOX_VARIABLE_NAMES.includes(name))
       return `${name} in .env needs the compose file of this version: see docs/operating/upgrade.md`;
     const meant = closest(name.toUpperCase(), known);
     const hint = meant === undefined ? '' : `. Did you mean ${meant}?`;

@@ -74,7 +74,11 @@ export const joinCommand = command({
         terminal.error(check.problem);
         return 1;
       }
-      const node = await joinAs(names, { dataDir, peerAddress, admit: checked(admit, check) });
+      const node = await joinAs(names, {
+        dataDir,
+        peerAddress,
+        admit: withClusterCheck(admit, check),
+      });
       await writeFile(join(dataDir, TOKEN_FILE), digestOf(token), { flush: true });
       terminal.out(
         `Node ${node.name} (${node.id}) has joined the cluster. Its data is in ${dataDir}.`,
@@ -99,7 +103,7 @@ type Admit = ReturnType<typeof admitByToken>;
  * Checks the cluster's id after admission. A token does not name its cluster, so a wrong token is noticed only after
  * that cluster has admitted the node.
  */
-function checked(admit: Admit, check: JoinCheck): Admit {
+function withClusterCheck(admit: Admit, check: JoinCheck): Admit {
   return async (node) => {
     const view = await admit(node);
     const problem = check.clusterProblem(view.clusterId);

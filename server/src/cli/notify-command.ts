@@ -51,13 +51,16 @@ export const notifyCommand = command({
     const { contact } = options;
     if (!/^(mailto:[^\s@]+@|https:\/\/)[^\s@]+$/.test(contact))
       throw new UsageError('--contact must be an address such as mailto:you@example.org');
-    const host = valid('--address', parseAddress(options.address));
+    const host = valueOrThrow('--address', parseAddress(options.address));
     const port = readPort(options.port);
     const settings = {
       contact,
-      services: valid('--push-services', parsePushServices(options['push-services'])),
-      trustedProxies: valid('--trusted-proxies', parseProxies(options['trusted-proxies'])),
-      logFormat: valid('ROCKPOOL_LOG_FORMAT', parseLogFormat(env['ROCKPOOL_LOG_FORMAT'] || 'json')),
+      services: valueOrThrow('--push-services', parsePushServices(options['push-services'])),
+      trustedProxies: valueOrThrow('--trusted-proxies', parseProxies(options['trusted-proxies'])),
+      logFormat: valueOrThrow(
+        'ROCKPOOL_LOG_FORMAT',
+        parseLogFormat(env['ROCKPOOL_LOG_FORMAT'] || 'json'),
+      ),
       logLevel: 'warn',
     } as const;
     const keyFile = resolve(options['key-file']);
@@ -84,7 +87,7 @@ export const notifyCommand = command({
   },
 });
 
-function valid<T>(name: string, value: T | Problem): T {
+function valueOrThrow<T>(name: string, value: T | Problem): T {
   if (value instanceof Problem) throw new UsageError(`${name} ${value.words}`);
   return value;
 }

@@ -29,8 +29,8 @@ export function onlyCopyAt(
   { services = [] }: Pick<NodeStatus, 'services'>,
   { name, peerAddress }: Pick<NodeInfo, 'name' | 'peerAddress'>,
 ): OnlyCopy | undefined {
-  const depsOf = (address: string) => parseAddress(address)?.host;
-  const here = services.filter((it) => it.isOnlyCopy && depsOf(it.url) === depsOf(peerAddress));
+  const hostOf = (address: string) => parseAddress(address)?.host;
+  const here = services.filter((it) => it.isOnlyCopy && hostOf(it.url) === hostOf(peerAddress));
   const only = here.find(({ kind }) => kind === 'standby') ?? here[0];
   if (only === undefined) return undefined;
   const standbys = services.filter(({ copiedPercent = 100 }) => copiedPercent < 100);

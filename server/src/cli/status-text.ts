@@ -110,12 +110,12 @@ function nextLine(status: NodeStatus): string {
   const steps = nextSteps(status);
   // Without a quorum, this node cannot know whether other machines have copies.
   const hasQuorum = status.cluster.groups.some(({ leader }) => leader !== undefined);
-  const ailing = (status.services ?? []).filter(({ trouble: error }) => error);
+  const failingServices = (status.services ?? []).filter(({ trouble: error }) => error);
   const step =
     [
       // Health findings come first, because a full disk is often the reason why only one copy exists, and has the more
       // useful remedy.
-      ...(hasQuorum ? ailing.flatMap(healthFindings) : []),
+      ...(hasQuorum ? failingServices.flatMap(healthFindings) : []),
       ...(hasQuorum ? copyFindings(status.services ?? []) : []),
       ...steps,
       ...serviceFindings(status),
@@ -169,7 +169,7 @@ function groupLines(
   const [first] = groups;
   if (first === undefined) return [];
   const name = groupsOf(groups.map(({ group }) => group));
-  const terms = span(groups.map(({ term }) => term));
+  const terms = rangeText(groups.map(({ term }) => term));
   const lines = [
     `${name}  ${roleText(first, cluster)}, term ${terms}, ${membersOf(first, cluster)}`,
     `    ${appliedText(groups)}`,
@@ -205,12 +205,12 @@ function membersOf({ members }: GroupStatus, cluster: ClusterStatus): string {
 
 function appliedText(groups: readonly GroupStatus[]): string {
   const behind = groups.filter(({ appliedIndex, commitIndex }) => appliedIndex < commitIndex);
-  const upTo = span(groups.map(({ appliedIndex }) => appliedIndex));
-  const entries = span(groups.map(({ firstIndex, lastIndex }) => lastIndex - firstIndex + 1));
+  const upTo = rangeText(groups.map(({ appliedIndex }) => appliedIndex));
+  const entries = rangeText(groups.map(({ firstIndex, lastIndex }) => lastIndex - firstIndex + 1));
   const applied =
     behind.length === 0
       ? `applied all entries up to ${upTo}`
-      : `applied ${upTo} of ${span(groups.map(({ commitIndex }) => commitIndex))}`;
+      : `applied ${upTo} of ${rangeText(groups.map(({ commitIndex }) => commitIndex))}`;
   return `${applied}; entries in the log: ${entries}`;
 }
 
@@ -314,7 +314,7 @@ function nodeName(id: string, { self, peers }: ClusterStatus): string {
   return [self, ...peers.map(({ node }) => node)].find((node) => node.id === id)?.name ?? id;
 }
 
-function span(figures: readonly number[]): string {
+function rangeText(figures: readonly number[]): string {
   const [least, most] = [Math.min(...figures), Math.max(...figures)];
   return least === most ? `${least}` : `${least}-${most}`;
 }

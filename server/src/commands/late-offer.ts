@@ -34,7 +34,7 @@ interface Offered {
 
 const NOTHING_NEW = refuse('CHAIN_LATE', 'lost links are no longer collected');
 /** Valid and invalid chain entries get this same refusal, so that the answer tells a stranger nothing about the chain. */
-const LACKING = refuse('CHAIN_UNKNOWN', 'the cluster lacks these links');
+const ENTRIES_UNKNOWN = refuse('CHAIN_UNKNOWN', 'the cluster lacks these links');
 
 /**
  * [GW-28] Succeeds if the cluster lacked some of the offered chain entries and has appended all that it lacked.
@@ -61,11 +61,11 @@ export function lateOffer(
       return refuse('CHAIN_GRACE', 'a branch of the chain has not been chosen yet');
     const lost = await unknownAmong(context, frame, offered);
     for (const [at, first] of lost.entries()) {
-      if (!(await isGenuine(context, frame, first))) return LACKING;
+      if (!(await isGenuine(context, frame, first))) return ENTRIES_UNKNOWN;
       const isAppended = await appendIfRevoking(context, frame, first);
       const needsRestore = !isAppended && !(await canBeCollected(context, frame, lost.slice(at)));
       report({ sinceMs: Math.min(first.link.time, context.nowMs()), needsRestore });
-      if (!isAppended) return LACKING;
+      if (!isAppended) return ENTRIES_UNKNOWN;
     }
     return lost.length === 0 ? NOTHING_NEW : accept(undefined);
   });
@@ -147,13 +147,13 @@ async function validate(
   if (chain === 'user') {
     const state = await view.user(ref);
     // The genesis of an unknown account proves nothing, since anybody can create a genesis.
-    if (state === undefined || head === undefined) return LACKING;
+    if (state === undefined || head === undefined) return ENTRIES_UNKNOWN;
     return validateUserBranch({ ...state, seq, head, timeMs: 0 }, chainEntries, rules);
   }
   const state = await view.pool(ref);
   const base = state && head && { state: { ...state, seq, head, timeMs: 0 }, authors: [] };
   if (base === undefined && (seq >= 0 || !(await checkFounder(context, ref, chainEntries)).ok))
-    return LACKING;
+    return ENTRIES_UNKNOWN;
   const authors = await authorsOfOffer(context, grace, { ...frame, links: chainEntries }, base);
   return authors.ok ? validatePoolBranch(base, chainEntries, authors.value, rules) : authors;
 }

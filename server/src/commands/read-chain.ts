@@ -38,8 +38,8 @@ export function readChain(
   return withCluster(async () => {
     if (fresh === 1) await context.cluster.barrier(ref[0]);
     const sight = await (chain === 'user'
-      ? sightOfUser(context, reader, ref)
-      : lastOfPool(context, reader, ref).then((seq) => ({ ...NO_SIGHT, seq })));
+      ? visibleRangeOfUser(context, reader, ref)
+      : lastOfPool(context, reader, ref).then((seq) => ({ ...NOTHING_VISIBLE, seq })));
     const page = sight.seq < 0 ? undefined : await context.view.page(chain, ref, from);
     if (page === undefined) {
       return refuse('CHAIN_UNKNOWN', 'the chain is unknown or not visible to this user');
@@ -61,14 +61,14 @@ export function readChain(
 }
 
 /** The client may see a chain entry if its seq is at most `seq`, or its log time is at most `timeMs`. */
-interface Sight {
+interface VisibleRange {
   readonly seq: number;
   readonly timeMs: number;
 }
 
 const ALL = Number.POSITIVE_INFINITY;
 const NOTHING = -1;
-const NO_SIGHT: Sight = { seq: NOTHING, timeMs: NOTHING };
+const NOTHING_VISIBLE: VisibleRange = { seq: NOTHING, timeMs: NOTHING };
 /**
  * This tolerance is needed because a user's chain and a pool's chain are in different shards, whose log times come from
  * the clocks of different leaders.
@@ -88,9 +88,13 @@ async function lastOfPool(context: CommandContext, reader: ReadRights, pool: Ref
   return (state && findFormerMember(state, reader.user)?.endedSeq) ?? NOTHING;
 }
 
-async function sightOfUser(context: CommandContext, reader: ReadRights, user: Ref): Promise<Sight> {
+async function visibleRangeOfUser(
+  context: CommandContext,
+  reader: ReadRights,
+  user: Ref,
+): Promise<VisibleRange> {
   const whole = { seq: ALL, timeMs: ALL };
-  if (reader.user === undefined) return NO_SIGHT;
+  if (reader.user === undefined) return NOTHING_VISIBLE;
   if (equalRefs(reader.user, user)) return whole;
   const own = toHex(reader.user[1]);
   const other = toHex(user[1]);
@@ -107,9 +111,9 @@ async function sightOfUser(context: CommandContext, reader: ReadRights, user: Re
   const listed = await context.view.poolsOf(reader.user);
   if (await areBothIn(listed)) return whole;
   const pools = [...reader.pools, ...listed, ...(await context.view.formerPoolsOf(reader.user))];
-  let { seq, timeMs } = NO_SIGHT;
+  let { seq, timeMs } = NOTHING_VISIBLE;
   for (const pool of new Map(pools.map((ref) => [toHex(ref[1]), ref])).values()) {
-    const past = await sightFromPast(context, pool, reader.user, user);
+    const past = await visibleRangeFromFormerPool(context, pool, reader.user, user);
     [seq, timeMs] = [Math.max(seq, past.seq), Math.max(timeMs, past.timeMs)];
   }
   return { seq, timeMs };
@@ -120,21 +124,21 @@ async function sightOfUser(context: CommandContext, reader: ReadRights, user: Re
  * chain as it was when the first of the two left. That is enough to verify what the user wrote in the pool. The rule
  * also covers a user who left before the reader joined, but not a user who joined after the reader left.
  */
-async function sightFromPast(
+async function visibleRangeFromFormerPool(
   { view }: CommandContext,
   ref: Ref,
   reader: Ref,
   other: Ref,
-): Promise<Sight> {
+): Promise<VisibleRange> {
   const pool = await view.pool(ref);
-  if (pool?.former === undefined) return NO_SIGHT;
+  if (pool?.former === undefined) return NOTHING_VISIBLE;
   const last = findMember(pool, reader)
     ? ALL
     : (findFormerMember(pool, reader)?.endedSeq ?? NOTHING);
   const met = [...pool.former, ...pool.members.map((it) => ({ ...it, endedSeq: ALL }))].findLast(
     ({ user, joinedSeq }) => equalRefs(user, other) && joinedSeq < last,
   );
-  if (met === undefined) return NO_SIGHT;
+  if (met === undefined) return NOTHING_VISIBLE;
   const endedSeq = Math.min(last, met.endedSeq);
   if (endedSeq === ALL) return { seq: ALL, timeMs: ALL };
   const [end] = (await view.page('pool', ref, endedSeq))?.links ?? [];

@@ -48,18 +48,22 @@ export async function handleAccountsRequest(
       case 'account-settings':
         return await settingsAnswer(context);
       case 'set-account-settings':
-        return tooEarly(context) ?? (await changeSettings(context, request));
+        return refuseIfClusterVersionBelow(context) ?? (await changeSettings(context, request));
       case 'set-operator':
-        return tooEarly(context, DELETION_CLUSTER_VERSION) ?? (await setOperator(context, request));
+        return (
+          refuseIfClusterVersionBelow(context, DELETION_CLUSTER_VERSION) ??
+          (await setOperator(context, request))
+        );
       case 'delete':
         return (
-          tooEarly(context, DELETION_CLUSTER_VERSION) ?? (await changeAccount(context, request))
+          refuseIfClusterVersionBelow(context, DELETION_CLUSTER_VERSION) ??
+          (await changeAccount(context, request))
         );
       case 'suspend':
       case 'resume':
       case 'promote':
       case 'demote':
-        return tooEarly(context) ?? (await changeAccount(context, request));
+        return refuseIfClusterVersionBelow(context) ?? (await changeAccount(context, request));
     }
   } catch (error) {
     if (!(error instanceof ClusterError)) throw error;
@@ -67,7 +71,7 @@ export async function handleAccountsRequest(
   }
 }
 
-function tooEarly(
+function refuseIfClusterVersionBelow(
   { cluster: { clusterVersion } }: CommandContext,
   needed = ACCOUNTS_CLUSTER_VERSION,
 ): ControlAnswer | undefined {

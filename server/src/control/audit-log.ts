@@ -3,12 +3,12 @@
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { BoundedLog, FORMER } from '../bounded-log.ts';
+import { BoundedLog, PREVIOUS_LOG_SUFFIX } from '../bounded-log.ts';
 import {
   type ControlAnswer,
   type ControlRequest,
   type ControlStream,
-  isAct,
+  isMutatingRequest,
 } from './control-messages.ts';
 import type { ControlHandler } from './control-server.ts';
 
@@ -31,10 +31,14 @@ export interface AuditEntry {
 type Handle = (request: ControlRequest) => Promise<ControlAnswer | ControlStream>;
 
 /** Wraps `handle` so that each request that changes something is logged with its result, before the operator gets the answer. */
-export function auditActs(dataDir: string, node: string, handle: Handle): ControlHandler['handle'] {
+export function withAuditLog(
+  dataDir: string,
+  node: string,
+  handle: Handle,
+): ControlHandler['handle'] {
   const log = new BoundedLog(join(dataDir, FILE), FILE_BYTES_MAX);
   return async (request, by) => {
-    if (!isAct(request)) return handle(request);
+    if (!isMutatingRequest(request)) return handle(request);
     // The fields of these two requests are not logged: a mistaken setting may contain a password, and a few privacy
     // notices would fill the log.
     const isBare = request.op === 'reload' || request.op === 'set-operator';
@@ -59,7 +63,9 @@ export function auditActs(dataDir: string, node: string, handle: Handle): Contro
 /** Returns one node's audit entries, oldest first. Throws if the directory cannot be read. */
 export function readAuditLog(dataDir: string): readonly AuditEntry[] {
   const path = join(dataDir, FILE);
-  return [`${path}${FORMER}`, path].flatMap((file) => linesOf(file).flatMap(readEntry));
+  return [`${path}${PREVIOUS_LOG_SUFFIX}`, path].flatMap((file) =>
+    linesOf(file).flatMap(readEntry),
+  );
 }
 
 function linesOf(path: string): readonly string[] {

@@ -60,7 +60,7 @@ const READS: ReadonlySet<ControlRequest['op']> = new Set([
   'account-settings',
 ]);
 
-export function isAct({ op }: ControlRequest): boolean {
+export function isMutatingRequest({ op }: ControlRequest): boolean {
   return !READS.has(op);
 }
 

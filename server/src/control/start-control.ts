@@ -19,7 +19,7 @@ import { connectionsMax } from '../http/connections-max.ts';
 import type { LiveSettings } from '../live-settings.ts';
 import type { PushSecret } from '../push/push-secret.ts';
 import { handleAccountsRequest } from './accounts-control.ts';
-import { auditActs } from './audit-log.ts';
+import { withAuditLog } from './audit-log.ts';
 import type {
   ControlAnswer,
   ControlRequest,
@@ -107,7 +107,7 @@ export async function startControl(node: ControlledNode): Promise<ControlServer 
   const failed = ({ op }: ControlRequest, error: unknown) => {
     node.log.error({ err: error, request: op }, 'a command of an operator failed');
   };
-  const audited = auditActs(dataDir, cluster.identity.name, handle);
+  const audited = withAuditLog(dataDir, cluster.identity.name, handle);
   const server = await startControlServer(dataDir, { handle: audited, failed });
   return { ...server, act: audited, facts: () => nodeFacts(node) };
 }

@@ -69,7 +69,7 @@ export const deleteAccount: Handler<CommandOf<'deleteAccount'>> = {
   slotOf: ({ user }) => accept(user[0]),
   reads: ({ user: [, id] }) => [userStateKey(id), accountKey(id)],
   apply(rows, { user }, { entryTimeMs, ruleVersion }) {
-    if (ruleVersion < DELETION_CLUSTER_VERSION) return tooEarly(ruleVersion);
+    if (ruleVersion < DELETION_CLUSTER_VERSION) return refuseClusterVersion(ruleVersion);
     const [, id] = user;
     if (isDeletedIn(rows(accountKey(id)))) return done();
     if (rows(userStateKey(id)) === undefined) return refusedAs('CHAIN_UNKNOWN', 'no such user');
@@ -89,8 +89,8 @@ export const setAccountSettings: Handler<CommandOf<'setAccountSettings'>> = {
   slotOf: () => accept(META_SLOT),
   reads: () => [ACCOUNT_SETTINGS_KEY],
   apply(rows, { v: _v, kind: _kind, ...changes }, { ruleVersion }) {
-    if (ruleVersion < ACCOUNTS_CLUSTER_VERSION) return tooEarly(ruleVersion);
-    if ((changes.pools ?? 0) > poolsMaxAt(ruleVersion)) return tooEarly(ruleVersion);
+    if (ruleVersion < ACCOUNTS_CLUSTER_VERSION) return refuseClusterVersion(ruleVersion);
+    if ((changes.pools ?? 0) > poolsMaxAt(ruleVersion)) return refuseClusterVersion(ruleVersion);
     return writeSettings(rows, changes, ruleVersion);
   },
 };
@@ -99,7 +99,7 @@ export const setOperator: Handler<CommandOf<'setOperator'>> = {
   slotOf: () => accept(META_SLOT),
   reads: () => [ACCOUNT_SETTINGS_KEY],
   apply(rows, { contact, notice }, { ruleVersion }) {
-    if (ruleVersion < DELETION_CLUSTER_VERSION) return tooEarly(ruleVersion);
+    if (ruleVersion < DELETION_CLUSTER_VERSION) return refuseClusterVersion(ruleVersion);
     return writeSettings(rows, { contact, notice }, ruleVersion);
   },
 };
@@ -117,7 +117,7 @@ function writeSettings(rows: Rows, changes: Partial<StoredSettings>, ruleVersion
 
 /** Returns the row of an existing account, or else the outcome that refuses the command. */
 function accountIn(rows: Rows, id: Bytes, ruleVersion: number): AccountRow | Outcome {
-  if (ruleVersion < ACCOUNTS_CLUSTER_VERSION) return tooEarly(ruleVersion);
+  if (ruleVersion < ACCOUNTS_CLUSTER_VERSION) return refuseClusterVersion(ruleVersion);
   if (rows(userStateKey(id)) === undefined) return refusedAs('CHAIN_UNKNOWN', 'no such user');
   const row = rows(accountKey(id));
   if (isDeletedIn(row)) return refusedAs('CHAIN_UNKNOWN', 'the account is deleted');
@@ -129,6 +129,6 @@ function writeAccount(id: Bytes, account: AccountRow, events: readonly Bytes[]):
   return { reply: { ok: true }, writes, events };
 }
 
-export function tooEarly(ruleVersion: number): Outcome {
+export function refuseClusterVersion(ruleVersion: number): Outcome {
   return refusedAs('CHAIN_LEVEL', `the cluster has level ${ruleVersion}`);
 }

@@ -9,7 +9,7 @@ import {
   FIRST_ADMIN_LIFE_MS,
   type Ref,
 } from '@rockpool/protocol';
-import { ACCOUNTS_CLUSTER_VERSION, tooEarly } from './apply-account.ts';
+import { ACCOUNTS_CLUSTER_VERSION, refuseClusterVersion } from './apply-account.ts';
 import type { CommandOf } from './commands.ts';
 import { encodeEvent } from './events.ts';
 import { ADMINS_KEY, FIRST_ADMIN_KEY } from './keys.ts';
@@ -42,19 +42,18 @@ export const claimAdmin: Handler<CommandOf<'claimAdmin'>> = {
   reads: () => [FIRST_ADMIN_KEY, ADMINS_KEY],
   apply(rows, { tokenHash, user }, { entryTimeMs, ruleVersion }) {
     const row = rows(FIRST_ADMIN_KEY);
-    const chainEntry = row && firstAdminRow.decode(row);
-    if (chainEntry === undefined || !equalBytes(chainEntry.tokenHash, tokenHash)) {
+    const adminLink = row && firstAdminRow.decode(row);
+    if (adminLink === undefined || !equalBytes(adminLink.tokenHash, tokenHash)) {
       return refusedAs('AUTH_ADMISSION', 'the first-admin link is unknown or was replaced');
     }
-    if (chainEntry.claimed !== undefined) {
-      return equalRefs(chainEntry.claimed, user)
+    if (adminLink.claimed !== undefined) {
+      return equalRefs(adminLink.claimed, user)
         ? done()
         : refusedAs('AUTH_ADMISSION', 'the link was already used');
     }
-    if (entryTimeMs >= chainEntry.expiry)
-      return refusedAs('AUTH_ADMISSION', 'the link has expired');
+    if (entryTimeMs >= adminLink.expiry) return refusedAs('AUTH_ADMISSION', 'the link has expired');
     const users = adminsIn(rows);
-    const { expiry } = chainEntry;
+    const { expiry } = adminLink;
     const used = {
       key: FIRST_ADMIN_KEY,
       value: firstAdminRow.encode({ tokenHash, expiry, claimed: user }),
@@ -76,7 +75,7 @@ export const setAdmin: Handler<CommandOf<'setAdmin'>> = {
   slotOf: () => accept(META_SLOT),
   reads: () => [ADMINS_KEY],
   apply(rows, { user, admin }, { ruleVersion }) {
-    if (ruleVersion < ACCOUNTS_CLUSTER_VERSION) return tooEarly(ruleVersion);
+    if (ruleVersion < ACCOUNTS_CLUSTER_VERSION) return refuseClusterVersion(ruleVersion);
     const others = adminsIn(rows).filter((other) => !equalRefs(other, user));
     const users = admin === 1 ? [...others, user] : others;
     if (users.length > ADMINS_MAX) return refusedAs('CHAIN_QUOTA', 'too many administrators');

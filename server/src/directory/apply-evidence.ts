@@ -17,7 +17,7 @@ import {
   signInput,
   type UserState,
 } from '@rockpool/protocol';
-import { tooEarly } from './apply-account.ts';
+import { refuseClusterVersion } from './apply-account.ts';
 import { branchEvidenceRow, type PoolBranchState, poolBranchRow } from './branch-rows.ts';
 import { closingKeys, refusalIfClosed } from './closed-chain.ts';
 import type { CommandOf } from './commands.ts';
@@ -44,7 +44,7 @@ export const addEvidence: Handler<CommandOf<'addEvidence'>> = {
     ];
   },
   apply(rows, { ref, envelope, evidence }, { ruleVersion, entryTimeMs, verify }) {
-    if (ruleVersion < EVIDENCE_PIECES_CLUSTER_VERSION) return tooEarly(ruleVersion);
+    if (ruleVersion < EVIDENCE_PIECES_CLUSTER_VERSION) return refuseClusterVersion(ruleVersion);
     const opened = peekPoolStatement(envelope);
     if (!opened.ok) return refused(opened);
     const { pool, author: cited, hash } = opened.value;
@@ -53,8 +53,9 @@ export const addEvidence: Handler<CommandOf<'addEvidence'>> = {
     const [id, user] = [ref[1], cited.user[1]];
     const row = rows(poolStateKey(id));
     const current = row && poolStateRow.decode(row);
-    const isLost = current !== undefined && isCollecting(graceIn(rows), entryTimeMs);
-    const closed = current && !isLost ? refusalIfClosed(rows, current, entryTimeMs) : undefined;
+    const isInGracePeriod = current !== undefined && isCollecting(graceIn(rows), entryTimeMs);
+    const closed =
+      current && !isInGracePeriod ? refusalIfClosed(rows, current, entryTimeMs) : undefined;
     if (closed !== undefined) return closed;
     const base = baseOf(rows, opened.value, current);
     if (!base.ok) return refused(base);
@@ -62,7 +63,7 @@ export const addEvidence: Handler<CommandOf<'addEvidence'>> = {
     if (!admitted.ok) return refused(admitted);
     const keptRow = rows(memberEvidenceKey(id, user));
     const kept =
-      (isLost ? authorFromPieces(rows, opened.value) : undefined) ??
+      (isInGracePeriod ? authorFromPieces(rows, opened.value) : undefined) ??
       base.value?.authors.find((known) => equalRefs(known.ref, cited.user)) ??
       (keptRow && userStateRow.decode(keptRow));
     const advanced = advanceTowards(kept, cited, evidence, ruleVersion);
@@ -70,7 +71,7 @@ export const addEvidence: Handler<CommandOf<'addEvidence'>> = {
     const { author, checks } = advanced.value;
     if (!verify([...admitted.value, ...checks]))
       return refusedAs('CHAIN_SIGNATURE', 'a signature is invalid');
-    const write = isLost
+    const write = isInGracePeriod
       ? {
           key: branchEvidenceKey(id, user),
           value: branchEvidenceRow.encode({ link: hash, author }),

@@ -135,10 +135,10 @@ function append(
     return refusedAs('CHAIN_SIGNATURE', 'a signature is invalid', head);
   }
   const { envelope } = chainEntry;
-  return appended(checked.value, { envelope, time: context.entryTimeMs }, author);
+  return appendOutcome(checked.value, { envelope, time: context.entryTimeMs }, author);
 }
 
-function appended(
+function appendOutcome(
   { state, seq, hash }: ValidatedPoolChainEntry,
   { envelope, time }: StoredChainEntry,
   author: UserState,

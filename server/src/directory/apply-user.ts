@@ -87,7 +87,7 @@ export const putUserGenesis: Handler<CommandOf<'putUserGenesis'>> = {
       const pending = { since: context.entryTimeMs, pool: admittedBy.pool };
       writes.push({ key: pendingAccountKey(id), value: pendingAccountRow.encode(pending) });
     }
-    return appended(checked.value, envelope, context, writes);
+    return appendOutcome(checked.value, envelope, context, writes);
   },
 };
 
@@ -120,7 +120,7 @@ export const appendUserChainEntry: Handler<CommandOf<'appendUserLink'>> = {
     const tries = pairingTriesKey(ref[1]);
     // A successful pairing shows that the earlier tries were not guesses, so their count is reset.
     const isPaired = rows(tries) !== undefined && addedByDevice(peeked.value);
-    return appended(checked.value, envelope, context, [
+    return appendOutcome(checked.value, envelope, context, [
       ...(isPaired ? [{ key: tries, value: null }] : []),
       ...paperKeyRows(state, checked.value.state),
     ]);
@@ -201,7 +201,7 @@ function openGenesis(envelope: Bytes): Result<{ readonly id: Bytes; readonly han
     : refuse('CHAIN_MALFORMED', 'the link is not a genesis');
 }
 
-function appended(
+function appendOutcome(
   checked: ValidatedUserChainEntry,
   envelope: Bytes,
   context: HandlerContext,

@@ -48,14 +48,14 @@ export function collect(before: BranchesRow | undefined, offer: Offer): Result<r
     const name = toHex(entry.hash);
     const earlier = known.get(name);
     if (earlier === undefined) {
-      const { envelope } = chainEntries[at] ?? missing();
+      const { envelope } = chainEntries[at] ?? throwInvalidOffer();
       bytes += envelope.length;
       const value = chainEntryRow.encode({ envelope, time: entry.time });
       rows.push({ key: branchChainEntryKey(id, entry.hash), value });
       known.set(name, entry);
     } else if (entry.time < earlier.time) known.set(name, { ...earlier, time: entry.time });
   }
-  const tip = entries.at(-1)?.hash ?? missing();
+  const tip = entries.at(-1)?.hash ?? throwInvalidOffer();
   const former = before?.states ?? [];
   const others = former.filter(({ hash }) => !equalBytes(hash, tip));
   const states = isStateKept ? former : [...others, { hash: tip, bytes: state.length }];
@@ -85,7 +85,7 @@ function statesToKeep(states: readonly KeptState[], chainEntries: readonly Branc
   const kept = states.toReversed().filter(({ hash, bytes }) => {
     const isTip = tips.has(toHex(hash));
     if (isTip) {
-      const signer = toHex(signers.get(toHex(hash)) ?? missing());
+      const signer = toHex(signers.get(toHex(hash)) ?? throwInvalidOffer());
       tipBytes.set(signer, (tipBytes.get(signer) ?? 0) + bytes);
     } else followedBytes += bytes;
     return isTip || followedBytes <= BRANCH_BYTES_MAX;
@@ -121,7 +121,7 @@ function exceededLimit(
   }
   const bySigner = new Map<string, number>();
   for (const { signers } of chainEntries) {
-    const signer = toHex(signers[0] ?? missing());
+    const signer = toHex(signers[0] ?? throwInvalidOffer());
     const count = (bySigner.get(signer) ?? 0) + 1;
     if (count > BRANCH_SIGNER_ENTRIES_MAX) return 'one signer has too many lost links';
     bySigner.set(signer, count);
@@ -129,6 +129,6 @@ function exceededLimit(
   return undefined;
 }
 
-function missing(): never {
+function throwInvalidOffer(): never {
   throw new Error('an offer has no entries, or an entry without a link or signer');
 }

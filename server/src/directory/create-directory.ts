@@ -96,7 +96,7 @@ export function createDirectory(options: DirectoryOptions): StateMachine {
       const decoded = decode(bytes);
       if (!decoded.ok) return [];
       const handler = handlerOf(decoded.value);
-      return misplaced(handler, decoded.value, slot) ? [] : handler.reads(decoded.value);
+      return refuseIfWrongSlot(handler, decoded.value, slot) ? [] : handler.reads(decoded.value);
     },
     apply(rows, bytes, context): Applied {
       const { reply, writes, events } = outcomeOf(decode(bytes), rows, { ...context, verify });
@@ -116,10 +116,14 @@ function outcomeOf(decoded: Result<Command>, rows: Rows, context: HandlerContext
   if (!decoded.ok) return refused(decoded);
   const command = decoded.value;
   const handler = handlerOf(command);
-  return misplaced(handler, command, context.slot) ?? handler.apply(rows, command, context);
+  return refuseIfWrongSlot(handler, command, context.slot) ?? handler.apply(rows, command, context);
 }
 
-function misplaced(handler: Handler<Command>, command: Command, slot: number): Outcome | undefined {
+function refuseIfWrongSlot(
+  handler: Handler<Command>,
+  command: Command,
+  slot: number,
+): Outcome | undefined {
   const expected = handler.slotOf(command);
   const fits = expected === undefined ? slot !== META_SLOT : expected.ok && expected.value === slot;
   if (fits) return undefined;

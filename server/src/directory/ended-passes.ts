@@ -17,7 +17,7 @@ import {
   APP_PASSES_ENDED_MAX,
   CLOCK_SKEW_MAX_MS,
 } from '@rockpool/protocol/limits';
-import { tooEarly } from './apply-account.ts';
+import { refuseClusterVersion } from './apply-account.ts';
 import type { CommandOf } from './commands.ts';
 import { encodeEvent } from './events.ts';
 import { endedPassesKey, userStateKey } from './keys.ts';
@@ -35,7 +35,7 @@ export const endAppPass: Handler<CommandOf<'endAppPass'>> = {
   slotOf: ({ user }) => accept(user[0]),
   reads: ({ user: [, id], device }) => [userStateKey(id), endedPassesKey(id, device)],
   apply(rows, { user, device, pass, expiry }, { entryTimeMs, ruleVersion }) {
-    if (ruleVersion < APPS_CLUSTER_VERSION) return tooEarly(ruleVersion);
+    if (ruleVersion < APPS_CLUSTER_VERSION) return refuseClusterVersion(ruleVersion);
     const state = rows(userStateKey(user[1]));
     const entry = state && findDevice(userStateRow.decode(state), device);
     if (entry === undefined || !isDeviceActive(entry, entryTimeMs))

@@ -19,13 +19,13 @@ const IN_COMPOSE = /^node-\d+\.peers:/;
 export function nextSteps(status: NodeStatus): readonly Step[] {
   const { cluster } = status;
   const steps = [
-    absence(status),
+    absentNodesStep(status),
     lostData(cluster),
     fullDisk(cluster),
     lostChanges(status),
     undecided(status),
     upgrade(cluster),
-    growth(cluster),
+    addNodesStep(cluster),
   ];
   return steps.filter((step) => step !== undefined);
 }
@@ -51,7 +51,7 @@ function pageOf(cluster: ClusterStatus, onOneMachine: string): string {
   return isInCompose ? COMPOSE_LOSS_PAGE : onOneMachine;
 }
 
-function absence({ ready, cluster }: NodeStatus): Step | undefined {
+function absentNodesStep({ ready, cluster }: NodeStatus): Step | undefined {
   const { peers, groups, self } = cluster;
   const away = peers
     .filter((peer) => !peer.connected && !peer.isBehind)
@@ -130,7 +130,7 @@ function upgrade({ level: clusterVersion }: ClusterStatus): Step | undefined {
   return { tone: 'fair', words: 'an upgrade is not finished', remedy };
 }
 
-function growth(cluster: ClusterStatus): Step | undefined {
+function addNodesStep(cluster: ClusterStatus): Step | undefined {
   const nodes = cluster.peers.length + 1;
   const machines = machineCount(cluster);
   const step = (words: string, add: string): Step => {

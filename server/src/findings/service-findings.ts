@@ -24,7 +24,7 @@ const NAMES: Partial<Record<ServiceHealth['kind'], string>> = {
   standby: 'the standby mailbox at ',
 };
 
-const PARTS: Partial<Record<ServiceHealth['kind'], string>> = {
+const SERVICE_NAMES: Partial<Record<ServiceHealth['kind'], string>> = {
   'front-door': 'reverse proxy',
   stun: 'STUN server',
 };
@@ -138,7 +138,7 @@ function faultOf({
   const remedy = 'Start it, or read its log. Without it, some devices cannot connect.';
   if (silent !== undefined) {
     return {
-      words: `the ${PARTS[kind] ?? kind} at ${joinWithAnd(silent)} does not answer`,
+      words: `the ${SERVICE_NAMES[kind] ?? kind} at ${joinWithAnd(silent)} does not answer`,
       remedy: 'The other machines serve meanwhile. If this one stays away, take it out of DNS.',
     };
   }

@@ -21,7 +21,7 @@ export function encodeOrder(restoring: Restoring | undefined): string {
   return restoring === undefined ? '' : JSON.stringify(restoring);
 }
 
-export async function found(dataDir: string, node: InitNode, order: string): Promise<void> {
+export async function foundCluster(dataDir: string, node: InitNode, order: string): Promise<void> {
   const one = { dataDirs: [dataDir], nodes: [node] };
   if (order === '') return void (await initCluster({ ...one, level: CLUSTER_VERSION }));
   const { file, keys, graceMs } = decodeOrder(order);

@@ -13,7 +13,7 @@ import { createApp } from '../http/create-app.ts';
 import { healthRoutes } from '../http/health.ts';
 import { COMPOSE_LOSS_PAGE } from '../phrases.ts';
 import { isInCompose } from '../turn/compose-services.ts';
-import { found } from './founding.ts';
+import { foundCluster } from './founding.ts';
 
 /** The log repeats the reason for waiting at this interval. */
 const REMINDER_MS = 60_000;
@@ -55,7 +55,7 @@ export async function waitForCluster(
       backup: await newestBackup(config.backup.directory),
       signal: stopping.signal,
       report,
-      found,
+      found: foundCluster,
     });
   } finally {
     endSignal();

@@ -53,13 +53,13 @@ export class LostChanges {
   track(chain: Bytes, chainEntry: LostChainEntry): void {
     if (!this.#add(chain, chainEntry)) return;
     const restore = chainEntry.needsRestore ? 1 : 0;
-    this.#tellPeers({ v: 1, type: 'lost', chain, since: chainEntry.sinceMs, restore });
+    this.#notifyPeers({ v: 1, type: 'lost', chain, since: chainEntry.sinceMs, restore });
   }
 
   /** Ignores the chains that were shown so far, until a grace period or a restart. */
   dismiss(): void {
     this.receive({ v: 1, type: 'lostDismissed' });
-    this.#tellPeers({ v: 1, type: 'lostDismissed' });
+    this.#notifyPeers({ v: 1, type: 'lostDismissed' });
   }
 
   receive(message: LostMessage): void {
@@ -95,7 +95,7 @@ export class LostChanges {
     return true;
   }
 
-  #tellPeers(message: LostMessage): void {
+  #notifyPeers(message: LostMessage): void {
     const bytes = encodeNodeMessage(message);
     for (const { id } of connectedPeers(this.#cluster)) this.#cluster.nodes.send(id, bytes);
   }

@@ -192,8 +192,8 @@ export class ServiceWatch {
   #judge(url: string, addresses: readonly string[], answers: readonly boolean[]): Verdict {
     const living = addresses.filter((_, at) => answers[at]);
     if (living.length === 0) {
-      const hasWay = this.#reached.has(url) || addresses.some(this.#network.isLocal);
-      return { state: hasWay ? 'down' : 'unknown' };
+      const hasRoute = this.#reached.has(url) || addresses.some(this.#network.isLocal);
+      return { state: hasRoute ? 'down' : 'unknown' };
     }
     for (const address of living) this.#reached.add(url).add(`${url} ${address}`);
     const silent = addresses.filter((it, at) => !answers[at] && this.#reached.has(`${url} ${it}`));

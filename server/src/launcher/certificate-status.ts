@@ -5,7 +5,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node
 import { join } from 'node:path';
 import type { Finding } from '../findings/finding.ts';
 
-const NOTES = {
+const STATUS_TEXTS = {
   missing: 'this machine has no certificate',
   'not-renewed': 'the certificate of this machine was not renewed',
   'not-stored': 'the certificate of this machine is only in its memory',
@@ -13,7 +13,7 @@ const NOTES = {
 };
 
 export interface CertificateStatus {
-  readonly kind: keyof typeof NOTES;
+  readonly kind: keyof typeof STATUS_TEXTS;
   readonly words: string;
 }
 
@@ -22,7 +22,7 @@ const pathOf = (dataDir: string, kind: string) => join(dataDir, 'certificate', `
 /** Without `note`, all status files are removed, which means that nothing is wrong. */
 export function writeCertificateStatus(dataDir: string, note?: CertificateStatus): void {
   try {
-    for (const kind of Object.keys(NOTES))
+    for (const kind of Object.keys(STATUS_TEXTS))
       if (kind !== note?.kind) rmSync(pathOf(dataDir, kind), { force: true });
     if (note === undefined) return;
     mkdirSync(join(dataDir, 'certificate'), { recursive: true, mode: 0o700 });
@@ -33,7 +33,7 @@ export function writeCertificateStatus(dataDir: string, note?: CertificateStatus
 }
 
 export function certificateFindings(dataDir: string): readonly Finding[] {
-  return Object.entries(NOTES).flatMap(([kind, words]) => {
+  return Object.entries(STATUS_TEXTS).flatMap(([kind, words]) => {
     const path = pathOf(dataDir, kind);
     if (!existsSync(path)) return [];
     const remedy = readFileSync(path, 'utf8').replaceAll('\n', ' ');

@@ -231,7 +231,7 @@ export class Certificate {
     if (order === undefined) return;
     const [, csr] = await acme.crypto.createCsr({ altNames: names }, key);
     const cert = await client.getCertificate(await client.finalizeOrder(order, csr));
-    if (!fits({ key, cert })) throw new Error('what it sent does not fit the key');
+    if (!keyMatchesCertificate({ key, cert })) throw new Error('what it sent does not fit the key');
     this.#unstored = { key, cert };
     await this.#store();
   }
@@ -336,7 +336,7 @@ export class Certificate {
     const read = (name: string) => readFileSync(this.#path(name), 'utf8');
     try {
       const kept = { key: read('key.pem'), cert: read('certificate.pem') };
-      return fits(kept) ? kept : undefined;
+      return keyMatchesCertificate(kept) ? kept : undefined;
     } catch {
       // Damaged files are replaced like missing ones.
       return undefined;
@@ -354,7 +354,7 @@ export class Certificate {
 }
 
 /** Returns true if the key matches the certificate. Throws if the key or the certificate is damaged. */
-function fits(pair: KeyAndCertificate): boolean {
+function keyMatchesCertificate(pair: KeyAndCertificate): boolean {
   // Only createSecureContext parses the whole certificate chain, but it accepts empty strings, so the next line is
   // needed too.
   createSecureContext(pair);

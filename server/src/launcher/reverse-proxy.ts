@@ -122,7 +122,7 @@ class NodeProxy implements ReverseProxy {
   readonly #ready = new Set<string>();
   readonly #sockets = new Set<Socket>();
   #timer: NodeJS.Timeout | undefined;
-  #turn = 0;
+  #roundRobinCounter = 0;
   #probedMs = 0;
 
   constructor(options: ReverseProxyOptions) {
@@ -239,7 +239,7 @@ class NodeProxy implements ReverseProxy {
   }
 
   /** If this machine cannot serve the request, returns a ready node of another machine and rewrites the request for that node. */
-  async #elsewhere(
+  async #rerouteToOtherMachine(
     request: IncomingMessage,
     route: ReverseProxyRoute,
   ): Promise<RemoteNode | undefined> {
@@ -254,7 +254,7 @@ class NodeProxy implements ReverseProxy {
     return node;
   }
 
-  async #passOn(
+  async #forwardToOtherMachine(
     request: IncomingMessage,
     response: ServerResponse,
     { origin, agent }: RemoteNode,
@@ -289,8 +289,8 @@ class NodeProxy implements ReverseProxy {
     const address = machine?.isBehindProxy ? undefined : request.socket.remoteAddress;
     if (!this.#open.admit(address, response)) return answerNotReady(response);
     frameBody(request);
-    const remote = machine?.others && (await this.#elsewhere(request, route));
-    if (remote) return this.#passOn(request, response, remote);
+    const remote = machine?.others && (await this.#rerouteToOtherMachine(request, route));
+    if (remote) return this.#forwardToOtherMachine(request, response, remote);
     if (mailboxPort !== undefined && (route.kind === 'any' || machine) && isMailboxPath(route.path))
       return this.#serveMailbox(request, response, mailboxPort);
     const bodyFault = measureBody(request, bodyBytesMaxOf(request.url ?? '/'));
@@ -351,7 +351,7 @@ class NodeProxy implements ReverseProxy {
     request.url = route.kind === 'node' || route.kind === 'any' ? route.path : '/';
     this.#setClientAddress(request);
     frameBody(request);
-    const remote = await this.#elsewhere(request, route);
+    const remote = await this.#rerouteToOtherMachine(request, route);
     const target = remote?.origin ?? (upstream && { host: '127.0.0.1', port: upstream.port });
     if (target === undefined) {
       socket.end('HTTP/1.1 503 Service Unavailable\r\ncontent-length: 0\r\n\r\n');
@@ -380,8 +380,8 @@ class NodeProxy implements ReverseProxy {
   async #reachable(route: ReverseProxyRoute): Promise<Upstream | undefined> {
     if (route.kind !== 'node' && route.kind !== 'any') return undefined;
     const candidates = this.#candidates(route);
-    this.#turn += 1;
-    const from = this.#turn % Math.max(1, candidates.length);
+    this.#roundRobinCounter += 1;
+    const from = this.#roundRobinCounter % Math.max(1, candidates.length);
     for (const upstream of [...candidates.slice(from), ...candidates.slice(0, from)]) {
       if (await acceptsConnection(upstream.port)) return upstream;
       this.#setReady(upstream.name, false);

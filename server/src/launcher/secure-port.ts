@@ -49,7 +49,7 @@ export function securePort(http: HttpServer, relayPort: number | undefined): Sec
   const server = createServer({ noDelay: true }, (socket) => {
     unlessTurn(socket, relayPort, () => tls.emit('connection', socket));
   });
-  standingIn(server, http);
+  forwardLifecycle(server, http);
   return { server, useCertificate: (certificate) => tls.setSecureContext(certificate) };
 }
 
@@ -68,14 +68,14 @@ export function redirectingPlainHttp(https: Server, origin: string): Server {
       socket.destroySoon();
     });
   });
-  return standingIn(server, https);
+  return forwardLifecycle(server, https);
 }
 
 /**
  * Forwards the `listening` and `close` events to `http`, because Node enforces request timeouts only between these two
  * events.
  */
-function standingIn(server: Server, http: Server): Server {
+function forwardLifecycle(server: Server, http: Server): Server {
   return server.on('listening', () => http.emit('listening')).on('close', () => http.close());
 }
 

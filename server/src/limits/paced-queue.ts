@@ -5,7 +5,7 @@
  * These values bound the length of a time slice. On a busy node the slice grows with the time that the rest of the
  * event-loop turn took, so that the queued work still finishes.
  */
-export const PART_MS = { min: 0.25, max: 4, shareOfRest: 0.25 } as const;
+export const TIME_SLICE_MS = { min: 0.25, max: 4, shareOfRest: 0.25 } as const;
 
 /**
  * Each call of `next` runs one step of a job. A step that resolves a promise yields 'resolved', so that the time of the
@@ -47,7 +47,10 @@ export class PacedQueue {
 
   #beginPart(restMs: number): void {
     this.#hasPart = true;
-    this.#leftMs = Math.min(PART_MS.max, Math.max(PART_MS.min, restMs * PART_MS.shareOfRest));
+    this.#leftMs = Math.min(
+      TIME_SLICE_MS.max,
+      Math.max(TIME_SLICE_MS.min, restMs * TIME_SLICE_MS.shareOfRest),
+    );
     setImmediate(() => {
       this.#hasPart = false;
       if (this.#jobs.length > 0) this.#beginPart(this.#monotonicMs() - this.#workedAtMs);

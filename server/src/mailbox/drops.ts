@@ -6,7 +6,7 @@ import { MAILBOX_KEY_LIFE_MAX_MS } from '@rockpool/protocol/limits';
 import type { Operation } from '@rockpool/storage';
 import type { Slice } from './catalog/catalog.ts';
 import { type ItemRow, type StreamName, streamKey } from './catalog/entries.ts';
-import { type Drop, decodeDrop, dropKey, MARK, WHOLE_NAMESPACE } from './rows.ts';
+import { type Drop, decodeDrop, dropKey, KEY_ONLY_PAYLOAD, WHOLE_NAMESPACE } from './rows.ts';
 
 /**
  * Beyond these counts, a drop is stored without its range, and only stops the handover of older items of its namespace
@@ -44,7 +44,7 @@ export class Drops {
     );
     this.#set(pool, stream, [...before.filter((it) => !included.includes(it)), drop]);
     this.lastOrder = Math.max(this.lastOrder, drop.order);
-    return [...included.map(deletionOf), { key: dropKey(drop), payload: MARK }];
+    return [...included.map(deletionOf), { key: dropKey(drop), payload: KEY_ONLY_PAYLOAD }];
   }
 
   /** Returns the rows to delete. */

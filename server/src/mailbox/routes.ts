@@ -89,7 +89,7 @@ function ticketedRoutes(
       await limits.consume('mailboxAddresses', addressOf(request), POINTS.badTicket);
       throw new Refusal('ticket');
     }
-    await pay(limits, 'mailboxDevices', hex(ticket.device));
+    await consumeOrRefuse(limits, 'mailboxDevices', hex(ticket.device));
     if (name === 'switch' && !ticket.owner) throw new Refusal('forbidden');
     if ((name === 'limit' || name === 'undo') && !ticket.owner) throw new Refusal('forbidden');
     const hold = (more: number) => whenClosed(reply, budget.reserve(hex(ticket.user), more));
@@ -125,11 +125,16 @@ function backupRoutes(app: FastifyInstance, deps: RouteDeps, backups: Backups): 
   };
   route('look', (body, admitted) => {
     const answer = backups.list(admitted.ticket, body);
-    return paidList(deps, admitted, answer, answer.streams.length);
+    return encodeAndChargeListing(deps, admitted, answer, answer.streams.length);
   });
   route('people', async (body, admitted) => {
     const answer = await backups.people(admitted.ticket, body);
-    return paidList(deps, admitted, answer, STREAMS_PER_PERSON * answer.people.length);
+    return encodeAndChargeListing(
+      deps,
+      admitted,
+      answer,
+      STREAMS_PER_PERSON * answer.people.length,
+    );
   });
   route('read', (body, { ticket, hold }) => backups.read(ticket, body, hold));
   route('put', (body, { ticket }) =>
@@ -142,7 +147,7 @@ function backupRoutes(app: FastifyInstance, deps: RouteDeps, backups: Backups): 
 }
 
 /** Encodes an answer, and charges the number of listed streams to the device's rate limit. */
-async function paidList(
+async function encodeAndChargeListing(
   { limits }: RouteDeps,
   { ticket, hold }: AdmittedRequest,
   answer: object,
@@ -167,7 +172,7 @@ export async function mailboxRoutes(app: FastifyInstance, deps: RouteDeps): Prom
 
   acceptOnlyCbor(app);
   app.addHook('onRequest', async (request) => {
-    await pay(limits, 'mailboxAddresses', addressOf(request));
+    await consumeOrRefuse(limits, 'mailboxAddresses', addressOf(request));
     if (request.is404) throw new Refusal('unknown');
   });
   if (deps.passOn) app.addHook('onRequest', deps.passOn);
@@ -192,7 +197,7 @@ export async function mailboxRoutes(app: FastifyInstance, deps: RouteDeps): Prom
   if (backups) backupRoutes(app, deps, backups);
   route('look', async ({ cursor }, { ticket, hold }) => {
     const answer = await keeper.use(false, (store) => store.list(ticket, cursor));
-    return paidList(deps, { ticket, hold }, answer, answer.streams.length);
+    return encodeAndChargeListing(deps, { ticket, hold }, answer, answer.streams.length);
   });
   route('read', (body, { ticket, hold }) =>
     keeper.use(false, (store) => store.read(ticket, body.parts, hold)),
@@ -276,7 +281,11 @@ function decode<Body>(schema: Schema<Body>, { body }: FastifyRequest): Body {
   return read.value;
 }
 
-async function pay(limits: RateLimits, name: RateLimitName, key: string): Promise<void> {
+async function consumeOrRefuse(
+  limits: RateLimits,
+  name: RateLimitName,
+  key: string,
+): Promise<void> {
   const waitMs = await limits.consume(name, key);
   if (waitMs !== undefined) throw new Refusal('tooMany', waitMs);
 }

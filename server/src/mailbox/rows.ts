@@ -13,7 +13,7 @@ export const FORMAT_KEY = Buffer.from('f');
 export const POSITION_KEY = Buffer.from('p');
 
 /** This payload is used for rows whose key contains all the information. */
-export const MARK = Uint8Array.of(1);
+export const KEY_ONLY_PAYLOAD = Uint8Array.of(1);
 /** In a drop of a whole namespace, this value takes the place of the hash of a stream's name. */
 export const WHOLE_NAMESPACE = Buffer.alloc(16).toString('hex');
 

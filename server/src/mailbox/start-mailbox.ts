@@ -11,7 +11,7 @@ import { CLIENT_ADDRESS_HEADER } from '../neighbours/other-machines.ts';
 import { listenMetrics } from '../observability/metrics-listener.ts';
 import type { MailboxHealth } from '../observability/service-health.ts';
 import { Backups } from './backup/backups.ts';
-import { watchEndings } from './backup/ended.ts';
+import { watchEndedPools } from './backup/ended.ts';
 import { Mirror } from './backup/mirror.ts';
 import { healthOf } from './health.ts';
 import { MailboxMetrics } from './metrics.ts';
@@ -28,7 +28,7 @@ import {
   trackServingAlone,
   writeRoleFile,
 } from './standby/role-file.ts';
-import { passOn, peerRoutes } from './standby/routes.ts';
+import { forwardToActive, peerRoutes } from './standby/routes.ts';
 import { StoreKeeper } from './store-keeper.ts';
 import { TicketChecker } from './ticket-checker.ts';
 import { Waits } from './waits.ts';
@@ -94,7 +94,7 @@ export async function startMailbox(options: MailboxOptions): Promise<RunningMail
     addressOf: (request) => addressKey(clientAddressOf(request)),
     isReady: (withCopy) => role === undefined || (withCopy ? role.isSettled : role.hasRole),
     serve: (request) => (role ? role.serve(request) : request()),
-    passOn: role && passOn(role, clientAddressOf),
+    passOn: role && forwardToActive(role, clientAddressOf),
     ...{ keeper, backups, waits, fileBytesMax: Math.min(options.fileBytesMax, shareBytes) },
     tickets,
     health,
@@ -106,7 +106,7 @@ export async function startMailbox(options: MailboxOptions): Promise<RunningMail
   let closeMetrics: (() => Promise<void>) | undefined;
   let closePeerPort: (() => void) | undefined;
   const stopWatching =
-    backups && watchEndings(backups, { nodes, secret: options.secret, log, nowMs });
+    backups && watchEndedPools(backups, { nodes, secret: options.secret, log, nowMs });
   const stopFollowing = tickets.follow();
   const stop = async () => {
     stopFollowing();

@@ -154,14 +154,14 @@ export class Store {
   }
 
   async list(asker: Asker, cursor?: Uint8Array): Promise<MailboxAnswer<'look'>> {
-    const pool = this.#current(asker);
+    const pool = this.#expireAndGetPool(asker);
     const answer = answerOf(this.catalog.list(pool, hex(asker.user), decodeCursor(cursor)));
     await this.#writes.get(pool);
     return answer;
   }
 
   hasChanged(asker: Asker, cursor?: Uint8Array): boolean {
-    const pool = this.#current(asker);
+    const pool = this.#expireAndGetPool(asker);
     if (cursor === undefined) return this.catalog.namespaces.has(pool);
     return !encodeCursor(this.catalog.cursor(pool)).equals(cursor);
   }
@@ -173,7 +173,7 @@ export class Store {
     reserve: (bytes: number) => void = () => {},
   ): Promise<MailboxAnswer<'read'>> {
     for (let tries = 1; ; tries += 1) {
-      const pool = this.#current(asker);
+      const pool = this.#expireAndGetPool(asker);
       const { chosen, bytes, more } = chooseToRead(parts, MAILBOX_STREAMS_MAX, (part) =>
         this.catalog.find(pool, hex(asker.user), sliceOf(part)),
       );
@@ -195,7 +195,7 @@ export class Store {
   async put(asker: Asker, items: readonly MailboxItem[]): Promise<void> {
     const rows = items.map((item) => rowOf(asker, item, newId(), this.#options.nowMs()));
     const plan = () => {
-      const planned = this.catalog.planPut(this.#current(asker), hex(asker.user), rows);
+      const planned = this.catalog.planPut(this.#expireAndGetPool(asker), hex(asker.user), rows);
       if (typeof planned === 'string') throw new Refusal(planned);
       return planned;
     };
@@ -216,7 +216,11 @@ export class Store {
   }
 
   async drop(asker: Asker, parts: readonly MailboxSlice[]): Promise<void> {
-    const [pool, user, named] = [this.#current(asker), hex(asker.user), parts.map(sliceOf)];
+    const [pool, user, named] = [
+      this.#expireAndGetPool(asker),
+      hex(asker.user),
+      parts.map(sliceOf),
+    ];
     if (!asker.owner && named.some(({ account }) => account !== user))
       throw new Refusal('forbidden');
     const [order, nowMs] = [this.#nextOrder(), this.#options.nowMs()];
@@ -227,7 +231,7 @@ export class Store {
   }
 
   async switch(asker: Asker, { on, setting }: MailboxRequest<'switch'>): Promise<void> {
-    const pool = this.#current(asker);
+    const pool = this.#expireAndGetPool(asker);
     const { namespaces } = this.catalog;
     if (!asker.owner) throw new Refusal('forbidden');
     if (!namespaces.has(pool) && namespaces.size >= NAMESPACES_MAX) throw new Refusal('full');
@@ -323,7 +327,7 @@ export class Store {
   }
 
   /** Removes the expired items from the namespace of the asker's pool, and returns the pool id in hex. */
-  #current(asker: Asker): string {
+  #expireAndGetPool(asker: Asker): string {
     if (this.isCopy) throw new Refusal('noActive');
     const pool = hex(asker.pool);
     this.#expire(pool);

@@ -6,9 +6,9 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import type { Socket } from 'node:net';
 import { createProxyServer, proxyUpgrade } from 'httpxy';
 import {
-  ASKED_HEADER,
   CHALLENGE,
   CLIENT_ADDRESS_HEADER,
+  FORWARDED_CHALLENGE_HEADER,
   type MachinesOptions,
   OtherMachines,
   type RemoteNode,
@@ -20,7 +20,7 @@ const UPGRADE_TIMEOUT_MS = 5_000;
  * These headers tell the reverse proxy that no machine has a ready node, so that the proxy uses any running node of its
  * own machine.
  */
-const NOBODY = { 'rockpool-neighbours': 'none', 'content-length': 0 };
+const NO_READY_NODE_HEADERS = { 'rockpool-neighbours': 'none', 'content-length': 0 };
 const REFUSED_UPGRADE =
   'HTTP/1.1 503 Service Unavailable\r\nrockpool-neighbours: none\r\ncontent-length: 0\r\n\r\n';
 
@@ -54,7 +54,8 @@ export async function openNeighbours(
     setClientAddress(request);
     try {
       if (isChallenge) {
-        if (headers[ASKED_HEADER] !== undefined) throw new Error('this machine was asked itself');
+        if (headers[FORWARDED_CHALLENGE_HEADER] !== undefined)
+          throw new Error('this machine was asked itself');
         response.end(await machines.answerToChallenge(url, headers.host));
         return;
       }
@@ -66,7 +67,7 @@ export async function openNeighbours(
     } catch {
       machines.forget();
       if (response.headersSent) response.destroy();
-      else response.writeHead(isChallenge ? 404 : 503, NOBODY).end();
+      else response.writeHead(isChallenge ? 404 : 503, NO_READY_NODE_HEADERS).end();
     }
   };
 

@@ -12,7 +12,7 @@ const REUSE_MS = 5_000;
 const PROBE_TIMEOUT_MS = 1_500;
 const ANSWER_BYTES_MAX = 1_024;
 /** This header marks a request from another machine, which must not be forwarded again. */
-export const ASKED_HEADER = 'rockpool-asked';
+export const FORWARDED_CHALLENGE_HEADER = 'rockpool-asked';
 /**
  * This header carries the address of a client that one machine forwards to another, because the reverse proxies drop
  * X-Forwarded-For.
@@ -87,7 +87,7 @@ export class OtherMachines {
   async answerToChallenge(path: string, askedHost: string | undefined): Promise<string> {
     const { formerHosts = [], plainPort = 80 } = this.#options;
     const host = formerHosts.find((former) => former === askedHost) ?? this.#options.host;
-    const headers = { [ASKED_HEADER]: 'yes' };
+    const headers = { [FORWARDED_CHALLENGE_HEADER]: 'yes' };
     return Promise.any(
       (await this.#addresses(host)).map((address) => {
         const agent = new Agent({ host: address, port: plainPort });

@@ -41,10 +41,10 @@ import { acceptOnlyCbor, readBody, sendCbor, WITH_BODY } from './cbor-routes.ts'
 import { DelayedPushes } from './delayed-pushes.ts';
 import { type Forwarded, Forwarder } from './forwarder.ts';
 import type { PushKeys, PushSecret } from './push-secret.ts';
-import { deriveKeyPair, open } from './seals.ts';
+import { decrypt, deriveKeyPair } from './seals.ts';
 import { type Message, ownSigner, type Signer, serviceSigner } from './signers.ts';
 
-const DECOY = deriveKeyPair(new Uint8Array(32), 'seal');
+const DUMMY_KEY_PAIR = deriveKeyPair(new Uint8Array(32), 'seal');
 
 export interface NotifyRouteOptions {
   readonly config: Config;
@@ -136,12 +136,12 @@ async function refusalOf(
     const state = await view.connectingUser(request.user);
     const entry = state && findDevice(state, request.device);
     // An unknown device costs the same work as a wrong signature.
-    const point = entry?.keys.sign ?? DECOY.point;
+    const point = entry?.keys.sign ?? DUMMY_KEY_PAIR.point;
     const isSigned = verify([{ kind: 'p256', point, message, signature: request.sig }]);
     return entry !== undefined && isSigned && isDeviceActive(entry, nowMs());
   };
   const isRecent = Math.abs(request.time - nowMs()) <= CLOCK_SKEW_MAX_MS;
-  if (!isRecent || !(await holds(commands, request.user, isProven))) return 'AUTH_PROOF';
+  if (!isRecent || !(await checkWithCatchUp(commands, request.user, isProven))) return 'AUTH_PROOF';
   if (await view.isSuspended(request.user)) return 'AUTH_SUSPENDED';
   if ((await limits.consume('notifyDevices', toHex(request.device))) !== undefined)
     return 'LIMIT_RATE';
@@ -152,14 +152,14 @@ async function isMember(commands: CommandContext, pool: Ref, user: Ref): Promise
   // [PUSH-19] A user's own pool has no chain.
   if (equalRefs(pool, user)) return true;
   const isListed = async () => (await commands.view.poolMembers(pool))?.has(toHex(user[1]));
-  return holds(commands, pool, isListed);
+  return checkWithCatchUp(commands, pool, isListed);
 }
 
 /**
  * Runs `check`, and on failure catches up and runs it again, because a device or member may just have been added
  * through another node.
  */
-async function holds(
+async function checkWithCatchUp(
   { view }: CommandContext,
   chain: Ref,
   check: () => Promise<boolean | undefined>,
@@ -177,8 +177,8 @@ async function start(push: Push, request: NotifyRequest, deps: Deps): Promise<bo
   const { keys, forwarder, delayed, counted } = deps;
   const { pool } = request;
   const [openAddress, openRules] = await Promise.all([
-    open(keys.seal, push.address, pushEncryptionInfo('address', pool[1], push.device)),
-    open(keys.seal, push.rules, pushEncryptionInfo('rules', pool[1], push.user[1])),
+    decrypt(keys.seal, push.address, pushEncryptionInfo('address', pool[1], push.device)),
+    decrypt(keys.seal, push.rules, pushEncryptionInfo('rules', pool[1], push.user[1])),
   ]);
   const address = openAddress && decodePushPart(openAddress, pushAddressSchema);
   const rules = openRules && decodePushPart(openRules, pushRulesSchema);
@@ -231,7 +231,7 @@ function sendLater(deps: Deps, message: Message, delivery: Delivery): () => Prom
   const send = async () => {
     const isWanted =
       (await isMember(commands, pool, user)) &&
-      (await holds(commands, user, isKept)) &&
+      (await checkWithCatchUp(commands, user, isKept)) &&
       !(quiet && isQuiet(quiet, zone, commands.nowMs())) &&
       !ignored.some((id) => equalBytes(id, from[1].subarray(0, IGNORED_ID_BYTES)));
     counted(isWanted ? await forwarder.forward(keys.signer, message) : 'unwanted');

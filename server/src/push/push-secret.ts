@@ -12,7 +12,7 @@ import { decodeEvent } from '../directory/events.ts';
 import { PUSH_KEY_KEY, RESTORED_PUSH_KEYS_KEY } from '../directory/keys.ts';
 import { type PushKeyRow, pushKeyRow, restoredPushKeysRow } from '../directory/push-key-row.ts';
 import { bytesOf } from '../node-states.ts';
-import { deriveKeyPair, encrypt, type KeyPair, keyPairOf, open } from './seals.ts';
+import { decrypt, deriveKeyPair, encrypt, type KeyPair, keyPairOf } from './seals.ts';
 
 const INFO = utf8('rockpool/push-secret/v1');
 /** Events start a check at once, so this interval only repeats a check that has failed. */
@@ -39,7 +39,7 @@ export async function nextStep(
   const self = own ?? { id: bytesOf(id), point: key.point };
   const others = before.filter((node) => listed.includes(toHex(node.id)));
   const isCurrent = row !== undefined && known && equalBytes(sha256Bytes(known), row.hash);
-  const secret = isCurrent ? known : own?.sealed && (await open(key, own.sealed, INFO));
+  const secret = isCurrent ? known : own?.sealed && (await decrypt(key, own.sealed, INFO));
   if (
     row !== undefined &&
     secret === undefined &&

@@ -66,7 +66,7 @@ const MODE = concatBytes(Uint8Array.of(0), SCHEDULE.extract(NOTHING, 'psk_id_has
  * and 5.1, without the library, whose WebCrypto calls take nine times as long: a sender waits while the node decrypts
  * two messages for each member.
  */
-export async function open(
+export async function decrypt(
   pair: KeyPair,
   encrypted: Bytes,
   info: Bytes,

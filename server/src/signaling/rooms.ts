@@ -64,7 +64,7 @@ export class Rooms {
     if (cards.size >= ROOM_PEERS_MAX && !cards.has(occupant.id)) return false;
     this.#open(occupant.room).local.set(occupant.id, { occupant, told: new Set() });
     this.#announce(occupant.room);
-    this.#tell(occupant.room);
+    this.#notifyLocalPeers(occupant.room);
     return true;
   }
 
@@ -73,7 +73,7 @@ export class Rooms {
     if (local?.get(occupant.id)?.occupant !== occupant) return;
     local.delete(occupant.id);
     this.#announce(occupant.room);
-    this.#tell(occupant.room);
+    this.#notifyLocalPeers(occupant.room);
   }
 
   /**
@@ -104,14 +104,14 @@ export class Rooms {
       const { remote } = this.#open(key);
       if (cards.size === 0) remote.delete(node);
       else remote.set(node, { cards, missed: 0 });
-      this.#tell(key);
+      this.#notifyLocalPeers(key);
     }
   }
 
   nodeChanged(node: string, isConnected: boolean): void {
     for (const [key, { local, remote }] of this.#rooms) {
       if (isConnected && local.size > 0) this.#announce(key, [node]);
-      if (!isConnected && remote.delete(node)) this.#tell(key);
+      if (!isConnected && remote.delete(node)) this.#notifyLocalPeers(key);
     }
   }
 
@@ -120,7 +120,7 @@ export class Rooms {
       if (local.size > 0) this.#announce(key);
       for (const [node, part] of remote) {
         part.missed += 1;
-        if (part.missed > MISSED_HEARTBEATS_MAX && remote.delete(node)) this.#tell(key);
+        if (part.missed > MISSED_HEARTBEATS_MAX && remote.delete(node)) this.#notifyLocalPeers(key);
       }
     }
   }
@@ -147,7 +147,7 @@ export class Rooms {
   }
 
   /** Tells this node's peers what has changed for them, and forgets an empty room. */
-  #tell(key: string): void {
+  #notifyLocalPeers(key: string): void {
     const cards = this.cardsIn(key);
     for (const [own, entry] of this.#open(key).local) {
       const others = [...cards].filter(([id]) => id !== own);

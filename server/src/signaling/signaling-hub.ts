@@ -118,7 +118,7 @@ export class SignalingHub {
           `pools[${i}] is unknown or not visible to this user`,
         );
         if (slotOf(ref[1]) !== ref[0] && !equalRefs(ref, socket.user)) return unknown;
-        const pool = this.#hold(ref);
+        const pool = this.#retain(ref);
         held.push(pool);
         if (await this.#mayWatch(socket, pool)) watched.push(pool);
         else if (!(await this.#ports.directory.wasMember(ref, socket.user))) return unknown;
@@ -141,7 +141,7 @@ export class SignalingHub {
     const receiver = toHex(frame.to);
     const target = this.#exchange.presence.find(pool.id, receiver);
     if (target === undefined || !pool.hasMember(target.user))
-      return this.#whyAbsent(socket, pool, frame.to);
+      return this.#refusalForAbsentDevice(socket, pool, frame.to);
     const { pool: ref, to, body } = frame;
     const { user, device: from } = socket;
     const signal: SignalMessage = { v: 1, type: 'signal', pool: ref, user, from, to, body };
@@ -268,7 +268,11 @@ export class SignalingHub {
     this.#changes[at] = (this.#changes[at] ?? 0) + 1;
   }
 
-  async #whyAbsent({ user }: HubSocket, pool: WatchedPool, device: Bytes): Promise<Result<void>> {
+  async #refusalForAbsentDevice(
+    { user }: HubSocket,
+    pool: WatchedPool,
+    device: Bytes,
+  ): Promise<Result<void>> {
     const { directory, nowMs } = this.#ports;
     const lookUp = () =>
       equalBytes(user[1], pool.ref[1])
@@ -281,7 +285,7 @@ export class SignalingHub {
   }
 
   // Keeps a pool in the table while its members are being read, so that there is one object for each pool and no change is missed.
-  #hold(ref: Ref): WatchedPool {
+  #retain(ref: Ref): WatchedPool {
     const key = toHex(ref[1]);
     const pool = this.#pools.get(key) ?? new WatchedPool(ref);
     this.#pools.set(key, pool);

@@ -58,7 +58,7 @@ export class Gateway {
   #timer: NodeJS.Timeout | undefined;
   #heartbeatAtMs = 0;
   #draining = false;
-  #isNotingUses = false;
+  #isTrackingUses = false;
 
   constructor(ports: GatewayPorts) {
     this.#ports = ports;
@@ -134,7 +134,7 @@ export class Gateway {
     if (heartbeat) this.#heartbeatAtMs = nowMs;
     for (const session of [...this.#sessions]) {
       const { device } = session.state;
-      if (device === undefined && this.#isTooLate(session, nowMs)) {
+      if (device === undefined && this.#isAuthOverdue(session, nowMs)) {
         session.end('AUTH_REQUIRED');
       } else if (device !== undefined && device.entry.expiry <= nowMs) {
         void this.#endExpired(session);
@@ -189,7 +189,7 @@ export class Gateway {
   }
 
   /** Returns whether the time for authentication is over. A new device that is being paired has a different time limit. */
-  #isTooLate(session: Session, nowMs: number): boolean {
+  #isAuthOverdue(session: Session, nowMs: number): boolean {
     const late = nowMs - session.from.openedAtMs > ANONYMOUS_LIFE_MS;
     return late && !this.#ports.pairings.has(session);
   }
@@ -199,8 +199,8 @@ export class Gateway {
    * failure, the next sweep continues.
    */
   async #trackUses(day: number): Promise<void> {
-    if (this.#isNotingUses || this.#ports.clusterVersion() < ACCOUNTS_CLUSTER_VERSION) return;
-    this.#isNotingUses = true;
+    if (this.#isTrackingUses || this.#ports.clusterVersion() < ACCOUNTS_CLUSTER_VERSION) return;
+    this.#isTrackingUses = true;
     try {
       for (const session of this.#sessions) {
         if (session.state.device === undefined || session.usedDay === day) continue;
@@ -210,7 +210,7 @@ export class Gateway {
     } catch (error) {
       this.#ports.log.debug({ err: error }, 'could not store that an account is in use');
     } finally {
-      this.#isNotingUses = false;
+      this.#isTrackingUses = false;
     }
   }
 

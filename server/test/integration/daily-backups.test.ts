@@ -11,7 +11,7 @@ import { until } from '@rockpool/system/testing';
 import t from 'tap';
 import { backupFailure } from '../../src/backup/backup-file.ts';
 import { makeKey } from '../../src/backup/backup-key.ts';
-import { dailyName, dayOf, lastingName } from '../../src/backup/backup-names.ts';
+import { dailyName, dayOf, permanentName } from '../../src/backup/backup-names.ts';
 import { DailyBackups } from '../../src/backup/daily-backups.ts';
 import { MIRROR_FAULT_FILE, STILL_COPYING } from '../../src/backup/mirror-names.ts';
 import { openBackup } from '../../src/backup/open-backup.ts';
@@ -250,7 +250,7 @@ t.test('older plain backups lose the keys for pushes, and are encrypted with a k
   const withKeys = Buffer.concat(await Array.fromAsync(copy));
   t.ok(withKeys.includes(secret));
   const nameOf = (day: number) => dailyName(identity.realm, day, false);
-  const older = [nameOf(0), lastingName(nameOf(1), 0)];
+  const older = [nameOf(0), permanentName(nameOf(1), 0)];
   const [damaged, foreign] = [nameOf(2), 'rockpool-00000000-1970-01-01.backup'];
   const directory = t.testdir({
     ...Object.fromEntries([...older, foreign].map((name) => [name, withKeys])),

@@ -56,7 +56,7 @@ export function accountDevices(engine: EngineContext): readonly OwnDeviceView[] 
 }
 
 /** [USR-23] Returns the device ids that are revoked although nodes still accept them. */
-export function idsLeftOpen(engine: FeatureContext): readonly string[] {
+export function revokedButAcceptedIds(engine: FeatureContext): readonly string[] {
   const account = engine.account();
   const chain = account && engine.chains.user(account.user);
   if (chain === undefined) return [];

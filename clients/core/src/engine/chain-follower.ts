@@ -13,7 +13,7 @@ import { logOf } from '../base/log.ts';
 import { type FirstPages, readEach } from '../identity/chains/fetch-chain-entries.ts';
 import { restoreChains } from '../identity/chains/restore-chains.ts';
 import { newestState } from '../identity/chains/stored-chain.ts';
-import { isPassing } from '../net/session/next-try.ts';
+import { isTransient } from '../net/session/next-try.ts';
 import type { Ask } from '../net/session/node-request.ts';
 import type { PoolInstance } from '../pool/pool-instance.ts';
 import { addedDeviceNotices } from './device-notices.ts';
@@ -116,7 +116,7 @@ export class ChainFollower {
     let refused: Tried;
     const ask: Ask = async (request) => {
       const answer = await session.request(request);
-      if (answer !== 'offline' && !answer.ok && isPassing(answer.code)) refused = answer;
+      if (answer !== 'offline' && !answer.ok && isTransient(answer.code)) refused = answer;
       return answer;
     };
     for (const ref of chains.poolRefs()) {
@@ -136,7 +136,7 @@ export class ChainFollower {
 
   #refreshUser(ref: Ref, pages?: FirstPages): Promise<void> {
     return this.#retries.run(`user/${toHex(ref[1])}`, () =>
-      this.#engine.chains.refreshUser(ref, undefined, take(pages, ref)),
+      this.#engine.chains.refreshUser(ref, undefined, takePage(pages, ref)),
     );
   }
 
@@ -283,7 +283,11 @@ export class ChainFollower {
     const account = this.#engine.account();
     if (account === undefined) return undefined;
     this.#chainEntriesAnnounced ??= chains.user(account.user)?.entries.length;
-    const refreshed = await chains.refreshUser(account.user, undefined, take(pages, account.user));
+    const refreshed = await chains.refreshUser(
+      account.user,
+      undefined,
+      takePage(pages, account.user),
+    );
     const chain = chains.user(account.user);
     if (chain === undefined) return refreshed;
     // Other code extends this chain too, so the notices start after the last announced entry, not at the chain's length
@@ -305,7 +309,7 @@ export class ChainFollower {
 
   async #tryPool(ref: Ref, pages?: FirstPages, queue?: SignedIn): Promise<Tried> {
     const { chains } = this.#engine;
-    const refreshed = await chains.refreshPool(ref, undefined, take(pages, ref));
+    const refreshed = await chains.refreshPool(ref, undefined, takePage(pages, ref));
     const isNew = chains.pool(ref) !== undefined && !this.#isKnown(ref);
     if (isNew && !queue?.enqueueOpen(ref)) await this.#engine.openPool(ref);
     if (typeof refreshed !== 'string') this.#notifyRefusal(refreshed);
@@ -320,7 +324,7 @@ export class ChainFollower {
 }
 
 /** A prefetched page is used for one attempt only. The next attempt asks the node. */
-function take(pages: FirstPages | undefined, [, id]: Ref): ServerFrame | undefined {
+function takePage(pages: FirstPages | undefined, [, id]: Ref): ServerFrame | undefined {
   const page = pages?.get(toHex(id));
   pages?.delete(toHex(id));
   return page;

@@ -12,7 +12,7 @@ import {
   accountDevices,
   accountPaperKey,
   accountPasskeys,
-  idsLeftOpen,
+  revokedButAcceptedIds,
 } from './account-devices.ts';
 import type { EngineContext } from './context.ts';
 import type { DevicePlugin } from './feature.ts';
@@ -86,7 +86,7 @@ function meView({ engine, plugins, signInWarning }: ViewInput): Me | undefined {
     ...worded({ cannotConnect, signInWarning }),
     devices,
     ...(expiredDevices.length > 0 ? { expiredDevices } : {}),
-    ...leftOpenView(idsLeftOpen(engine), devices),
+    ...leftOpenView(revokedButAcceptedIds(engine), devices),
     passkeys: accountPasskeys(engine),
     ...accountPaperKey(engine),
     ...(isTemporaryDevice(engine) ? { temporaryUntilMs: account.expiry } : {}),

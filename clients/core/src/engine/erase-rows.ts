@@ -12,7 +12,7 @@ import {
   type WireRecord,
   wireRecordSchema,
 } from '@rockpool/protocol';
-import { meaningOf } from '@rockpool/protocol/conversation';
+import { kindPropertiesOf } from '@rockpool/protocol/conversation';
 import type { StorePort } from '../base/ports.ts';
 import { logKeys, poolPrefixes, positionIn, rowKeys } from '../base/store/row-keys.ts';
 import type { RowWriter } from '../base/store/row-writer.ts';
@@ -26,7 +26,7 @@ interface Deps {
 const PAGE_DIGITS = 3;
 const PAGE_ROWS = 10 ** PAGE_DIGITS;
 const ROW_BYTES_MAX = 64 * 1024;
-const markSchema = map({ v: oneOf(1), keepsWhispers: oneOf(0, 1) });
+const erasingRowSchema = map({ v: oneOf(1), keepsWhispers: oneOf(0, 1) });
 
 /** If some whispers are kept, the second logs are kept too, but their other records lose their bodies. */
 export async function beginErasing(deps: Deps, [, pool]: Ref, whispers: ReadonlySet<string>) {
@@ -54,7 +54,7 @@ function withoutBody(row: Bytes): Bytes | undefined {
   if (!wire.ok || wire.value.body === undefined) return undefined;
   const { record } = wire.value;
   const signed = decodeAnyRecord(record);
-  const isNeeded = signed.ok && meaningOf(signed.value.header).isNeededForWhispers;
+  const isNeeded = signed.ok && kindPropertiesOf(signed.value.header).isNeededForWhispers;
   return isNeeded ? undefined : encodeCbor({ record });
 }
 
@@ -62,7 +62,7 @@ function withoutBody(row: Bytes): Bytes | undefined {
 export async function finishErasing({ platform: { store }, writer }: Deps, [, pool]: Ref) {
   const row = await store.get(rowKeys.erasing(pool));
   if (row === undefined) return;
-  const mark = decodeCbor(row, markSchema, ROW_BYTES_MAX);
+  const mark = decodeCbor(row, erasingRowSchema, ROW_BYTES_MAX);
   const prefixes = poolPrefixes(pool, mark.ok && mark.value.keepsWhispers === 1);
   const logs = (['first', 'second'] as const).map((log) => logKeys(pool, log).records);
   for (const prefix of prefixes) {

@@ -4,7 +4,7 @@ import { CodeNotLoaded } from '../base/load-once.ts';
 import { Log, type LogPort } from '../base/log.ts';
 import type { Platform } from '../base/ports.ts';
 import { failed } from '../base/result.ts';
-import { isStorageFailure, watched } from '../base/store/watched.ts';
+import { isStorageFailure, withFailureLogging } from '../base/store/watched.ts';
 import { textIn } from '../base/text/wording.ts';
 import { say } from './texts.ts';
 
@@ -23,9 +23,9 @@ export function withLog(platform: Platform, write: LogPort['write']): Platform {
   return {
     ...platform,
     log,
-    store: watched(platform.store, new Log(log, 'store')),
-    blobs: watched(platform.blobs, new Log(log, 'blobs')),
-    keys: watched(platform.keys, new Log(log, 'keys')),
+    store: withFailureLogging(platform.store, new Log(log, 'store')),
+    blobs: withFailureLogging(platform.blobs, new Log(log, 'blobs')),
+    keys: withFailureLogging(platform.keys, new Log(log, 'keys')),
   };
 }
 

@@ -9,7 +9,7 @@ import { SerialQueue } from '../base/serial-queue.ts';
 import { changePool, type PoolChange } from '../identity/submit-chain-entry.ts';
 import { isTemporaryDevice } from '../identity/temporary-device.ts';
 import { catchUp, mayLackRecords } from '../mailbox/pool-namespaces.ts';
-import { isPassing } from '../net/session/next-try.ts';
+import { isTransient } from '../net/session/next-try.ts';
 import type { PoolDevice } from '../pool/members/members.ts';
 import type { PoolInstance } from '../pool/pool-instance.ts';
 import { entryOf } from '../records/logs/log-ends.ts';
@@ -63,7 +63,7 @@ export class RemovalFollowUp {
     for (const openPool of [...openPools.values()]) {
       if (openPool.isMember && !openPool.isOwn) refusals.push(...(await this.#followUp(openPool)));
     }
-    if (!refusals.some(({ code }) => isPassing(code))) {
+    if (!refusals.some(({ code }) => isTransient(code))) {
       this.#refusals = 0;
       return;
     }
@@ -92,10 +92,10 @@ export class RemovalFollowUp {
       ...invites.map(
         ({ id }) =>
           () =>
-            withdrawal(engine, openPool, id),
+            inviteWithdrawal(engine, openPool, id),
       ),
       ...[...openPool.review.keptEnds().keys()].map(
-        (subject) => () => correction(openPool, subject),
+        (subject) => () => repeatedRuling(openPool, subject),
       ),
     ];
     const refusals: Refusal[] = [];
@@ -134,8 +134,8 @@ export function isFollowUpDue(engine: EngineContext, openPool: PoolInstance): bo
     ) ||
     members
       .openInvites(engine.session.nowMs())
-      .some(({ id }) => withdrawal(engine, openPool, id)) ||
-    [...review.keptEnds().keys()].some((subject) => correction(openPool, subject))
+      .some(({ id }) => inviteWithdrawal(engine, openPool, id)) ||
+    [...review.keptEnds().keys()].some((subject) => repeatedRuling(openPool, subject))
   );
 }
 
@@ -161,7 +161,7 @@ function endOfLogs(
  * [POOL-11] A device that was revoked while its person was an owner may have made or known any invite from before its
  * revocation.
  */
-function withdrawal(
+function inviteWithdrawal(
   engine: EngineContext,
   openPool: PoolInstance,
   id: string,
@@ -192,7 +192,7 @@ function withdrawal(
 }
 
 /** [POOL-9] The chain repeats rulings where it can, so that the rulings outlast the logs that contain them. */
-function correction(openPool: PoolInstance, subject: string): PoolChange | undefined {
+function repeatedRuling(openPool: PoolInstance, subject: string): PoolChange | undefined {
   const statement = openPool.chainEnds.newest(subject);
   if (statement === undefined) return undefined;
   const { user, device } = statement;

@@ -19,7 +19,7 @@ import { LEFT_POOL_DELAY_MS, LEFT_POOL_RECHECK_MS } from './limits.ts';
  * Returns the time at which the person left the pool by their own signature. Returns undefined if the person is a
  * member or was removed, or if the chain has forked.
  */
-export function leftAtMs({ deps, ref, self, userId, members, isMember }: OpenPool) {
+export function leftPoolAtMs({ deps, ref, self, userId, members, isMember }: OpenPool) {
   const chain = deps.chains.pool(ref);
   if (isMember || chain === undefined || deps.chains.isForked('pool', ref)) return undefined;
   const seq = findFormerMember(members.state, self.user)?.endedSeq;
@@ -28,7 +28,7 @@ export function leftAtMs({ deps, ref, self, userId, members, isMember }: OpenPoo
 }
 
 export function isErasingDue(openPool: PoolInstance): boolean {
-  return leftAtMs(openPool) !== undefined && logKeysOf(openPool).length > 0;
+  return leftPoolAtMs(openPool) !== undefined && logKeysOf(openPool).length > 0;
 }
 
 /** A function that closes the pool at once, runs `whileClosed`, and opens the pool again. */
@@ -71,7 +71,7 @@ export class LeftPools {
       await Promise.all(plugins.map((plugin) => plugin.onLeft?.()));
       await engine.replacing;
       const isStillLeft =
-        engine.openPools.get(openPool.id) === openPool && leftAtMs(openPool) !== undefined;
+        engine.openPools.get(openPool.id) === openPool && leftPoolAtMs(openPool) !== undefined;
       if (isStillLeft && !this.#scope.isClosed) await this.#erase(openPool);
     }
   }

@@ -6,7 +6,7 @@ import { findDevice, type Ref, toHex } from '@rockpool/protocol';
 import { isJustMade } from '../identity/chains/placeholder.ts';
 import { type RestoredChain, showLostChainEntries } from '../identity/chains/restore-chains.ts';
 import { newestState } from '../identity/chains/stored-chain.ts';
-import { isPassing } from '../net/session/next-try.ts';
+import { isTransient } from '../net/session/next-try.ts';
 import type { Ask } from '../net/session/node-request.ts';
 import type { WhyUnknown } from '../net/session/refusals.ts';
 import type { EngineContext } from './context.ts';
@@ -25,7 +25,7 @@ export class LostChainEntries {
    * The map has the chains that differed from the servers' copy and are not yet known to be complete there. Its keys
    * are chain ids in hex.
    */
-  readonly #open = new Map<string, RestoredChain & { readonly isLacking?: boolean }>();
+  readonly #unresolved = new Map<string, RestoredChain & { readonly isLacking?: boolean }>();
   /** `ids` has the ids (in hex) of the chains that were checked since the session received `hello`. */
   #checked = { hello: undefined as unknown, ids: new Set<string>() };
   #running: Promise<unknown> = Promise.resolve();
@@ -48,7 +48,7 @@ export class LostChainEntries {
 
   /** Called when a node reports that the chain has grown. */
   async onChanged([, id]: Ref): Promise<void> {
-    if (this.#open.has(toHex(id)) && this.#checked.ids.delete(toHex(id))) await this.check();
+    if (this.#unresolved.has(toHex(id)) && this.#checked.ids.delete(toHex(id))) await this.check();
   }
 
   async #check(): Promise<Tried> {
@@ -58,25 +58,25 @@ export class LostChainEntries {
     const { ids } = this.#checked;
     for (const chain of chains.differingChains()) {
       const id = toHex(chain.ref[1]);
-      if (!ids.has(id) && !this.#open.has(id)) this.#open.set(id, chain);
+      if (!ids.has(id) && !this.#unresolved.has(id)) this.#unresolved.set(id, chain);
     }
-    const due = [...this.#open].filter(([id]) => !ids.has(id));
+    const due = [...this.#unresolved].filter(([id]) => !ids.has(id));
     // Pool chains are checked twice, because a pool's chain entry may cite an entry of its author's chain that is
     // restored only after the first pass.
     const pools = due.filter(([, { name }]) => name === 'pool');
     const isInGrace = (hello?.grace ?? 0) > session.nowMs();
     for (const [id, chain] of [...due, ...(pools.length < due.length ? pools : [])]) {
-      if (!this.#open.has(id)) continue;
+      if (!this.#unresolved.has(id)) continue;
       const isLacking = !isInGrace && (await this.#isLacking(chain));
       if (typeof isLacking !== 'boolean') return isLacking;
       ids.add(id);
-      if (isLacking || isInGrace) this.#open.set(id, { ...chain, isLacking });
-      else this.#open.delete(id);
+      if (isLacking || isInGrace) this.#unresolved.set(id, { ...chain, isLacking });
+      else this.#unresolved.delete(id);
     }
-    session.setBehind([...this.#open.values()].some(({ isLacking }) => isLacking));
-    if (due.length === 0 || this.#open.size === 0) return undefined;
+    session.setBehind([...this.#unresolved.values()].some(({ isLacking }) => isLacking));
+    if (due.length === 0 || this.#unresolved.size === 0) return undefined;
     const again = async () => {
-      for (const id of this.#open.keys()) ids.delete(id);
+      for (const id of this.#unresolved.keys()) ids.delete(id);
       await this.check();
       return undefined;
     };
@@ -93,7 +93,7 @@ export class LostChainEntries {
       // A node may lag behind the others, unless it is asked for a fresh read.
       const fresh = request.type === 'fetch' ? ({ ...request, fresh: 1 } as const) : request;
       const answer = session.online ? await session.request(fresh) : 'offline';
-      if (answer === 'offline' || (!answer.ok && isPassing(answer.code))) refused = answer;
+      if (answer === 'offline' || (!answer.ok && isTransient(answer.code))) refused = answer;
       return answer;
     };
     const isDenied = await showLostChainEntries({ chains, ask, clock: platform.clock }, chain);

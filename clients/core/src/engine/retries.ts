@@ -5,7 +5,7 @@ import type { ErrorCode } from '@rockpool/protocol';
 import { backoffMs } from '../base/backoff.ts';
 import type { Clock, Random } from '../base/ports.ts';
 import type { Refreshed } from '../identity/chains/chains.ts';
-import { isPassing } from '../net/session/next-try.ts';
+import { isTransient } from '../net/session/next-try.ts';
 import type { Refused } from '../net/session/node-request.ts';
 import {
   LAGGING_NODE_TRIES_MAX,
@@ -77,5 +77,7 @@ export class Retries {
 
 function isWorthRetry(tried: Tried, tries: number): boolean {
   if (typeof tried !== 'object') return tried === 'offline';
-  return LAGGING.includes(tried.code) ? tries + 1 < LAGGING_NODE_TRIES_MAX : isPassing(tried.code);
+  return LAGGING.includes(tried.code)
+    ? tries + 1 < LAGGING_NODE_TRIES_MAX
+    : isTransient(tried.code);
 }

@@ -51,11 +51,11 @@ export class Sleep implements PoolSleep {
   /** For each due pool, the map has the time of the last attempt to open it. A failed attempt is repeated after a pause. */
   readonly #triedMs = new WeakMap<SleepingPool, number>();
   /** The map has the summaries of the pools that are closing because the engine stops. */
-  readonly #last = new Map<Id, Summary>();
+  readonly #closingSummaries = new Map<Id, Summary>();
   #opening = 0;
   #defersUnopened = false;
   /** The flag is true just after the start, while due pools wait so that the first shown pool can load alone. */
-  #isFirstTurn = false;
+  #isFirstPoolLoading = false;
   #cancelDue: (() => void) | undefined;
 
   constructor(deps: SleepDeps) {
@@ -169,9 +169,9 @@ export class Sleep implements PoolSleep {
   onStarted(): void {
     const { firstScreen } = this.#engine.platform;
     if (this.#engine.openPools.has(firstScreen?.poolId ?? '')) {
-      this.#isFirstTurn = true;
+      this.#isFirstPoolLoading = true;
       this.#deps.scope.after(FIRST_POOL_ALONE_MS, () => {
-        this.#isFirstTurn = false;
+        this.#isFirstPoolLoading = false;
         this.checkDue();
       });
     } else this.checkDue();
@@ -199,15 +199,15 @@ export class Sleep implements PoolSleep {
   /** Closes all pools. Closing writes rows, which removes a pool's summary, so the summaries are saved afterwards. */
   async closeAll(): Promise<void> {
     for (const openPool of [...this.#mayClose(), ...this.#shown()].filter((it) => this.#isRead(it)))
-      this.#last.set(openPool.id, { ...summarize(openPool, false), dueMs: 0 });
+      this.#closingSummaries.set(openPool.id, { ...summarize(openPool, false), dueMs: 0 });
     await Promise.all([...this.#engine.openPools.values()].map((openPool) => openPool.close()));
-    for (const [id, summary] of this.#last) this.#rows.save(id, summary);
+    for (const [id, summary] of this.#closingSummaries) this.#rows.save(id, summary);
   }
 
   #onWritten(id: Id, isRecord: boolean): void {
     this.#keep(id, 0);
     if (!isRecord) return;
-    this.#last.delete(id);
+    this.#closingSummaries.delete(id);
     this.outdate(id);
   }
 
@@ -285,7 +285,7 @@ export class Sleep implements PoolSleep {
   /** After a long absence all pools may be due, so they open a few at a time, the most recently active first. */
   #wakeDue(): void {
     const { session, openPools, isStarting } = this.#engine;
-    if (isStarting || this.#isFirstTurn) return;
+    if (isStarting || this.#isFirstPoolLoading) return;
     const nowMs = session.nowMs();
     const waiting = this.#sleeping;
     const newestMs = ({ summary, values }: SleepingPool) =>

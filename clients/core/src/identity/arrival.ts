@@ -51,7 +51,7 @@ function broken(reason: Text): Broken {
   return { kind: 'broken', ...worded({ reason }) };
 }
 
-const NEWER_CHAIN_ENTRY = broken(say('brokenLink.newer'));
+const NEWER_LINK = broken(say('brokenLink.newer'));
 
 function readSecret(fragment: string): ArrivalSecret {
   if (fragment.startsWith(ADMIN)) {
@@ -64,7 +64,7 @@ function readSecret(fragment: string): ArrivalSecret {
   }
   if (fragment.startsWith(DEVICE)) {
     const link = decodePairingLink(fragment.slice(DEVICE.length));
-    if (!link.ok && link.isNewer) return NEWER_CHAIN_ENTRY;
+    if (!link.ok && link.isNewer) return NEWER_LINK;
     return link.ok ? { kind: 'newDevice', link: link.value } : broken(say('brokenLink.newDevice'));
   }
   if (fragment.startsWith(ACCOUNT)) {
@@ -75,7 +75,7 @@ function readSecret(fragment: string): ArrivalSecret {
       : broken(say('brokenLink.account'));
   }
   const invite = decodeInviteLink(fragment);
-  if (!invite.ok && invite.isNewer) return NEWER_CHAIN_ENTRY;
+  if (!invite.ok && invite.isNewer) return NEWER_LINK;
   return invite.ok ? { kind: 'invite', invite: invite.value } : broken(say('brokenLink.invite'));
 }
 

@@ -16,7 +16,7 @@ import type { Account } from './account.ts';
 import type { AccountContext } from './context.ts';
 import { hasOtherKind, renewDevice } from './renew-device.ts';
 import { retireKeys } from './retired-keys.ts';
-import { endKeys, endRetiredKeys } from './sign-out.ts';
+import { revokeKeys, revokeRetiredKeys } from './sign-out.ts';
 import { isTemporaryDevice } from './temporary-device.ts';
 
 export interface ExposedKeysDeps extends AccountContext {
@@ -31,12 +31,12 @@ const ROW_BYTES_MAX = 256;
 export async function replaceExposedKeys(deps: ExposedKeysDeps): Promise<void> {
   const { platform, session, writer } = deps;
   if (!session.online || isTemporaryDevice(deps)) return;
-  await endFormerKeys(deps);
+  await revokeFormerKeys(deps);
   const account = deps.account();
   if (account === undefined) return;
   if (!hasOtherKind(deps) && !(await platform.keys.isExposed?.(account.keys))) return;
   // The keys from before the last renewal are revoked too, because they are no better protected.
-  const retired = await endRetiredKeys(deps);
+  const retired = await revokeRetiredKeys(deps);
   if (retired === 'offline' || !retired.ok) return;
   const renewed = await renewDevice(deps, account);
   if (renewed === 'offline' || !renewed.ok) return;
@@ -45,10 +45,10 @@ export async function replaceExposedKeys(deps: ExposedKeysDeps): Promise<void> {
   await writer.put(rowKeys.formerKeys, encodeCbor({ v: 1, keys, device }));
   await retireKeys(deps, account);
   await deps.replaceDevice(renewed.value);
-  await endFormerKeys(deps);
+  await revokeFormerKeys(deps);
 }
 
-async function endFormerKeys(context: AccountContext): Promise<void> {
+async function revokeFormerKeys(context: AccountContext): Promise<void> {
   const { platform, session, writer } = context;
   const row: Bytes | undefined = await platform.store.get(rowKeys.formerKeys);
   const former = row && decodeCbor(row, formerSchema, ROW_BYTES_MAX);
@@ -58,7 +58,7 @@ async function endFormerKeys(context: AccountContext): Promise<void> {
   // If the ids are equal, the tab was closed before the device switched to the new keys.
   if (equalBytes(device, account.device)) return;
   if ((await session.connection('auth')) === undefined) return;
-  const ended = await endKeys(context, former.value);
+  const ended = await revokeKeys(context, former.value);
   if (ended === 'offline' || !ended.ok) return;
   await platform.keys.remove(keys);
   await writer.put(rowKeys.formerKeys, undefined);

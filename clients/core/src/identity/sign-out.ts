@@ -21,9 +21,9 @@ type Keys = Pick<Account, 'keys' | 'device'>;
 export async function signOut(context: AccountContext): Promise<ActionResult> {
   const account = context.account();
   if (account === undefined) return resultOf(refuse('AUTH_REQUIRED', 'this device has no account'));
-  const retired = await endRetiredKeys(context);
+  const retired = await revokeRetiredKeys(context);
   if (retired === 'offline' || !retired.ok) return orDisconnected(context, resultOf(retired));
-  return orDisconnected(context, resultOf(await endKeys(context, account)));
+  return orDisconnected(context, resultOf(await revokeKeys(context, account)));
 }
 
 /**
@@ -36,16 +36,19 @@ export function orDisconnected({ session }: AccountContext, result: ActionResult
 }
 
 /** Revokes the keys from before the last renewal, which a backup of this device may contain. */
-export async function endRetiredKeys(context: AccountContext): Promise<Submitted> {
+export async function revokeRetiredKeys(context: AccountContext): Promise<Submitted> {
   const retired = await loadRetiredKeys(context.platform.store);
-  return retired === undefined ? { ok: true, value: undefined } : endKeys(context, retired);
+  return retired === undefined ? { ok: true, value: undefined } : revokeKeys(context, retired);
 }
 
 /**
  * Revokes keys with a chain entry that the keys themselves sign. No node or device accepts the keys afterwards. Also
  * succeeds if the keys are already revoked or expired.
  */
-export async function endKeys(context: AccountContext, { keys, device }: Keys): Promise<Submitted> {
+export async function revokeKeys(
+  context: AccountContext,
+  { keys, device }: Keys,
+): Promise<Submitted> {
   const { platform, session } = context;
   const submitted = await submitUserChainEntry(context, async (state) => {
     const entry = findDevice(state, device);

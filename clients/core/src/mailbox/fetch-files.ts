@@ -41,7 +41,7 @@ export class FileFetcher {
     { readonly version: number; readonly ranges: readonly Range[] }
   >();
   /** The set has the blocks that are being downloaded, each as `FILE/BLOCK`. */
-  readonly #coming = new Set<string>();
+  readonly #inFlight = new Set<string>();
   /** Maps an entry id to the valid blocks of a sample that is not complete yet. */
   readonly #sampled = new Map<string, Set<number>>();
   /** The set has the streams in which `hasNewPointer` last saw a pointer, each as `STREAM/VERSION`. */
@@ -141,7 +141,7 @@ export class FileFetcher {
       const blocks = slices.flatMap(({ offer, range: [from, to] }) =>
         Array.from({ length: to - from }, (_, at) => `${offer.file.id}/${from + at}`),
       );
-      for (const block of blocks) this.#coming.add(block);
+      for (const block of blocks) this.#inFlight.add(block);
       try {
         await this.#openPool.deps.platform.transferLimits?.acquire(
           'down',
@@ -150,7 +150,7 @@ export class FileFetcher {
         const answers = await this.#pace.time(() => this.#namespace.read(slices));
         await Promise.all(answers.map((answer) => this.#store(answer)));
       } finally {
-        for (const block of blocks) this.#coming.delete(block);
+        for (const block of blocks) this.#inFlight.delete(block);
       }
     }
   }
@@ -173,7 +173,7 @@ export class FileFetcher {
         const source = sources.find(
           ({ stream }) => has(stream.ranges, block) && !has(this.#failedIn(stream), block),
         );
-        if (source === undefined || this.#coming.has(`${offer.file.id}/${block}`)) continue;
+        if (source === undefined || this.#inFlight.has(`${offer.file.id}/${block}`)) continue;
         const last = slices.at(-1);
         if (last?.stream === source.stream && last.range[1] === block)
           slices[slices.length - 1] = { ...last, range: [last.range[0], block + 1] };

@@ -3,7 +3,7 @@
 
 import { equalBytes, findFormerMember, type Ref, toHex } from '@rockpool/protocol';
 import type { Chains } from '../identity/chains/chains.ts';
-import { isPassing } from '../net/session/next-try.ts';
+import { isTransient } from '../net/session/next-try.ts';
 import type { OpenPool } from '../pool/open-pool.ts';
 import { CHAIN_FRESH_MS, CHAINS_AT_ONCE_MAX } from './limits.ts';
 import { NotNow } from './task.ts';
@@ -36,7 +36,7 @@ export class FreshChains {
         ? deps.chains.refreshPool(ref)
         : readUser(deps.chains, ref));
       // A permanent refusal, such as for a closed account, must not keep everybody else from using the mailbox.
-      if (result === 'offline' || (typeof result === 'object' && isPassing(result.code)))
+      if (result === 'offline' || (typeof result === 'object' && isTransient(result.code)))
         throw new NotNow('later');
       this.#chainReadMs.set(id, deps.platform.clock.nowMs());
     };

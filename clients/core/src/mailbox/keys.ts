@@ -15,7 +15,7 @@ import {
 import { MAILBOX_KEY_LIFE_MAX_MS } from '@rockpool/protocol/limits';
 import { SerialQueue } from '../base/serial-queue.ts';
 import { masked } from '../identity/person/opener.ts';
-import { type PersonKey, pointId, stillCounts } from '../identity/person/person-keys.ts';
+import { isPersonKeyValid, type PersonKey, pointId } from '../identity/person/person-keys.ts';
 import { loadRetiredKeys } from '../identity/retired-keys.ts';
 import type { PoolDevice } from '../pool/members/members.ts';
 import type { OpenPool } from '../pool/open-pool.ts';
@@ -381,7 +381,7 @@ export class Keys extends KeyReader {
     const { chains } = this.#deps.openPool.deps;
     const users = new Set(this.rules.peopleOf(statement).map(({ entry }) => toHex(entry.user[1])));
     return (person) =>
-      users.has(toHex(person.user[1])) && stillCounts(person, chains.user(person.user));
+      users.has(toHex(person.user[1])) && isPersonKeyValid(person, chains.user(person.user));
   }
 
   async #putWrappedKeys(key: OpenKey, devices: readonly Recipient[]): Promise<void> {

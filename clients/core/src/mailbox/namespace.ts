@@ -220,7 +220,7 @@ export class Namespace {
     if (isWhole || this.streams.size > streamsMax) this.streams = new Map();
     for (const [id, stream] of streams)
       this.#set(id, stream.ranges.length > 0 ? stream : undefined);
-    this.#list(meanwhile);
+    this.#addUploadedToListing(meanwhile);
     this.switch = last.switch;
     this.limit = 'limit' in last ? last.limit : undefined;
     this.freeBytes = 'room' in last ? last.room : undefined;
@@ -354,7 +354,7 @@ export class Namespace {
     );
     await this.#ask('put', { v: 1, items: sent, ...(this.isBackup && { paged: 1 }) });
     this.#putMeanwhile?.push(...items);
-    this.#list(items);
+    this.#addUploadedToListing(items);
   }
 
   async drop(slices: readonly Slice[]): Promise<void> {
@@ -382,7 +382,7 @@ export class Namespace {
   }
 
   /** Adds this device's uploaded items to the local listing, so that the view can show them without another request. */
-  #list(items: readonly NewItem[]): void {
+  #addUploadedToListing(items: readonly NewItem[]): void {
     for (const { kind, name, from, to } of items) {
       const stream = { account: this.#account, kind, name };
       const id = idOf(stream);

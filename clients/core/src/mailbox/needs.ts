@@ -20,7 +20,7 @@ export class Needs {
    * Maps a device id (hex) to the time at which that device was last connected to this device. The time is infinite
    * during a connection.
    */
-  readonly #metMs = new Map<string, number>();
+  readonly #lastConnectedMs = new Map<string, number>();
   /**
    * Maps a log key to the log's first record that is younger than an item's lifetime. `ms` is undefined while the log
    * has no such record.
@@ -38,7 +38,7 @@ export class Needs {
   }
 
   onConnected(device: string, isConnected: boolean): void {
-    this.#metMs.set(
+    this.#lastConnectedMs.set(
       device,
       isConnected ? Number.POSITIVE_INFINITY : this.#openPool.deps.session.nowMs(),
     );
@@ -109,7 +109,7 @@ export class Needs {
       const said = this.#statuses.lengthIn(device, status, logKey);
       // A status that is newer than the last connection wins even if it reports fewer records, as after a restore from
       // a backup.
-      const wasMet = (this.#metMs.get(device) ?? 0) > status.ms;
+      const wasMet = (this.#lastConnectedMs.get(device) ?? 0) > status.ms;
       const from = wasMet ? Math.max(said, entries.holders.lengthOn(device, logKey)) : said;
       needs.push({ user: authors.userOf(device) ?? '', from });
     }

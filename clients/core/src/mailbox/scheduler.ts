@@ -66,14 +66,14 @@ export class Scheduler {
   }
 
   async #wait({ id, deps, scope, personKeys }: OpenPool, isBusy: () => boolean): Promise<void> {
-    const isStored = () => !this.shown.includes(id) && isBusy();
+    const mustWait = () => !this.shown.includes(id) && isBusy();
     const { clock } = deps.platform;
     const untilMs = personKeys.signedInMs + TURN_WAIT_MAX_MS;
     while (
       clock.nowMs() < untilMs &&
       !scope.isClosed &&
       this.#pools.size >= MANY_POOLS &&
-      isStored()
+      mustWait()
     )
       await new Promise<void>((resolve) => clock.after(TURN_CHECK_MS, resolve));
   }

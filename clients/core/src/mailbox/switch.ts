@@ -50,7 +50,7 @@ export class Switch {
   }
 
   get isOn(): boolean {
-    return (this.#confirmed ?? this.#ofLeaver)?.on === 1;
+    return (this.#confirmed ?? this.#settingOfFormerMember)?.on === 1;
   }
 
   /** Returns whether the newest setting is `off`, whether or not that setting is confirmed. */
@@ -68,7 +68,7 @@ export class Switch {
    * [REC-15] Returns the newest setting if its author left the pool with a statement that they signed themselves. The
    * author could have confirmed the setting in that statement, so counting it gives them no new right.
    */
-  get #ofLeaver(): Setting | undefined {
+  get #settingOfFormerMember(): Setting | undefined {
     const { chainEnds, members, deps, ref } = this.#openPool;
     const [newest, chain] = [this.#settings.of(this.#key), deps.chains.pool(ref)];
     const subject = newest && chainEnds.subjectOf(newest.position[0]);

@@ -23,7 +23,7 @@ export async function uploadBlocks(deps: Deps, due: readonly DueFile[], pace: Pa
   // The files are encrypted in order, because the first file may create the key for all of them.
   for (const { offer, missing } of due) {
     const [from, end] = missing[0] ?? [0, 0];
-    const part = await encrypted(deps, offer, [from, Math.min(end, from + pace.blocks)]);
+    const part = await encryptRange(deps, offer, [from, Math.min(end, from + pace.blocks)]);
     if (part !== undefined) parts.push(part);
   }
   if (parts.length === 0) return;
@@ -44,7 +44,7 @@ export async function uploadBlocks(deps: Deps, due: readonly DueFile[], pace: Pa
 }
 
 /** Returns undefined if this device may not upload the file. */
-async function encrypted({ openPool, keys, counts }: Deps, offer: OfferedFile, range: Range) {
+async function encryptRange({ openPool, keys, counts }: Deps, offer: OfferedFile, range: Range) {
   const [{ entry, file }, [from, to]] = [offer, range];
   const record = await openPool.record(entry.id);
   const before = record && keys.rules.beforeFor(record.header);

@@ -11,7 +11,7 @@ import type { OpenPool } from '../pool/open-pool.ts';
 import { hasContent } from '../pool/rules/keeping.ts';
 import { DAY_MS } from '../pool/rules/rules.ts';
 import { logIdOf, positionsIn, type StoredRecord, shownTime } from '../records/logs/device-log.ts';
-import { isExpiringRelation, wholeOf } from '../records/logs/expiring-relations.ts';
+import { isExpiringRelation, parentMessageOf } from '../records/logs/expiring-relations.ts';
 import type { Layer } from './forms.ts';
 import type { OpenKey } from './key-reader.ts';
 import { FOR_ALL } from './key-rules.ts';
@@ -62,7 +62,7 @@ export async function writtenMsOf(
   records: readonly StoredRecord[],
 ): Promise<number> {
   const expiring = records.filter((it) => it.wire.body !== undefined && expires(it));
-  const messages = await Promise.all(expiring.map((it) => editedBy(openPool, it)));
+  const messages = await Promise.all(expiring.map((it) => messageOfRecord(openPool, it)));
   const oldestMs = Math.min(...messages.map((it) => shownTime(it).ms));
   return messages.length > 0 ? Math.ceil(oldestMs / HOUR_MS) * HOUR_MS : 0;
 }
@@ -145,7 +145,7 @@ export class RecordUploader {
       const before = befores.at(-1);
       const same = records.slice(befores.findLastIndex((it) => it !== before) + 1);
       if (before !== undefined)
-        return { logKey, layer: 'whole', before, records: await this.#revokedTogether(same) };
+        return { logKey, layer: 'whole', before, records: await this.#expiringTogether(same) };
       const [from, to] = rangeOf({ records: same });
       // In a backup, everything before an expired record is skipped too. Otherwise each sync run would read every
       // record that has ever expired.
@@ -216,7 +216,7 @@ export class RecordUploader {
    * Returns the newest of the given records that expire at about the same time. An item expires with its earliest body,
    * which deletes its other records too.
    */
-  async #revokedTogether(records: readonly StoredRecord[]): Promise<readonly StoredRecord[]> {
+  async #expiringTogether(records: readonly StoredRecord[]): Promise<readonly StoredRecord[]> {
     if (!this.#hasTimeLimit) return records;
     const lives = await Promise.all(records.map((record) => this.#lifeOfBody(record)));
     let [shortest, longest] = [Infinity, 0];
@@ -232,7 +232,7 @@ export class RecordUploader {
   async #lifeOfBody(record: StoredRecord): Promise<number | undefined> {
     if (record.wire.body === undefined || !expires(record)) return undefined;
     const { openPool, namespace } = this.#deps;
-    const { ms } = (await editedBy(openPool, record)).header;
+    const { ms } = (await messageOfRecord(openPool, record)).header;
     return Math.max(1, lifeOf(openPool, ms, namespace.isBackup ? Infinity : undefined));
   }
 
@@ -253,7 +253,7 @@ export class RecordUploader {
     if (wire.body !== undefined && expires(record) && lifeOf(openPool, header.ms) <= 0)
       return undefined;
     if (!keys.rules.hasLateMembers) return FOR_ALL;
-    const edited = await editedBy(openPool, record);
+    const edited = await messageOfRecord(openPool, record);
     const before = Math.min(keys.rules.beforeFor(header), keys.rules.beforeFor(edited.header));
     const isNeeded = lacking.some(
       ({ user, from }) => from <= header.seq && keys.rules.admits(user, before),
@@ -297,8 +297,8 @@ export class RecordUploader {
  * Returns the message that an edit or a preview belongs to, or else the record itself. Edits and previews expire and
  * are hidden together with their message.
  */
-async function editedBy({ logs }: OpenPool, record: StoredRecord): Promise<StoredRecord> {
-  const whole = wholeOf(record);
+async function messageOfRecord({ logs }: OpenPool, record: StoredRecord): Promise<StoredRecord> {
+  const whole = parentMessageOf(record);
   return (whole && (await logs.reader.find(whole))) || record;
 }
 

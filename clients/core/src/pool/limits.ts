@@ -71,4 +71,4 @@ export const LINKING_HEADERS_MAX = 1_024;
  * Users are warned once this share is used up of a limit that the passing of time alone reaches. In a pool of forty
  * members, a year or more then remains.
  */
-export const WORN_SHARE = 0.9;
+export const LIMIT_WARNING_SHARE = 0.9;

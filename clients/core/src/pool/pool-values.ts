@@ -55,20 +55,20 @@ export function listedPools(values: SharedValues): readonly Ref[] {
 export class PoolValues {
   readonly shared: SharedValues;
   readonly #pool: string;
-  readonly #marks: string;
+  readonly #readMarkerSection: string;
   readonly #device: string;
 
   constructor(values: SharedValues, pool: Ref, device: Uint8Array) {
     this.shared = values;
     this.#device = toHex(device);
     this.#pool = toHex(pool[1]);
-    this.#marks = `read.${this.#pool.slice(0, SHORT_ID_DIGITS)}`;
+    this.#readMarkerSection = `read.${this.#pool.slice(0, SHORT_ID_DIGITS)}`;
   }
 
   /** Returns true if any of the values with these keys is about this pool. */
   isAmong(section: string, keys: readonly string[]): boolean {
     return (
-      section.startsWith(this.#marks) ||
+      section.startsWith(this.#readMarkerSection) ||
       section === 'ignored' ||
       keys.some((key) => key.startsWith(this.#pool))
     );
@@ -160,7 +160,7 @@ export class PoolValues {
     const name =
       names.find((it) => shared.version(it, key) > 0) ??
       names.find((it) => (shared.sections.get(it)?.values.size ?? 0) < READ_MARKERS_PER_SECTION);
-    return shared.raise(name ?? this.#marks, key, length);
+    return shared.raise(name ?? this.#readMarkerSection, key, length);
   }
 
   /**
@@ -168,9 +168,9 @@ export class PoolValues {
    * marker. The last name returned is of a section that does not exist yet.
    */
   #readMarkerSections(): readonly string[] {
-    const names = [this.#marks];
+    const names = [this.#readMarkerSection];
     while (this.shared.sections.has(names.at(-1) ?? ''))
-      names.push(`${this.#marks}.${names.length}`);
+      names.push(`${this.#readMarkerSection}.${names.length}`);
     return names;
   }
 

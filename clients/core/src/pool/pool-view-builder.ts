@@ -14,7 +14,7 @@ import { MemberViews } from './members/member-views.ts';
 import { membershipChange } from './members/membership-change.ts';
 import type { PoolAlarm } from './members/pool-alarm.ts';
 import type { Programs } from './members/programs.ts';
-import { wearAlarm } from './members/wear.ts';
+import { capacityAlarm } from './members/wear.ts';
 import type { PoolForPeers, PoolPeers } from './pool-peers.ts';
 import type { PoolValues } from './pool-values.ts';
 import type { Rules } from './rules/rules.ts';
@@ -154,7 +154,8 @@ export class PoolViewBuilder {
     entries.aggregations.refresh();
     const mine = this.members.own;
     const alarm =
-      this.#openPool.alarm.current() ?? reuseIfEqual(this.#last?.alarm, wearAlarm(this.#openPool));
+      this.#openPool.alarm.current() ??
+      reuseIfEqual(this.#last?.alarm, capacityAlarm(this.#openPool));
     const name = members.isOwn ? OWN_POOL_NAME.name : (entries.poolName ?? values.listedName);
     const newest = this.#newest();
     const delivery = recipients.delivery(newest, people, mine, peers.deliveries, {

@@ -2,7 +2,7 @@
 // correctly and to notify its members.
 
 import { toHex, type WireRecord } from '@rockpool/protocol';
-import { meaningOf } from '@rockpool/protocol/conversation';
+import { kindPropertiesOf } from '@rockpool/protocol/conversation';
 import {
   deviceOf,
   type Position,
@@ -15,7 +15,7 @@ import { LINKING_HEADERS_MAX } from './limits.ts';
 import type { OpenPool } from './open-pool.ts';
 
 export function isStanding({ header }: StoredRecord): boolean {
-  return meaningOf(header).standingRank !== undefined;
+  return kindPropertiesOf(header).standingRank !== undefined;
 }
 
 /**
@@ -35,7 +35,7 @@ export async function storedStandingRecords(openPool: OpenPool): Promise<readonl
   const newest = [...Map.groupBy(all, (it) => subjectOf(openPool, it))].flatMap(
     ([subject, records]) => (subject === undefined ? [] : records.slice(0, 1)),
   );
-  const rankOf = ({ header }: StoredRecord) => meaningOf(header).standingRank ?? 0;
+  const rankOf = ({ header }: StoredRecord) => kindPropertiesOf(header).standingRank ?? 0;
   const isCurrent = (record: StoredRecord) => {
     const { kind } = record.header;
     return (

@@ -2,7 +2,7 @@ import { replayUser, toHex, USER_DEVICES_MAX } from '@rockpool/protocol';
 import { createTestPerson, type TestPerson } from '@rockpool/protocol/testing';
 import t from 'tap';
 import { MEMBERS_READ_MAX } from '../../src/engine/limits.ts';
-import { wasThere } from '../../src/features/whispers/whisper-readers.ts';
+import { wasKnownToWriter } from '../../src/features/whispers/whisper-readers.ts';
 import { accountHistory } from '../../src/identity/chains/account-history.ts';
 import type { UserChain } from '../../src/identity/chains/stored-chain.ts';
 import { DAY_MS, threeApart, visit } from '../../testing/apart.ts';
@@ -200,7 +200,7 @@ t.test(
     const person = createTestPerson({ nowMs: 0 });
     person.append(person.extend(700 * DAY_MS));
     const hasSlot = (seq: number) =>
-      wasThere(chainOf(person), toHex(person.device.id), { seq, timeMs: 100 * DAY_MS });
+      wasKnownToWriter(chainOf(person), toHex(person.device.id), { seq, timeMs: 100 * DAY_MS });
     t.same([hasSlot(0), hasSlot(1)], [false, true]);
   },
 );

@@ -2,8 +2,8 @@
 
 import { encodeCbor, fromHex } from '@rockpool/protocol';
 import t from 'tap';
-import { changeAccount, remaining } from '../../src/features/account/change-account.ts';
-import { endKeys } from '../../src/identity/sign-out.ts';
+import { changeAccount, remainingPasskeyIds } from '../../src/features/account/change-account.ts';
+import { revokeKeys } from '../../src/identity/sign-out.ts';
 import { ownAuthor, signStatement } from '../../src/identity/submit-chain-entry.ts';
 import { join, say, threeInAPool, userOf } from '../../testing/conversation.ts';
 import {
@@ -39,7 +39,7 @@ async function afterRenewal() {
 function shutOutNewestId(client: TestClient, deviceId: string) {
   const change = { devices: [fromHex(deviceId)!] };
   return client.succeeds(
-    changeAccount(client.engine, (it) => ({ change, signers: remaining(it) })),
+    changeAccount(client.engine, (it) => ({ change, signers: remainingPasskeyIds(it) })),
   );
 }
 
@@ -85,7 +85,7 @@ for (const how of ['removal', 'sign-out'] as const) {
     async (t) => {
       const { world, owner, member, laptop, backup } = await afterRenewal();
       if (how === 'removal') await shutOutNewestId(owner, idOf(laptop));
-      else await world.time.settled(endKeys(laptop.engine, laptop.engine.account()!));
+      else await world.time.settled(revokeKeys(laptop.engine, laptop.engine.account()!));
       await laptop.stop();
       await world.time.pass(2_000);
       t.same(owner.view.me?.leftOpen, { deviceIds: [] });

@@ -4,7 +4,7 @@
 import { createReadStream } from 'node:fs';
 import type { CommandContext } from '@rockpool/cli';
 import { decodeText } from '@rockpool/protocol/decode-text';
-import type { PassphrasePort, Readings } from '../platform/adapters/master-key.ts';
+import type { PassphraseDecodings, PassphrasePort } from '../platform/adapters/master-key.ts';
 import { hasValidLength } from '../platform/adapters/passphrase-encryption.ts';
 import { AGENT_ERRORS, AgentError } from '../platform/agent-errors.ts';
 
@@ -26,7 +26,7 @@ export function passphrasesOf({ env, terminal }: CommandContext): PassphrasePort
 async function fromFile(
   path: string,
   input?: AsyncIterable<Uint8Array>,
-): Promise<string | Readings> {
+): Promise<string | PassphraseDecodings> {
   try {
     // A stream, because the file may be a pipe from a program that first asks a person.
     const bytes = await firstBytes(input ?? createReadStream(path, { end: FILE_BYTES_MAX }));

@@ -98,7 +98,7 @@ export async function withExitCode(
     const timeOver = abortReason === 'timeOver';
     const failure = failureOf(timeOver ? new AgentError('TIME_OVER', unfinished()) : error);
     if (failure === undefined) throw error;
-    const remedy = agentNamed(failure.remedy, options);
+    const remedy = withServerOption(failure.remedy, options);
     showFailure(terminal, { ...failure, remedy }, options.json === true);
     if (timeOver) return EXIT.timeOver;
     return NO_AGENT.includes(failure.code) ? EXIT.noAgent : EXIT.failed;
@@ -111,7 +111,7 @@ export async function withExitCode(
  * Adds the person's --server option to each `rockpool agent` command in a remedy. Without the option, that command
  * would start the agent of another account.
  */
-function agentNamed(remedy: string, { server }: AgentOptions): string {
+function withServerOption(remedy: string, { server }: AgentOptions): string {
   if (server === undefined) return remedy;
   return remedy.replaceAll('`rockpool agent', () => `\`rockpool agent --server ${server}`);
 }

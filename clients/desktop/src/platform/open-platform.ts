@@ -15,7 +15,7 @@ import { noPasskeys } from './adapters/passkeys.ts';
 import { nativePeers } from './adapters/peer-connections.ts';
 import { nodeSockets } from './adapters/sockets.ts';
 import { openDeviceStore, ROW_KIND } from './adapters/store.ts';
-import { advanceMarker, isCopiedBack } from './adapters/store-marker.ts';
+import { advanceMarker, isRestoredCopy } from './adapters/store-marker.ts';
 import { tlsPort } from './adapters/tls-port.ts';
 import type { AgentError } from './agent-errors.ts';
 import { openDataDirectory } from './data-directory.ts';
@@ -53,7 +53,7 @@ export async function openDesktopPlatform(
     const keys = encryptedKeyStore(keyRows, masterKey);
     // Every key is decrypted here, so that a damaged key fails the start and not a later signature.
     for (const [name] of await keyRows.list('')) await keys.get(name);
-    if (isCopiedBack(directory.store)) await prepareRestoredStore(store.rows(ROW_KIND.engine));
+    if (isRestoredCopy(directory.store)) await prepareRestoredStore(store.rows(ROW_KIND.engine));
     advanceMarker(directory.store);
     const blobs = fileBlobs(directory.blobs);
     const peers = nativePeers();

@@ -25,17 +25,17 @@ export function releaseMemorySoon(afterMs = SOON_MS, restMs = REST.ms): void {
   setTimeout(() => {
     // Resetting the baseline forces a collection, however small the heap is.
     keptBytes = Number.NEGATIVE_INFINITY;
-    releaseMemoryAtRest(restMs);
+    releaseMemoryWhenIdle(restMs);
   }, afterMs).unref();
 }
 
-export function releaseMemoryAtRest(restMs = REST.ms): void {
+export function releaseMemoryWhenIdle(restMs = REST.ms): void {
   if (timer !== undefined || heapBytes() < keptBytes + GROWTH_BYTES_MIN) return;
   const before = performance.eventLoopUtilization();
   const release = () => {
     timer = undefined;
     if (performance.eventLoopUtilization(before).utilization > REST.utilization) {
-      return releaseMemoryAtRest(restMs);
+      return releaseMemoryWhenIdle(restMs);
     }
     // Node keeps its compile cache in memory until the cache is written, which otherwise happens only at the exit.
     flushCompileCache();

@@ -12,12 +12,12 @@ const day = textThat((it) => /^\d{4}-\d\d-\d\d$/.test(it), 'is no day');
 /** A time is the local time in the event's zone. A date without a time means all day. */
 const clock = textThat((it) => /^\d{4}-\d\d-\d\d(T\d\d:\d\d)?$/.test(it), 'is no time');
 const line = text(TEXT_BYTES_MAX);
-const PART = { ...CHANGE, isRelation: true, isContent: true, isState: true } as const;
+const EVENT_RELATION = { ...CHANGE, isRelation: true, isContent: true, isState: true } as const;
 
 export const EVENTS_KINDS = {
   /** Sets all fields of the event `of`. Only the event's author or an owner may write this record. */
   event: {
-    ...PART,
+    ...EVENT_RELATION,
     body: map(
       { v, of: id, title: line, start: clock, zone: line },
       {
@@ -32,7 +32,7 @@ export const EVENTS_KINDS = {
   },
   /** Moves or cancels one date of a series. Only the event's author or an owner may write this record. */
   eventDate: {
-    ...PART,
+    ...EVENT_RELATION,
     body: map({ v, of: id, date: day, cancelled: on }, { start: clock, end: clock }),
   },
   /** Gives a person's answer for a later date of a series. A record without `answer` withdraws the answer. */

@@ -1,9 +1,9 @@
 // Defines how a kind of record in second logs is declared.
 
 import { bytes, oneOf, type Schema } from '../../encoding/schema.ts';
-import type { Meaning } from './meaning.ts';
+import type { KindProperties } from './meaning.ts';
 
-export interface SecondKindRules extends Meaning {
+export interface SecondKindRules extends KindProperties {
   readonly body: Schema<object>;
   /** A record of this kind is about the message that its `of` names, and expires with that message. */
   readonly isRelation?: true;

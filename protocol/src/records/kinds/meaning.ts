@@ -1,7 +1,7 @@
 // Defines the properties by which code stores, delivers and validates each kind of record, so that the code needs no
 // lists of kinds. A kind starts from the closest preset below, and overrides the properties that differ.
 
-export interface Meaning {
+export interface KindProperties {
   /** The author waits for the record to arrive, so the record counts as unsent until the mailbox has it. */
   readonly isSent: boolean;
   /** [CLI-21] The author sees who has received the record, so a device that lacks the record's body reports that. */

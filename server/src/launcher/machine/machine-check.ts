@@ -23,13 +23,16 @@ export async function missingOnMachine(settings: MachineSettings): Promise<reado
   const { config } = loaded;
   const { directory } = config.backup;
   const problems: string[] = [];
-  if (directory?.startsWith(`${dataDir}/`) === false && !may(constants.W_OK, `${directory}/.`)) {
+  if (
+    directory?.startsWith(`${dataDir}/`) === false &&
+    !hasAccess(constants.W_OK, `${directory}/.`)
+  ) {
     problems.push(
       `ROCKPOOL_BACKUP_DIR cannot be written. Mount ${directory}, and give it to user ${process.getuid?.()}.`,
     );
   }
   const authorities = nodeEnv['NODE_EXTRA_CA_CERTS'];
-  if (authorities && !may(constants.R_OK, authorities))
+  if (authorities && !hasAccess(constants.R_OK, authorities))
     problems.push(`NODE_EXTRA_CA_CERTS cannot be read. Mount ${authorities}.`);
   if (behindProxy && !(await isOwnAddress(behindProxy.host)))
     problems.push(`${behindProxy.host} in ROCKPOOL_BEHIND_PROXY is no address of this machine.`);
@@ -47,7 +50,7 @@ export async function missingOnMachine(settings: MachineSettings): Promise<reado
   return ofPasskeys ? [...problems, ofPasskeys] : problems;
 }
 
-function may(mode: number, path: string): boolean {
+function hasAccess(mode: number, path: string): boolean {
   try {
     accessSync(path, mode);
     return true;

@@ -2,7 +2,11 @@
 
 import type { RequestListener } from 'node:http';
 import type { Config } from '../../config.ts';
-import { ASKED_HEADER, CHALLENGE, OtherMachines } from '../../neighbours/other-machines.ts';
+import {
+  CHALLENGE,
+  FORWARDED_CHALLENGE_HEADER,
+  OtherMachines,
+} from '../../neighbours/other-machines.ts';
 import { OperatorFailure } from '../../operator-errors.ts';
 import { Certificate } from '../certificate.ts';
 import { writeCertificateStatus } from '../certificate-status.ts';
@@ -94,7 +98,7 @@ export async function openMachineProxy(
 function servePlain(acme: Certificate, others: OtherMachines | undefined): RequestListener {
   return (request, response) => {
     const { url = '/', headers } = request;
-    if (!others || !CHALLENGE.test(url) || acme.knows(url) || ASKED_HEADER in headers)
+    if (!others || !CHALLENGE.test(url) || acme.knows(url) || FORWARDED_CHALLENGE_HEADER in headers)
       return acme.serve(request, response);
     others.answerToChallenge(url, headers.host).then(
       (answer) => response.end(answer),

@@ -46,7 +46,7 @@ export async function runMachine(
     }
     if (IS_CLONE && !env['ROCKPOOL_WEB_DIR'])
       await buildWebClient(INSTALLATION, () => say('Building the web client …'));
-    await startParts(settings, loaded.config, closers, say);
+    await startServices(settings, loaded.config, closers, say);
     await stopped;
     return 0;
   } catch (error) {
@@ -69,7 +69,12 @@ async function loadNodeConfig(settings: MachineSettings) {
   return loadConfig(nodeEnv);
 }
 
-async function startParts(settings: MachineSettings, config: Config, closers: Closer[], say: Say) {
+async function startServices(
+  settings: MachineSettings,
+  config: Config,
+  closers: Closer[],
+  say: Say,
+) {
   const own = await ownPeerAddress(config);
   const mailboxPort = settings.hasMailbox ? await freeTcpPort() : undefined;
   let announce = () => {};

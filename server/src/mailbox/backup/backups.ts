@@ -54,7 +54,7 @@ export class Backups {
   readonly #pools = new Map<string, PoolBackup>();
   readonly #queues = new Map<string, { readonly queue: ConcurrencyLimit; length: number }>();
   /** The objects of these pools are about to be listed again, because a read found an object missing. */
-  readonly #doubted = new Set<string>();
+  readonly #poolsToReload = new Set<string>();
   #isLoaded = false;
   #isPaused = true;
   /**
@@ -378,9 +378,9 @@ export class Backups {
   async #dataOf(pool: string, item: Item): Promise<readonly Uint8Array[]> {
     const backup = this.#of(pool);
     const data = await this.#watch('read', backup.dataOf(item));
-    if (data === 'missing' && !this.#doubted.has(pool) && this.#pools.get(pool) === backup) {
-      this.#doubted.add(pool);
-      await this.reload(pool).finally(() => this.#doubted.delete(pool));
+    if (data === 'missing' && !this.#poolsToReload.has(pool) && this.#pools.get(pool) === backup) {
+      this.#poolsToReload.add(pool);
+      await this.reload(pool).finally(() => this.#poolsToReload.delete(pool));
     }
     return typeof data === 'string' ? [] : [data];
   }

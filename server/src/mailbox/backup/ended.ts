@@ -35,7 +35,7 @@ interface Options {
 }
 
 /** Returns a function that stops the polling. */
-export function watchEndings(backups: Backups, options: Options): () => void {
+export function watchEndedPools(backups: Backups, options: Options): () => void {
   const { log, nowMs } = options;
   let warnAtMs = 0;
   const stopped = new AbortController();

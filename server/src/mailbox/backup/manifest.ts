@@ -6,7 +6,7 @@ import { hash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { appendFile, mkdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { unless } from './objects.ts';
+import { ignoreCodes } from './objects.ts';
 
 const LINE = /^([+-])([\w-]{16})$/gm;
 
@@ -31,7 +31,7 @@ export class Manifest {
 
   async read(): Promise<Set<string>> {
     const entries = new Set<string>();
-    const text = (await readFile(this.#path, 'latin1').catch(unless('ENOENT'))) ?? '';
+    const text = (await readFile(this.#path, 'latin1').catch(ignoreCodes('ENOENT'))) ?? '';
     for (const [, sign, entry = ''] of text.matchAll(LINE))
       if (sign === '+') entries.add(entry);
       else entries.delete(entry);
@@ -45,7 +45,7 @@ export class Manifest {
   }
 
   async replace(entries: Iterable<string>): Promise<void> {
-    await mkdir(dirname(this.#path), { mode: 0o700 }).catch(unless('EEXIST'));
+    await mkdir(dirname(this.#path), { mode: 0o700 }).catch(ignoreCodes('EEXIST'));
     const lines = Array.from(entries, (entry) => `+${entry}`);
     await writeFile(this.#draft, lines.join('\n'), { mode: 0o600, flush: true });
     await rename(this.#draft, this.#path);

@@ -42,18 +42,18 @@ export class DirectoryObjects implements Objects {
 
   async *list(prefix: string): AsyncIterable<string> {
     const reading = readdir(join(this.#dir, prefix), { withFileTypes: true });
-    for (const entry of (await reading.catch(unless('ENOENT'))) ?? []) {
+    for (const entry of (await reading.catch(ignoreCodes('ENOENT'))) ?? []) {
       if (entry.isDirectory()) yield* this.list(`${prefix}${entry.name}/`);
       else yield prefix + entry.name;
     }
   }
 
   async folders(prefix: string): Promise<readonly string[]> {
-    return (await readdir(join(this.#dir, prefix)).catch(unless('ENOENT'))) ?? [];
+    return (await readdir(join(this.#dir, prefix)).catch(ignoreCodes('ENOENT'))) ?? [];
   }
 
   get(name: string): Promise<Uint8Array | undefined> {
-    return this.#reads.run(() => readFile(join(this.#dir, name)).catch(unless('ENOENT')));
+    return this.#reads.run(() => readFile(join(this.#dir, name)).catch(ignoreCodes('ENOENT')));
   }
 
   put(name: string, data: Uint8Array): Promise<void> {
@@ -75,7 +75,7 @@ export class DirectoryObjects implements Objects {
     return this.#changes.run(async () => {
       await rm(join(this.#dir, name), { force: true });
       for (const dir of this.#above(name).slice(0, -2))
-        await rmdir(dir).catch(unless('ENOENT', 'ENOTEMPTY', 'EEXIST'));
+        await rmdir(dir).catch(ignoreCodes('ENOENT', 'ENOTEMPTY', 'EEXIST'));
     });
   }
 
@@ -112,7 +112,7 @@ export function isUnreadable(error: unknown): boolean {
   return ['EIO', 'EACCES'].includes(code) || errno === -74 || errno === -117;
 }
 
-export function unless(...codes: readonly string[]) {
+export function ignoreCodes(...codes: readonly string[]) {
   return (error: NodeJS.ErrnoException): undefined => {
     if (!codes.includes(error.code ?? '')) throw error;
   };

@@ -99,7 +99,7 @@ export class PoolBackup {
     const byOrder = new Map(deletable.map((item) => [item.order, item]));
     for (const [deletion, name] of this.#deletions) {
       const orders = (await this.#decode(name, deletedSchema)) ?? [];
-      this.#mark(
+      this.#setDeletion(
         orders.flatMap((order) => byOrder.get(order) ?? []),
         deletion,
       );
@@ -274,11 +274,11 @@ export class PoolBackup {
     for (let at = 0; at < kept.length; at += DELETED_AT_ONCE_MAX) {
       const some = kept.slice(at, at + DELETED_AT_ONCE_MAX);
       const [deletion, orders] = [this.#next(), some.map(({ order }) => order)];
-      this.#deletions.set(deletion, await this.#putNote('deleted', deletion, orders));
-      this.#mark(some, deletion);
+      this.#deletions.set(deletion, await this.#putMetadataObject('deleted', deletion, orders));
+      this.#setDeletion(some, deletion);
     }
     // The `values` items are marked as deleted long ago, so that the next sweep erases them if erasing fails here.
-    this.#mark(values, 0);
+    this.#setDeletion(values, 0);
     await this.#erase(values);
     if (!kept.some(({ stream }) => stream.kind === 'person')) return;
     // The oldest deleted items are kept, so that a thief can neither push them out nor use up the allowance for a week.
@@ -289,8 +289,8 @@ export class PoolBackup {
   async undo(): Promise<void> {
     const byDeletion = Map.groupBy(this.#items(), ({ deletion }) => deletion);
     for (const [deletion, name] of this.#deletions) {
-      await this.#endNote(this.#deletions, deletion, name);
-      this.#mark(byDeletion.get(deletion) ?? [], undefined);
+      await this.#removeMetadataObject(this.#deletions, deletion, name);
+      this.#setDeletion(byDeletion.get(deletion) ?? [], undefined);
     }
   }
 
@@ -299,11 +299,11 @@ export class PoolBackup {
     const revived: State = changed.switch && this.#state.ended ? { ended: 0 } : {};
     const state = structuredClone({ ...this.#state, ...revived, ...changed });
     const order = this.#next();
-    this.#states.set(order, await this.#putNote('state', order, state));
+    this.#states.set(order, await this.#putMetadataObject('state', order, state));
     [this.#state, this.#stateOrder, this.#isEndConfirmed] = [state, order, false];
     this.#relistAll();
     for (const [earlier, name] of this.#states)
-      if (earlier !== order) await this.#endNote(this.#states, earlier, name);
+      if (earlier !== order) await this.#removeMetadataObject(this.#states, earlier, name);
   }
 
   /** Erases one batch of the items that can no longer be restored. Resolves with whether more items are due. */
@@ -321,7 +321,8 @@ export class PoolBackup {
     await this.#erase(due.slice(0, ERASED_AT_ONCE_MAX));
     if (due.length > ERASED_AT_ONCE_MAX) return true;
     for (const [deletion, name] of this.#deletions)
-      if (this.#isFinal(deletion)) await this.#endNote(this.#deletions, deletion, name);
+      if (this.#isFinal(deletion))
+        await this.#removeMetadataObject(this.#deletions, deletion, name);
     return false;
   }
 
@@ -334,14 +335,22 @@ export class PoolBackup {
   }
 
   /** Resolves with the name of the stored object. */
-  async #putNote(note: string, order: number, content: State | readonly number[]): Promise<string> {
+  async #putMetadataObject(
+    note: string,
+    order: number,
+    content: State | readonly number[],
+  ): Promise<string> {
     const data = encodeCbor(content);
     const name = this.#path(noteName(note, order, crc32(data)));
     await this.#deps.objects.put(name, data);
     return name;
   }
 
-  async #endNote(notes: Map<number, string>, order: number, name: string): Promise<void> {
+  async #removeMetadataObject(
+    notes: Map<number, string>,
+    order: number,
+    name: string,
+  ): Promise<void> {
     await this.#deps.objects.remove(name);
     notes.delete(order);
   }
@@ -405,7 +414,7 @@ export class PoolBackup {
     if (!item.isListed) this.#listings.onChanged(stream, item.order);
   }
 
-  #mark(items: readonly Item[], deletion: number | undefined): void {
+  #setDeletion(items: readonly Item[], deletion: number | undefined): void {
     for (const item of items) {
       this.#count(item, -1);
       item.deletion = deletion;

@@ -52,7 +52,8 @@ export class BackupCopy {
       const { erased, others: missing } = await this.#byErasure(theirs.difference(ours));
       const surplus = await this.#byErasure(ours.difference(theirs));
       for (const name of surplus.erased.filter(isFile)) await objects.remove(name);
-      if (!(await this.#give(pool, await this.#keep(surplus.others), erased))) hasSurplus = true;
+      if (!(await this.#sendToActive(pool, await this.#keep(surplus.others), erased)))
+        hasSurplus = true;
       await progress(theirs.size - missing.length);
       for (let at = 0; at < missing.length && !this.#isFull; at += FETCHED_AT_ONCE) {
         const names = missing.slice(at, at + FETCHED_AT_ONCE);
@@ -101,7 +102,11 @@ export class BackupCopy {
    * Uploads objects and erasures to the active mailbox. Erasures go last, because the uploaded objects may replace the
    * erased ones. Resolves with whether the active mailbox accepted everything.
    */
-  async #give(pool: string, names: readonly string[], erased: readonly string[]): Promise<boolean> {
+  async #sendToActive(
+    pool: string,
+    names: readonly string[],
+    erased: readonly string[],
+  ): Promise<boolean> {
     const { transport, log } = this.#deps;
     if (names.length + erased.length === 0 && !this.#given.has(pool)) return true;
     this.#given.add(pool);

@@ -90,7 +90,7 @@ export class Feed {
   }
 
   get inStep(): readonly string[] {
-    return [...this.#standbys.values()].filter(isInStep).map(({ id }) => id);
+    return [...this.#standbys.values()].filter(isInSync).map(({ id }) => id);
   }
 
   /** Devices get no answer until the nodes know which standbys are no longer in sync. */
@@ -149,12 +149,12 @@ export class Feed {
     const standby = this.#admit(request);
     whenGone(() => this.#giveUp(standby));
     const { clock, replica, count } = this.#deps;
-    const wasInStep = isInStep(standby);
+    const wasInStep = isInSync(standby);
     standby.answeredMs = Infinity;
     standby.acknowledged = standby.sent;
     if (request.isWhole) standby.wholeAt ??= this.#count;
     this.#answers.wake();
-    if (isInStep(standby) && !wasInStep) this.#deps.hasUpdates();
+    if (isInSync(standby) && !wasInStep) this.#deps.hasUpdates();
     const endMs = clock.nowMs() + (wasInStep && !request.isComparing ? FOLLOW_WAIT_MS : 0);
     while (
       standby.queue.length === 0 &&
@@ -171,7 +171,7 @@ export class Feed {
       changes: [...changes, ...take(standby, clock.nowMs())],
       ...{ session: standby.session, position: standby.position, count: count() },
       hasMore: standby.queue.length > 0 ? 1 : 0,
-      isInStep: isInStep(standby) ? 1 : 0,
+      isInStep: isInSync(standby) ? 1 : 0,
       ...(compared && { compared }),
       ...(mustCompare && { compareAgain: 1 }),
     };
@@ -213,13 +213,13 @@ export class Feed {
     this.#standbys.delete(standby.id);
     this.#answers.wake();
     this.#requests.wake();
-    if (!isInStep(standby)) return;
+    if (!isInSync(standby)) return;
     this.#losses += 1;
     this.#deps.hasUpdates();
   }
 }
 
-function isInStep({ acknowledged, wholeAt }: Standby): boolean {
+function isInSync({ acknowledged, wholeAt }: Standby): boolean {
   return wholeAt !== undefined && acknowledged >= wholeAt;
 }
 

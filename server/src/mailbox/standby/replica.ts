@@ -14,7 +14,7 @@ import {
   encodePosition,
   erasureKey,
   idIn,
-  MARK,
+  KEY_ONLY_PAYLOAD,
   POSITION_KEY,
   rowRange,
   tableOf,
@@ -190,14 +190,15 @@ export class Replica {
       tableOf(key) === 'e' ? 'adopted' : 'surplus',
     );
     // [STBY-5] The standby erased these objects while it served alone, so its records of the erasures are adopted.
-    if (adopted.length > 0) await this.commit(adopted.map((key) => ({ key, payload: MARK })));
+    if (adopted.length > 0)
+      await this.commit(adopted.map((key) => ({ key, payload: KEY_ONLY_PAYLOAD })));
     return { changes, compared: { next, items, surplus } };
   }
 
   /** [STBY-5] Records an erasure. The record must be durable before the object is removed. */
   async trackErasure(name: string, dateMs: number): Promise<void> {
     const period = Math.floor(dateMs / ERASURES_KEPT_MS);
-    await this.commit([{ key: erasureKey(period, hashOf(name)), payload: MARK }]);
+    await this.commit([{ key: erasureKey(period, hashOf(name)), payload: KEY_ONLY_PAYLOAD }]);
     if (period === this.#period) return;
     this.#period = period;
     const end = erasureKey(Math.max(0, period - 1), Buffer.of());

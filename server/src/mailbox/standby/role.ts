@@ -167,7 +167,7 @@ export class Role<L extends Transport> {
     this.#isReached = asked.status === 'fulfilled';
     this.#isRefused = asked.status === 'rejected' && asked.reason instanceof PortClosed;
     if (this.#isReached && !wasReached) this.#requests.wake();
-    if (this.#isRefused && !wasRefused) this.#hurry();
+    if (this.#isRefused && !wasRefused) this.#beatSoon();
   }
 
   /**
@@ -176,7 +176,7 @@ export class Role<L extends Transport> {
    */
   trackLoss(): void {
     const hasJoined = this.#file.copiedMs !== undefined;
-    if (hasJoined && this.#feed?.inStep.length !== 0) this.#makeWay();
+    if (hasJoined && this.#feed?.inStep.length !== 0) this.#yieldToStandby();
   }
 
   /** Is called when this mailbox has removed damaged data. A comparison brings the data back from a mailbox that has it. */
@@ -201,14 +201,14 @@ export class Role<L extends Transport> {
     await leaving;
   }
 
-  readonly #makeWay = (): void => {
+  readonly #yieldToStandby = (): void => {
     this.#deps.log.warn({}, 'this mailbox has lost mail, so a standby with a copy may take over');
     this.#role?.feed?.close();
     this.#write({ ...this.#file, id: randomUUID() });
-    this.#hurry();
+    this.#beatSoon();
   };
 
-  readonly #hurry = (): void => {
+  readonly #beatSoon = (): void => {
     this.#isDue = true;
     this.#pause.wake();
   };
@@ -247,7 +247,7 @@ export class Role<L extends Transport> {
       .catch(this.#warn)
       .finally(() => {
         [this.#changing, this.#cannotFollow] = [undefined, !this.hasRole];
-        if (this.#feed) this.#hurry();
+        if (this.#feed) this.#beatSoon();
       });
   }
 
@@ -337,7 +337,7 @@ export class Role<L extends Transport> {
     await replica.begin(term);
     const feed = new Feed({
       ...{ id, term, replica, clock, count, expectsStandbys: this.#others.length > 0 },
-      ...{ hasUpdates: this.#hurry, isBehind: this.#makeWay },
+      ...{ hasUpdates: this.#beatSoon, isBehind: this.#yieldToStandby },
     });
     if (backups?.journal)
       backups.journal.listener = {

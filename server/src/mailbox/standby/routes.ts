@@ -16,7 +16,7 @@ import type { Role } from './role.ts';
 const PASSED_HEADERS = ['authorization', 'content-type', 'content-length', 'transfer-encoding'];
 
 /** Returns a hook that lets a request continue on the active mailbox, and forwards it from a standby. */
-export function passOn(
+export function forwardToActive(
   role: Role<PeerTransport>,
   clientAddressOf: (request: FastifyRequest) => string,
 ) {

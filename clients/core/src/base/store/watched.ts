@@ -10,7 +10,7 @@ export function isStorageFailure(cause: unknown): boolean {
 }
 
 /** Wraps a port so that its failures are logged. The wrapper's methods return the port's own promises. */
-export function watched<Port extends object>(port: Port, log: Log): Port {
+export function withFailureLogging<Port extends object>(port: Port, log: Log): Port {
   return new Proxy(port, {
     get(target, name) {
       const member: unknown = Reflect.get(target, name);

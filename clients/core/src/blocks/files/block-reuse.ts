@@ -153,7 +153,7 @@ async function copyFrame(copying: Copying, from: number, proven: ProvenLeaves): 
     if (stored === undefined) others.push(block);
     else found.push([block, stored]);
   }
-  if (found.length > 0) download.notToRequest ??= storedOrIn(download, frames);
+  if (found.length > 0) download.notToRequest ??= storedOrUnexaminedBlocks(download, frames);
   const request = (blocks: readonly number[]) => {
     for (const block of blocks) {
       if (!download.file.stored.has(block)) download.notToRequest?.clear(block);
@@ -181,7 +181,7 @@ async function copyFrame(copying: Copying, from: number, proven: ProvenLeaves): 
  * Returns the blocks that are stored or lie in one of `frames`. If one block was found in another file, more probably
  * will be, so the blocks of later frames are not requested until those frames are examined.
  */
-function storedOrIn({ file }: Download, frames: readonly number[]): Bitfield {
+function storedOrUnexaminedBlocks({ file }: Download, frames: readonly number[]): Bitfield {
   const blocks = new Bitfield(file.blocks, file.stored.bits);
   for (const from of frames) {
     for (let at = 0; at < LEAVES_PER_FRAME_MAX; at++) blocks.set(from + at);

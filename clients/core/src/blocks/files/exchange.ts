@@ -14,7 +14,7 @@ import { Download, type DownloadDeps } from './download.ts';
 import { DownloadQueue } from './download-queue.ts';
 import type { FileRegistry } from './file-registry.ts';
 import { type FileState, partialBlocksOf, serveIfOffered } from './file-state.ts';
-import { HandedOut } from './handed-out.ts';
+import { HandedOutBlocks } from './handed-out.ts';
 import {
   audiencesMeant,
   type Have,
@@ -72,7 +72,7 @@ export class BlockExchange {
   readonly #downloads = new DownloadQueue();
   readonly #peers = new Map<Peer, PeerState>();
   readonly #activity: TransferActivity;
-  readonly #handedOut: HandedOut;
+  readonly #handedOut: HandedOutBlocks;
   readonly #reuse: BlockReuse;
   readonly #paused: PausedFiles;
   readonly #serving: ServingDeps;
@@ -85,7 +85,7 @@ export class BlockExchange {
     this.#deps = deps;
     this.#registry = deps.registry;
     this.#activity = new TransferActivity(platform.clock, deps.onChanged);
-    this.#handedOut = new HandedOut(platform);
+    this.#handedOut = new HandedOutBlocks(platform);
     this.#serving = {
       clock: platform.clock,
       isConnected: (peer) => this.#peers.has(peer),
@@ -94,7 +94,7 @@ export class BlockExchange {
     };
     this.#paused = new PausedFiles(platform.transferLimits, (denied) => {
       for (const fileState of denied)
-        this.#ifStillHere(fileState.file, () => this.announce(fileState.file));
+        this.#afterCheckingOriginal(fileState.file, () => this.announce(fileState.file));
       for (const peer of this.#peers.keys()) this.onBulkReady(peer);
     });
     this.#requests = {
@@ -342,7 +342,7 @@ export class BlockExchange {
     setNoSpace(known, peer, false, this.#deps);
     const served = known.filter(({ file }) => isServedTo(peer, file));
     for (const { file } of served)
-      this.#ifStillHere(file, () => sendHave(peer, file, haveFrames(file)));
+      this.#afterCheckingOriginal(file, () => sendHave(peer, file, haveFrames(file)));
     // [FILE-20] The answer is the same for a file that is unknown, deleted, or stored only for other audiences.
     if (isForAll && served.every(({ file }) => file.stored.count === 0)) sendLack(peer, root);
   }
@@ -351,7 +351,7 @@ export class BlockExchange {
    * Checks an original before calling `tell`, because the other device may delete its own copy on hearing that this
    * device has the file.
    */
-  #ifStillHere(file: SharedFile, tell: () => void): void {
+  #afterCheckingOriginal(file: SharedFile, tell: () => void): void {
     const tellIfSame = () => this.#registry.get(file.id)?.file === file && tell();
     if (file.use.isInPlace)
       this.#deps

@@ -6,7 +6,7 @@ import { HANDED_OUT_KEPT_MS } from '../limits.ts';
 import { Bitfield } from './bitfield.ts';
 import type { SharedFile } from './shared-file.ts';
 
-export class HandedOut {
+export class HandedOutBlocks {
   readonly #platform: Pick<Platform, 'clock' | 'random'>;
   readonly #files = new WeakMap<SharedFile, { readonly blocks: Bitfield; usedMs: number }>();
 

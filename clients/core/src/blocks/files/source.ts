@@ -24,14 +24,14 @@ export class BlockSource {
    * Is true if no block has arrived since the last strike, or if none has arrived yet from a device that is known to be
    * silent.
    */
-  #isDoubted: boolean;
+  #isOnProbation: boolean;
   /** [MESH-12] The peer's credibility is read once, when the download begins. */
   readonly credibility: number;
 
   constructor(peer: Peer, blocks: number) {
     this.peer = peer;
     this.has = new Bitfield(blocks);
-    this.#isDoubted = peer.score?.isSilent?.() === true;
+    this.#isOnProbation = peer.score?.isSilent?.() === true;
     this.credibility = peer.score?.credibility?.() ?? 0;
   }
 
@@ -56,7 +56,9 @@ export class BlockSource {
   /** Returns how many requests may be open. The number follows the source's rate. */
   get window(): number {
     const connections = this.peer.extra?.preferred?.length ?? 1;
-    return this.#isDoubted ? 1 : Math.max(this.#window, REQUESTS_PER_CONNECTION_MIN * connections);
+    return this.#isOnProbation
+      ? 1
+      : Math.max(this.#window, REQUESTS_PER_CONNECTION_MIN * connections);
   }
 
   /**
@@ -67,12 +69,12 @@ export class BlockSource {
   onBlock(tookMs: number): void {
     const step = tookMs <= (this.peer.roundTripMs ?? 0) + REQUEST_QUEUE_MS ? 1 : -1;
     this.#window = Math.min(REQUESTS_PER_SOURCE_MAX, this.window + step);
-    this.#isDoubted = false;
+    this.#isOnProbation = false;
   }
 
   strike(reason: 'invalid' | 'silent'): void {
     if (reason === 'invalid') this.#invalidBlocks++;
     this.peer.score?.strike('source');
-    this.#isDoubted = true;
+    this.#isOnProbation = true;
   }
 }

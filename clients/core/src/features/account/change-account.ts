@@ -81,7 +81,7 @@ export function addPasskey(
 ): Promise<ActionResult> {
   return changeAccount(
     engine,
-    (state) => ({ change: { add }, signers: remaining(state) }),
+    (state) => ({ change: { add }, signers: remainingPasskeyIds(state) }),
     paperKey,
   );
 }
@@ -95,7 +95,11 @@ export async function removePasskey(
   const id = fromHex(passkey);
   if (id === undefined) return failed('CHAIN_UNKNOWN');
   const change = { passkeys: [id] };
-  return changeAccount(engine, (state) => ({ change, signers: remaining(state, id) }), paperKey);
+  return changeAccount(
+    engine,
+    (state) => ({ change, signers: remainingPasskeyIds(state, id) }),
+    paperKey,
+  );
 }
 
 /**
@@ -171,7 +175,7 @@ async function authorize(
 }
 
 /** Returns the ids of the passkeys that may sign. The passkey being removed is excluded, because it may be lost. */
-export function remaining({ credentials }: UserState, removed?: Bytes): readonly Bytes[] {
+export function remainingPasskeyIds({ credentials }: UserState, removed?: Bytes): readonly Bytes[] {
   const ids = credentials.map(({ id }) => id);
   return removed === undefined ? ids : ids.filter((id) => !equalBytes(id, removed));
 }

@@ -12,11 +12,11 @@ import {
 } from '@rockpool/protocol';
 import type { ActionResult } from '../../base/result.ts';
 import { failed, succeeded } from '../../base/result.ts';
-import { idsLeftOpen } from '../../engine/account-devices.ts';
+import { revokedButAcceptedIds } from '../../engine/account-devices.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import { deviceRevocations, withFormerIds } from '../../identity/chains/ended-devices.ts';
 import type { Id } from '../../view/entries.ts';
-import { changeAccount, remaining } from './change-account.ts';
+import { changeAccount, remainingPasskeyIds } from './change-account.ts';
 
 /** If `passkey` is given, the same signature also removes that passkey, which may be on the lost device. */
 export async function shutOutDevices(
@@ -33,7 +33,7 @@ export async function shutOutDevices(
     // If no id remains to be revoked, the requested ids are sent anyway, so that the node says whether they are unknown
     // or already revoked.
     const change = { devices: ids.length > 0 ? ids : named, ...(lost && { passkeys: [lost] }) };
-    return { change, signers: remaining(state, lost) };
+    return { change, signers: remainingPasskeyIds(state, lost) };
   };
   const done = await changeAccount(engine, changeOf, paperKey);
   if (done.ok) await engine.followUpRemovals();
@@ -45,7 +45,7 @@ export async function completeRemovals(
   engine: FeatureContext,
   paperKey?: string,
 ): Promise<ActionResult> {
-  const open = idsLeftOpen(engine);
+  const open = revokedButAcceptedIds(engine);
   return open.length === 0 ? succeeded() : shutOutDevices(engine, open, undefined, paperKey);
 }
 

@@ -19,12 +19,12 @@ import type { DevicePluginOf } from '../../engine/feature.ts';
 import { isTemporaryDevice } from '../../identity/temporary-device.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import { type AppPassView, type apps, failed } from './api.ts';
-import { KeptPasses } from './kept-passes.ts';
+import { StoredPasses } from './kept-passes.ts';
 
 const DAY_MS = 24 * 3600 * 1000;
 
 export function start(engine: FeatureContext, signIn: SignIn): DevicePluginOf<typeof apps> {
-  const kept = new KeptPasses(engine, signIn);
+  const kept = new StoredPasses(engine, signIn);
   let shown: readonly AppPassView[] = [];
 
   /** [APP-30] */

@@ -22,7 +22,7 @@ import { type ActionResult, failedBy, succeeded } from '../../base/result.ts';
 import { rowKeys } from '../../base/store/row-keys.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
 import { newestState } from '../../identity/chains/stored-chain.ts';
-import { endRetiredKeys } from '../../identity/sign-out.ts';
+import { revokeRetiredKeys } from '../../identity/sign-out.ts';
 import type { Id } from '../../view/entries.ts';
 import { type AppPassView, failed } from './api.ts';
 import { APP_END_RETRY_MS } from './limits.ts';
@@ -31,7 +31,7 @@ const ROW_BYTES_MAX = 2048;
 const rowSchema = map({ v: oneOf(1), pass: appPassSchema, ms: uint(), isEnding: oneOf(0, 1) });
 type Row = SchemaType<typeof rowSchema>;
 
-export class KeptPasses {
+export class StoredPasses {
   readonly #engine: FeatureContext;
   readonly #scope: SignIn['scope'];
   readonly #prefix: string;
@@ -103,7 +103,7 @@ export class KeptPasses {
     const account = engine.account();
     // A node accepts a revocation only from the keys that signed the pass. If former keys of this device signed it,
     // those keys revoke themselves, which also revokes their passes.
-    if (account && !equalBytes(pass.device, account.device)) return endRetiredKeys(engine);
+    if (account && !equalBytes(pass.device, account.device)) return revokeRetiredKeys(engine);
     const { expiry } = pass;
     return engine.session.request({ type: 'endAppPass', pass: appPassId(pass), expiry });
   }

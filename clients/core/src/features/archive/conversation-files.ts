@@ -57,14 +57,14 @@ export async function* htmlPieces(
     }
     const content =
       entry.kind === 'text' ? textHtml(entry, who) : `<p>${fileHtml(entry, pathOf(entry))}</p>`;
-    const header = [`<b>${who(entry.author)}</b> ${when}`, ...factsOf(entry, who)];
+    const header = [`<b>${who(entry.author)}</b> ${when}`, ...headerLabelsOf(entry, who)];
     yield `<article><header>${header.join(' · ')}</header>${quoteHtml(entry, who)}${content}</article>\n`;
   }
   yield '</html>\n';
 }
 
 /** Returns the labels in a message's header, such as "edited" or "pinned", as HTML. */
-function factsOf(entry: Message, who: Conversation['nameOf']): readonly string[] {
+function headerLabelsOf(entry: Message, who: Conversation['nameOf']): readonly string[] {
   const { whisperTo, isPinned, importance, poll, reactions = [] } = entry;
   return [
     whisperTo && `whispered to ${who(whisperTo)}`,
@@ -129,14 +129,14 @@ export async function* jsonPieces(
 }
 
 function contentOf(entry: Entry, pathOf: Conversation['pathOf']): object {
-  if (entry.kind === 'text') return { text: entry.text, ...marksOf(entry) };
+  if (entry.kind === 'text') return { text: entry.text, ...aggregationsOf(entry) };
   if (entry.kind !== 'file') return { text: changeInWords(entry) };
   const { name, size, mediaType } = entry;
-  return { name, size, mediaType, path: pathOf(entry), ...marksOf(entry) };
+  return { name, size, mediaType, path: pathOf(entry), ...aggregationsOf(entry) };
 }
 
 /** Fields may be undefined here, because `JSON.stringify` omits them. */
-function marksOf(entry: Message): object {
+function aggregationsOf(entry: Message): object {
   const { replyTo, whisperTo, reactions, isPinned, importance, isUnpermitted, poll } = entry;
   const versions = entry.kind === 'text' ? entry.versions : undefined;
   return {

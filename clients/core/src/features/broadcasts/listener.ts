@@ -103,7 +103,7 @@ export class Listener {
     this.#cancelCheck();
     this.#parent.stop();
     this.#children.stop();
-    this.#tell();
+    this.#reportStatus();
     this.#deps.onEnded();
   }
 
@@ -156,7 +156,7 @@ export class Listener {
     else this.#parent.check();
     this.#children.check();
     this.#ack();
-    this.#tell();
+    this.#reportStatus();
   }
 
   #askForTicket(): void {
@@ -221,7 +221,7 @@ export class Listener {
     this.#children.forward(packet);
     // The timer also makes these two calls, but browsers throttle a hidden page's timers and not its data channels.
     this.#ack();
-    this.#tell();
+    this.#reportStatus();
     const chunks = this.#joiners[packet.lane].add(packet.index, read.value.pieces);
     if (chunks.length > 0) this.#notify(() => this.#events.onChunks(chunks));
   }
@@ -245,7 +245,7 @@ export class Listener {
     } satisfies BroadcastFrame);
   }
 
-  #tell(): void {
+  #reportStatus(): void {
     const nowMs = this.#deps.clock.nowMs();
     const { arrivedMs, delayMs, lossPercent, thinnedPercent, wayMs, depth: hops } = this.#reception;
     const waiting = this.#needsTicket ? 'asking' : 'seeking';

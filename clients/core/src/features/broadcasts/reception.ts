@@ -20,7 +20,7 @@ export class Reception {
   /** The smallest lag seen is the baseline. Any lag above it is time that a packet has spent in queues. */
   #leastLagMs = Number.POSITIVE_INFINITY;
   /** Since this time, the sequence numbers of sound packets have shown that the source made pictures that have not arrived. */
-  #owedMs: number | undefined;
+  #picturesMissingSinceMs: number | undefined;
   /** The first element counts the previous window, and the second counts the current window. */
   #counts = [newCount(), newCount()] as const;
   #windowMs = Number.NEGATIVE_INFINITY;
@@ -35,7 +35,8 @@ export class Reception {
 
   /** Returns the share of picture packets that were skipped before a key frame, as happens on a weak path. */
   get thinnedPercent(): number {
-    if (this.arrivedMs - (this.#owedMs ?? this.arrivedMs) > NO_PICTURE_MS) return 100;
+    if (this.arrivedMs - (this.#picturesMissingSinceMs ?? this.arrivedMs) > NO_PICTURE_MS)
+      return 100;
     return this.#percent('skipped', 'pictures');
   }
 
@@ -61,8 +62,8 @@ export class Reception {
     if (before > 0) count[lane === 'picture' && isKey ? 'skipped' : 'lost'] += index - before - 1;
     if (lane === 'picture') {
       count.pictures++;
-      this.#owedMs = undefined;
-    } else if (seq - index > this.newest.picture) this.#owedMs ??= nowMs;
+      this.#picturesMissingSinceMs = undefined;
+    } else if (seq - index > this.newest.picture) this.#picturesMissingSinceMs ??= nowMs;
     [this.newest[lane], this.arrivedMs] = [index, nowMs];
     if (seq > this.seq) [this.seq, this.time, this.#lagMs] = [seq, time, nowMs - time];
     this.#leastLagMs = Math.min(this.#leastLagMs, this.#lagMs);
@@ -72,7 +73,7 @@ export class Reception {
   /** Resets the loss counts, so that a new parent is not blamed for earlier losses. */
   forgetLoss(): void {
     this.#counts = [newCount(), newCount()];
-    this.#owedMs = undefined;
+    this.#picturesMissingSinceMs = undefined;
   }
 
   #percent(missed: 'lost' | 'skipped', got: 'received' | 'pictures'): number {

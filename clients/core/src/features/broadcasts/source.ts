@@ -107,7 +107,7 @@ export class BroadcastSource {
     this.#deps.onChanged();
     await this.#sending;
     this.#children.stop();
-    this.#tell();
+    this.#reportStatus();
   }
 
   onFrame(peer: LivePeer, frame: BroadcastFrame): void {
@@ -166,7 +166,7 @@ export class BroadcastSource {
     const nowMs = clock.nowMs();
     this.#cancelCheck = clock.after(CHECK_MS, () => this.#check());
     this.#children.check();
-    if (Math.abs(nowMs - this.#toldMs) >= STATUS_MS) this.#tell();
+    if (Math.abs(nowMs - this.#toldMs) >= STATUS_MS) this.#reportStatus();
     if (Math.abs(nowMs - this.#announcedMs) < PLACES_PAUSE_MS) return;
     this.#announcedMs = nowMs;
     const { listeners } = this.#children.audience();
@@ -175,7 +175,7 @@ export class BroadcastSource {
     this.#deps.onChanged();
   }
 
-  #tell(): void {
+  #reportStatus(): void {
     const children = this.#children;
     const status = {
       isEnded: this.isEnded,

@@ -122,7 +122,7 @@ class PoolCall implements Topic {
    * call with another device.
    */
   onPartnerEnded(): void {
-    if (this.#own !== undefined && this.#deps.isChat() && this.#company().length === 0)
+    if (this.#own !== undefined && this.#deps.isChat() && this.#activePartners().length === 0)
       this.#leave(this.#own, { end: 'left', reason: 'over' }, true);
   }
 
@@ -154,7 +154,7 @@ class PoolCall implements Topic {
     if (!read.ok || !this.#limit.allows(peer.device)) return;
     const [frame, own] = [read.value, this.#own];
     if (frame.type === 'left') {
-      const isCurrent = this.#company().some(
+      const isCurrent = this.#activePartners().some(
         ([device, { session }]) => device === peer.device && equalBytes(session, frame.from),
       );
       this.#left.set(peer.device, frame.from);
@@ -191,7 +191,7 @@ class PoolCall implements Topic {
   }
 
   /** Returns the partners that keep the call going. A silent partner counts, because its sound may still arrive. */
-  #company(): readonly (readonly [device: string, AnnouncedCaller])[] {
+  #activePartners(): readonly (readonly [device: string, AnnouncedCaller])[] {
     const { isChat, self } = this.#deps;
     const isOwn = (device: string) => this.#userOf(device) === this.#userOf(self);
     return this.#partners().filter(([device]) => !(isChat() && isOwn(device)));
@@ -200,7 +200,7 @@ class PoolCall implements Topic {
   /** [CALL-5] */
   #watchAlone(own: Own): void {
     const { clock, isChat } = this.#deps;
-    if (this.#company().length > 0) {
+    if (this.#activePartners().length > 0) {
       own.cancelAlone?.();
       own.cancelAlone = undefined;
       own.hasMet = true;
@@ -280,14 +280,14 @@ class PoolCall implements Topic {
     else {
       this.#watchAlone(own);
       this.#deps.onWantedChanged();
-      this.#tell(own);
+      this.#reportState(own);
     }
   }
 
-  #tell(own: Own): void {
+  #reportState(own: Own): void {
     const { clock, self, random, hidesAddress } = this.#deps;
     own.cancelState?.();
-    own.cancelState = clock.after(CALL_STATE_MS, () => this.#tell(own));
+    own.cancelState = clock.after(CALL_STATE_MS, () => this.#reportState(own));
     // When the setting for hiding the address changes, a new session replaces the connections that were made under the
     // old setting.
     if (own.hidesAddress !== hidesAddress()) {

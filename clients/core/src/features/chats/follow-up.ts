@@ -23,7 +23,7 @@ import {
   CHAT_RETRY_MS,
 } from './limits.ts';
 import {
-  exposedId,
+  exposedInviteId,
   isInvited,
   leaveUnused,
   replaceInvite,
@@ -76,8 +76,8 @@ export class FollowUp {
       chats.some(({ main, others }) =>
         [main, ...others].some((it) => it.openPool.isMember && !it.hasPartner),
       ) ||
-      invites.some((it) => this.#list.isUnanswered(it) || exposedId(this.#engine, it)) ||
-      this.#noUpdates(chats, invites).length > 0;
+      invites.some((it) => this.#list.isUnanswered(it) || exposedInviteId(this.#engine, it)) ||
+      this.#redundantUnreadEntries(chats, invites).length > 0;
     if (mayHaveWork) this.#check.request();
   }
 
@@ -91,7 +91,7 @@ export class FollowUp {
   }
 
   /** Returns the unread entries that tell the person nothing new: invites, and copies of whispers that the person has read. */
-  #noUpdates(chats: readonly Chat[], invites: readonly Invite[]) {
+  #redundantUnreadEntries(chats: readonly Chat[], invites: readonly Invite[]) {
     const isNew = (poolId: Id, id: Id) =>
       isUnread(this.#engine.pools.get(poolId)?.view() ?? {}, id);
     const unseen = invites
@@ -104,13 +104,14 @@ export class FollowUp {
   async #run(): Promise<void> {
     const [engine, list, joiner] = [this.#engine, this.#list, this.#joiner];
     const [chats, invites] = [list.chats(), list.invites()];
-    for (const [poolId, id] of this.#noUpdates(chats, invites)) markRead(engine, poolId, [id]);
+    for (const [poolId, id] of this.#redundantUnreadEntries(chats, invites))
+      markRead(engine, poolId, [id]);
     for (const chat of chats) await this.#several.align(chat);
     if (!joiner.mayAct || !engine.session.online) return;
     if (!engine.hasCaughtUp) return this.#check.request();
     for (const invite of invites.toReversed()) {
       const isLike = (it: Invite) => it.poolId === invite.poolId && it.other === invite.other;
-      const id = exposedId(engine, invite);
+      const id = exposedInviteId(engine, invite);
       if (id)
         await this.#try(invite.other, () =>
           replaceInvite(engine, invite, id, invites.findLast(isLike) === invite),

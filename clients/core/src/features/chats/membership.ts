@@ -153,7 +153,7 @@ function isOwnInvite(
  * [CHAT-14] Returns the id of an invite sent by this person if the invite is still open and its recipient's chain has
  * had a revocation since the whisper.
  */
-export function exposedId(
+export function exposedInviteId(
   { chains, pools, session }: FeatureContext,
   invite: Invite,
 ): Id | undefined {

@@ -183,7 +183,7 @@ export class ShownChats {
       picture: _picture,
       hasInventedName: _isInvented,
       ...merged
-    } = withForeignEntries(withSureStatuses(pool, facts, pools), foreign);
+    } = withForeignEntries(withReliableDeliveryStatuses(pool, facts, pools), foreign);
     const awaitsFirst =
       state === 'starting' &&
       facts.invites.some((it) => it.kind === 'chat' && !it.whisper.mine) &&
@@ -225,7 +225,11 @@ function withRequests(pool: PoolView, all: readonly Invite[]): PoolView {
  * [CHAT-8] Messages are not shown as uploaded while the invite has not left this device, because the partner cannot
  * download them without the invite.
  */
-function withSureStatuses(pool: PoolView, facts: ChatFacts, pools: ReadonlyMap<Id, PoolView>) {
+function withReliableDeliveryStatuses(
+  pool: PoolView,
+  facts: ChatFacts,
+  pools: ReadonlyMap<Id, PoolView>,
+) {
   if (facts.hasPartner || pool.mailbox === undefined) return pool;
   const invite = facts.invites.findLast(({ poolId }) => poolId === pool.id);
   const shared = invite && pools.get(invite.sharedId);

@@ -57,7 +57,7 @@ export function connectionReport(measured: ConnectionMeasurements): ConnectionRe
   const router = routerKind(consideredNetwork);
   const peerFindings = peers.map(peerFinding);
   const rest = { router, findings, servers: network.servers, peers: peerFindings };
-  const error = errorBeforeAll(measured);
+  const error = networkIndependentError(measured);
   if (error !== undefined) return { tone: 'bad', ...worded({ summary: error }), ...rest };
   const relayFails = relayFindings.some(({ tone }) => tone === 'bad');
   const { tone, summary } = conclusion(router, peerFindings, serverOnline, relayFails);
@@ -65,7 +65,7 @@ export function connectionReport(measured: ConnectionMeasurements): ConnectionRe
 }
 
 /** Returns the error, if any, that would keep this device from connecting on any network. */
-function errorBeforeAll(measured: ConnectionMeasurements): Text | undefined {
+function networkIndependentError(measured: ConnectionMeasurements): Text | undefined {
   // Devices whose clocks differ refuse each other.
   if (measured.clockAheadMs !== undefined) return clockText(measured.clockAheadMs);
   if (measured.isOtherCluster) {

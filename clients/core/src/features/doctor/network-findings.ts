@@ -112,14 +112,14 @@ export function networkFindings(
       ? { ...verdict, help: sayOfNet('relayFault.none') }
       : verdict;
   return [
-    finding('way out', helped(wayOut(measured, serverOnline))),
+    finding('way out', helped(outboundUdpVerdict(measured, serverOnline))),
     finding('router', helped(ROUTERS[routerKind(measured)])),
     finding('newer addresses', IPV6[measured.ipv6]),
     finding('address servers', addressServers(measured, serverOnline)),
   ];
 }
 
-function wayOut({ servers }: NetworkMeasurement, serverOnline: boolean): Verdict {
+function outboundUdpVerdict({ servers }: NetworkMeasurement, serverOnline: boolean): Verdict {
   if (servers.length === 0) {
     return {
       tone: 'unknown',

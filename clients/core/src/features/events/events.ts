@@ -97,7 +97,11 @@ async function withEvent<T>(pool: Pool, entryId: Id, run: (found: Found) => Acte
   return found ? run(found) : failed('EVENT_UNKNOWN');
 }
 
-function checked(events: PoolEvents, typed: EventPlan, writtenMs: number): ActionResult<EventPlan> {
+function validatedPlan(
+  events: PoolEvents,
+  typed: EventPlan,
+  writtenMs: number,
+): ActionResult<EventPlan> {
   const plan = cleanPlan(typed);
   if (plan === undefined) return failed('EVENT_INVALID');
   const lastDay = events.lastDayOf(plan.zone, writtenMs);
@@ -107,7 +111,7 @@ function checked(events: PoolEvents, typed: EventPlan, writtenMs: number): Actio
 
 async function planEvent(pool: Pool, typed: EventPlan, { copyOf, ...options }: EventOptions = {}) {
   const { openPool, events } = pool;
-  const plan = checked(events, typed, events.nowMs);
+  const plan = validatedPlan(events, typed, events.nowMs);
   if (!plan.ok) return plan;
   const textWith = (place: string | undefined) =>
     textOfPoll({
@@ -185,7 +189,7 @@ function comingSlots({ events, entry: { id, event } }: Found): readonly Slot[] {
 async function edit(found: Found, typed: EventPlan): Acted {
   const { events, entry, of } = found;
   if (entry.event.isCancelled) return failed('EVENT_CANCELLED');
-  const result = checked(events, typed, entry.timeMs);
+  const result = validatedPlan(events, typed, entry.timeMs);
   if (!result.ok) return result;
   const plan = result.value;
   // Answers are stored by week or month, so a different `repeat` would move them to other dates.

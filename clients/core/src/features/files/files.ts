@@ -12,7 +12,7 @@ import { FileCache } from './file-cache.ts';
 import { offerFile, openFile } from './offer-file.ts';
 import { outgoingFiles } from './outgoing-files.ts';
 import { previewAggregator, readPreview } from './previews.ts';
-import { OwnTransfers } from './transfer-history.ts';
+import { TransferHistory } from './transfer-history.ts';
 
 export function start(
   engine: FeatureContext,
@@ -20,7 +20,7 @@ export function start(
 ): DevicePluginOf<typeof files> {
   const { swarm } = engine;
   const cache = new FileCache(engine, scope);
-  const history = new OwnTransfers(engine, scope, values);
+  const history = new TransferHistory(engine, scope, values);
   return {
     load: async () => cache.checkSoon(),
     actions: {
@@ -69,7 +69,7 @@ function poolPlugin(
   engine: FeatureContext,
   openPool: OpenPool,
   cache: FileCache,
-  history: OwnTransfers,
+  history: TransferHistory,
 ): PoolPluginOf<typeof files> {
   const { swarm } = engine;
   async function withFile(entryId: Id, run: (fileId: string) => unknown): Acted {

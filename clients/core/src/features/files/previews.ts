@@ -15,10 +15,10 @@ import { PREVIEW_IMAGES_PER_DAY_MAX } from './limits.ts';
 
 const DAY_MS = 24 * 3600 * 1000;
 
-type PlainPreview = ReturnType<typeof plain>;
+type PlainPreview = ReturnType<typeof previewFacts>;
 
 /** The result references no bytes of the record, because such a reference would keep the whole record in memory. */
-function plain({ size, ms, wave, album, caption }: Preview) {
+function previewFacts({ size, ms, wave, album, caption }: Preview) {
   const [width = 0, height = 0] = size ?? [];
   const facts = {
     ...(width > 0 && height > 0 && { width, height }),
@@ -29,7 +29,7 @@ function plain({ size, ms, wave, album, caption }: Preview) {
   return { facts, place, caption };
 }
 
-const PREVIEW = relationKind('preview', { read: plain, countsUnconfirmed: true });
+const PREVIEW = relationKind('preview', { read: previewFacts, countsUnconfirmed: true });
 
 export const previewAggregator: Aggregator = {
   relations: [PREVIEW],
@@ -49,7 +49,7 @@ export const previewAggregator: Aggregator = {
 
 function previewIn({ entry, origin, relations }: MessageWithRelations): PlainPreview | undefined {
   if (entry.kind !== 'file') return undefined;
-  if (origin.preview !== undefined) return plain(origin.preview);
+  if (origin.preview !== undefined) return previewFacts(origin.preview);
   return relations.filter(PREVIEW.has).findLast(({ user }) => user === entry.author.userId)?.value;
 }
 
@@ -88,7 +88,10 @@ function mayAddImage({ entries, deps }: OpenPool): boolean {
 export async function readPreview(openPool: OpenPool, id: Id): Promise<FilePreview | undefined> {
   const preview = await storedPreview(openPool, id);
   return (
-    preview && { ...plain(preview).facts, ...(preview.image && { image: preview.image.slice() }) }
+    preview && {
+      ...previewFacts(preview).facts,
+      ...(preview.image && { image: preview.image.slice() }),
+    }
   );
 }
 

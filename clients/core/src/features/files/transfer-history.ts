@@ -19,7 +19,7 @@ import type { Scope } from '../../base/scope.ts';
 import { Soon } from '../../base/soon.ts';
 import { truncate } from '../../base/text/clean-text.ts';
 import type { FeatureContext } from '../../engine/context.ts';
-import { leftAtMs } from '../../engine/left-pools.ts';
+import { leftPoolAtMs } from '../../engine/left-pools.ts';
 import type { SharedValues } from '../../identity/values/shared-values.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import { recordPlace } from '../../records/logs/entry-id.ts';
@@ -50,7 +50,7 @@ const transferSchema = map(
 );
 
 /** Adds this device's transfers to the history, and removes the transfers of deleted files. */
-export class OwnTransfers {
+export class TransferHistory {
   /** The history has its own copy of each file name, which must be removed when the file expires or is deleted for everybody. */
   readonly forgetting: Soon;
   readonly #engine: FeatureContext;
@@ -94,7 +94,7 @@ export class OwnTransfers {
     if (this.#scope.isClosed || openPool === undefined || entryId === undefined) return false;
     const entry = openPool.entry(entryId);
     if (entry?.kind === 'file' && entry.size === size) return false;
-    if (offeredMs <= (leftAtMs(openPool) ?? -1)) return true;
+    if (offeredMs <= (leftPoolAtMs(openPool) ?? -1)) return true;
     const mayBeSettled =
       !entry && openPool.history.hasUnreadFiles && offeredMs >= openPool.keeping.deletedBeforeMs;
     if (mayBeSettled && (await openPool.logs.reader.isSettled(recordPlace(entryId)))) return false;

@@ -139,7 +139,7 @@ function editText(openPool: OpenPool, entryId: Id, typed: string, sendId?: strin
     const write = (rowsOf?: RecordBatch['rowsOf']) =>
       openPool.writeSecond('edit', { v: 1, of, text }, 0, rowsOf);
     if (text !== entry.text)
-      await revising(openPool, entry, openPool.deps.sent.once(sendId, write));
+      await notifyRevising(openPool, entry, openPool.deps.sent.once(sendId, write));
     return succeeded();
   });
 }
@@ -154,13 +154,17 @@ async function retract(openPool: OpenPool, entryId: Id): Acted {
     await openPool.history.read;
     // An imported chat's folders are deleted before its history file, so that an interrupted deletion can be repeated.
     for (const folder of foldersDeletedWith(entry, (await openPool.allEntries()).fileEntries()))
-      await revising(openPool, folder, openPool.retract(folder.id));
+      await notifyRevising(openPool, folder, openPool.retract(folder.id));
   }
-  await revising(openPool, entry, openPool.retract(entryId));
+  await notifyRevising(openPool, entry, openPool.retract(entryId));
   return succeeded();
 }
 
-function revising(openPool: OpenPool, entry: Message, written: Promise<unknown>): Promise<unknown> {
+function notifyRevising(
+  openPool: OpenPool,
+  entry: Message,
+  written: Promise<unknown>,
+): Promise<unknown> {
   for (const plugin of openPool.plugins.values()) plugin.onRevising?.(entry, written);
   return written;
 }

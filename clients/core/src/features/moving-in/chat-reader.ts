@@ -3,7 +3,7 @@
 
 import type { ImportedMessage } from './history-file.ts';
 import { IMPORTED_MESSAGES_MAX, IMPORTED_NAME_CHARACTERS_MAX } from './limits.ts';
-import { CONTENT_OF, MARK, plain, RTL_MARK } from './message-content.ts';
+import { CONTENT_OF, MARK, RTL_MARK, withoutDirectionMarks } from './message-content.ts';
 import { type Months, monthsFor } from './month-names.ts';
 import { type DateOrder, dayOf, readStamp, type Stamp } from './stamp.ts';
 
@@ -160,14 +160,15 @@ export class ChatReader {
     const isPerson = (name: string) => (uses.get(name) ?? 0) > (isSentence(name, uses) ? 1 : 0);
     const messages = dated.map(({ time, text, bodyAt }): ImportedMessage => {
       const line = text.slice(bodyAt).trimEnd();
-      if (this.#app === 'web' && line.startsWith('- ')) return { time, text: plain(line.slice(2)) };
+      if (this.#app === 'web' && line.startsWith('- '))
+        return { time, text: withoutDirectionMarks(line.slice(2)) };
       const { author, body } = withAuthor(line) ?? {};
       const content =
         body && CONTENT_OF[this.#app](body, this.#hasFile, text.startsWith(mark), mark);
       if (content && author && isPerson(author)) return { time, author, ...content };
-      return { time, text: plain(line) };
+      return { time, text: withoutDirectionMarks(line) };
     });
-    const text = plain(this.#undated.join('\n'));
+    const text = withoutDirectionMarks(this.#undated.join('\n'));
     if (text !== '' && messages[0]) messages.unshift({ time: messages[0].time, text });
     return messages;
   }
@@ -211,7 +212,7 @@ function readingOf(blocks: readonly Block[], order: DateOrder, months: Months) {
 
 function withAuthor(line: string) {
   const [start = '', written = ''] = /^([^\n]{1,200}?)(?::[ \u00a0]|:(?=\n)|：)/.exec(line) ?? [];
-  const author = plain(written).replace(/^~\s/, '').replace(/\s+/g, ' ');
+  const author = withoutDirectionMarks(written).replace(/^~\s/, '').replace(/\s+/g, ' ');
   if (author === '' || author.length > IMPORTED_NAME_CHARACTERS_MAX) return undefined;
   const body = line.slice(start.length);
   // A notice may quote a name that contains a colon, in which case the quotation ends after that colon.

@@ -9,13 +9,13 @@ export const MARK = '\u200e';
 /** This mark replaces `MARK` on a phone whose language is written from right to left. */
 export const RTL_MARK = '\u200f';
 
-export const plain = (text: string) => text.replace(DIRECTION_MARKS, '').trim();
+export const withoutDirectionMarks = (text: string) => text.replace(DIRECTION_MARKS, '').trim();
 
 /**
  * Normalises a file name, because the chat and the ZIP file may write the same name with different direction marks and
  * accents.
  */
-export const fileName = (written: string) => plain(written).normalize();
+export const fileName = (written: string) => withoutDirectionMarks(written).normalize();
 
 type Content = Omit<ImportedMessage, 'time' | 'author'>;
 type HasFile = (name: string) => boolean;
@@ -29,7 +29,9 @@ export const CONTENT_OF: Record<
     const at = body.search(mark === MARK ? /\u200e<[^<>:：\n]+>$/ : /\u200f<[^<>:：\n]+>$/);
     const head = body.slice(0, Math.max(at, 0));
     // An attachment has one marker of its own, which in older exports looks like the marker of an edit.
-    const isEdited = isFile ? head.includes(mark) : plain(head) !== '' && !hasFile(fileName(head));
+    const isEdited = isFile
+      ? head.includes(mark)
+      : withoutDirectionMarks(head) !== '' && !hasFile(fileName(head));
     if (!isEdited) return iosMessage(body, hasFile, isFile, mark);
     const content = iosMessage(head.trimEnd(), hasFile, isFile, mark);
     return content && { ...content, isEdited };
@@ -78,7 +80,7 @@ function iosMessage(
     markers.find(([, name = '']) => hasFile(fileName(name))) ?? markers.at(-1) ?? [];
   const file = fileName(written);
   if (hasFile(file) || (isFile && marker.includes('.'))) {
-    const caption = plain(body.replace(marker, ''));
+    const caption = withoutDirectionMarks(body.replace(marker, ''));
     // A document has its name and its number of pages in place of a caption.
     const [title = ''] = caption.split(' • ');
     const text = file.endsWith(`-${title}`) && !caption.includes('\n') ? '' : caption;
@@ -89,15 +91,16 @@ function iosMessage(
   if (hasFile(older)) return { text: '', file: older };
   const markAt = body.lastIndexOf(mark);
   const last = markAt < 0 ? '' : body.slice(markAt + 1);
-  if (isFile && last !== '') return { text: plain(body.slice(0, markAt)), lacksFile: last };
+  if (isFile && last !== '')
+    return { text: withoutDirectionMarks(body.slice(0, markAt)), lacksFile: last };
   if (!body.startsWith(mark)) return { text: body };
   // A marked text is a notice unless it has a URL, as locations do, or several lines, as polls and events do.
-  return /https:\/\/|\n/.test(body) ? { text: plain(body) } : undefined;
+  return /https:\/\/|\n/.test(body) ? { text: withoutDirectionMarks(body) } : undefined;
 }
 
 function androidMessage(body: string, hasFile: HasFile): Content {
   const [first = ''] = body.split('\n', 1);
-  const [line, rest] = [plain(first), body.slice(first.length + 1)];
+  const [line, rest] = [withoutDirectionMarks(first), body.slice(first.length + 1)];
   const file = fileName(/^(.{1,300}?) ?[(（][^()（）]{1,40}[)）]$/.exec(line)?.[1] ?? '');
   if (hasFile(file)) return { text: fileName(rest) === file ? '' : rest, file };
   if (/^[A-Z]{3}-\d{8}-WA\d+/.test(file)) return { text: rest, lacksFile: file };

@@ -7,7 +7,7 @@ import { ChatReader, type ReadChat } from './chat-reader.ts';
 import type { ImportedMessage } from './history-file.ts';
 import { IMPORTED_FILES_MAX, IMPORTED_MEDIA_BYTES_MAX, IMPORTED_TEXT_BYTES_MAX } from './limits.ts';
 import { SLICE_BYTES } from './lines.ts';
-import { fileName, plain } from './message-content.ts';
+import { fileName, withoutDirectionMarks } from './message-content.ts';
 import { renamer } from './renaming.ts';
 
 /** The error has only a reason code, because each client has its own wording for the reasons. */
@@ -189,7 +189,7 @@ function* numbersIn(title: string, messages: readonly ImportedMessage[]): Genera
   for (const { text } of messages) {
     if (!text.includes('@')) continue;
     for (const [, number = ''] of text.matchAll(MENTIONED_NUMBER))
-      yield plain(number).replace(/\s/g, ' ').replace(/^\+?/, '+');
+      yield withoutDirectionMarks(number).replace(/\s/g, ' ').replace(/^\+?/, '+');
   }
 }
 

@@ -50,13 +50,13 @@ export class CarriedRecords {
     const { entries, keeping } = this.#openPool;
     const isLacking = (it: StoredRecord) => !entries.holders.has(device, ...positionOf(it));
     const groups: Group[] = [];
-    for (const all of await kept(this.#groups, entry.id, () => this.#groupsOf(entry))) {
+    for (const all of await memoized(this.#groups, entry.id, () => this.#groupsOf(entry))) {
       const sent = await keeping.sentTo(device, groups.length === 0 ? all : all.filter(isLacking));
       // A message without its relations would mislead, so each group is sent whole or not at all.
       groups.push(sent.some(({ wire }) => wire.body === undefined) ? [] : sent);
     }
     const content = JSON.stringify([entry.id, about, groups.map((it) => it.map(positionOf))]);
-    return kept(this.#payloads, content, () => filled(entry, about, groups));
+    return memoized(this.#payloads, content, () => encodeWithFittingGroups(entry, about, groups));
   }
 
   /** The first group has the records of the message itself. */
@@ -98,7 +98,7 @@ export class CarriedRecords {
       const edit = edits.sort((a, b) => a.header.seq - b.header.seq).slice(-1);
       return [...edit, record, ...relations.filter((relation) => !edits.includes(relation))];
     };
-    return kept(this.#read, id, read);
+    return memoized(this.#read, id, read);
   }
 
   /** Recent retractions are included, because an earlier push may have carried a message that has since been retracted. */
@@ -115,7 +115,11 @@ export class CarriedRecords {
   }
 }
 
-function filled(entry: Message, about: About, groups: readonly Group[]): Bytes | undefined {
+function encodeWithFittingGroups(
+  entry: Message,
+  about: About,
+  groups: readonly Group[],
+): Bytes | undefined {
   const { text, ...withoutText } = about.message;
   // The push's own text can be dropped only if the record has the same text. A folder's record has the name of its
   // archive instead, and a photo's record has no caption.
@@ -134,7 +138,7 @@ function filled(entry: Message, about: About, groups: readonly Group[]): Bytes |
   return encodePushWithRecords(push);
 }
 
-function kept<T>(values: Map<string, T>, key: string, make: () => T): T {
+function memoized<T>(values: Map<string, T>, key: string, make: () => T): T {
   const value = values.get(key) ?? make();
   values.set(key, value);
   return value;

@@ -26,7 +26,7 @@ const WISHES = ['notify', 'quiet', 'ignored'];
 
 const NOTIFY = relationKind('notify', { read: () => true, countsUnconfirmed: true });
 /** [PUSH-19] */
-const OWN_POOL_MARKER: Aggregator = {
+const OWN_POOL_AGGREGATOR: Aggregator = {
   relations: [NOTIFY],
   fields: ['notifiesMe'],
   aggregate: ({ relations }) => (relations.some(NOTIFY.has) ? { notifiesMe: true } : {}),
@@ -139,7 +139,7 @@ function poolPlugin(
   const joinPush = new JoinPush(client, pool);
   let silenced = '';
   return {
-    ...(openPool.isOwn && { aggregator: OWN_POOL_MARKER }),
+    ...(openPool.isOwn && { aggregator: OWN_POOL_AGGREGATOR }),
     actions: {
       setNotifyLevel: async (level) => {
         if (level !== undefined && notifyLevelSchema(level)) return failed('PROTOCOL_MALFORMED');

@@ -113,7 +113,7 @@ export class OwnPush {
     // The pool whose settings the person changed last comes first, because the phone may be locked before all records
     // are written.
     const openPools = open
-      .filter((openPool) => this.#hasToTell(openPool, account))
+      .filter((openPool) => this.#needsPushRecord(openPool, account))
       .sort((a, b) => chosenVersionOf(b) - chosenVersionOf(a));
     if (!this.#engine.session.online) return;
     const needsKeys = openPools.length > 0 || typeof own === 'object';
@@ -134,7 +134,7 @@ export class OwnPush {
    * Returns whether to write a `push` record. A device without a subscription writes the record if another of the
    * person's devices has a subscription.
    */
-  #hasToTell(openPool: OpenPool, { user, device }: Account): boolean {
+  #needsPushRecord(openPool: OpenPool, { user, device }: Account): boolean {
     if (!openPool.isMember || openPool.isSendingPaused) return false;
     const hasTarget = (id: string) => this.#recordsOf(openPool)?.of(id)?.target !== undefined;
     if (typeof this.#subscription === 'object') return true;

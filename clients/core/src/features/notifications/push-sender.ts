@@ -35,9 +35,9 @@ import { hasHeardNobody } from './prepared-pushes.ts';
 import { encryptedPush, payloadFor, type Told } from './push-bodies.ts';
 import type { NotifiedPool } from './push-records.ts';
 import { type Target, targetsIn } from './push-targets.ts';
-import { isToldApart, isWantedBy, summaryOf } from './updates.ts';
+import { hasOwnNotification, isWantedBy, summaryOf } from './updates.ts';
 
-interface Untold {
+interface UnpushedMessage {
   readonly entryId: Id;
   readonly sinceMs: number;
   /** The message adds this much to the number of unread messages. */
@@ -48,7 +48,7 @@ interface Untold {
 
 /** A plan is a push about `messages` that the node sends at `atMs`. */
 interface Plan extends Told {
-  readonly messages: readonly Untold[];
+  readonly messages: readonly UnpushedMessage[];
   readonly atMs: number;
   /** The fingerprint differs between any two plans that lead to different pushes. */
   readonly print: string;
@@ -57,7 +57,7 @@ interface Plan extends Told {
 /** Tracks the pushes that are due to one browser. */
 interface Due {
   /** The messages are sorted oldest first, and stay listed while a node delays their push. */
-  messages: readonly Untold[];
+  messages: readonly UnpushedMessage[];
   held?: Plan | undefined;
   /** The delayed push was made for this target. Only a request for the target's pool can replace or cancel that push. */
   heldFor?: Target;
@@ -265,7 +265,7 @@ export class PushSender {
     const entries = openPool.entries.newest();
     const isEarly = this.#isBehind;
     const borrows = this.#borrows;
-    if ((records.size === 0 && !isEarly && !borrows) || !isToldApart(entry, entries)) return;
+    if ((records.size === 0 && !isEarly && !borrows) || !hasOwnNotification(entry, entries)) return;
     if (isEarly) this.#early.set(entry.id, known);
     if (this.#early.size > PUSH_COUNTED_MESSAGES_MAX)
       this.#early.delete(this.#early.keys().next().value ?? '');
@@ -296,7 +296,11 @@ export class PushSender {
     return new Map([...this.#borrowed, ...targetsIn(this.#pool.openPool, this.#pool.records)]);
   }
 
-  #makeDue(entry: Message, known: Set<string>, how: Pick<Untold, 'count' | 'revises'>): void {
+  #makeDue(
+    entry: Message,
+    known: Set<string>,
+    how: Pick<UnpushedMessage, 'count' | 'revises'>,
+  ): void {
     const { openPool } = this.#pool;
     const untold = { entryId: entry.id, sinceMs: this.#nowMs(), ...how };
     for (const [key, { wishes, member, isExpired, prepared }] of this.#targets) {
@@ -402,7 +406,7 @@ export class PushSender {
         due.messages = [{ entryId: due.ringing, sinceMs: nowMs, count: 0 }];
       due.ringing = undefined;
     }
-    const messageOf = ({ entryId, revises }: Untold) => {
+    const messageOf = ({ entryId, revises }: UnpushedMessage) => {
       const entry = openPool.entry(entryId);
       return isTextOrFile(entry) ? entry : revises;
     };
@@ -434,7 +438,7 @@ export class PushSender {
    * A confirmation from a page that is away does not count, because the page may be stopped between confirming a
    * message and showing it.
    */
-  #isShown({ deviceId }: Target, { entryId }: Untold): boolean {
+  #isShown({ deviceId }: Target, { entryId }: UnpushedMessage): boolean {
     const { away, entries } = this.#pool.openPool;
     return !away.has(deviceId) && entries.holders.has(deviceId, ...recordPlace(entryId));
   }

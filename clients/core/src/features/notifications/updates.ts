@@ -63,7 +63,10 @@ export function isWantedBy(
  * [PUSH-14] Returns whether the entry gets a notification of its own. An album's later files do not, and neither does
  * the invite to a private chat, which the chat's first message follows.
  */
-export function isToldApart(entry: TextEntry | FileEntry, entries: readonly Entry[]): boolean {
+export function hasOwnNotification(
+  entry: TextEntry | FileEntry,
+  entries: readonly Entry[],
+): boolean {
   if (entry.kind === 'text') return !entry.isChatInvite;
   const before = entries.slice(
     0,
@@ -241,7 +244,7 @@ function newestWanted(before: PoolView, pool: PoolView, fromMs: number, me: Pers
     // edit causes no notification.
     const isEdited = entry.kind === 'text' && entry.versions !== undefined;
     const isNew = earlier === undefined || (!isEdited && isMessage(earlier) && !isTold(earlier));
-    return isNew && isToldApart(entry, pool.entries);
+    return isNew && hasOwnNotification(entry, pool.entries);
   });
 }
 

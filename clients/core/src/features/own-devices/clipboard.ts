@@ -31,7 +31,7 @@ const CLIPBOARD = relationKind('clipboard', {
  * A copied text cannot be edited, because an edit would lose the white space around the text, and the old text would
  * remain as an earlier version.
  */
-export const CLIPBOARD_MARKER: Aggregator = {
+export const CLIPBOARD_AGGREGATOR: Aggregator = {
   relations: [CLIPBOARD],
   fields: ['clipboard', 'isFixed'],
   aggregate({ entry, relations: notes }) {

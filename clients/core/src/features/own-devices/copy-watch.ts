@@ -28,7 +28,7 @@ export class CopyWatch {
   readonly #scope: Scope;
   readonly #account: Account;
   /** The random token is not stored, so that each copy of the device has its own. */
-  readonly #mark: Bytes;
+  readonly #token: Bytes;
   #hasReturned = false;
   #misses = 0;
   #warnedRounds = 0;
@@ -38,7 +38,7 @@ export class CopyWatch {
     this.#engine = engine;
     this.#scope = scope;
     this.#account = account;
-    this.#mark = engine.platform.random.bytes(MARK_BYTES);
+    this.#token = engine.platform.random.bytes(MARK_BYTES);
   }
 
   get warning(): Text | undefined {
@@ -57,7 +57,7 @@ export class CopyWatch {
 
   /** Called for a signal whose sender has the id of this device. */
   onSignal(body: Bytes): void {
-    if (equalBytes(body, this.#mark)) this.#hasReturned = true;
+    if (equalBytes(body, this.#token)) this.#hasReturned = true;
     else this.#setWarnedRounds(QUIET_ROUNDS);
   }
 
@@ -79,7 +79,7 @@ export class CopyWatch {
     const connection = await this.#engine.session.connection('auth');
     if (connection === undefined) return false;
     this.#hasReturned = false;
-    const sent = await connection.request({ type: 'signal', pool, to, body: this.#mark });
+    const sent = await connection.request({ type: 'signal', pool, to, body: this.#token });
     if (sent === 'closed' || !sent.ok || this.#hasReturned) return false;
     const pong = await connection.request({ type: 'ping' });
     return pong !== 'closed' && pong.ok && !this.#hasReturned;

@@ -19,7 +19,7 @@ import { listedPools } from '../../pool/pool-values.ts';
 import type { Me, OwnDeviceView } from '../../view/account.ts';
 import type { PoolView } from '../../view/pool.ts';
 import type { ownDevices } from './api.ts';
-import { CLIPBOARD_MARKER, SharedClipboard } from './clipboard.ts';
+import { CLIPBOARD_AGGREGATOR, SharedClipboard } from './clipboard.ts';
 import { CopyWatch } from './copy-watch.ts';
 import { Drafts } from './drafts.ts';
 import { FirstSyncState } from './first-sync.ts';
@@ -99,7 +99,7 @@ class OwnDevices implements DevicePluginOf<typeof ownDevices> {
      */
     let marked: PoolView['entries'] | undefined;
     return {
-      ...(clipboard && { aggregator: CLIPBOARD_MARKER }),
+      ...(clipboard && { aggregator: CLIPBOARD_AGGREGATOR }),
       actions: {
         copyText: async (text) => (await clipboard?.copy(text)) ?? failed('CHAIN_UNKNOWN'),
         readClipboard: async () => (await clipboard?.read()) ?? failed('CHAIN_UNKNOWN'),
@@ -118,7 +118,7 @@ class OwnDevices implements DevicePluginOf<typeof ownDevices> {
           );
       },
       onPublished: ({ draft, entries }) => {
-        if (entries !== marked && this.#markWriters(entries)) marked = entries;
+        if (entries !== marked && this.#updateLastSeenFromMessages(entries)) marked = entries;
         clipboard?.deleteOutdated();
         if (draft === undefined)
           this.#log.spawn(
@@ -198,7 +198,7 @@ class OwnDevices implements DevicePluginOf<typeof ownDevices> {
    * Updates last-seen times from messages, so that devices that are never online together still hear of each other.
    * Returns false if one of the person's messages is dated in the future.
    */
-  #markWriters(entries: PoolView['entries']): boolean {
+  #updateLastSeenFromMessages(entries: PoolView['entries']): boolean {
     const nowMs = this.#engine.session.nowMs();
     for (const { kind, mine, deviceId, timeMs } of entries) {
       if (!mine || (kind !== 'text' && kind !== 'file') || timeMs > nowMs) continue;

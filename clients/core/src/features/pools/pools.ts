@@ -6,7 +6,7 @@ import { succeeded } from '../../base/result.ts';
 import { nameFailure } from '../../base/text/name-failure.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
 import type { Acted, DevicePluginOf } from '../../engine/feature.ts';
-import { leftAtMs } from '../../engine/left-pools.ts';
+import { leftPoolAtMs } from '../../engine/left-pools.ts';
 import { membershipChange } from '../../pool/members/membership-change.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import { parseRule } from '../../pool/rules/rules.ts';
@@ -106,7 +106,7 @@ export function start(engine: FeatureContext, { values }: SignIn): DevicePluginO
           if (!hasInventedName) invited.forget(openPool.id);
         },
         onMembersChanged: () => {
-          if (leftAtMs(openPool) === undefined) left.delete(openPool.id);
+          if (leftPoolAtMs(openPool) === undefined) left.delete(openPool.id);
           else left.add(openPool.id);
           if (openPool.isOwner && !wasOwner) tellOfOwnership(engine, openPool);
           wasOwner = openPool.isOwner;

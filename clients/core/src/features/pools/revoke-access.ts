@@ -93,7 +93,7 @@ export async function setRole(
   // them.
   if (role === 'owner' && submitted !== 'offline' && submitted.ok)
     for (const plugin of openPool.plugins.values()) await plugin.onMadeOwner?.(userId);
-  return unlessDone(
+  return resultOrAlreadyDone(
     engine,
     openPool,
     submitted,
@@ -110,14 +110,14 @@ export async function withdrawInvite(
   if (invite === undefined) return failed('CHAIN_UNKNOWN');
   const submitted = await changePool(engine, openPool.ref, { kind: 'pool.withdraw', invite });
   const isOpen = () => openPool.view().invites.some((open) => open.id === id);
-  return unlessDone(engine, openPool, submitted, () => !isOpen());
+  return resultOrAlreadyDone(engine, openPool, submitted, () => !isOpen());
 }
 
 /**
  * A refused change still succeeds if it has taken effect, because another owner may have made the same change at the
  * same moment.
  */
-async function unlessDone(
+async function resultOrAlreadyDone(
   engine: FeatureContext,
   openPool: OpenPool,
   submitted: Submitted,

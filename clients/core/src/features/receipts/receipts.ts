@@ -54,7 +54,7 @@ class Receipts implements PoolPluginOf<typeof receipts> {
     this.#sharesSeen = sharesSeen;
     // If this write fails or is stopped, the receipt for the next message that the person sees covers the earlier ones.
     this.#telling = new Soon(openPool.scope, SEEN_DELAY_MS, () =>
-      logOf(platform, 'receipts').spawn(this.#tell(), 'A read receipt was not written.'),
+      logOf(platform, 'receipts').spawn(this.#writeReceipts(), 'A read receipt was not written.'),
     );
   }
 
@@ -106,7 +106,8 @@ class Receipts implements PoolPluginOf<typeof receipts> {
 
   onRead(lengths: Lengths): void {
     if (!this.#sharesSeen() || this.#openPool.isOwn) return;
-    for (const [logKey, length] of lengths) if (this.#isTold(logKey)) this.#due.set(logKey, length);
+    for (const [logKey, length] of lengths)
+      if (this.#isReported(logKey)) this.#due.set(logKey, length);
     if (this.#due.size > 0) this.#telling.request();
   }
 
@@ -114,7 +115,7 @@ class Receipts implements PoolPluginOf<typeof receipts> {
    * [CON-3] Returns whether reading this log is reported. Each `seen` record goes to every device, so in a large pool
    * it is written only for important messages.
    */
-  #isTold(logKey: string): boolean {
+  #isReported(logKey: string): boolean {
     const { authors, members, ignored, entries, userId, deviceId, logs, keeping } = this.#openPool;
     const author = authors.userOf(deviceOf(logKey)) ?? userId;
     if (author === userId || ignored.isBlocked(author) || logs.isSecond(logKey)) return false;
@@ -128,7 +129,7 @@ class Receipts implements PoolPluginOf<typeof receipts> {
     });
   }
 
-  async #tell(): Promise<void> {
+  async #writeReceipts(): Promise<void> {
     const openPool = this.#openPool;
     const due = this.#sharesSeen() ? [...this.#due] : [];
     this.#due.clear();

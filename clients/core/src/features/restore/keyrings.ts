@@ -15,7 +15,7 @@ import { rowKeys } from '../../base/store/row-keys.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
 import { headOf, newestState, type UserChain } from '../../identity/chains/stored-chain.ts';
 import { type Opener, type SignInSecrets, unwrapOpener } from '../../identity/person/opener.ts';
-import { pointId, stillCounts } from '../../identity/person/person-keys.ts';
+import { isPersonKeyValid, pointId } from '../../identity/person/person-keys.ts';
 import { loadRetiredKeys } from '../../identity/retired-keys.ts';
 import { decoded } from '../../mailbox/forms.ts';
 import type { Item, Namespace, Stream } from '../../mailbox/namespace.ts';
@@ -31,9 +31,9 @@ import {
 import { OPENERS_PER_PASSKEY_MAX, PAIRS_MAX, READ_BACK_INTERVAL_MS } from './limits.ts';
 import {
   byAge,
-  counts,
+  isMatchingPair,
+  isValidKeyStatement,
   isVouchedFor,
-  isWhole,
   knowsHead,
   paperPoint,
   passkeyOf,
@@ -90,7 +90,7 @@ export class Keyrings {
   /** Returns the person's key in use, unless a revocation has invalidated it. */
   pair(chain: UserChain): KeyPair | undefined {
     const { own } = this.#row;
-    return own && stillCounts(own, chain) ? this.#pairOf(own.point) : undefined;
+    return own && isPersonKeyValid(own, chain) ? this.#pairOf(own.point) : undefined;
   }
 
   /** Returns whether the person has decrypted a keyring on this device and the saved values have not been read since. */
@@ -108,11 +108,14 @@ export class Keyrings {
     isFresh = false,
   ): Promise<void> {
     const { crypto } = this.#engine.platform;
-    const vouched = await those(openers, (it) => isVouchedFor(crypto, it, chain));
-    const added = await those(pairs, async (it) => !this.#pairOf(it.pub) && isWhole(crypto, it));
+    const vouched = await filterAsync(openers, (it) => isVouchedFor(crypto, it, chain));
+    const added = await filterAsync(
+      pairs,
+      async (it) => !this.#pairOf(it.pub) && isMatchingPair(crypto, it),
+    );
     const { own: stored, ...before } = this.#row;
     const [oldest] = [stored, own]
-      .flatMap((it) => (it && stillCounts(it, chain) ? [it] : []))
+      .flatMap((it) => (it && isPersonKeyValid(it, chain) ? [it] : []))
       .sort(byAge);
     const inUse = added.filter(({ pub }) => oldest && equalBytes(pub, oldest.point));
     const all = distinct([...(isFresh ? vouched : []), ...this.openers(chain), ...vouched]);
@@ -202,7 +205,7 @@ export class Keyrings {
       await this.add(chain, { openers: keyring.openers });
       return [point];
     }
-    const own = counts(statement, chain) && { own: { point, since, seq: head[0] } };
+    const own = isValidKeyStatement(statement, chain) && { own: { point, since, seq: head[0] } };
     await this.add(chain, {
       pairs: [pair, ...older],
       openers: keyring.openers,
@@ -298,7 +301,7 @@ export class Keyrings {
   }
 }
 
-async function those<T>(
+async function filterAsync<T>(
   all: readonly T[],
   holds: (item: T) => Promise<boolean>,
 ): Promise<readonly T[]> {

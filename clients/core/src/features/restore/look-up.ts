@@ -7,7 +7,7 @@ import type { FeatureContext, SignIn } from '../../engine/context.ts';
 import type { PersonKey } from '../../identity/person/person-keys.ts';
 import { NotNow } from '../../mailbox/task.ts';
 import { LOOK_UP_WAIT_MS } from './limits.ts';
-import { byAge, counts, verified } from './proofs.ts';
+import { byAge, isValidKeyStatement, verified } from './proofs.ts';
 
 export async function lookUp(
   engine: FeatureContext,
@@ -20,7 +20,7 @@ export async function lookUp(
   const asked = service.askBackup(account.user, 'people', { v: 1, users: ids }).catch((cause) => {
     if (!(cause instanceof NotNow)) throw cause;
   });
-  const answer = await inTime(scope, asked);
+  const answer = await withLookUpTimeout(scope, asked);
   if (!answer) return undefined;
   const byUser = Map.groupBy(answer.people, ([id]) => toHex(id));
   const keysOf = async (user: Ref) => {
@@ -29,7 +29,7 @@ export async function lookUp(
     if (chain === undefined || items === undefined) return [];
     const all = items.map(([, data]) => verified(engine.platform.crypto, chain, 'personkey', data));
     return (await Promise.all(all))
-      .flatMap((it) => (it && counts(it, chain) ? [it] : []))
+      .flatMap((it) => (it && isValidKeyStatement(it, chain) ? [it] : []))
       .sort(byAge)
       .map(({ point, head: [seq] }) => ({ user, point, seq }));
   };
@@ -37,7 +37,7 @@ export async function lookUp(
 }
 
 /** Resolves to undefined if the work takes longer than LOOK_UP_WAIT_MS, which is as long as mail should wait. */
-export function inTime<T>(scope: Scope, work: Promise<T>): Promise<T | undefined> {
+export function withLookUpTimeout<T>(scope: Scope, work: Promise<T>): Promise<T | undefined> {
   return new Promise((resolve, reject) => {
     const cancel = scope.after(LOOK_UP_WAIT_MS, () => resolve(undefined));
     work.then(resolve, reject).finally(cancel);

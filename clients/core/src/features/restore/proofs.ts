@@ -15,7 +15,7 @@ import { deviceRevocations, outlastsRevocations } from '../../identity/chains/en
 import { passkeysOf } from '../../identity/chains/placeholder.ts';
 import { newestState, type UserChain } from '../../identity/chains/stored-chain.ts';
 import { type Opener, openerChallenge, openerSalt } from '../../identity/person/opener.ts';
-import { stillCounts } from '../../identity/person/person-keys.ts';
+import { isPersonKeyValid } from '../../identity/person/person-keys.ts';
 import { decoded } from '../../mailbox/forms.ts';
 import { type Saved, type Statement, savedSchema, signedSchema, statementSchema } from './forms.ts';
 
@@ -44,19 +44,21 @@ export function knowsHead({ user, head: [seq, hash] }: Statement, chain: UserCha
 }
 
 /** [PER-2] */
-export function counts(statement: Statement, chain: UserChain): boolean {
+export function isValidKeyStatement(statement: Statement, chain: UserChain): boolean {
   const { expiry = 0 } = findDevice(newestState(chain), statement.device) ?? {};
   const hasEnded =
     deviceRevocations(chain).ended.has(toHex(statement.device)) ||
     !outlastsRevocations(chain, expiry);
-  return knowsHead(statement, chain) && stillCounts({ seq: statement.head[0] }, chain) && !hasEnded;
+  return (
+    knowsHead(statement, chain) && isPersonKeyValid({ seq: statement.head[0] }, chain) && !hasEnded
+  );
 }
 
 /**
  * Resolves to whether the private key matches the public key. Without this check, a thief could pair the newest public
  * key with a private key that they know.
  */
-export async function isWhole(crypto: CryptoPort, pair: KeyPair): Promise<boolean> {
+export async function isMatchingPair(crypto: CryptoPort, pair: KeyPair): Promise<boolean> {
   // Encryption fails if the public key is not a point on the curve.
   const encrypted = await crypto.encrypt(pair.pub, pair.pub, pair.pub).catch(() => undefined);
   return encrypted !== undefined && (await crypto.open?.(pair, encrypted, pair.pub)) !== undefined;

@@ -92,7 +92,7 @@ export class SavedPushes {
     for (const openPool of openPools) {
       if (openPool.isOwn || openPool.scope.isClosed || !openPool.view().mailbox?.isOn) continue;
       for (const says of SAYINGS) {
-        const plan = planPushes(openPool, says, this.#shareOf(openPool));
+        const plan = planPushes(openPool, says, this.#pushQuotaOf(openPool));
         if (plan === undefined) continue;
         const digest = taggedMac('person', pair.priv, ...plan.basis).subarray(0, SHORT_ID_BYTES);
         const name = concatBytes(PREFIXES[says], digest, openPool.ref[1]);
@@ -120,7 +120,7 @@ export class SavedPushes {
     await namespace.put([{ kind: 'values', name, from: 0, to: 1, data }]);
   }
 
-  #shareOf(openPool: OpenPool): number {
+  #pushQuotaOf(openPool: OpenPool): number {
     // The members are counted in the chain, because the view of a pool that has not opened yet has no members.
     const membersOf = ({ ref }: Pick<OpenPool, 'ref'>) =>
       this.#engine.chains.pool(ref)?.states.at(-1)?.members.length ?? 0;

@@ -14,7 +14,7 @@ import type { OpenPool } from '../../pool/open-pool.ts';
 import type { RestoreView } from './api.ts';
 import { Keyrings, type SyncRun } from './keyrings.ts';
 import { LOCKED_PAUSES_MS, RECHECK_DELAY_MS } from './limits.ts';
-import { inTime } from './look-up.ts';
+import { withLookUpTimeout } from './look-up.ts';
 import { SavedList } from './saved-list.ts';
 import { SavedPushes } from './saved-pushes.ts';
 import { SavedValues } from './saved-values.ts';
@@ -121,14 +121,14 @@ export class SyncRuns {
     this.#secrets = secrets;
     if (secrets.trial) this.trials.track(secrets.trial);
     personKeys.signedInMs = scope.nowMs();
-    personKeys.fetched = inTime(
+    personKeys.fetched = withLookUpTimeout(
       scope,
       new Promise<void>((resolve) => {
         this.#onKeyringsRead = resolve;
       }),
     );
     this.list.onNewDevice();
-    personKeys.listFetched = inTime(
+    personKeys.listFetched = withLookUpTimeout(
       scope,
       new Promise<void>((resolve) => {
         this.#onValuesRead = resolve;

@@ -56,7 +56,7 @@ export function timeOf(
   return { seconds: own?.value ?? Math.max(...times.map(({ value }) => value)) };
 }
 
-interface Scene {
+interface CallParticipants {
   /** `others` lists the other members of the pool, and `othersInCall` lists those who are in the pool's call. */
   readonly others: readonly Id[];
   readonly othersInCall: readonly Id[];
@@ -67,7 +67,7 @@ interface Scene {
  * [RING-2] Returns the step that the calling device writes next. A device that has not received the call's message
  * joins without writing `accepted`, so the caller writes that step instead.
  */
-export function callerStep(ring: Ring, scene: Scene): Step | undefined {
+export function callerStep(ring: Ring, scene: CallParticipants): Step | undefined {
   const { others, othersInCall, isInCall } = scene;
   if (ring.state !== 'accepted' && isInCall && othersInCall.length > 0) return 'accepted';
   const answered = [...ring.acceptedBy, ...ring.declinedBy, ...othersInCall];

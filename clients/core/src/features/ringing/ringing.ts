@@ -43,7 +43,7 @@ const RING_TIME = relationKind('ringTime', {
 });
 
 /** Describes a call that this device learnt of while the call was still recent. */
-interface Heard {
+interface TrackedCall {
   readonly entryId: Id;
   readonly timeMs: number;
   /** This time is by the device's own clock, because the device may not know the servers' time yet. */
@@ -108,7 +108,7 @@ class PoolRinging {
   readonly #openPool: OpenPool;
   readonly #rung: Rung;
   /** The map's keys are the callers' user ids. */
-  readonly #heard = new Map<Id, Heard>();
+  readonly #heard = new Map<Id, TrackedCall>();
   readonly #soon: Soon;
   #cancelEnd: (() => void) | undefined;
 
@@ -190,7 +190,7 @@ class PoolRinging {
     const before = this.#heard.get(author.userId);
     if (!isRecent(timeMs, nowMs) || (before && before.timeMs >= timeMs)) return;
     const heardMs = this.#engine.platform.clock.nowMs();
-    const heard: Heard = { entryId, timeMs, heardMs, caller: 'unknown', written: new Set() };
+    const heard: TrackedCall = { entryId, timeMs, heardMs, caller: 'unknown', written: new Set() };
     this.#heard.set(author.userId, heard);
     if (before !== undefined) aggregateAgain(this.#openPool, before.entryId);
     this.#soon.request();
@@ -206,7 +206,7 @@ class PoolRinging {
     return ageMs < RING_MS ? Math.ceil(nowMs - ageMs + RING_MS) : undefined;
   }
 
-  #calls(): { readonly heard: Heard; readonly entry: Message; readonly ring: Ring }[] {
+  #calls(): { readonly heard: TrackedCall; readonly entry: Message; readonly ring: Ring }[] {
     return [...this.#heard.values()].flatMap((heard) => {
       const entry = this.#openPool.entry(heard.entryId);
       return isTextOrFile(entry) && entry.ring ? [{ heard, entry, ring: entry.ring }] : [];
@@ -245,7 +245,7 @@ class PoolRinging {
    * [RING-6] Returns the participants who are online but not yet connected. A ring and its answer can travel through
    * the mailbox, but announcing that a device has joined needs a connection.
    */
-  #awaited(heard: Heard, entry: Message, ring: Ring): NonNullable<Shown['awaitedInCall']> {
+  #awaited(heard: TrackedCall, entry: Message, ring: Ring): NonNullable<Shown['awaitedInCall']> {
     const { deviceId, userId: me } = this.#openPool;
     const { callers = [], members } = this.#openPool.view();
     const takesPart = entry.mine
@@ -272,7 +272,7 @@ class PoolRinging {
   }
 
   /** [RING-5] */
-  #time(heard: Heard, ring: Ring): void {
+  #time(heard: TrackedCall, ring: Ring): void {
     const openPool = this.#openPool;
     const { talk } = heard;
     if (talk === 'written') return;
@@ -297,7 +297,7 @@ class PoolRinging {
     logOf(platform, 'ringing').spawn(writing, 'The duration of a call was not written.');
   }
 
-  #asCaller(heard: Heard, entry: Message, ring: Ring): Shown {
+  #asCaller(heard: TrackedCall, entry: Message, ring: Ring): Shown {
     const { deviceId, userId } = this.#openPool;
     if (entry.deviceId !== deviceId) return {};
     const { callers = [] } = this.#openPool.view();
@@ -309,7 +309,7 @@ class PoolRinging {
   }
 
   /** [RING-3] */
-  #asCalled(heard: Heard, entry: Message, { state }: Ring): Shown {
+  #asCalled(heard: TrackedCall, entry: Message, { state }: Ring): Shown {
     const openPool = this.#openPool;
     const pool = openPool.view();
     const { id: entryId, author: caller } = entry;
@@ -339,7 +339,7 @@ class PoolRinging {
     );
   }
 
-  #writeOnce({ entryId, written }: Heard, step: Step | undefined): void {
+  #writeOnce({ entryId, written }: TrackedCall, step: Step | undefined): void {
     const openPool = this.#openPool;
     if (step === undefined || written.has(step) || !openPool.isMember || openPool.isSendingPaused)
       return;

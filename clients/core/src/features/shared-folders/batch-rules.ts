@@ -50,7 +50,10 @@ export async function acceptedChanges(
 }
 
 /** Decodes a batch without checking its signature, which was verified before the batch was stored. */
-export function decoded(bytes: Bytes): { author: string; changes: readonly FolderChange[] } {
+export function decodeStoredBatch(bytes: Bytes): {
+  author: string;
+  changes: readonly FolderChange[];
+} {
   const batch = readFolderBatch(bytes);
   if (!batch.ok) throw new Error(`a stored batch cannot be read: ${batch.detail}`);
   const changes = readFolderChanges(batch.value.changes);

@@ -33,8 +33,8 @@ export interface RequestsDeps {
 export class ChunkRequests {
   readonly #deps: RequestsDeps;
   /** This lane carries batches and the beginnings of files, so that they do not wait behind the later blocks of large files. */
-  readonly #first: Lane = { waiting: [], openBytes: 0 };
-  readonly #further: Lane = { waiting: [], openBytes: 0 };
+  readonly #priorityLane: Lane = { waiting: [], openBytes: 0 };
+  readonly #bulkLane: Lane = { waiting: [], openBytes: 0 };
   readonly #open = new Map<number, Open>();
   #next = 0;
   #isSendDue = false;
@@ -54,7 +54,7 @@ export class ChunkRequests {
     return new Promise((resolve) => {
       const request: Request = { names: [folder, bytesOf(hash), chunk], bytesMax, resolve };
       // Batches go first, because they carry the names of the files.
-      if (chunk === FOLDER_CHUNK.batch) this.#first.waiting.unshift(request);
+      if (chunk === FOLDER_CHUNK.batch) this.#priorityLane.waiting.unshift(request);
       else this.#laneOf(request).waiting.push(request);
       this.sendSoon();
     });
@@ -78,15 +78,18 @@ export class ChunkRequests {
   askAgain(): void {
     for (const open of [...this.#open.values()].reverse()) this.#laneOf(open).waiting.unshift(open);
     this.#open.clear();
-    this.#first.openBytes = 0;
-    this.#further.openBytes = 0;
+    this.#priorityLane.openBytes = 0;
+    this.#bulkLane.openBytes = 0;
     this.sendSoon();
   }
 
   /** Fails the requests for `folder`, or all requests if `folder` is omitted. */
   failAll(folder?: Bytes): void {
     const isMeant = ({ names }: Request) => folder === undefined || equalBytes(names[0], folder);
-    for (const request of [...this.#first.waiting.splice(0), ...this.#further.waiting.splice(0)]) {
+    for (const request of [
+      ...this.#priorityLane.waiting.splice(0),
+      ...this.#bulkLane.waiting.splice(0),
+    ]) {
       if (isMeant(request)) request.resolve(undefined);
       else this.#laneOf(request).waiting.push(request);
     }
@@ -99,7 +102,7 @@ export class ChunkRequests {
   }
 
   #laneOf({ names: [, , chunk] }: Request): Lane {
-    return chunk > FOLDER_CHUNK.firstBlock ? this.#further : this.#first;
+    return chunk > FOLDER_CHUNK.firstBlock ? this.#bulkLane : this.#priorityLane;
   }
 
   #end(number: number, open: Open, content: Bytes | undefined): void {
@@ -132,9 +135,9 @@ export class ChunkRequests {
   }
 
   #sendWaiting(): void {
-    const chunks = [...this.#openNext(this.#first), ...this.#openNext(this.#further)];
+    const chunks = [...this.#openNext(this.#priorityLane), ...this.#openNext(this.#bulkLane)];
     if (chunks.length === 0) return;
-    const openBytes = this.#first.openBytes + this.#further.openBytes;
+    const openBytes = this.#priorityLane.openBytes + this.#bulkLane.openBytes;
     if (openBytes >= DIRECT_FROM_BYTES) this.#deps.openDirect();
     this.#deps.send({ type: 'get', parts: chunks });
   }

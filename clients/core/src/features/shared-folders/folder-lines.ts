@@ -4,7 +4,7 @@
 import { toHex } from '@rockpool/protocol';
 import type { FolderDefinition } from '@rockpool/protocol/live';
 import { Soon } from '../../base/soon.ts';
-import type { ToldChange } from '../../pool/entries/setting-lines.ts';
+import type { ShownChange } from '../../pool/entries/setting-lines.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import { positionOf, type StoredRecord } from '../../records/logs/device-log.ts';
 import type { NewestRecords } from '../../records/readers.ts';
@@ -22,7 +22,7 @@ export interface FolderStep {
   readonly isOn: boolean;
 }
 
-type Step = FolderStep & Omit<ToldChange, 'setting' | 'wasStored'>;
+type Step = FolderStep & Omit<ShownChange, 'setting' | 'wasStored'>;
 
 const GATHER_MS = 100;
 

@@ -42,7 +42,7 @@ export interface RecordedFolder {
   readonly computers: readonly Computer[];
 }
 
-interface Told {
+interface FolderCopyRecord {
   readonly id: string;
   readonly device: string;
   readonly definition: FolderDefinition;
@@ -64,7 +64,7 @@ interface Kept {
 
 export class FolderRecords {
   readonly #openPool: OpenPool;
-  readonly #told: NewestRecords<Told>;
+  readonly #told: NewestRecords<FolderCopyRecord>;
   /**
    * Records are kept per folder and user, because only the folder's definition says whose choice counts, and the
    * definition may arrive later.
@@ -109,7 +109,7 @@ export class FolderRecords {
   folders(): ReadonlyMap<string, RecordedFolder> {
     const { members, deps, ignored, authors } = this.#openPool;
     const folders = new Map<string, RecordedFolder>();
-    const newest = new Map<string, Told>();
+    const newest = new Map<string, FolderCopyRecord>();
     // A device's newest record replaces the records that it wrote with its former keys.
     for (const told of this.#told.all().toSorted((a, b) => a.timeMs - b.timeMs)) {
       const device = members.deviceInUse(told.device, deps.session.nowMs());
@@ -288,7 +288,7 @@ export class FolderRecords {
     return [id, { id, user, definition, isOn: on === 1, timeMs: record.header.ms }];
   }
 
-  #readTold(record: StoredRecord): readonly [string, Told] | undefined {
+  #readTold(record: StoredRecord): readonly [string, FolderCopyRecord] | undefined {
     const body = record.header.kind === 'folder' ? secondBodyOf(record) : undefined;
     if (body?.kind !== 'folder') return undefined;
     const { definition, copy } = body;

@@ -1,18 +1,24 @@
 // Exports the shared-folder code that an agent has in common with on-demand devices. Programs do not use this module.
 
 export { FolderBackup, type FolderBackupState } from './backup/folder-backup.ts';
-export { acceptedChanges, decoded, inBatches, isWriter, signedBatch } from './batch-rules.ts';
+export {
+  acceptedChanges,
+  decodeStoredBatch,
+  inBatches,
+  isWriter,
+  signedBatch,
+} from './batch-rules.ts';
 export { type BundleContent, LINE_BYTES, packedBytesOf } from './bundle-file.ts';
 export type { Bundle } from './bundles.ts';
 export { ChunkRequests } from './chunk-requests.ts';
 export { originOf } from './conflict-origin.ts';
 export { blockBytesOf, blockCountOf, HASH_BYTES, hashAt, lengthOf } from './file-chunks.ts';
 export {
+  conflictCopyChanges,
   conflictPath,
   freeConflictPaths,
   isConflictCopy,
   namesOfConflict,
-  settingAside,
 } from './folder-index/conflict-names.ts';
 export { linkedIn, linkOf } from './folder-index/file-links.ts';
 export {

@@ -9,7 +9,7 @@ import { FORGETTING_DAYS_MIN, FORGETTING_WINDOW_DAYS } from './limits.ts';
 
 const DAY_MS = 86_400_000;
 
-export function keepsForgetting(engine: FeatureContext): boolean {
+export function browserKeepsDeletingData(engine: FeatureContext): boolean {
   const account = engine.account();
   const chain = account && engine.chains.user(account.user);
   const own = chain && findDevice(newestState(chain), account.device);

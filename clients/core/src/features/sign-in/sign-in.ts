@@ -31,7 +31,7 @@ import { addDevice } from './add-device.ts';
 import type { signIn } from './api.ts';
 import { failed } from './api.ts';
 import { type AccountChoices, type Admission, createAccount } from './create-account.ts';
-import { keepsForgetting } from './forgetting.ts';
+import { browserKeepsDeletingData } from './forgetting.ts';
 import { joinAccount } from './join-account.ts';
 import { inviteRefused, joinPool, proveInvite, withInviter } from './join-pool.ts';
 import { signInWithPasskey } from './passkey-sign-in.ts';
@@ -211,7 +211,7 @@ async function signInHere(
 ): Promise<ActionResult> {
   if (await pairedMeanwhile(engine)) return succeeded();
   const done = await run();
-  if (done.ok && keepsForgetting(engine)) engine.notify('info', say('browserForgets'));
+  if (done.ok && browserKeepsDeletingData(engine)) engine.notify('info', say('browserForgets'));
   if (done.ok && engine.arrival.secret.kind === 'firstAdmin') engine.arrival.forget();
   if (!done.ok || engine.arrival.secret.kind !== 'invite') return done;
   return withoutValue(await acceptInvite(engine));

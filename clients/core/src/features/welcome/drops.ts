@@ -34,7 +34,7 @@ export class WelcomeDrops {
     const { namespace, openPool } = this.#components;
     const welcomes = this.#welcomes();
     const open = welcomes.filter(([invite]) => !isOver(this.#components, invite));
-    const marks = (await Promise.all(open.map((it) => this.#mark(...it)))).flat();
+    const marks = (await Promise.all(open.map((it) => this.#deletionMarkersFor(...it)))).flat();
     const old = await Promise.all(open.map((it) => this.#oldIfFull(...it)));
     try {
       for (let at = 0; at < marks.length; at += MAILBOX_ITEMS_PER_PUT_MAX)
@@ -113,7 +113,7 @@ export class WelcomeDrops {
     return new Map(logKeys.map((key) => [toHex(tagOf(key)), key]));
   }
 
-  async #mark(invite: Invite, listing: Listing): Promise<readonly MailboxItem[]> {
+  async #deletionMarkersFor(invite: Invite, listing: Listing): Promise<readonly MailboxItem[]> {
     const { logs, deps } = this.#components.openPool;
     const kept = this.#kept;
     const byTag = this.#logKeysByTag(invite);

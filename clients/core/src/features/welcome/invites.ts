@@ -90,9 +90,7 @@ export function invitesToFill(components: Components): readonly Invite[] {
     .toSorted((a, b) => Number(a.usesLeft > 1) - Number(b.usesLeft > 1))
     .slice(-WELCOMES_MAX)
     .flatMap(({ id }) => inviteWithId(openPool, id) ?? [])
-    .filter(
-      (it) => it.expiry > openPool.deps.session.nowMs() && !hasAnybodyEndedSince(openPool, it),
-    )
+    .filter((it) => it.expiry > openPool.deps.session.nowMs() && !hasRevocationSince(openPool, it))
     .reverse();
 }
 
@@ -101,7 +99,7 @@ export function staleInviteIds(components: Components): readonly Id[] {
   const { openPool } = components;
   return invitesWithWelcome(components).flatMap(({ id, usesLeft }) => {
     const invite = usesLeft > 1 ? inviteWithId(openPool, id) : undefined;
-    return invite && hasAnybodyEndedSince(openPool, invite) ? id : [];
+    return invite && hasRevocationSince(openPool, invite) ? id : [];
   });
 }
 
@@ -128,7 +126,7 @@ function wasAnybodyRemovedSince(openPool: OpenPool, invite: Invite): boolean {
   });
 }
 
-function hasAnybodyEndedSince(openPool: OpenPool, invite: Invite): boolean {
+function hasRevocationSince(openPool: OpenPool, invite: Invite): boolean {
   const { members, deps } = openPool;
   const then = statesOf(openPool)[invite.seq];
   if (then === undefined || wasAnybodyRemovedSince(openPool, invite)) return true;

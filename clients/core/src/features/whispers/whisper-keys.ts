@@ -21,7 +21,7 @@ import {
   type WhisperContent,
   type WrappedKeyContent,
   whisperContext,
-  whisperSlot,
+  whisperSlotIndex,
   whisperTag,
 } from '@rockpool/protocol/conversation';
 import { logOf } from '../../base/log.ts';
@@ -137,7 +137,7 @@ export class WhisperKeys {
         ({ id }) => this.#openPool.device(toHex(id)) !== undefined || awaited.includes(toHex(id)),
       )
       .sort((a, b) => isFull(a) - isFull(b) || a.expiry - b.expiry)
-      .map(({ id, keys }) => [whisperSlot(side, this.#placeOf(user, id) ?? 0), keys.ecdh]);
+      .map(({ id, keys }) => [whisperSlotIndex(side, this.#placeOf(user, id) ?? 0), keys.ecdh]);
   }
 
   #placeOf(user: Ref, device: Bytes): number | undefined {
@@ -316,7 +316,7 @@ export class WhisperKeys {
     for (const { device, keys } of retired === undefined ? [self] : [self, retired]) {
       const place = this.#placeOf(self.user, device);
       if (place === undefined) continue;
-      const slot = slotOf(body, whisperSlot(isOwn ? 'author' : 'recipient', place));
+      const slot = slotOf(body, whisperSlotIndex(isOwn ? 'author' : 'recipient', place));
       for (const context of contexts) {
         // Decryption is expected to fail if the slot belongs to another device or contains random bytes.
         const key = await platform.keys.open(keys, slot, context).catch(() => undefined);

@@ -94,16 +94,18 @@ export class WhisperReaders {
 }
 
 /** Returns whether the device (hex) has a slot in the key record. After a renewal, a device still has its previous keys. */
-export function opens(chain: UserChain, device: string, keyRecord: KeyRecord): boolean {
+export function canDecrypt(chain: UserChain, device: string, keyRecord: KeyRecord): boolean {
   const former = deviceRevocations(chain).formerOf.get(device) ?? device;
   const entry = newestState(chain).devices.find(({ id }) => toHex(id) === former);
   return (
-    entry !== undefined && entry.addedSeq <= keyRecord.seq && wasThere(chain, device, keyRecord)
+    entry !== undefined &&
+    entry.addedSeq <= keyRecord.seq &&
+    wasKnownToWriter(chain, device, keyRecord)
   );
 }
 
 /** Returns whether the writer of the key record knew the device (hex) as part of the account, under any of the device's keys. */
-export function wasThere(
+export function wasKnownToWriter(
   chain: UserChain,
   device: string,
   keyRecord: Omit<KeyRecord, 'position'>,

@@ -19,7 +19,7 @@ import type { Id } from '../../view/entries.ts';
 import type { whispers } from './api.ts';
 import { PersonWrappedKeys } from './person-wrapped-keys.ts';
 import { WhisperKeys } from './whisper-keys.ts';
-import { opens, wasThere } from './whisper-readers.ts';
+import { canDecrypt, wasKnownToWriter } from './whisper-readers.ts';
 import { WrappedKeyWriter, writeEncrypted } from './wrapped-key-writer.ts';
 
 export function start(): DevicePluginOf<typeof whispers> {
@@ -192,7 +192,7 @@ class Whispers implements PoolPlugin, PrivateMessages, RecordReader {
     const readers = holding.filter((device) =>
       keyRecords.some(
         (keyRecord) =>
-          opens(chain, device, keyRecord) && holders.has(device, ...keyRecord.position),
+          canDecrypt(chain, device, keyRecord) && holders.has(device, ...keyRecord.position),
       ),
     );
     // A delivery reported by a third device does not say which of the recipient's devices has the whisper, so all of
@@ -202,7 +202,7 @@ class Whispers implements PoolPlugin, PrivateMessages, RecordReader {
     const isOnAny = keyRecords.some(
       (keyRecord) =>
         peers.isDelivered(to, keyRecord.position) &&
-        inUse.every((it) => wasThere(chain, it, keyRecord)),
+        inUse.every((it) => wasKnownToWriter(chain, it, keyRecord)),
     );
     const count = new Set(readers.flatMap((device) => holders.counted(device) ?? [])).size;
     return Math.max(

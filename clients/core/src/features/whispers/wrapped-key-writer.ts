@@ -10,7 +10,7 @@ import type { RecordBatch } from '../../records/logs/record-batch.ts';
 import type { Id } from '../../view/entries.ts';
 import { WRAP_DELAY_MAX_MS, WRAP_DELAY_MS } from './limits.ts';
 import type { WhisperKeys } from './whisper-keys.ts';
-import { type OpenedWhisper, opens, wasThere } from './whisper-readers.ts';
+import { canDecrypt, type OpenedWhisper, wasKnownToWriter } from './whisper-readers.ts';
 
 export class WrappedKeyWriter {
   readonly #openPool: OpenPool;
@@ -72,7 +72,7 @@ export class WrappedKeyWriter {
       const others = devices.filter((it) => it !== this.#openPool.deviceId);
       return all.filter(({ tag }) => {
         const seq = this.#keys.readers.ownSeqOf(tag);
-        return !others.every((device) => wasThere(chain, device, { seq }));
+        return !others.every((device) => wasKnownToWriter(chain, device, { seq }));
       });
     }
     return all.filter(({ position, isOwn }) => {
@@ -84,7 +84,8 @@ export class WrappedKeyWriter {
       const isOpened = !isOwn || peers.isDelivered(other, position);
       const hasKey = (device: string) =>
         keyRecords.some(
-          (it) => opens(chain, device, it) || (isOpened && wasThere(chain, device, it)),
+          (it) =>
+            canDecrypt(chain, device, it) || (isOpened && wasKnownToWriter(chain, device, it)),
         );
       return !devices.every(hasKey);
     });

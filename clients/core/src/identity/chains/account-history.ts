@@ -35,7 +35,7 @@ export interface AccountHistory {
 }
 
 /** A sign-in with the paper key adds its passkey and its device within this time of each other. */
-const RETURN_MAX_MS = 10 * 60_000;
+const PAPER_KEY_SIGN_IN_MAX_MS = 10 * 60_000;
 
 const read = new WeakMap<
   UserChain,
@@ -106,7 +106,7 @@ function readHistory(chain: UserChain): AccountHistory {
     if (isByPaperKey || byPaperKey.has(former ?? '')) byPaperKey.add(device);
     let signedIn = signature?.by === 'passkey' ? toHex(signature.credential) : undefined;
     if (isByPaperKey) {
-      const recent = made && time - made.time <= RETURN_MAX_MS ? made : undefined;
+      const recent = made && time - made.time <= PAPER_KEY_SIGN_IN_MAX_MS ? made : undefined;
       passkeysMayBeLost = recent === undefined;
       // Only a passkey from the directly preceding chain entry counts. A person may also use the paper key to add
       // passkeys on an existing device, and those passkeys belong to no later device.

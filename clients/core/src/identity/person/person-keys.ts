@@ -20,7 +20,7 @@ export function pointId(point: Bytes): Bytes {
   return taggedHash('person', point).slice(0, ID_BYTES);
 }
 
-export function stillCounts(
+export function isPersonKeyValid(
   { seq }: Pick<PersonKey, 'seq'>,
   chain: UserChain | undefined,
 ): boolean {

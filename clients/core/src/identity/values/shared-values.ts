@@ -112,7 +112,7 @@ export class SharedValues {
     if (keys.length === 0) return;
     const writes = keys.map((key) => {
       const stored = section.values.get(key);
-      const write = replacesWords(name, stored) ? 'erase' : 'put';
+      const write = mustErasePrevious(name, stored) ? 'erase' : 'put';
       return this.#deps.writer[write](`${this.#prefix}${name}/${key}`, rowOf(stored));
     });
     this.#deps.onChanged(name, keys, from);
@@ -130,7 +130,7 @@ export class SharedValues {
  * Returns whether the previous value must be erased from the store, because it was a draft, or had a file name or a
  * welcome's secrets that are now removed.
  */
-function replacesWords(section: string, stored: SharedValue | undefined): boolean {
+function mustErasePrevious(section: string, stored: SharedValue | undefined): boolean {
   return (
     section === 'draft' ||
     (['transfer', 'link', 'welcome'].includes(section) && !stored?.[2].length)

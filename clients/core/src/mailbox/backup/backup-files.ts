@@ -44,7 +44,7 @@ export class BackupFiles {
    * This is true if an upload overlapped the first listing, which therefore got no cursor. The next upload then waits
    * for a listing, or no listing would ever get a cursor.
    */
-  #wasOvertaken = false;
+  #uploadOverlappedListing = false;
   /** The time at which the running call of `uploadSome` began. */
   #uploadingSinceMs = Infinity;
 
@@ -98,7 +98,7 @@ export class BackupFiles {
         return openPool.logs.log(logKey) !== undefined && !openPool.logs.isSecond(logKey);
       };
       await namespace.list();
-      this.#wasOvertaken = !this.isListed;
+      this.#uploadOverlappedListing = !this.isListed;
       await index.update();
       if (keys.hasOpenKey) await this.#stored.showLosses();
       // Streams of offers that are not loaded count too, because such a stream may have replaced a stream in a settled
@@ -309,7 +309,7 @@ export class BackupFiles {
     this.#uploadingSinceMs = this.#deps.openPool.scope.nowMs();
     try {
       const isOnlyUploader = this.isOwn(offer) && this.#isNew(offer);
-      if (!isOnlyUploader || !this.knows(offer) || this.#wasOvertaken) await this.list();
+      if (!isOnlyUploader || !this.knows(offer) || this.#uploadOverlappedListing) await this.list();
       const missing = this.#missing(offer);
       if (missing.length > 0) await uploadBlocks(this.#deps, [{ offer, missing }], this.#pace);
       return missing.length > 0;

@@ -80,7 +80,7 @@ export class BackupSync implements BackupRoute {
    * [BKP-8] This is true while the device waits for a missing key. The streams that it cannot decrypt may already have
    * what it would upload.
    */
-  #isPatient = false;
+  #isWaitingForKey = false;
   #lacksChains = false;
   #hasSoughtDuplicates = false;
   #emptiedMs = -Infinity;
@@ -114,7 +114,7 @@ export class BackupSync implements BackupRoute {
         return this.#read().finally(() => lackingNewest.delete(components.openPool));
       }),
       own: this.#task('own', () => this.#uploadOwn()),
-      upkeep: this.#task('upkeep', () => this.#keepUp()),
+      upkeep: this.#task('upkeep', () => this.#runUpkeep()),
       others: this.#task('others', () => this.#uploadOthers()),
       upload: this.#task('upload', () => this.#uploadFiles()),
       duplicates: this.#task('duplicates', () => dropDuplicates(components, this.#writes)),
@@ -144,7 +144,9 @@ export class BackupSync implements BackupRoute {
    * arrive.
    */
   get hasFetchedAll(): boolean {
-    return this.stage === 'fetched' && !this.isFetching && !this.#isPatient && !this.#lacksChains;
+    return (
+      this.stage === 'fetched' && !this.isFetching && !this.#isWaitingForKey && !this.#lacksChains
+    );
   }
 
   get #mayUpload(): boolean {
@@ -163,7 +165,7 @@ export class BackupSync implements BackupRoute {
    */
   get #isWithoutKey(): boolean {
     const { openPool, keys } = this.#components;
-    if (!this.#isPatient || keys.hasOpenKey || openPool.members.all().size <= FEW_MEMBERS)
+    if (!this.#isWaitingForKey || keys.hasOpenKey || openPool.members.all().size <= FEW_MEMBERS)
       return false;
     // The device does not wait if it has a file of its own to upload. Other devices back up its records, but they back
     // up a large file only if somebody opens the file.
@@ -211,7 +213,7 @@ export class BackupSync implements BackupRoute {
       return 'absent';
     if (covers(files.blocksOf(offer), [0, offer.file.blocks])) return 'stored';
     if (!files.knows(offer) || !this.mayEncrypt) return 'unknown';
-    const mayUpload = this.#mayUpload && (!this.#isPatient || files.isOwn(offer));
+    const mayUpload = this.#mayUpload && (!this.#isWaitingForKey || files.isOwn(offer));
     const isWorking = this.error === undefined && !this.#failures.has('upload') && !files.isStalled;
     return mayUpload && isWorking && files.isComing(offer) ? 'due' : 'absent';
   }
@@ -341,7 +343,7 @@ export class BackupSync implements BackupRoute {
     const waitedMs = mayBeTracked ? await msSince(openPool, 'lackedKey') : undefined;
     if (isLacking === (waitedMs === undefined)) trackMoment(openPool, 'lackedKey', isLacking);
     this.waitsForKey = isLacking;
-    this.#isPatient = isLacking && (waitedMs ?? 0) < KEY_WAIT_MS;
+    this.#isWaitingForKey = isLacking && (waitedMs ?? 0) < KEY_WAIT_MS;
   }
 
   async #read(): Promise<void> {
@@ -399,7 +401,7 @@ export class BackupSync implements BackupRoute {
     }
   }
 
-  async #keepUp(): Promise<void> {
+  async #runUpkeep(): Promise<void> {
     const { openPool, namespace, keys, setting } = this.#components;
     if (!this.mayEncrypt || this.stage !== 'fetched') return;
     const wasOff = namespace.switch?.on === 0;
@@ -447,7 +449,7 @@ export class BackupSync implements BackupRoute {
     const hasLimit =
       openPool.isOwner && (openPool.rules.current.keptDays > 0 || !!namespace.limit?.beforeMs);
     const isDue = (logKey: string) => {
-      if (needs.isOwn(logKey) || (this.#isPatient && !hasLimit)) return false;
+      if (needs.isOwn(logKey) || (this.#isWaitingForKey && !hasLimit)) return false;
       const ms = openPool.logs.log(logKey)?.newest?.header.ms ?? 0;
       const isFresh =
         ms > this.#listedMs - AUTHORS_TURN_MS &&
@@ -517,7 +519,7 @@ export class BackupSync implements BackupRoute {
       if (this.files.turns.isWaiting && this.#mayUpload) this.tasks.upload.runAfter(HELPER_TURN_MS);
       const toldEvery = Math.ceil(due.length / MAIL_PASSES_MAX);
       for (const [at, next] of due.entries()) {
-        if (!this.#mayUpload || (this.#isPatient && !this.files.isOwn(next))) return;
+        if (!this.#mayUpload || (this.#isWaitingForKey && !this.files.isOwn(next))) return;
         // A large file goes to the mailbox first, because people are waiting for it there and both uploads share a
         // phone's connection.
         const isMailed = this.#mail.isUploading(next.entry.id) && !this.#failures.has('upload');

@@ -48,7 +48,7 @@ export class Rewriter {
     const components = this.#streams()
       .filter(mayMerge)
       .flatMap((it) => {
-        const range = passedRange(this.#grown.get(it.stream.id) ?? Infinity, endOf(it.stream));
+        const range = completedPage(this.#grown.get(it.stream.id) ?? Infinity, endOf(it.stream));
         return range ? [{ ...it, range }] : [];
       });
     this.#grown.clear();
@@ -175,7 +175,7 @@ async function open(item: Item, slice: LogSlice): Promise<readonly StoredRecord[
 }
 
 /** Returns the large page, or else the small page, that a stream has completed by growing from `before` to `end`. */
-function passedRange(before: number, end: number): Range | undefined {
+function completedPage(before: number, end: number): Range | undefined {
   return [MAILBOX_ITEM_SPAN_MAX, MERGED_RECORDS]
     .map(
       (size): Range => [Math.floor(before / size) * size, (Math.floor(before / size) + 1) * size],

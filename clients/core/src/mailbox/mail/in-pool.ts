@@ -1,7 +1,7 @@
 // Runs the mailbox of one open pool: turns the pool's events into reads and writes, and builds the mailbox's view.
 
 import { type Bytes, type Ref, toHex } from '@rockpool/protocol';
-import { meaningOf } from '@rockpool/protocol/conversation';
+import { kindPropertiesOf } from '@rockpool/protocol/conversation';
 import { logOf } from '../../base/log.ts';
 import { reuseIfEqual, reuseIfSameFields } from '../../base/reuse-if-equal.ts';
 import type { Peer } from '../../net/mesh/peer.ts';
@@ -281,7 +281,7 @@ export class MailboxInPool implements PoolPlugin, ScheduledPool, Watched, MailRo
     const isOwn = deviceOf(record.logKey) === openPool.deviceId;
     if (isOwn) own.runAfter(needs.isAnybodyAway ? GATHER_MS : CONFIRMATION_WAIT_MS);
     else upkeep.runAfter(STATUS_DELAY_MS);
-    if (isOwn && meaningOf(record.header).isSent) this.#writer.onSent();
+    if (isOwn && kindPropertiesOf(record.header).isSent) this.#writer.onSent();
   }
 
   #onSwitched(): void {

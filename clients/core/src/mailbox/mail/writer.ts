@@ -46,7 +46,7 @@ export class Writer {
     this.#reader = reader;
     this.tasks = {
       own: new Task(scope, () => this.#repeat(() => this.#writeOwn())),
-      upkeep: new Task(scope, () => this.#repeat(() => this.#keepUp())),
+      upkeep: new Task(scope, () => this.#repeat(() => this.#runUpkeep())),
       files: new Task(scope, () => this.#uploadFiles()),
       endError: new Task(scope, async () => this.#show(undefined)),
     };
@@ -86,7 +86,7 @@ export class Writer {
     this.#deletionMs = this.#components.openPool.deps.platform.clock.nowMs();
   }
 
-  #nameLoss(): void {
+  #reportLoss(): void {
     const sinceMs = this.#components.openPool.deps.platform.clock.nowMs() - this.#deletionMs;
     if (this.#mayHaveLost && sinceMs > DELETION_EXPLAINS_MS) this.#show('emptied');
     this.#mayHaveLost = false;
@@ -126,10 +126,10 @@ export class Writer {
     return hasUploaded;
   }
 
-  async #keepUp(): Promise<boolean> {
+  async #runUpkeep(): Promise<boolean> {
     const { namespace, keys, needs, drops, ownItems, index, recordUploader } = this.#components;
     if (this.#reader.stage !== 'fetched') return false;
-    this.#nameLoss();
+    this.#reportLoss();
     if (await this.#queue.run(() => drops.carryOut())) {
       ownItems.forgetEarlier();
       ownItems.updateLogs(index);

@@ -70,12 +70,12 @@ export class Credibility {
 
   /** Returns a device's credibility from 0 to 1, which is 0.5 for an unknown device (Laplace's rule of succession). */
   of(device: string): number {
-    const { kept, broken } = this.#now(device);
+    const { kept, broken } = this.#decayedCounts(device);
     return (kept + 1) / (kept + broken + 2);
   }
 
   isSilent(device: string): boolean {
-    const { kept, broken } = this.#now(device);
+    const { kept, broken } = this.#decayedCounts(device);
     return broken >= SILENT_FROM && broken > kept;
   }
 
@@ -94,7 +94,7 @@ export class Credibility {
   }
 
   #add(device: string, name: 'kept' | 'broken'): void {
-    const before = this.#now(device);
+    const before = this.#decayedCounts(device);
     const share = Math.min(1, (COUNT_MAX - 1) / (before.kept + before.broken));
     const counts = { kept: before.kept * share, broken: before.broken * share, ms: before.ms };
     counts[name]++;
@@ -105,7 +105,7 @@ export class Credibility {
     this.#isSaved = false;
   }
 
-  #now(device: string): Counts {
+  #decayedCounts(device: string): Counts {
     const nowMs = Math.floor(this.#platform.clock.nowMs());
     const { kept = 0, broken = 0, ms = nowMs } = this.#counts.get(device) ?? {};
     const remaining = 0.5 ** (Math.max(0, nowMs - ms) / HALF_LIFE_MS);

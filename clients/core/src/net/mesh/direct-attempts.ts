@@ -53,7 +53,7 @@ export interface DirectAttemptsDeps {
 const RESTART_AFTER_MS = 4_000;
 /** After this many unanswered `restart` signals, the missing answer is shown as an error. */
 const UNANSWERED_RESTARTS_MAX = 3;
-const PROGRAM_KINDS: readonly MeshDevice['kind'][] = ['desktop', 'anchor'];
+const NATIVE_DEVICE_KINDS: readonly MeshDevice['kind'][] = ['desktop', 'anchor'];
 
 export class DirectAttempts {
   active: DeviceConnection | undefined;
@@ -188,12 +188,12 @@ export class DirectAttempts {
       connection,
       initiator: this.isInitiator,
     };
-    const isRemoteProgram = PROGRAM_KINDS.includes(remote.kind);
+    const isRemoteProgram = NATIVE_DEVICE_KINDS.includes(remote.kind);
     const deps = {
       platform: mesh.platform,
       score,
       isBetweenPrograms: mesh.platform.direct !== undefined && isRemoteProgram,
-      canRestartIce: !isRemoteProgram && !PROGRAM_KINDS.includes(mesh.platform.deviceKind),
+      canRestartIce: !isRemoteProgram && !NATIVE_DEVICE_KINDS.includes(mesh.platform.deviceKind),
       movedMs: this.#movedMs,
       sign: (message: Bytes) => self.sign(message),
       poolHead: () => mesh.poolHead(pool),

@@ -79,7 +79,7 @@ export class NeighbourChoice {
     const { self, online, targets } = this.#deps;
     if (![...targets.values()].some(({ direct }) => direct.active)) return [];
     return this.#next.choose(online.identified(), self, (id, next) => {
-      if (!this.#counts(id) || this.#deps.hasRested(id, relayTo(next))) return 'failed';
+      if (!this.#countsAsNeighbour(id) || this.#deps.hasRested(id, relayTo(next))) return 'failed';
       if (targets.get(id)?.peer) return 'connected';
       return this.#reachOf(id) === 'failed' ? 'failed' : 'trying';
     });
@@ -99,7 +99,7 @@ export class NeighbourChoice {
 
   #reachOf(id: string): Reach {
     const { direct } = this.#deps.targets.get(id) ?? {};
-    if (!this.#counts(id)) return 'failed';
+    if (!this.#countsAsNeighbour(id)) return 'failed';
     if (direct?.active) return 'direct';
     return direct?.hasFailed ? 'failed' : 'trying';
   }
@@ -113,7 +113,7 @@ export class NeighbourChoice {
     const { self, online, neighbourMap, targets, device } = this.#deps;
     const heard = neighbourMap.heard();
     const ids = [...new Set([...online.identified(), ...heard])]
-      .filter((id) => this.#counts(id))
+      .filter((id) => this.#countsAsNeighbour(id))
       .sort();
     const ranks = [
       ids.filter((id) => targets.get(id)?.direct.active),
@@ -129,7 +129,7 @@ export class NeighbourChoice {
    * A neighbour that was suspended as a source of blocks stays connected but does not count, because it must not be the
    * only way to the other devices.
    */
-  #counts(id: string): boolean {
+  #countsAsNeighbour(id: string): boolean {
     return this.#isUsable(id) && !this.#deps.hasRested(id, 'source');
   }
 

@@ -72,7 +72,7 @@ export class PoolMesh {
    * For each device id, the time at which a connection that the device wanted was closed to make space for another
    * connection.
    */
-  readonly #gaveWayMs = new Map<string, number>();
+  readonly #evictedAtMs = new Map<string, number>();
   #wanted: ReadonlySet<string> = new Set();
   /** The neighbours and spares among the wanted devices. */
   #chosen: ReadonlySet<string> = new Set();
@@ -238,7 +238,7 @@ export class PoolMesh {
   giveWay(target: Target): void {
     const { id, peer } = target;
     if (!peer || this.#neighbourMap.isWantedBy(peer))
-      this.#gaveWayMs.set(id, this.#components.mesh.platform.clock.nowMs());
+      this.#evictedAtMs.set(id, this.#components.mesh.platform.clock.nowMs());
     this.#remove(target);
     this.#updateLater();
   }
@@ -353,7 +353,7 @@ export class PoolMesh {
    */
   #mayNeed(id: string): boolean {
     const nowMs = this.#components.mesh.platform.clock.nowMs();
-    return nowMs >= (this.#gaveWayMs.get(id) ?? -Infinity) + GIVEN_WAY_MS;
+    return nowMs >= (this.#evictedAtMs.get(id) ?? -Infinity) + GIVEN_WAY_MS;
   }
 
   #target(id: string, isNeeded = () => this.#mayNeed(id)): Target | undefined {

@@ -20,13 +20,13 @@ export type NextTry = 'none' | 'here' | 'elsewhere';
  * Returns true if the error is transient, so that the same request may succeed later: there was no majority, too much
  * load, or a rate limit.
  */
-export function isPassing(code: ErrorCode): boolean {
+export function isTransient(code: ErrorCode): boolean {
   return ERRORS[code].retry !== 'never' && !FINAL.has(code);
 }
 
 /** `others` are the running nodes except the node that refused the request. */
 export function nextTry(code: ErrorCode, others: NodeStatuses): NextTry {
-  if (!isPassing(code)) return 'none';
+  if (!isTransient(code)) return 'none';
   // A node may be cut off from the leader, while another node reaches both.
   const isCutOff = code === 'CLUSTER_UNAVAILABLE' && others.length > 0;
   return isCutOff || ERRORS[code].retry === 'elsewhere' ? 'elsewhere' : 'here';

@@ -68,7 +68,7 @@ export class NodeConnection {
   #framesReceived = 0;
   #heardMs = Number.POSITIVE_INFINITY;
   /** True while the heartbeat is slowed down, so that the next ping comes more than HEARTBEAT_MS after the last frame. */
-  #isResting = false;
+  #isHeartbeatSlow = false;
   #ended = false;
   readonly #endListeners = new Set<() => void>();
   #cancelHeartbeat: () => void;
@@ -104,13 +104,13 @@ export class NodeConnection {
   }
 
   get #pauseMs(): number {
-    return this.#isResting ? RESTING_HEARTBEAT_MS : HEARTBEAT_MS;
+    return this.#isHeartbeatSlow ? RESTING_HEARTBEAT_MS : HEARTBEAT_MS;
   }
 
   /** Returns to the normal heartbeat rate. If the next ping is overdue at that rate, it is sent at once. */
   endRest(): void {
-    if (!this.#isResting || this.#ended) return;
-    this.#isResting = false;
+    if (!this.#isHeartbeatSlow || this.#ended) return;
+    this.#isHeartbeatSlow = false;
     this.#pingAfter(Math.max(0, this.#heardMs + HEARTBEAT_MS - this.#clock.nowMs()));
   }
 
@@ -223,14 +223,14 @@ export class NodeConnection {
   /** Sends a ping after a pause of silence, and closes the socket if no reply arrives. */
   #heartbeat(): void {
     this.#heardMs = this.#clock.nowMs();
-    this.#isResting = this.#endListeners.size === 0 && this.#events.mayRest?.() === true;
+    this.#isHeartbeatSlow = this.#endListeners.size === 0 && this.#events.mayRest?.() === true;
     this.#pingAfter(this.#pauseMs);
   }
 
   #pingAfter(delayMs: number): void {
     this.#cancelHeartbeat();
     this.#cancelHeartbeat = this.#clock.after(delayMs, () => {
-      this.#isResting = false;
+      this.#isHeartbeatSlow = false;
       void this.request({ type: 'ping' }, HEARTBEAT_SILENCE_MS + 1000);
       this.#cancelHeartbeat = this.#clock.after(HEARTBEAT_SILENCE_MS, () => this.close());
     });

@@ -41,7 +41,7 @@ export interface DeliveriesDeps {
   changed(logKey: string): void;
 }
 
-interface Listener {
+interface PeerDeliveryState {
   /** For each log key, the length of the log that the peer last reported to store. */
   readonly stored: Map<string, number>;
   /** For each log key, the log's change count and the peer's stored length at the time when the peer was last updated. */
@@ -63,7 +63,7 @@ export class Deliveries {
   readonly #deps: DeliveriesDeps;
   /** The claims, by log key and then by recipient number. */
   readonly #lengths = new Map<string, Map<number, Claim>>();
-  readonly #listeners = new Map<Peer, Listener>();
+  readonly #listeners = new Map<Peer, PeerDeliveryState>();
   readonly #unsaved = new Set<string>();
   /** The logs that have unsent updates, or whose route to the author may have changed. */
   readonly #due = new Set<string>();
@@ -129,7 +129,7 @@ export class Deliveries {
     if (recipient === undefined || !this.#deps.recipients.all().has(recipient)) return;
     const listener = [...this.#listeners].find(([peer]) => peer.device === holder)?.[1];
     for (const [logKey, length] of lengths) {
-      this.#raise(logKey, [[recipient, length]]);
+      this.#applyClaims(logKey, [[recipient, length]]);
       if (listener === undefined || !this.knows(logKey)) continue;
       listener.stored.set(logKey, length);
       this.#due.add(logKey);
@@ -140,7 +140,7 @@ export class Deliveries {
   onDelivered(from: Peer, logs: readonly DeliveredLog[]): void {
     for (const [device, incarnation, claims] of logs) {
       const logKey = logKeyOf(device, incarnation);
-      const isNew = this.#raise(logKey, claims, from.device);
+      const isNew = this.#applyClaims(logKey, claims, from.device);
       if (isNew && !this.#isOnWay(from, logKey)) this.#spreading.add(logKey);
     }
   }
@@ -151,7 +151,7 @@ export class Deliveries {
   }
 
   /** Applies the claims whose lengths have grown, and passes on only those claims. Returns false if no length has grown. */
-  #raise(logKey: string, claims: DeliveredLog[2], from?: string): boolean {
+  #applyClaims(logKey: string, claims: DeliveredLog[2], from?: string): boolean {
     const recipients = this.#deps.recipients.all();
     const stored = this.#deps.lengthOf(logKey);
     const change = (this.#changes.get(logKey) ?? 0) + 1;
@@ -188,7 +188,7 @@ export class Deliveries {
     for (const [peer, listener] of this.#listeners) {
       const due = routes.filter(({ to }) => to.includes(peer.device));
       const keys = due.map(({ key }) => key);
-      for (const key of this.#tell(peer, listener, keys)) unsent.add(key);
+      for (const key of this.#sendClaims(peer, listener, keys)) unsent.add(key);
     }
     for (const { key } of routes.filter(({ key }) => !unsent.has(key))) {
       this.#due.delete(key);
@@ -207,7 +207,11 @@ export class Deliveries {
   }
 
   /** Sends the peer the claims that are new to it. Returns the logs that were not sent because the channel's buffer was full. */
-  #tell(peer: Peer, { stored, told }: Listener, keys: readonly string[]): readonly string[] {
+  #sendClaims(
+    peer: Peer,
+    { stored, told }: PeerDeliveryState,
+    keys: readonly string[],
+  ): readonly string[] {
     for (let at = 0; at < keys.length; at += DELIVERY_LOGS_PER_FRAME_MAX) {
       if (peer.controlBufferedBytes > CONTROL_BUFFER_HIGH_BYTES) return keys.slice(at);
       const page = keys.slice(at, at + DELIVERY_LOGS_PER_FRAME_MAX).flatMap((key) => {

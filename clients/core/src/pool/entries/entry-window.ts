@@ -119,7 +119,7 @@ export class EntryWindow {
 
   /** Returns the entries that are shown. The same array is returned until the entries change. */
   newest(): readonly Entry[] {
-    return this.timeline.newest(Math.min(this.#size, this.#gapless));
+    return this.timeline.newest(Math.min(this.#size, this.#gaplessCount));
   }
 
   /** Resolves once no records are being read. */
@@ -201,13 +201,13 @@ export class EntryWindow {
     this.#deps.changed();
   }
 
-  get #gapless(): number {
+  get #gaplessCount(): number {
     const { timeline } = this;
     return this.#next === undefined ? timeline.length : timeline.countFrom(this.#next.newest);
   }
 
   #lacks(count: number): boolean {
-    return this.#next !== undefined && this.#gapless < count;
+    return this.#next !== undefined && this.#gaplessCount < count;
   }
 
   async #readNext(): Promise<void> {

@@ -183,7 +183,7 @@ export class PoolFiles {
   /** Returns true if this device would download the entry's file even without an offer of that file to another audience. */
   wouldFetch(entryId: string): boolean {
     const file = this.#byEntry.get(entryId);
-    return file !== undefined && (this.isRequested(entryId) || this.#comesByItself(file));
+    return file !== undefined && (this.isRequested(entryId) || this.#downloadsAutomatically(file));
   }
 
   /** Returns true if somebody on this device has asked for the entry's file. */
@@ -192,7 +192,7 @@ export class PoolFiles {
     return this.#audiencesOf(entryId).every((it) => requests?.has(requestKey(it)));
   }
 
-  #comesByItself({ isAutomatic, size }: OfferedFile): boolean {
+  #downloadsAutomatically({ isAutomatic, size }: OfferedFile): boolean {
     return isAutomatic && this.#deps.swarm.settings.comesByItself(this.#deps.pool, size);
   }
 
@@ -299,7 +299,7 @@ export class PoolFiles {
   #transfer(file: OfferedFile, whispered?: Whispered): FileEntry['transfer'] {
     const { swarm, pool, self } = this.#deps;
     const { id, size } = file;
-    const isAutomatic = this.#comesByItself(file);
+    const isAutomatic = this.#downloadsAutomatically(file);
     const offer = { key: offerKey(pool, whispered?.to), size, isAutomatic };
     const isRecipient = (device: string) => this.#deps.userOf(device) === whispered?.to;
     // The card of a whisper that this user sent names only its two users, because it must not say that the file went to

@@ -8,7 +8,7 @@ import type { Keeping } from '../rules/keeping.ts';
 import type { Change, Rules } from '../rules/rules.ts';
 import type { EntryWindow } from './entry-window.ts';
 
-export type ToldChange = Pick<
+export type ShownChange = Pick<
   Change,
   'position' | 'poolSeq' | 'key' | 'setting' | 'author' | 'wasStored'
 >;
@@ -18,9 +18,9 @@ interface SettingLinesDeps {
   readonly self: string;
   readonly window: Pick<EntryWindow, 'timeline' | 'insert'>;
   /** Returns the change in the newest `pool` record, which names the pool. */
-  naming(): ToldChange | undefined;
+  naming(): ShownChange | undefined;
   person(user: string): PersonView;
-  wasSilenced(user: string, key: ToldChange['key']): boolean;
+  wasSilenced(user: string, key: ShownChange['key']): boolean;
 }
 
 interface Sources {
@@ -32,13 +32,13 @@ interface Sources {
 export class SettingLines {
   readonly #deps: SettingLinesDeps & Sources;
   #ids: ReadonlySet<string> = new Set();
-  #ofFolders: readonly ToldChange[] = [];
+  #ofFolders: readonly ShownChange[] = [];
 
   constructor(deps: SettingLinesDeps, { rules, keeping, changed }: Sources) {
     this.#deps = { ...deps, rules, keeping, changed };
   }
 
-  showFolders(changes: readonly ToldChange[]): void {
+  showFolders(changes: readonly ShownChange[]): void {
     this.#ofFolders = changes;
     this.update();
   }
@@ -71,7 +71,7 @@ export class SettingLines {
     this.#deps.changed();
   }
 
-  #itemOf({ position, key, setting, author, wasStored }: ToldChange): TimelineItem {
+  #itemOf({ position, key, setting, author, wasStored }: ShownChange): TimelineItem {
     const { self, person } = this.#deps;
     const { whom, ...said } = setting;
     const entry: SettingEntry = {

@@ -27,7 +27,7 @@ interface StoredAnnouncement {
   cancelEnd?: (() => void) | undefined;
 }
 
-interface Own {
+interface OwnAnnouncement {
   body: Bytes;
   isLasting: boolean;
   sentMs: number;
@@ -44,7 +44,7 @@ export class Announcements {
   readonly #onChanged: (topic: string, device: string) => void;
   /** The newest announcements, by device id and then by topic. */
   readonly #stored = new Map<string, Map<string, StoredAnnouncement>>();
-  readonly #own = new Map<string, Own>();
+  readonly #own = new Map<string, OwnAnnouncement>();
   readonly #limit: MinuteLimit;
   readonly #forged: MinuteLimit;
   readonly #checks = new WeakMap<LivePeer, number>();
@@ -129,7 +129,7 @@ export class Announcements {
     this.#beginAgain(topic, this.#ownOf(topic), 0);
   }
 
-  #ownOf(topic: string): Own {
+  #ownOf(topic: string): OwnAnnouncement {
     const none = { body: WITHDRAWN, isLasting: false, sentMs: Number.NEGATIVE_INFINITY, sends: 0 };
     const own = this.#own.get(topic) ?? none;
     this.#own.set(topic, own);
@@ -137,12 +137,12 @@ export class Announcements {
   }
 
   /** Sends the announcement `pauseMs` after it was last sent, and restarts its repetitions with the shortest pause. */
-  #beginAgain(topic: string, own: Own, pauseMs: number): void {
+  #beginAgain(topic: string, own: OwnAnnouncement, pauseMs: number): void {
     own.sends = 0;
     this.#sendAfter(topic, own, pauseMs - Math.abs(this.#deps.clock.nowMs() - own.sentMs));
   }
 
-  #sendAfter(topic: string, own: Own, delayMs: number): void {
+  #sendAfter(topic: string, own: OwnAnnouncement, delayMs: number): void {
     own.cancel?.();
     if (this.#deps.scope.isClosed) return;
     if (delayMs <= 0)
@@ -150,7 +150,7 @@ export class Announcements {
     else own.cancel = this.#deps.scope.after(delayMs, () => this.#sendAfter(topic, own, 0));
   }
 
-  async #send(topic: string, own: Own): Promise<void> {
+  async #send(topic: string, own: OwnAnnouncement): Promise<void> {
     const { clock, pool, self } = this.#deps;
     const { body } = own;
     own.sentMs = clock.nowMs();
@@ -210,7 +210,7 @@ export class Announcements {
   }
 }
 
-function nextPauseMs({ isLasting, sends }: Own): number {
+function nextPauseMs({ isLasting, sends }: OwnAnnouncement): number {
   const factor = isLasting ? 2 ** sends : 1;
   return Math.min(ANNOUNCEMENT_REPEAT_MS * factor, ANNOUNCEMENT_REPEAT_MAX_MS);
 }

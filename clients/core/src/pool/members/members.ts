@@ -61,7 +61,7 @@ export class Members {
    * A member list that contains only the invitee, so that the invitee's devices are judged like a member's without
    * getting any rights in this pool.
    */
-  #ifJoined: Members | undefined;
+  #inviteeAsMember: Members | undefined;
 
   readonly #isSuspended: (user: Ref, device: string) => boolean;
 
@@ -114,7 +114,7 @@ export class Members {
   get invitee(): Member | undefined {
     return this.#members.has(this.#inviteeId)
       ? undefined
-      : this.#ifJoined?.all().get(this.#inviteeId);
+      : this.#inviteeAsMember?.all().get(this.#inviteeId);
   }
 
   setInvitee(userId = ''): void {
@@ -128,7 +128,7 @@ export class Members {
       joinedSeq: Infinity,
       userHead: [state.seq, state.head],
     };
-    this.#ifJoined =
+    this.#inviteeAsMember =
       entry &&
       new Members(
         this.#chains,
@@ -139,7 +139,7 @@ export class Members {
 
   /** Returns the invitee's devices (hex ids) that are in use or for which mail waits. */
   inviteeDevices(nowMs: number): readonly string[] {
-    const [invitee, list] = [this.invitee, this.#ifJoined];
+    const [invitee, list] = [this.invitee, this.#inviteeAsMember];
     if (invitee === undefined || list === undefined) return [];
     const inUse = [...invitee.devices.keys()].filter((id) => list.deviceInUse(id, nowMs) === id);
     return [...inUse, ...list.awaitedDevices(invitee, nowMs)];
@@ -147,7 +147,7 @@ export class Members {
 
   /** Returns true if the invitee may have removed a device although the locally stored chain does not say so. */
   get doubtsInvitee(): boolean {
-    const [invitee, list] = [this.invitee, this.#ifJoined];
+    const [invitee, list] = [this.invitee, this.#inviteeAsMember];
     if (invitee === undefined || list === undefined) return false;
     const isSuspended = [...invitee.devices].some(
       ([id, it]) => !it.revocation && list.isRemoved(id),

@@ -51,24 +51,24 @@ export class People {
   /** Returns the namesakes of the old and the new name, whose distinct names may have changed. */
   onRenamed(userId: string): readonly string[] {
     this.#views.delete(userId);
-    const before = this.#calledLike(userId);
+    const before = this.#usersWithSameName(userId);
     before.delete(userId);
     if (before.size === 0) this.#usersByKey.delete(this.#keys.get(userId) ?? '');
     this.#keys.delete(userId);
     const name = this.aliases.of(userId) ?? this.tag(userId)?.name;
     if (name !== undefined) {
       this.#keys.set(userId, nameKey(name));
-      this.#usersByKey.set(nameKey(name), this.#calledLike(userId).add(userId));
+      this.#usersByKey.set(nameKey(name), this.#usersWithSameName(userId).add(userId));
     }
-    return this.#outdate([...before, ...this.#calledLike(userId)]);
+    return this.#outdate([...before, ...this.#usersWithSameName(userId)]);
   }
 
   /** Must be called when a user has joined or left. Returns the people who have gained or lost a distinct name as a result. */
   onMemberChanged(userId: string): readonly string[] {
-    return this.#outdate([...this.#calledLike(userId)]);
+    return this.#outdate([...this.#usersWithSameName(userId)]);
   }
 
-  #calledLike(userId: string): Set<string> {
+  #usersWithSameName(userId: string): Set<string> {
     const key = this.#keys.get(userId);
     return (key === undefined ? undefined : this.#usersByKey.get(key)) ?? new Set();
   }
@@ -78,7 +78,7 @@ export class People {
    * for ever.
    */
   #hasNamesake(userId: string): boolean {
-    for (const other of this.#calledLike(userId))
+    for (const other of this.#usersWithSameName(userId))
       if (other !== userId && this.#isMember(other)) return true;
     return false;
   }

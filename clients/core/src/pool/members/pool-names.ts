@@ -6,7 +6,7 @@ import { positionOf, type StoredRecord } from '../../records/logs/device-log.ts'
 import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import { compareKeys, keyOf } from '../../records/timeline.ts';
-import type { ToldChange } from '../entries/setting-lines.ts';
+import type { ShownChange } from '../entries/setting-lines.ts';
 import { People } from './people.ts';
 import { type Rename, Renames } from './renames.ts';
 
@@ -31,14 +31,14 @@ export class PoolNames {
   readonly #records = new Map<string, StoredRecord>();
   /** The full names, by the id of the record that has the shortened name. */
   readonly #fullNames = new Map<string, { readonly device: Bytes; readonly name: string }>();
-  #pool: ToldChange | undefined;
+  #pool: ShownChange | undefined;
 
   constructor(deps: PoolNamesDeps) {
     this.#deps = deps;
   }
 
   /** Returns the change in the newest `pool` record, which names the pool. */
-  get poolNaming(): ToldChange | undefined {
+  get poolNaming(): ShownChange | undefined {
     return this.#pool;
   }
 

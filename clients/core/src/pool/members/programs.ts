@@ -13,7 +13,7 @@ interface Program {
   readonly abilities: readonly string[];
 }
 
-interface Named extends Program {
+interface NamedProgram extends Program {
   /** The incarnation of the log that contains the record. */
   readonly incarnation: Bytes;
 }
@@ -40,7 +40,7 @@ export interface ProgramsDeps {
 
 export class Programs {
   readonly #deps: ProgramsDeps;
-  readonly #named: NewestRecords<Named>;
+  readonly #named: NewestRecords<NamedProgram>;
   readonly #withdrawn: NewestRecords<number>;
 
   constructor(deps: ProgramsDeps) {
@@ -84,7 +84,7 @@ export class Programs {
   }
 }
 
-function programIn(record: StoredRecord): readonly [device: string, Named] | undefined {
+function programIn(record: StoredRecord): readonly [device: string, NamedProgram] | undefined {
   const { kind, device, incarnation } = record.header;
   const body = kind === 'program' ? secondBodyOf(record) : undefined;
   return body?.kind === 'program' ? [toHex(device), { ...body, incarnation }] : undefined;

@@ -15,15 +15,15 @@ import { chatIn, type OpenedChat } from './chat-chain.ts';
 import type { Members } from './members.ts';
 
 /** Identifies an entry of the pool's chain by its seq and time. */
-interface Moment {
+interface ChainPosition {
   readonly seq: number;
   readonly timeMs: number;
 }
 
 export interface Absence {
   /** The chain entry with which the person left, or undefined for the period before their first join. */
-  readonly left: Moment | undefined;
-  readonly joined: Moment;
+  readonly left: ChainPosition | undefined;
+  readonly joined: ChainPosition;
 }
 
 export class RecordAuthors {
@@ -189,7 +189,7 @@ export class RecordAuthors {
 
 function absencesIn(states: readonly PoolState[], user: Ref, first: number, last: number) {
   const absences: Absence[] = [];
-  let left: Moment | undefined;
+  let left: ChainPosition | undefined;
   for (const state of states.slice(first, last + 1)) {
     const now = { seq: state.seq, timeMs: state.timeMs };
     const member = findMember(state, user);

@@ -11,7 +11,7 @@ import { type Text, worded } from '../../base/text/wording.ts';
 import { RECORD_LOGS_MAX } from '../../records/limits.ts';
 import type { PoolLogs } from '../../records/logs/pool-logs.ts';
 import type { Alarm } from '../../view/pool.ts';
-import { WORN_SHARE } from '../limits.ts';
+import { LIMIT_WARNING_SHARE } from '../limits.ts';
 import { say } from '../texts.ts';
 import type { Members } from './members.ts';
 
@@ -21,7 +21,7 @@ interface PoolToCheck {
   readonly isOwner: boolean;
 }
 
-export function wearAlarm(openPool: PoolToCheck): Alarm | undefined {
+export function capacityAlarm(openPool: PoolToCheck): Alarm | undefined {
   const message = openPool.isOwner && !openPool.members.isOwn ? poolWarning(openPool) : undefined;
   return message && { level: 'check', ...worded({ message }) };
 }
@@ -32,5 +32,5 @@ function poolWarning({ members, logs }: PoolToCheck): Text | undefined {
     members.state.chainBytes / (CHAIN_BYTES_MAX - CHAIN_RESERVED_BYTES),
     [...logs.logs()].length / RECORD_LOGS_MAX,
   );
-  return used < WORN_SHARE ? undefined : say('poolWorn');
+  return used < LIMIT_WARNING_SHARE ? undefined : say('poolWorn');
 }

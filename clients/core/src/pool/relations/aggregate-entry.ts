@@ -102,7 +102,7 @@ export interface AggregationContext {
   isUnconfirmed(position: Position): boolean;
 }
 
-const MARKS = [
+const BUILT_IN_FIELDS = [
   'replyTo',
   'mentions',
   'isUnpermitted',
@@ -129,10 +129,13 @@ export function aggregateEntry<E extends Entry>(
   const isSame = (name: string) =>
     before[name] === aggregations[name] ||
     JSON.stringify(before[name]) === JSON.stringify(aggregations[name]);
-  if (MARKS.every(isSame) && context.aggregators.every(({ fields }) => fields.every(isSame)))
+  if (
+    BUILT_IN_FIELDS.every(isSame) &&
+    context.aggregators.every(({ fields }) => fields.every(isSame))
+  )
     return entry;
   const next = { ...entry };
-  const names = [...MARKS, ...context.aggregators.flatMap(({ fields }) => fields)];
+  const names = [...BUILT_IN_FIELDS, ...context.aggregators.flatMap(({ fields }) => fields)];
   for (const name of names) Reflect.deleteProperty(next, name);
   return { ...next, ...aggregations };
 }

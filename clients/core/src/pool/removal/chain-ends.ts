@@ -13,7 +13,7 @@ import {
   toHex,
 } from '@rockpool/protocol';
 import { deviceOf, logKeyOf } from '../../records/logs/device-log.ts';
-import { type End, NOTHING, type Removal } from '../../records/logs/log-ends.ts';
+import { EMPTY_END, type End, type Removal } from '../../records/logs/log-ends.ts';
 import { endsByName, mixedName } from './end-names.ts';
 
 export interface ChainEndsDeps {
@@ -148,7 +148,7 @@ export class ChainEnds {
     const [ofDevice, ofUser] = this.#about(logKey);
     if (ofUser?.removedSeq === undefined) return undefined;
     const end = this.#endIn(ofDevice?.replaced, logKey) ?? this.#endIn(ofUser.replaced, logKey);
-    return { seq: ofUser.removedSeq, replaced: end ?? NOTHING };
+    return { seq: ofUser.removedSeq, replaced: end ?? EMPTY_END };
   }
 
   /** Returns how many records of a log would count after a removal that does not name the log. */
@@ -200,7 +200,7 @@ export class ChainEnds {
     const [ofDevice, ofUser] = this.#about(logKey);
     const named = this.#endIn(ofDevice?.logs, logKey) ?? this.#endIn(ofUser?.logs, logKey);
     const isOut = ofDevice !== undefined || (ofUser !== undefined && !this.#deps.isMember(user));
-    return named ?? (isOut ? NOTHING : undefined);
+    return named ?? (isOut ? EMPTY_END : undefined);
   }
 
   /**

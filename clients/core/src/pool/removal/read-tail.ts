@@ -9,7 +9,7 @@ import {
   recordHash,
   type WireRecord,
 } from '@rockpool/protocol';
-import { meaningOf } from '@rockpool/protocol/conversation';
+import { kindPropertiesOf } from '@rockpool/protocol/conversation';
 import type { Platform } from '../../base/ports.ts';
 import { logKeyOf, type StoredRecord } from '../../records/logs/device-log.ts';
 import { isSigned } from '../../records/logs/is-signed.ts';
@@ -92,7 +92,7 @@ export async function readTail(
       const record = await nextRecord(deps, wire, logKey, tail);
       if (record === undefined) return tail;
       onRecord?.(record);
-      const { afterRemoval, counted } = meaningOf(record.header);
+      const { afterRemoval, counted } = kindPropertiesOf(record.header);
       tail.hasContent ||= afterRemoval !== 'ignored';
       if (deps.citesOwnership(record)) {
         Object.assign(tail.rules, ruleIn(record));

@@ -16,7 +16,7 @@ export interface RemovalExchangeDeps {
   nowMs(): number;
 }
 
-interface Connection {
+interface RemovalEntry {
   /** The hash (hex) of the chain entry. */
   readonly id: string;
   readonly envelope: Bytes;
@@ -33,7 +33,7 @@ interface Listener {
 export class RemovalExchange {
   readonly #deps: RemovalExchangeDeps;
   readonly #listeners = new Map<Peer, Listener>();
-  #connections: readonly Connection[] | undefined;
+  #removals: readonly RemovalEntry[] | undefined;
 
   constructor(deps: RemovalExchangeDeps) {
     this.#deps = deps;
@@ -41,7 +41,7 @@ export class RemovalExchange {
 
   /** Must be called when members, their devices or the suspensions have changed. */
   onMembersChanged(): void {
-    this.#connections = undefined;
+    this.#removals = undefined;
     for (const [peer, listener] of this.#listeners) this.#tell(peer, listener);
   }
 
@@ -77,8 +77,8 @@ export class RemovalExchange {
   }
 
   #tell(peer: Peer, { poolSeq, told }: Listener): void {
-    this.#connections ??= this.#findLinks();
-    for (const { id, envelope, poolSeq: seq = Infinity } of this.#connections) {
+    this.#removals ??= this.#findRemovals();
+    for (const { id, envelope, poolSeq: seq = Infinity } of this.#removals) {
       if (seq <= poolSeq || told.has(id)) continue;
       told.add(id);
       peer.send({ type: 'removal', envelope });
@@ -86,7 +86,7 @@ export class RemovalExchange {
   }
 
   /** Removals of devices come first, because a removed device may have signed one of the other removals. */
-  #findLinks(): readonly Connection[] {
+  #findRemovals(): readonly RemovalEntry[] {
     const { chains, pool, suspensions } = this.#deps;
     const chain = chains.pool(pool);
     if (chain === undefined) return [];
@@ -105,7 +105,7 @@ export class RemovalExchange {
   }
 
   /** Returns the chain entries that revoke those devices of a user that would not have expired yet. */
-  #deviceRemovals(user: Ref): readonly (Connection & { readonly time: number })[] {
+  #deviceRemovals(user: Ref): readonly (RemovalEntry & { readonly time: number })[] {
     const chain = this.#deps.chains.user(user);
     if (chain === undefined) return [];
     const unexpired = newestState(chain).devices.filter((it) => it.expiry > this.#deps.nowMs());

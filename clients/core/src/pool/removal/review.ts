@@ -10,7 +10,7 @@ import {
   toHex,
   type WireRecord,
 } from '@rockpool/protocol';
-import { meaningOf, RULING_LOGS_MAX } from '@rockpool/protocol/conversation';
+import { kindPropertiesOf, RULING_LOGS_MAX } from '@rockpool/protocol/conversation';
 import type { Scope } from '../../base/scope.ts';
 import type { SerialQueue } from '../../base/serial-queue.ts';
 import type { Peer } from '../../net/mesh/peer.ts';
@@ -272,7 +272,7 @@ export class Review {
       let keepable: Kept = { ...end, from: end.count, hasContent: false };
       let proven = keepable;
       await readTail(this.#deps, witness, { logKey, end, length }, ({ id, header, wire }) => {
-        const { afterRemoval } = meaningOf(header);
+        const { afterRemoval } = kindPropertiesOf(header);
         if (header.seq === keepable.count && afterRemoval !== 'asked') {
           const hasContent = keepable.hasContent || afterRemoval !== 'ignored';
           keepable = { from: end.count, count: header.seq + 1, id, hasContent };

@@ -45,7 +45,7 @@ export function mayRule(
 }
 
 /** Returns true if a device (hex id) may currently rule on the log. */
-function hasSay({ chainEnds, members }: OpenPool, device: string, logKey: string): boolean {
+function mayRuleNow({ chainEnds, members }: OpenPool, device: string, logKey: string): boolean {
   const [subject, found] = [chainEnds.subjectOf(logKey), members.device(device)];
   if (!subject || found?.entry.capability !== 'full' || !members.mayWrite(device)) return false;
   const user = toHex(found.user[1]);
@@ -89,7 +89,7 @@ export function createReview(
     unconfirmedRules: () => openPool.rules.unconfirmed,
     expiredBeforeMs: () => keeping.deletedBeforeMs,
     person: (user) => openPool.people.person(user),
-    hasSay: (device, logKey) => hasSay(openPool, device, logKey),
+    hasSay: (device, logKey) => mayRuleNow(openPool, device, logKey),
     writeRuling,
     failed: openPool.onReadFailed,
   });

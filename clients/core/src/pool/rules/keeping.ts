@@ -12,7 +12,7 @@ import {
   tuple,
   uint,
 } from '@rockpool/protocol';
-import { meaningOf } from '@rockpool/protocol/conversation';
+import { kindPropertiesOf } from '@rockpool/protocol/conversation';
 import { logOf } from '../../base/log.ts';
 import type { Scope } from '../../base/scope.ts';
 import { rowKeys } from '../../base/store/row-keys.ts';
@@ -20,7 +20,7 @@ import type { RowWriter } from '../../base/store/row-writer.ts';
 import type { Session } from '../../net/session/session.ts';
 import { RECORD_LOGS_MAX } from '../../records/limits.ts';
 import { type StoredRecord, shownTime } from '../../records/logs/device-log.ts';
-import { isExpiringRelation, wholeOf } from '../../records/logs/expiring-relations.ts';
+import { isExpiringRelation, parentMessageOf } from '../../records/logs/expiring-relations.ts';
 import type { PoolLogs } from '../../records/logs/pool-logs.ts';
 import {
   EXPIRY_CHECK_MS,
@@ -212,7 +212,7 @@ export class Keeping {
   async sentTo(device: string, records: readonly StoredRecord[]): Promise<readonly StoredRecord[]> {
     if (this.#hiddenAbsences(device).length === 0 && !this.#deps.authors.openedChat) return records;
     const sent = records.map(async (record) => {
-      const whole = wholeOf(record);
+      const whole = parentMessageOf(record);
       const message = whole && (await this.#deps.logs().reader.find(whole));
       const isWithheld = [record, message].some((it) => it && this.isWithheld(it, device));
       return isWithheld ? { ...record, wire: { record: record.wire.record } } : record;
@@ -345,7 +345,7 @@ export class Keeping {
 
 /** Returns true if the body has a person's words, as opposed to names, rules and relations. */
 export function hasContent({ header }: StoredRecord): boolean {
-  return meaningOf(header).isContent === true;
+  return kindPropertiesOf(header).isContent === true;
 }
 
 function isDuring({ left, joined }: Absence, { poolSeq, ms }: Written): boolean {

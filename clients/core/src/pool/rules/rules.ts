@@ -184,24 +184,25 @@ export class Rules {
     const rule = parseRule(setting.key, setting.value) ?? {};
     const [position, key, { poolSeq }] = [positionOf(record), keyOf(record), record.header];
     const change = { position, poolSeq, key, rule, isUnconfirmed: false, after: DEFAULT_RULES };
-    this.#use([...this.#all, { ...change, setting, author, wasStored: !isNew }]);
+    this.#recompute([...this.#all, { ...change, setting, author, wasStored: !isNew }]);
   }
 
   remove(record: StoredRecord): void {
-    if (record.header.kind === 'setting') this.#use(this.#all.filter((it) => !isOf(it, record)));
+    if (record.header.kind === 'setting')
+      this.#recompute(this.#all.filter((it) => !isOf(it, record)));
   }
 
   /** Removes the settings of a log from seq `length` on, because those records no longer count. */
   cut(logKey: string, length: number): void {
-    this.#use(this.#all.filter(({ position: [key, seq] }) => key !== logKey || seq < length));
+    this.#recompute(this.#all.filter(({ position: [key, seq] }) => key !== logKey || seq < length));
   }
 
   /** Must be called when records have become unconfirmed or confirmed. */
   update(): void {
-    this.#use(this.#all);
+    this.#recompute(this.#all);
   }
 
-  #use(unsorted: readonly Change[]): void {
+  #recompute(unsorted: readonly Change[]): void {
     const all = unsorted
       .map((it) => ({ ...it, isUnconfirmed: this.#deps.isUnconfirmed(it.position) }))
       .sort((a, b) => a.poolSeq - b.poolSeq || compareKeys(a.key, b.key));

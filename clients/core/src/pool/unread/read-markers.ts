@@ -3,7 +3,7 @@
 // shared between the user's devices.
 
 import type { PoolValues } from '../pool-values.ts';
-import { has, type Run, type Runs, within, withoutRun, withRun } from './runs.ts';
+import { has, intersection, type Run, type Runs, withoutRun, withRun } from './runs.ts';
 
 const RUNS_HERE_MAX = 16;
 
@@ -80,7 +80,7 @@ export class ReadMarkers {
     if (run[1] === 0 || read.some(([from, to]) => from <= run[0] && run[1] <= to)) return false;
     this.#runs.set(logKey, withRun(this.#marked(logKey), run));
     this.readHere.set(logKey, withRun(this.readHere.get(logKey) ?? [], run).slice(-RUNS_HERE_MAX));
-    for (const again of within(this.vacated(logKey), [run])) this.addReadAgain(logKey, again);
+    for (const again of intersection(this.vacated(logKey), [run])) this.addReadAgain(logKey, again);
     this.#unshared.add(logKey);
     return true;
   }

@@ -39,6 +39,6 @@ export function withoutRun(runs: Runs, [from, to]: Run): Runs {
 }
 
 /** Returns the positions that are in both sets. */
-export function within(runs: Runs, others: Runs): Runs {
+export function intersection(runs: Runs, others: Runs): Runs {
   return others.reduce(withoutRun, runs).reduce(withoutRun, runs);
 }

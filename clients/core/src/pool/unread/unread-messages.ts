@@ -13,7 +13,7 @@ import type { Entry } from '../../view/entries.ts';
 import type { PoolView } from '../../view/pool.ts';
 import { AbsentMessages } from './absent-messages.ts';
 import { type Lengths, type MarkerValues, ReadMarkers } from './read-markers.ts';
-import { has, type Run, type Runs, sizeOf, within, withoutRun, withRun } from './runs.ts';
+import { has, intersection, type Run, type Runs, sizeOf, withoutRun, withRun } from './runs.ts';
 import {
   absentRow,
   countedEntries,
@@ -178,8 +178,8 @@ export class UnreadMessages {
       // positions.
       if (newest === undefined || !logs.hasMoved(logKey) || logs.isMoved(logKey, newest.id))
         continue;
-      const vacated = within(this.#markers.vacated(logKey), [[0, length]]);
-      const doubted = within(vacated, this.#readElsewhere.get(logKey) ?? []);
+      const vacated = intersection(this.#markers.vacated(logKey), [[0, length]]);
+      const doubted = intersection(vacated, this.#readElsewhere.get(logKey) ?? []);
       const unread = doubted.reduce(withRun, this.#byLog.get(logKey) ?? []);
       if (doubted.length > 0) this.#set(logKey, unread);
       for (const run of [...unread, ...this.#absent.of(logKey)].reduce(withoutRun, vacated)) {
@@ -257,7 +257,7 @@ export class UnreadMessages {
   onReadMarkersChanged(): void {
     if (this.#markers.update()) this.#saveSoon();
     for (const [logKey, runs] of this.#byLog) {
-      const read = within(runs, this.#markers.of(logKey));
+      const read = intersection(runs, this.#markers.of(logKey));
       if (read.length > 0) this.#trackReadElsewhere(logKey, read);
       this.#set(logKey, read.reduce(withoutRun, runs));
     }

@@ -52,7 +52,7 @@ export class ExpiredBodies {
    * Returns true if a relation is deleted with its message. With a withheld message, only its edits and previews are
    * withheld, because other devices cannot tell that a newcomer does not want the message's other relations.
    */
-  #goesWith(message: StoredRecord | undefined, relationKind: string): boolean {
+  #isDeletedWith(message: StoredRecord | undefined, relationKind: string): boolean {
     if (message === undefined) return false;
     return (
       this.#rules.isExpired(message) ||
@@ -62,7 +62,7 @@ export class ExpiredBodies {
 
   /** Deletes the relations to those of the given messages that have expired or are withheld. */
   async deleteRelationsTo(records: readonly StoredRecord[]): Promise<void> {
-    const gone = records.filter((record) => this.#goesWith(record, 'edit'));
+    const gone = records.filter((record) => this.#isDeletedWith(record, 'edit'));
     if (gone.length === 0) return;
     const byId = new Map(gone.map((record) => [toHex(record.id), record]));
     const relations = await this.#second.relationsTo(
@@ -71,7 +71,7 @@ export class ExpiredBodies {
     );
     await this.#second.deleteBodies(relations, undefined, (relation) => {
       const id = messageOf(relation);
-      return this.#goesWith(id && byId.get(toHex(id)), relation.header.kind);
+      return this.#isDeletedWith(id && byId.get(toHex(id)), relation.header.kind);
     });
   }
 
@@ -88,7 +88,7 @@ export class ExpiredBodies {
     );
     return wires.map((wire, at) => {
       const relation = relations[at];
-      return relation && this.#goesWith(relation.message, relation.kind)
+      return relation && this.#isDeletedWith(relation.message, relation.kind)
         ? { record: wire.record }
         : wire;
     });

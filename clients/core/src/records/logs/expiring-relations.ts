@@ -32,6 +32,6 @@ export function isPartOfMessage(kind: string): boolean {
 }
 
 /** Returns the id of the message whose content the record carries, as an edit or a preview does. */
-export function wholeOf(record: Pick<StoredRecord, 'header' | 'wire'>): Bytes | undefined {
+export function parentMessageOf(record: Pick<StoredRecord, 'header' | 'wire'>): Bytes | undefined {
   return isPartOfMessage(record.header.kind) ? messageOf(record) : undefined;
 }

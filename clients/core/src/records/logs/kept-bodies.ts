@@ -3,12 +3,12 @@
 // the same way.
 
 import { type Bytes, type SecondBodies, type SecondBody, toHex } from '@rockpool/protocol';
-import { meaningOf } from '@rockpool/protocol/conversation';
+import { kindPropertiesOf } from '@rockpool/protocol/conversation';
 import type { StorePort } from '../../base/ports.ts';
 import { MISSING_BODIES_MAX } from '../limits.ts';
 import { BodyBudget } from './body-budget.ts';
 import { type Position, positionOf, type StoredRecord } from './device-log.ts';
-import { wholeOf } from './expiring-relations.ts';
+import { parentMessageOf } from './expiring-relations.ts';
 import { MissingBodies, type MissingBodiesDeps } from './missing-bodies.ts';
 import type { MovedRecords } from './moved-records.ts';
 import { Retractions } from './retractions.ts';
@@ -146,7 +146,7 @@ export class KeptBodies {
     const isRule = record.header.kind === 'setting';
     if (this.#retractions.isEmpty || isLasting(record) || isRule) return false;
     const author = this.#deps.userOf(record.header.device);
-    const whole = wholeOf(record);
+    const whole = parentMessageOf(record);
     return [toHex(record.id), this.#deps.moved.formerId(record), whole && toHex(whole)].some(
       (id) => id !== undefined && this.#retractions.has(id, author),
     );
@@ -154,5 +154,5 @@ export class KeptBodies {
 }
 
 function isLasting({ header }: StoredRecord): boolean {
-  return meaningOf(header).isLasting === true;
+  return kindPropertiesOf(header).isLasting === true;
 }

@@ -18,10 +18,10 @@ export interface End {
 }
 
 /** The end of a log whose author's logs have ended, but which neither the chain nor a `closed` record names. */
-export const NOTHING: End = { count: 0, id: NO_RECORD };
+export const EMPTY_END: End = { count: 0, id: NO_RECORD };
 
 /** An empty end that, unlike NOTHING, is permanent, so the author begins a new log. */
-const EMPTIED: End = { ...NOTHING };
+const EMPTIED: End = { ...EMPTY_END };
 
 /** Converts an end into the form in which statements and rulings name it. */
 export function entryOf([logKey, { count, id }]: readonly [string, End]): DeviceLogEnd {
@@ -218,7 +218,7 @@ export class LogEnds {
     const isOwn = ({ record }: Ruling) =>
       userOf(record.header.device) === userOf(logIdOf(logKey)[0]);
     const remaining = rulings.filter((it) => !(it.keeps && isEarlier(it) && isOwn(it)));
-    const { count } = furthest(chainEndOf(logKey) ?? NOTHING, remaining);
+    const { count } = furthest(chainEndOf(logKey) ?? EMPTY_END, remaining);
     const isShorter = count < furthest(removal.replaced, rulings).count;
     return isShorter ? remaining.filter((it) => it.keeps || !isEarlier(it)) : remaining;
   }
@@ -226,6 +226,6 @@ export class LogEnds {
   /** Logs that a closed device did not name do not count. */
   #closedEndOf(logKey: string): End | undefined {
     const closing = this.closingOf(deviceOf(logKey));
-    return closing && (closing.ends.get(logKey) ?? NOTHING);
+    return closing && (closing.ends.get(logKey) ?? EMPTY_END);
   }
 }

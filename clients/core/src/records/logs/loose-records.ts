@@ -19,7 +19,7 @@ import {
   type WireRecord,
   wireRecordSchema,
 } from '@rockpool/protocol';
-import { meaningOf } from '@rockpool/protocol/conversation';
+import { kindPropertiesOf } from '@rockpool/protocol/conversation';
 import { logOf } from '../../base/log.ts';
 import { type LogKeys, logKeys } from '../../base/store/row-keys.ts';
 import { LOOSE_BYTES_MAX, LOOSE_BYTES_PER_AUTHOR_MAX } from '../limits.ts';
@@ -78,7 +78,7 @@ export class LooseRecords {
     for (const [key, row] of await this.#deps.platform.store.list(this.#keys.looseRecords)) {
       const decoded = decodeCbor(row, rowSchema, ROW_BYTES_MAX);
       const record = decoded.ok ? recordIn(decoded.value) : undefined;
-      if (record && record.header.seq >= this.#lengthOf(record.logKey)) this.#keep(record);
+      if (record && record.header.seq >= this.#lengthOf(record.logKey)) this.#remember(record);
       // A row that a newer version has written is kept for that version.
       else if (decoded.ok || !decoded.isNewer) stale.push(key);
     }
@@ -147,7 +147,7 @@ export class LooseRecords {
       const isKept = whole.wire.body !== undefined && this.#deps.keepsBody(whole);
       if (before !== undefined && !isKept) continue;
       const record = isKept ? whole : { ...whole, wire: { record: whole.wire.record } };
-      this.#keep(record);
+      this.#remember(record);
       if (isWitnessed) this.#unconfirmed.add(positionOf(record).join());
       added.push({ record, before });
     }
@@ -156,7 +156,7 @@ export class LooseRecords {
     } catch (cause) {
       for (const { record, before } of added.toReversed()) {
         if (before === undefined) this.#forget(record);
-        else this.#keep(before);
+        else this.#remember(before);
       }
       throw cause;
     }
@@ -213,7 +213,7 @@ export class LooseRecords {
   async deleteBody(before: StoredRecord): Promise<void> {
     const record = { ...before, wire: { record: before.wire.record } };
     await this.#write(record);
-    this.#keep(record);
+    this.#remember(record);
     this.#show(record, before);
   }
 
@@ -251,7 +251,8 @@ export class LooseRecords {
     for (const record of [...this.logKeys()].flatMap((logKey) => this.of(logKey).toReversed())) {
       const { id, logKey, header } = record;
       const isWithin = this.#isWithinEnd(record);
-      const mayStay = isWithin || (meaningOf(header).beyondGap === 'stays' && !disowns(record));
+      const mayStay =
+        isWithin || (kindPropertiesOf(header).beyondGap === 'stays' && !disowns(record));
       if (!mayStay || isDropped(record) || moved.copiesOf(logKey, id).length > 0) {
         this.#forget(record);
         dropped.push(record);
@@ -276,7 +277,7 @@ export class LooseRecords {
     this.#deps.onStored(record, 'loose');
   }
 
-  #keep(record: StoredRecord): void {
+  #remember(record: StoredRecord): void {
     const before = this.#byLog.get(record.logKey)?.get(record.header.seq);
     if (before !== undefined) this.#count(before, -1);
     const loose = { record, author: this.#authorOf(record), about: messageOf(record) };
@@ -324,7 +325,7 @@ export class LooseRecords {
 }
 
 function isShownLoose({ header }: StoredRecord): boolean {
-  return meaningOf(header).beyondGap !== 'waits';
+  return kindPropertiesOf(header).beyondGap !== 'waits';
 }
 
 /** Decodes a row into a record, without verifying anything. */

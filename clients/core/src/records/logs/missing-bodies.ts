@@ -12,7 +12,7 @@ import {
   tuple,
   uint,
 } from '@rockpool/protocol';
-import { meaningOf } from '@rockpool/protocol/conversation';
+import { kindPropertiesOf } from '@rockpool/protocol/conversation';
 import type { StorePort } from '../../base/ports.ts';
 import { rowKeys } from '../../base/store/row-keys.ts';
 import { MISSING_BODIES_MAX } from '../limits.ts';
@@ -92,7 +92,7 @@ export class MissingBodies {
     const isPrivate = this.#deps.isPrivate(record);
     // Release 0.3.0 also saved private records as awaited, so such a wait is ended here.
     if (isPrivate) this.#endWait(id);
-    if (!isNew || !meaningOf(record.header).hasReceipts || isPrivate) return;
+    if (!isNew || !kindPropertiesOf(record.header).hasReceipts || isPrivate) return;
     this.#awaited.set(id, position);
     this.#changed(this.#deps.writer.put(this.#rowKey(id), encodeCbor(position)));
   }

@@ -6,7 +6,7 @@ import { RECORDS_PER_READ } from '../limits.ts';
 import { composeRecords, type RecordContent } from './compose-records.ts';
 import { type DeviceLog, emptyLog, logKeyOf, type StoredRecord } from './device-log.ts';
 import { isFarAhead } from './hybrid-clock.ts';
-import { NOTHING } from './log-ends.ts';
+import { EMPTY_END } from './log-ends.ts';
 import { conflictAt } from './own-conflict.ts';
 import type { PoolLogDeps, ReceivedRecord } from './pool-log-deps.ts';
 import type { StoredLogs, StoreRows } from './stored-logs.ts';
@@ -44,7 +44,7 @@ export class OwnLog {
     await this.replaceLogFromFuture();
     // A device that joins a pool again begins a new log, because its former log stays ended.
     const end = this.#deps.recordContext().endOf(this.#stored.ownKey);
-    if (end !== undefined && end !== NOTHING) {
+    if (end !== undefined && end !== EMPTY_END) {
       const incarnation = this.#createIncarnation();
       await this.#save(incarnation);
       this.#use(incarnation);

@@ -22,7 +22,7 @@ import { VouchedRecords } from './vouched-records.ts';
 
 const APPENDS_PER_TURN = 16;
 
-type Use = (records: readonly StoredRecord[]) => void;
+type OnRecordsRead = (records: readonly StoredRecord[]) => void;
 
 export class PoolLog {
   readonly loose: LooseRecords;
@@ -70,7 +70,12 @@ export class PoolLog {
   }
 
   /** Reads the records of a log from seq `from` up to, but excluding, seq `to`, or fewer if the log is shorter. */
-  read(logKey: string, from: number, to: number, use?: Use): Promise<readonly StoredRecord[]> {
+  read(
+    logKey: string,
+    from: number,
+    to: number,
+    use?: OnRecordsRead,
+  ): Promise<readonly StoredRecord[]> {
     return this.#reading(async () => {
       const log = this.log(logKey);
       return log === undefined ? [] : this.#stored.read(log, from, to);
@@ -92,7 +97,7 @@ export class PoolLog {
    * Works like `read`, but skips records with the tag, and may reach further back to return as many untagged records.
    * The first record of the result shows how far back the log has been read, and may have the tag.
    */
-  readWithout(tag: Tag, logKey: string, from: number, to: number, use: Use) {
+  readWithout(tag: Tag, logKey: string, from: number, to: number, use: OnRecordsRead) {
     return this.#reading(async () => {
       const log = this.log(logKey);
       if (log === undefined || to <= from) return [];
@@ -116,7 +121,7 @@ export class PoolLog {
   }
 
   /** Returns the stored records at these positions, whether they are in their logs or loose. */
-  readAt(positions: readonly Position[], use?: Use): Promise<readonly StoredRecord[]> {
+  readAt(positions: readonly Position[], use?: OnRecordsRead): Promise<readonly StoredRecord[]> {
     return this.#reading(() => this.#at(positions), use);
   }
 
@@ -175,7 +180,7 @@ export class PoolLog {
   }
 
   /** Adds one page of records to the index, if the index lacks any records. */
-  async indexPage(use: Use): Promise<void> {
+  async indexPage(use: OnRecordsRead): Promise<void> {
     await this.#reading(async () => {
       const log = this.#stored.unindexed();
       return log === undefined ? [] : this.#stored.indexPage(log);
@@ -331,7 +336,7 @@ export class PoolLog {
 
   #reading(
     read: () => Promise<readonly StoredRecord[]>,
-    use?: Use,
+    use?: OnRecordsRead,
   ): Promise<readonly StoredRecord[]> {
     return this.#enqueue(async () => {
       const records = await read();

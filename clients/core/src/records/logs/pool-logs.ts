@@ -33,7 +33,7 @@ import {
 } from './device-log.ts';
 import { EarlyRecords, type EarlyRecordsDeps } from './early-records.ts';
 import { ExpiredBodies, type ExpiryRules } from './expired-bodies.ts';
-import { isExpiringRelation, wholeOf } from './expiring-relations.ts';
+import { isExpiringRelation, parentMessageOf } from './expiring-relations.ts';
 import { HybridClock } from './hybrid-clock.ts';
 import { KeptBodies, type KeptBodiesDeps } from './kept-bodies.ts';
 import { type End, LogEnds, type LogEndsDeps } from './log-ends.ts';
@@ -121,7 +121,7 @@ export class PoolLogs {
       ...deps,
       ends: this.ends,
       logs: () => this.logs(),
-      read: (key, from, to) => this.#kindOf(key).read(key, from, to),
+      read: (key, from, to) => this.#poolLogOf(key).read(key, from, to),
       isTooLate: ({ header: { device, ms } }) =>
         deps.userOf(device) !== undefined && !deps.recordContext().mayGrow(device, ms),
       undo: (record) => this.#undoRetraction(record, true),
@@ -277,7 +277,7 @@ export class PoolLogs {
     return { ...this.#deps.recordContext(), endOf: (key) => this.endOf(key) };
   }
 
-  #kindOf(logKey: string): PoolLog {
+  #poolLogOf(logKey: string): PoolLog {
     return this.isSecond(logKey) ? this.#second : this.#first;
   }
 
@@ -371,7 +371,7 @@ export class PoolLogs {
   /** Returns the edits and previews of the message with this record id, as far as they still have their bodies. */
   async partsOf(id: Bytes): Promise<readonly StoredRecord[]> {
     const found = await this.reader.findAll(id);
-    return found.filter((record) => equalBytes(wholeOf(record) ?? new Uint8Array(0), id));
+    return found.filter((record) => equalBytes(parentMessageOf(record) ?? new Uint8Array(0), id));
   }
 
   /**

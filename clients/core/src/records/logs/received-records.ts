@@ -35,7 +35,7 @@ import type { StoredLogs } from './stored-logs.ts';
 import { validateBody, validateRecord } from './validate-record.ts';
 import type { VouchedRecords } from './vouched-records.ts';
 
-type Unknown = Omit<ReceivedRecord, 'isSignatureValid'>;
+type NewRecord = Omit<ReceivedRecord, 'isSignatureValid'>;
 
 export class ReceivedRecords {
   readonly #deps: PoolLogDeps;
@@ -145,7 +145,7 @@ export class ReceivedRecords {
 
   /** [CLI-40] Stores a whole run of records after verifying only the last record's signature, or stores none of the run. */
   async #appendRun(
-    run: readonly Unknown[],
+    run: readonly NewRecord[],
     isFromAuthor: IsFromAuthor,
   ): Promise<readonly StoredRecord[] | undefined> {
     const last = run.at(-1);
@@ -183,7 +183,7 @@ export class ReceivedRecords {
     return isKept ? record : { ...record, wire: { record: record.wire.record } };
   }
 
-  async #isSigned({ signed, wire, logKey }: Unknown): Promise<boolean> {
+  async #isSigned({ signed, wire, logKey }: NewRecord): Promise<boolean> {
     const loose = this.#loose.at([logKey, signed.header.seq]);
     const isVerified = loose !== undefined && equalBytes(loose.wire.record, wire.record);
     return isVerified || isSigned(this.#deps, signed);
@@ -215,7 +215,7 @@ export class ReceivedRecords {
   }
 
   /** Fills in the missing bodies of records that are already stored, and returns the other records unless they were moved. */
-  async #unknownAmong(wires: readonly WireRecord[], refused: ErrorCode[]): Promise<Unknown[]> {
+  async #unknownAmong(wires: readonly WireRecord[], refused: ErrorCode[]): Promise<NewRecord[]> {
     const decoded = wires.flatMap((wire) => {
       const signed = decodeAnyRecord(wire.record);
       if (!signed.ok) refused.push(signed.code);
@@ -224,7 +224,7 @@ export class ReceivedRecords {
       return [{ signed: signed.value, wire, logKey: logKeyOf(device, incarnation) }];
     });
     const found = await this.#stored.at(decoded.map((it) => [it.logKey, it.signed.header.seq]));
-    const unknown: Unknown[] = [];
+    const unknown: NewRecord[] = [];
     /** A map removes duplicates, because a frame may contain the same record twice. */
     const withoutBody = new Map<string, [StoredRecord, SignedRecord<AnyHeader>, WireRecord]>();
     for (const [at, { signed, wire, logKey }] of decoded.entries()) {

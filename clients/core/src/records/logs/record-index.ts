@@ -13,7 +13,7 @@ import {
   uint,
   vectorEntrySchema,
 } from '@rockpool/protocol';
-import { meaningOf } from '@rockpool/protocol/conversation';
+import { kindPropertiesOf } from '@rockpool/protocol/conversation';
 import type { StorePort } from '../../base/ports.ts';
 import { type LogKeys, positionIn } from '../../base/store/row-keys.ts';
 import type { Row } from '../../base/store/row-writer.ts';
@@ -67,7 +67,7 @@ const FIRST_RELEASE_NAMES_BYTES_MAX = 256 * 1024;
 
 export function tagOf({ header, wire }: StoredRecord): Tag | undefined {
   if (wire.body === undefined) return 'open';
-  const { tag, isState } = meaningOf(header);
+  const { tag, isState } = kindPropertiesOf(header);
   return tag ?? (isState && 'state');
 }
 

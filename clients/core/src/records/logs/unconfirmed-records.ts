@@ -2,7 +2,7 @@
 // records stay, but are not passed on, until a ruling keeps or disowns them.
 
 import { equalBytes, type WireRecord } from '@rockpool/protocol';
-import { meaningOf } from '@rockpool/protocol/conversation';
+import { kindPropertiesOf } from '@rockpool/protocol/conversation';
 import { RECORDS_PER_READ } from '../limits.ts';
 import type { DeviceLog, LogLength, Position, StoredRecord } from './device-log.ts';
 import { Forks, type ForksDeps } from './forks.ts';
@@ -132,7 +132,7 @@ export class UnconfirmedRecords {
     let hasContent = false;
     for (let at = from; at < length; at += RECORDS_PER_READ) {
       for (const record of await this.#deps.read(key, at, at + RECORDS_PER_READ)) {
-        hasContent ||= meaningOf(record.header).afterRemoval !== 'ignored';
+        hasContent ||= kindPropertiesOf(record.header).afterRemoval !== 'ignored';
         if (this.#deps.ends.disowns(record) && !isForked) await this.#deps.undo(record);
       }
     }

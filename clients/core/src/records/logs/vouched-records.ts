@@ -47,7 +47,7 @@ export class VouchedRecords {
   }
 
   async mayAdd(logKey: string): Promise<boolean> {
-    return this.#mayHave(logKey) && (await this.#spanOf(logKey)).spoiled === undefined;
+    return this.#allowsUnverified(logKey) && (await this.#spanOf(logKey)).spoiled === undefined;
   }
 
   /** Marks a range of a log as unverified. Returns the row that must be written in one batch with those records. */
@@ -67,11 +67,11 @@ export class VouchedRecords {
    */
   async verify(records: readonly StoredRecord[]): Promise<boolean> {
     const log = this.#stored.byKey.get(records[0]?.logKey ?? '');
-    if (log === undefined || !this.#mayHave(log.key)) return true;
+    if (log === undefined || !this.#allowsUnverified(log.key)) return true;
     const span = await this.#spanOf(log.key);
     const due = records.filter(({ header }) => span.from <= header.seq && header.seq < span.to);
     if (due[0] === undefined) return true;
-    if ((await this.#firstSpoiled(due)) !== undefined) {
+    if ((await this.#firstInvalid(due)) !== undefined) {
       await this.#cut(log, span);
       return false;
     }
@@ -92,11 +92,11 @@ export class VouchedRecords {
    * Only first logs may have unverified records, because second logs have retractions and rules, whose effects no cut
    * could undo.
    */
-  #mayHave(logKey: string): boolean {
+  #allowsUnverified(logKey: string): boolean {
     return this.#deps.which === 'first' && logKey !== this.#stored.ownKey;
   }
 
-  async #firstSpoiled(records: readonly StoredRecord[]): Promise<StoredRecord | undefined> {
+  async #firstInvalid(records: readonly StoredRecord[]): Promise<StoredRecord | undefined> {
     const valid = await Promise.all(
       records.map(({ header, wire }) => {
         // A record whose signing key is no longer known here counts as valid, so that its log does not lose records for
@@ -114,7 +114,7 @@ export class VouchedRecords {
     logOf(this.#deps.platform, 'records').warn('A stored record has an invalid signature.');
     await this.#stored.write([this.#set(log.key, { ...span, spoiled: 1 })]);
     for (let from = span.from; from < log.length; from += RECORDS_PER_READ) {
-      const spoiled = await this.#firstSpoiled(
+      const spoiled = await this.#firstInvalid(
         await this.#stored.read(log, from, from + RECORDS_PER_READ),
       );
       if (spoiled === undefined) continue;

@@ -15,7 +15,7 @@ export interface EarlyPagesDeps {
   refreshChains(): Promise<void>;
 }
 
-interface Question {
+interface PageRequest {
   readonly sync: PeerSync;
   readonly cancelTimeout: () => void;
   isAnswered: boolean;
@@ -25,7 +25,7 @@ export class EarlyPages {
   readonly #deps: EarlyPagesDeps;
   /** The logs of which pages may be missing. The newest pages of all logs are requested before any older page. */
   readonly #queue = new Set<string>();
-  readonly #asked = new Map<string, Question>();
+  readonly #asked = new Map<string, PageRequest>();
 
   constructor(deps: EarlyPagesDeps) {
     this.#deps = deps;

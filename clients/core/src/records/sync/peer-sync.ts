@@ -56,7 +56,7 @@ export class PeerSync {
   readonly #logs: SentLogs;
   readonly #storedLengths = new Map<string, number>();
   /** The logs that were longer on the peer than on this device at the last comparison. */
-  readonly #ahead = new Set<string>();
+  readonly #longerOnPeer = new Set<string>();
   readonly #sentLengths = new Map<string, number>();
   readonly #queuedLogs = new Set<string>();
   /** The logs whose loose records the peer may lack. */
@@ -65,7 +65,7 @@ export class PeerSync {
   readonly #sharedLoose = new WeakSet<StoredRecord>();
   readonly #askedBodies = new Set<string>();
   /** For each log key, the seq of the first record whose body the peer awaits. */
-  #awaitedThere: ReadonlyMap<string, number> = new Map();
+  #awaitedByPeer: ReadonlyMap<string, number> = new Map();
   /** The bodies that this device awaits, as last reported to the peer. */
   #awaitedTold: ReadonlyMap<string, number> = new Map();
   /** The pages that the peer has asked for. Each log key maps to the seq before which the page ends. */
@@ -91,13 +91,13 @@ export class PeerSync {
 
   /** Returns the logs that are longer on the peer than on this device. */
   longerLogs(): readonly string[] {
-    for (const key of this.#ahead) this.#compare(key);
-    return [...this.#ahead];
+    for (const key of this.#longerOnPeer) this.#compare(key);
+    return [...this.#longerOnPeer];
   }
 
   #compare(key: string): void {
-    if (this.storedLength(key) > this.#logs.storedLength(key)) this.#ahead.add(key);
-    else this.#ahead.delete(key);
+    if (this.storedLength(key) > this.#logs.storedLength(key)) this.#longerOnPeer.add(key);
+    else this.#longerOnPeer.delete(key);
   }
 
   storedLength(key: string): number {
@@ -282,17 +282,17 @@ export class PeerSync {
 
   /** Records which bodies the peer awaits. Returns the peer's lengths of the logs in which it awaited bodies before. */
   onAwaited(firsts: readonly Position[]): readonly LogLength[] {
-    const before = [...this.#awaitedThere.keys()];
-    this.#awaitedThere = new Map(firsts);
+    const before = [...this.#awaitedByPeer.keys()];
+    this.#awaitedByPeer = new Map(firsts);
     return before.map((key) => [key, this.storedLength(key)]);
   }
 
   /** Returns these lengths of the peer's logs, each cut before the first body that the peer awaits. */
   readable(lengths: readonly LogLength[]): readonly LogLength[] {
-    if (this.#awaitedThere.size === 0) return lengths;
+    if (this.#awaitedByPeer.size === 0) return lengths;
     return lengths.map(([key, length]) => [
       key,
-      Math.min(length, this.#awaitedThere.get(key) ?? length),
+      Math.min(length, this.#awaitedByPeer.get(key) ?? length),
     ]);
   }
 
@@ -358,7 +358,7 @@ export class PeerSync {
    * will not come from this device.
    */
   #isAnswer({ logKey, header, wire }: StoredRecord): boolean {
-    return wire.body !== undefined || header.seq >= (this.#awaitedThere.get(logKey) ?? Infinity);
+    return wire.body !== undefined || header.seq >= (this.#awaitedByPeer.get(logKey) ?? Infinity);
   }
 
   /** Returns the ids of the records whose bodies the peer was asked for, but which it has sent without their bodies. */

@@ -321,7 +321,7 @@ export class PoolSync {
     sync.sendLogs(first ? this.#newestFirst().map((log) => log.key) : requestedAgain);
     if (!first) return;
     sync.sendLoose(this.#deps.log.logsWithLoose());
-    this.#showAuthorItsLogs(sync);
+    this.#sendAuthorItsNewestRecords(sync);
   }
 
   /**
@@ -329,7 +329,7 @@ export class PoolSync {
    * alone do not show a rollback if the device has written as many new records as it lost, or has closed its logs too
    * early.
    */
-  #showAuthorItsLogs(sync: PeerSync): void {
+  #sendAuthorItsNewestRecords(sync: PeerSync): void {
     const { peer } = sync;
     const { log: logs } = this.#deps;
     const ids = logs.idsOf(peer.device);

@@ -13,7 +13,7 @@ export interface WantedLogsDeps {
   peers(): Iterable<PeerSync>;
 }
 
-interface Question {
+interface LogRequest {
   readonly sync: PeerSync;
   /** The request counts as answered once the log has this length. */
   readonly upTo: number;
@@ -22,7 +22,7 @@ interface Question {
 
 export class WantedLogs {
   readonly #deps: WantedLogsDeps;
-  readonly #questions = new Map<string, Question>();
+  readonly #questions = new Map<string, LogRequest>();
 
   constructor(deps: WantedLogsDeps) {
     this.#deps = deps;

@@ -30,7 +30,7 @@ export const exportCommand = command({
       command: 'export',
       event: 'exported',
       run: async (task, directory, line) => {
-        const isNew = await makeEmpty(directory);
+        const isNew = await ensureEmptyDirectory(directory);
         try {
           const onSize = (size: number) =>
             line.printMessage(`Exporting about ${bytesInWords(size)}`);
@@ -51,7 +51,7 @@ export const exportCommand = command({
 });
 
 /** Creates the directory if necessary, and throws if it is not empty. Returns true if the directory did not exist before. */
-async function makeEmpty(directory: string): Promise<boolean> {
+async function ensureEmptyDirectory(directory: string): Promise<boolean> {
   try {
     const made = await mkdir(directory, { recursive: true, mode: DIRECTORY_MODE });
     if ((await readdir(directory)).length === 0) {

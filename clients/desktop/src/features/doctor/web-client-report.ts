@@ -76,7 +76,7 @@ export async function compareWebClient(
     if (got === undefined) missing.push(file);
     else if (got === 'too long' || !got.equals(wanted)) different.push(file);
   }
-  const added = namesIn(page, origin).filter((name) => !files.includes(name));
+  const added = filesLoadedBy(page, origin).filter((name) => !files.includes(name));
   return {
     url: origin,
     version,
@@ -126,7 +126,7 @@ function reasonOf(error: unknown): string {
 }
 
 /** Returns the files that a page loads, as paths if they are on this server and as full URLs otherwise. */
-function namesIn(page: string, origin: string): readonly string[] {
+function filesLoadedBy(page: string, origin: string): readonly string[] {
   const names = [...page.matchAll(LOADED)].map(([, quoted, single, bare]) => {
     const name = quoted ?? single ?? bare ?? '';
     const url = URL.parse(name, origin);

@@ -5,7 +5,7 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { AgentConnection } from '../../agent/control-client.ts';
 import type { AgentProgress } from '../../agent/control-messages.ts';
-import { type Begun, copyEarly } from '../../platform/saving/early-copy.ts';
+import { copyEarly, type PartialCopy } from '../../platform/saving/early-copy.ts';
 import { FILES } from './requests.ts';
 
 export class EarlySaving {
@@ -13,7 +13,7 @@ export class EarlySaving {
   readonly #directory: string;
   readonly #enough = new AbortController();
   readonly #stop = new AbortController();
-  #first: { readonly entry: string; readonly begun: Promise<Begun | undefined> } | undefined;
+  #first: { readonly entry: string; readonly begun: Promise<PartialCopy | undefined> } | undefined;
 
   constructor(dataDirectory: string, directory: string) {
     this.#dataDirectory = dataDirectory;
@@ -29,7 +29,7 @@ export class EarlySaving {
    * Is called once the file's download is complete. Ends the early copy and returns the partial result, or undefined if
    * this file was not copied early.
    */
-  async take(entry: string, signal: AbortSignal): Promise<Begun | undefined> {
+  async take(entry: string, signal: AbortSignal): Promise<PartialCopy | undefined> {
     if (this.#first?.entry !== entry) return undefined;
     const stop = () => this.#stop.abort();
     signal.addEventListener('abort', stop);

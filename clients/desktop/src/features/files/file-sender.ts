@@ -27,10 +27,10 @@ import {
 import { FILES } from './requests.ts';
 import {
   deliveredMessage,
+  mailboxRefusalMessage,
   nobodyOnlineMessage,
   noSpaceMessage,
   offeredMessage,
-  refusedMessage,
 } from './send-messages.ts';
 
 /** Errors that concern only one file; the other files are still sent. */
@@ -252,7 +252,7 @@ export class FileSender {
     const { entry, devices, mailbox, withoutSpace = [] } = progress;
     if ((mailbox === 'tooLarge' || mailbox === 'noRoom') && !offer.isRefused) {
       offer.isRefused = true;
-      this.#tell(refusedMessage(offer.name, mailbox));
+      this.#tell(mailboxRefusalMessage(offer.name, mailbox));
     }
     if (devices === 0) for (const person of withoutSpace) this.#tellNoSpace(offer, person);
     if (devices > 0) {

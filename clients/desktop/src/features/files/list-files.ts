@@ -14,10 +14,10 @@ const NAMES_SHOWN_MAX = 5;
 
 /** Returns the files of all pools, or of the pool `only`, oldest first. */
 export async function listFiles(rockpool: Rockpool, gone: AbortSignal, only?: Id) {
-  for (const pool of await poolsRead(rockpool, gone, only)) {
+  for (const pool of await waitForPoolFiles(rockpool, gone, only)) {
     await checkOriginals(rockpool, pool.id, pool.files);
   }
-  return filesOf(await poolsRead(rockpool, gone, only)).map(listedFile);
+  return filesOf(await waitForPoolFiles(rockpool, gone, only)).map(listedFile);
 }
 
 export async function listLastCopies(
@@ -26,7 +26,7 @@ export async function listLastCopies(
   only?: Id,
 ): Promise<readonly ListedLastCopy[]> {
   const copies = unwrap(await rockpool.lastCopies(only));
-  const pools = await poolsRead(rockpool, gone, undefined);
+  const pools = await waitForPoolFiles(rockpool, gone, undefined);
   const shown = new Map(
     pools.flatMap((pool) => pool.files.map((entry) => [entry.id, { pool, entry }] as const)),
   );
@@ -44,7 +44,7 @@ export async function findFile(
   gone: AbortSignal,
   { choice, pool: only }: { readonly choice: string; readonly pool?: Id },
 ): Promise<ListedFile> {
-  const files = filesOf(await poolsRead(rockpool, gone, only));
+  const files = filesOf(await waitForPoolFiles(rockpool, gone, only));
   const id = choice.trim().toLowerCase();
   const name = withSlashes(choice).normalize().replace(/\/+$/, '');
   const byId = files.filter(({ entry }) => entry.id === id || shortMessageId(entry.id) === id);
@@ -53,7 +53,7 @@ export async function findFile(
   if (found === undefined) throw new AgentError('FILE_UNKNOWN', choice);
   if (more.length === 0) {
     await checkOriginals(rockpool, found.pool.id, [found.entry]);
-    const now = filesOf(await poolsRead(rockpool, gone, found.pool.id));
+    const now = filesOf(await waitForPoolFiles(rockpool, gone, found.pool.id));
     return listedFile(now.find(({ entry }) => entry.id === found.entry.id) ?? found);
   }
   const ids = [found, ...more].slice(-NAMES_SHOWN_MAX).map(({ pool, entry }) => {
@@ -62,7 +62,7 @@ export async function findFile(
   throw new AgentError('FILE_AMBIGUOUS', `"${choice}": the newest are ${ids.join(', ')}.`);
 }
 
-function poolsRead(rockpool: Rockpool, gone: AbortSignal, only: Id | undefined) {
+function waitForPoolFiles(rockpool: Rockpool, gone: AbortSignal, only: Id | undefined) {
   return waitForView(rockpool, gone, (view) => {
     const pools = allPools(view).filter(({ id }) => id === (only ?? id));
     return pools.every((pool) => hasAllFiles(rockpool, pool)) ? pools : undefined;

@@ -48,7 +48,7 @@ export async function nextFile(options: NextFileOptions): Promise<CompleteFile |
   const { rockpool, saved, caller } = options;
   const refused = new AbortController();
   const downloads = new Downloads(options, refused);
-  const patience = new Patience(options.clock, options.startedMs);
+  const patience = new DownloadTimeout(options.clock, options.startedMs);
   const signal = AbortSignal.any([caller.gone, refused.signal, patience.over]);
   const select = (view: ClientView) => {
     const pools = allPools(view).filter(({ id }) => id === (options.pool ?? id));
@@ -258,7 +258,7 @@ const NOBODY_ONLINE_MS = 2_000;
 const STALLED_MS = 60_000;
 
 /** Decides how long `receive --once` waits for files that do not arrive. */
-class Patience {
+class DownloadTimeout {
   readonly #clock: Clock;
   readonly #caughtUpMs: number;
   readonly #over = new AbortController();

@@ -65,11 +65,11 @@ export async function offerItem(
     const offer = async () =>
       (await offerOriginal(agent, { name, original, mediaType: '' }, options)) ??
       (await offerSlices(agent, folderContent(original, name), options));
-    return { ...(await namingChanges(original, offer)), name };
+    return { ...(await withChangeDetails(original, offer)), name };
   }
   const file = await openFileToSend(item);
   try {
-    const offered = await namingChanges(file.original, () => offerFile(agent, file, options));
+    const offered = await withChangeDetails(file.original, () => offerFile(agent, file, options));
     if (offered.original !== undefined) return { ...offered, file };
     await file.close();
     return offered;
@@ -172,7 +172,7 @@ async function offerPipe(agent: AgentConnection, item: ItemToSend, options: Offe
   }
 }
 
-async function namingChanges<T>(original: Original, offer: () => Promise<T>): Promise<T> {
+async function withChangeDetails<T>(original: Original, offer: () => Promise<T>): Promise<T> {
   try {
     return await offer();
   } catch (error) {

@@ -46,7 +46,7 @@ export function deliveredMessage(
   return plainLine(`${file} is on ${where} in ${name}.`);
 }
 
-export function refusedMessage(file: string, why: 'tooLarge' | 'noRoom'): string {
+export function mailboxRefusalMessage(file: string, why: 'tooLarge' | 'noRoom'): string {
   const reason =
     why === 'tooLarge'
       ? `${file} is too large for the mailbox`

@@ -7,7 +7,7 @@ import { allPools, fileEntries, recipients } from '../../agent/pool-facts.ts';
 import type { RequestContext } from '../../agent/request.ts';
 import { throwIfRefused, waitForView } from '../../agent/wait-for-view.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
-import { isRefusing } from '../mailbox/requests.ts';
+import { isMailboxUnavailable } from '../mailbox/requests.ts';
 import { limitedProgress } from './limited-progress.ts';
 import { checkOriginals } from './lost-originals.ts';
 
@@ -48,7 +48,7 @@ export async function waitForDelivery(
       if (pool === undefined || files.length < pending.size) throw new AgentError('ENTRY_UNKNOWN');
       const awaited = recipients(pool, request.device);
       const progress = files.map((entry) => ({
-        ...sent(entry, request.device),
+        ...deliveryProgress(entry, request.device),
         ...awaited,
         ...(request.orMailbox && inMailbox(entry, pool, awaited.online)),
       }));
@@ -76,11 +76,11 @@ function inMailbox(entry: FileEntry, pool: PoolView, online: number): Partial<Ag
   const file = pool.mailbox?.files[entry.id];
   if (file?.state === 'tooLarge' || file?.state === 'noRoom') return { mailbox: file.state };
   const isAlone = pool.members.flatMap(({ devices }) => devices).length === 1;
-  if (online > 0 || isAlone || isRefusing(pool)) return {};
+  if (online > 0 || isAlone || isMailboxUnavailable(pool)) return {};
   return { mailbox: 'uploading', ...(file?.state === 'uploading' && { bytes: file.bytes }) };
 }
 
-function sent(entry: FileEntry, device?: Id): Omit<AgentProgress, 'online'> {
+function deliveryProgress(entry: FileEntry, device?: Id): Omit<AgentProgress, 'online'> {
   const { id, name, size, transfer } = entry;
   const { bytesPerSecond, holders = [], isOriginalLost, withoutSpace } = transfer;
   let { delivery } = transfer;

@@ -36,7 +36,7 @@ export const MAILBOX = requestTable({
       const pool = poolIn(view, text.pool);
       const status = statusOf(pool, text.entry);
       if (status?.isUploaded) return true;
-      const isInVain = isRefusing(pool) || view.server.versionError !== undefined;
+      const isInVain = isMailboxUnavailable(pool) || view.server.versionError !== undefined;
       return status === undefined || status.isWithAll || isInVain ? false : undefined;
     });
     return isUploaded ?? false;
@@ -60,7 +60,7 @@ function statusOf(pool: PoolView, entryId: Id) {
 }
 
 /** Returns true if the mailbox is off, down or full, so that waiting for an upload is pointless. */
-export function isRefusing({ mailbox }: PoolView): boolean {
+export function isMailboxUnavailable({ mailbox }: PoolView): boolean {
   return !mailbox?.isOn || mailbox.error === 'down' || mailbox.error === 'full';
 }
 

@@ -20,7 +20,7 @@ import type { RequestContext } from '../../agent/request.ts';
 import { anyId, flag, typedText } from '../../agent/request.ts';
 import { UpdateDelay } from '../../agent/update-delay.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
-import { followUpdates, NOTES_WAIT_MS } from './follow-updates.ts';
+import { followUpdates, RELATIONS_WAIT_MS } from './follow-updates.ts';
 
 /** A page of this size fits into one frame. A larger event is sent on a page of its own. */
 const PAGE_BYTES_MAX = 128 * 1024;
@@ -127,7 +127,9 @@ export class EventFeed {
         updates.filter((it) => !isBlocked(it)),
       );
       if (due.length === 0) return;
-      clock.after(NOTES_WAIT_MS, () => this.#add(due.map((it) => withNotes(it, rockpool.view()))));
+      clock.after(RELATIONS_WAIT_MS, () =>
+        this.#add(due.map((it) => withRelations(it, rockpool.view()))),
+      );
     };
     const delay = new UpdateDelay(clock, () => onView(rockpool.view(), []));
     followUpdates(
@@ -154,7 +156,7 @@ export class EventFeed {
  * Adds the relations that arrived just after a message, such as its reply reference and mentions. Edits and reactions
  * are excluded, because they are reported as separate events.
  */
-function withNotes(update: Update, view: ClientView): Update {
+function withRelations(update: Update, view: ClientView): Update {
   const { kind, pool, entry } = update;
   if (kind !== 'entry' || (entry.kind !== 'text' && entry.kind !== 'file')) return update;
   const entries = allPools(view).find(({ id }) => id === pool.id)?.entries;

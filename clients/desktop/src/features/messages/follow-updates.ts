@@ -7,7 +7,7 @@ import { allPools } from '../../agent/pool-facts.ts';
 import { EntryReport, type Update } from '../../agent/report-entries.ts';
 
 /** A message's reply reference and mentions are separate records, which arrive a moment after the message. */
-export const NOTES_WAIT_MS = 250;
+export const RELATIONS_WAIT_MS = 250;
 
 export interface Followed {
   /** If `pool` is omitted, all pools are followed. */

@@ -22,7 +22,7 @@ import { NAME_WAIT_MS } from '../../agent/update-delay.ts';
 import { waitForViewUpTo } from '../../agent/wait-for-view.ts';
 import { failureOf } from '../../platform/failure.ts';
 import type { Note } from './event-journal.ts';
-import { type Followed, isFollowed, NOTES_WAIT_MS } from './follow-updates.ts';
+import { type Followed, isFollowed, RELATIONS_WAIT_MS } from './follow-updates.ts';
 
 const RECONNECT_MS = 500;
 const readerName = typedText(100);
@@ -49,7 +49,7 @@ export const RESUMING = requestTable({
       for (;;) {
         const { position, note } = await journal.next(key, isWanted, gone);
         await waitForDetails(note, context);
-        const update = await updatesOf(note, context);
+        const update = await updateOf(note, context);
         if (update !== undefined) return { position, event: eventOf(update, events) };
         await journal.advance(key, position + 1);
       }
@@ -68,7 +68,7 @@ async function waitForDetails(note: Note, context: RequestContext): Promise<void
   const { clock, gone, journal, rockpool } = context;
   const remainingOf = (waitMs: number, sinceMs: number) =>
     Math.min(waitMs, sinceMs + waitMs - clock.nowMs());
-  const notesMs = remainingOf(NOTES_WAIT_MS, note.notedMs);
+  const notesMs = remainingOf(RELATIONS_WAIT_MS, note.notedMs);
   if (notesMs > 0) await waitForViewUpTo(notesMs, context, gone, () => undefined);
   if (remainingOf(NAME_WAIT_MS, note.notedMs) <= 0) return;
   const key = namelessIn(rockpool.view(), note);
@@ -95,7 +95,7 @@ function namelessIn({ pools }: ClientView, note: Note): string | undefined {
  * Returns undefined if the entry has since been deleted or has expired, if its author is blocked, or if the person has
  * left the pool.
  */
-async function updatesOf(note: Note, context: RequestContext): Promise<Update | undefined> {
+async function updateOf(note: Note, context: RequestContext): Promise<Update | undefined> {
   const { pool: poolId, entry: id, entryKind } = note;
   const pool = allPools(context.rockpool.view()).find((it) => it.id === poolId);
   if (pool === undefined) return undefined;

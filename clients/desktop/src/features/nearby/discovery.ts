@@ -10,12 +10,12 @@ import { NAME_CHARACTERS_MAX } from './greeting.ts';
 const TYPE = 'rockpool';
 const FOUND_MAX = 200;
 /** Wireless networks lose multicast packets, so the mDNS query is sent several times. */
-const QUESTIONS = 3;
+const QUERY_COUNT = 3;
 const ANSWER_WAIT_MS = 500;
 /** The announced name is truncated, because a string in a TXT record has at most 255 bytes. */
 const NAME_CHARACTERS_SHOWN = 60;
 
-export interface Found {
+export interface FoundReceiver {
   /** The receiver announces this name itself, so the name is unverified. */
   readonly name: string;
   readonly address: string;
@@ -46,7 +46,7 @@ export function ownAddresses(): readonly string[] {
 
 /** Announces this receiver, also in networks that the machine joins later. Returns a function that withdraws the announcement. */
 export function advertise(
-  receiver: Omit<Found, 'address'>,
+  receiver: Omit<FoundReceiver, 'address'>,
   watchNetwork: (changed: () => void) => () => void,
 ): () => void {
   let withdraw = announce(receiver);
@@ -61,7 +61,7 @@ export function advertise(
 }
 
 /** Announces the receiver on the current networks. A machine without a network is not an error. */
-function announce({ name, port, isOpen }: Omit<Found, 'address'>): () => void {
+function announce({ name, port, isOpen }: Omit<FoundReceiver, 'address'>): () => void {
   const all = openAll();
   // The id is random, so that it never collides with the machine's host name or with another program's name.
   const id = `rockpool-${randomBytes(6).toString('hex')}`;
@@ -77,9 +77,9 @@ function announce({ name, port, isOpen }: Omit<Found, 'address'>): () => void {
 }
 
 /** Returns the receivers on the local network, except this machine's own agent. */
-export async function findNearby(signal: AbortSignal): Promise<readonly Found[]> {
+export async function findNearby(signal: AbortSignal): Promise<readonly FoundReceiver[]> {
   const all = openAll();
-  const found = new Map<string, Found>();
+  const found = new Map<string, FoundReceiver>();
   const onService = ({ fqdn, txt, port, referer }: Service) => {
     // [NEAR-4] The source address of the answer is used, because the addresses listed in the answer could be anybody's.
     const address = referer?.address ?? '';
@@ -91,9 +91,9 @@ export async function findNearby(signal: AbortSignal): Promise<readonly Found[]>
   };
   const browsers = all.map((bonjour) => bonjour.find({ type: TYPE }, onService));
   try {
-    for (let asked = 1; asked <= QUESTIONS; asked++) {
+    for (let asked = 1; asked <= QUERY_COUNT; asked++) {
       await setTimeout(ANSWER_WAIT_MS, undefined, { signal });
-      for (const browser of asked < QUESTIONS ? browsers : []) browser.update();
+      for (const browser of asked < QUERY_COUNT ? browsers : []) browser.update();
     }
   } finally {
     for (const bonjour of all) bonjour.destroy();

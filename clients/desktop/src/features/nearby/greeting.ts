@@ -5,7 +5,7 @@ import { createHash, randomBytes } from 'node:crypto';
 import { type Bytes, toHex } from '@rockpool/protocol';
 import { AgentError } from '../../platform/agent-errors.ts';
 import type { Pace } from './wire.ts';
-import { textField, type Wire } from './wire.ts';
+import { type NearbyConnection, textField } from './wire.ts';
 
 export const NAME_CHARACTERS_MAX = 200;
 const PROOF_CHARACTERS_MAX = 2 * (65 + 64);
@@ -26,7 +26,7 @@ export interface Self {
   readonly pace?: Pace;
 }
 
-export interface Other {
+export interface NearbyPeer {
   /** The name is unverified, unless `isOwn` is set. */
   readonly name: string;
   readonly isOwn: boolean;
@@ -40,7 +40,11 @@ const hashOf = (...parts: readonly (Bytes | string)[]) =>
  * [NEAR-1] The sender commits to its nonce before it sees the receiver's nonce, so a man in the middle cannot try
  * values until both sides show the same digits.
  */
-export async function greet(wire: Wire, role: 'sender' | 'receiver', self: Self): Promise<Other> {
+export async function handshake(
+  wire: NearbyConnection,
+  role: 'sender' | 'receiver',
+  self: Self,
+): Promise<NearbyPeer> {
   const nonce = toHex(randomBytes(32));
   // [NEAR-2] The challenge binds a proof to one role on one connection.
   const challengeOf = (prover: string) => toHex(hashOf(wire.exporter, prover));

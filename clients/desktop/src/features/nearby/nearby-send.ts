@@ -14,11 +14,11 @@ import {
   openFileToSend,
 } from '../../platform/sending/file-to-send.ts';
 import { skippedMessages } from '../../platform/sending/list-folder.ts';
-import { type Found, findNearby } from './discovery.ts';
+import { type FoundReceiver, findNearby } from './discovery.ts';
 import { type NearbyOptions, NearbyTask, parseAddress, spacedDigits } from './nearby-task.ts';
 import { type Sending, sendNearby } from './send-nearby.ts';
 
-const foundInWords = ({ name, address, port, isOpen }: Found) =>
+const foundInWords = ({ name, address, port, isOpen }: FoundReceiver) =>
   plainLine(`${name} (${address}:${port})${isOpen ? '' : ', only from its own person'}`);
 
 export function list(context: CommandContext, options: NearbyOptions): Promise<number> {
@@ -93,7 +93,7 @@ export async function itemOf(found: ItemToSend): Promise<Sending['items'][number
  * Chooses a receiver by its address or whole name, or else by a prefix of its name. If both the agent and a command
  * receive on one machine, they count as one choice.
  */
-export function chooseReceiver(all: readonly Found[], typed = ''): Found {
+export function chooseReceiver(all: readonly FoundReceiver[], typed = ''): FoundReceiver {
   const wanted = foldText(typed.trim());
   const begun = all.filter(({ name }) => foldText(name).startsWith(wanted));
   const whole = isIP(wanted)
@@ -102,7 +102,7 @@ export function chooseReceiver(all: readonly Found[], typed = ''): Found {
   // An address is never matched against names, because anybody can use an address as a name.
   const matching = whole.length > 0 || isIP(wanted) ? whole : begun;
   const chosen = matching.find(({ isOpen }) => isOpen) ?? matching[0];
-  const listed = (found: readonly Found[]) =>
+  const listed = (found: readonly FoundReceiver[]) =>
     `Found: ${found.slice(0, 8).map(foundInWords).join('; ')}.`;
   if (chosen === undefined)
     throw new AgentError('NEARBY_NOBODY', all.length > 0 ? listed(all) : '');

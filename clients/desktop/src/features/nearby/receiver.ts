@@ -12,17 +12,17 @@ import { type ReceivedFile, withLocalFile } from '../../platform/saving/received
 import { saveFile } from '../../platform/saving/save-file.ts';
 import { removeLeftovers } from '../../platform/saving/temporary-files.ts';
 import { unpackOrSave } from '../../platform/saving/unpack.ts';
-import { greet, type Other, type Self } from './greeting.ts';
+import { handshake, type NearbyPeer, type Self } from './greeting.ts';
 import type { Item } from './send-nearby.ts';
 import {
   countField,
   type Fields,
   LONG_WAIT_MS,
+  NearbyConnection,
   OPEN_KEY,
   SILENCE_MS,
   TLS,
   textField,
-  Wire,
 } from './wire.ts';
 
 /**
@@ -55,18 +55,18 @@ export interface Receiving {
   readonly host?: string | undefined;
   /** If `strangers` is omitted, only the person's own devices are served. Strangers are served one at a time. */
   readonly strangers?: {
-    onStranger(other: Other): void;
+    onStranger(other: NearbyPeer): void;
     /** Asks the person whether to accept the offer. `over` aborts when the answer is no longer needed. */
-    confirm(other: Other, offer: Offer, over: AbortSignal): Promise<boolean>;
+    confirm(other: NearbyPeer, offer: Offer, over: AbortSignal): Promise<boolean>;
     /** Called when somebody may be trying to guess the digits. No stranger is served after that. */
     onGuessing(): void;
   };
   /** If this callback is omitted, a text is saved as a file. */
-  onText?(text: string, from: Other): void;
+  onText?(text: string, from: NearbyPeer): void;
   onProgress?(item: Item, bytes: number): void;
-  onSaved(item: Item, path: string, from: Other): void;
+  onSaved(item: Item, path: string, from: NearbyPeer): void;
   /** Called when a sender that completed the handshake has finished or failed. */
-  onEnd(from: Other, end: { readonly isAccepted: boolean; readonly error?: unknown }): void;
+  onEnd(from: NearbyPeer, end: { readonly isAccepted: boolean; readonly error?: unknown }): void;
 }
 
 export async function startReceiver(receiving: Receiving) {
@@ -85,7 +85,9 @@ export async function startReceiver(receiving: Receiving) {
   });
   server.on('tlsClientError', (_error, socket) => socket.destroy());
   server.on('secureConnection', (socket) => {
-    const served = serve(new Wire(socket), receiving, state).finally(() => running.delete(served));
+    const served = serve(new NearbyConnection(socket), receiving, state).finally(() =>
+      running.delete(served),
+    );
     running.add(served);
   });
   const { port, usualPort = 0, host } = receiving;
@@ -114,12 +116,12 @@ interface Strangers {
 }
 
 /** [NEAR-3] Serves one sender's connection, and never rejects. */
-async function serve(wire: Wire, receiving: Receiving, state: Strangers) {
+async function serve(wire: NearbyConnection, receiving: Receiving, state: Strangers) {
   const { strangers } = receiving;
   // A failure to send is ignored, because a sender that has disconnected needs no refusal.
   const refuse = (reason: string) => wire.send('refusal', { reason }).catch(() => {});
   state.unseen++;
-  const other = await greet(wire, 'receiver', receiving.self)
+  const other = await handshake(wire, 'receiver', receiving.self)
     .then((greeted) => wire.receive('ask').then(() => greeted))
     // A failed handshake is not reported, because anybody on the network can connect and then break off.
     .catch(() => undefined);
@@ -185,7 +187,12 @@ function itemOf(fields: Fields, remainingBytes: number): Item {
   return { kind, name, size, isNameDecoded: fields['isNameDecoded'] === true };
 }
 
-async function receiveItem(wire: Wire, item: Item, from: Other, receiving: Receiving) {
+async function receiveItem(
+  wire: NearbyConnection,
+  item: Item,
+  from: NearbyPeer,
+  receiving: Receiving,
+) {
   const { kind, name, isNameDecoded = false } = item;
   const { directory, onText } = receiving;
   const read: ReceivedFile['read'] = async (_offset, length) => {

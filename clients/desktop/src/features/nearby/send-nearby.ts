@@ -6,8 +6,8 @@ import type { FileSource } from '@rockpool/client-core';
 import { AgentError } from '../../platform/agent-errors.ts';
 import { failureOf } from '../../platform/failure.ts';
 import { SLICE_BYTES_MAX } from '../../platform/frames.ts';
-import { greet, type Other, type Self } from './greeting.ts';
-import { LONG_WAIT_MS, OPEN_KEY, TLS, Wire } from './wire.ts';
+import { handshake, type NearbyPeer, type Self } from './greeting.ts';
+import { LONG_WAIT_MS, NearbyConnection, OPEN_KEY, TLS } from './wire.ts';
 
 const CONNECT_MS = 10_000;
 
@@ -27,9 +27,9 @@ export interface Sending {
    * Asks the person to confirm the digits, unless the receiver is a device of the same person. `over` aborts when the
    * receiver has disconnected.
    */
-  confirm(other: Other, over: AbortSignal): Promise<boolean>;
+  confirm(other: NearbyPeer, over: AbortSignal): Promise<boolean>;
   onProgress(item: Item, bytes: number): void;
-  onSaved(item: Item, to: Other): void;
+  onSaved(item: Item, to: NearbyPeer): void;
 }
 
 /** Resolves when the receiver has saved everything. */
@@ -41,7 +41,7 @@ export async function sendNearby(to: { address: string; port: number }, sending:
   const abort = () => wire.abort();
   signal.addEventListener('abort', abort);
   try {
-    const other = await greet(wire, 'sender', self);
+    const other = await handshake(wire, 'sender', self);
     // `ask` is sent before this person is asked, so that both people see the digits at the same time.
     await wire.send('ask');
     await wire.receive('listening');
@@ -68,7 +68,11 @@ export async function sendNearby(to: { address: string; port: number }, sending:
   }
 }
 
-async function sendItem(wire: Wire, item: Sending['items'][number], { self, onProgress }: Sending) {
+async function sendItem(
+  wire: NearbyConnection,
+  item: Sending['items'][number],
+  { self, onProgress }: Sending,
+) {
   const { kind, name, size, isNameDecoded } = item;
   await wire.send('item', { kind, name, size, isNameDecoded });
   // The answer is awaited from the start, because a receiver that cannot save reports the failure at once, and the
@@ -104,7 +108,7 @@ async function dial({ address, port }: { address: string; port: number }, signal
     await once(socket, 'secureConnect', {
       signal: AbortSignal.any([signal, AbortSignal.timeout(CONNECT_MS)]),
     });
-    return new Wire(socket);
+    return new NearbyConnection(socket);
   } catch (cause) {
     socket.destroy();
     throw new AgentError('NEARBY_UNREACHABLE', `${address}, port ${port}`, { cause });

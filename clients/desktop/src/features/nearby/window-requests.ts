@@ -9,7 +9,7 @@ import type { Caller } from '../../agent/control-server.ts';
 import { anyId, flag, noInput, type RequestContext, request } from '../../agent/request.ts';
 import { pageFunction, windowRequests } from '../../agent/window-requests.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
-import { advertise, type Found, findNearby } from './discovery.ts';
+import { advertise, type FoundReceiver, findNearby } from './discovery.ts';
 import { itemOf } from './nearby-send.ts';
 import { prepareDirectory } from './nearby-task.ts';
 import { OPEN_PORT, startReceiver } from './receiver.ts';
@@ -22,7 +22,7 @@ type Confirm = (question: NearbyQuestion) => unknown;
 const handOver = { confirm: pageFunction<Confirm>(), onProgress: pageFunction<OnProgress>() };
 
 /** Stores the receivers that were found for each window. A page can reach no other address through the agent. */
-const found = new WeakMap<Caller, Map<string, Found>>();
+const found = new WeakMap<Caller, Map<string, FoundReceiver>>();
 const running = new WeakMap<Caller, AbortController>();
 
 export const WINDOW_NEARBY = windowRequests<NearbyRequests>({

@@ -24,7 +24,7 @@ export type Pace = (direction: 'up' | 'down', bytes: number) => Promise<void>;
 
 export type Fields = Readonly<Record<string, unknown>>;
 
-export class Wire {
+export class NearbyConnection {
   /** The TLS exporter value is equal on both sides, unless there is a man in the middle. */
   readonly exporter: Bytes;
   readonly closed: AbortSignal;

@@ -19,7 +19,8 @@ const digitsOf = (linking?: LinkingView) =>
  * Returns true if the engine still shows these digits. A window or another command may have begun to add another device
  * meanwhile.
  */
-const shows = (rockpool: Rockpool, digits: string) => digitsOf(rockpool.view().linking) === digits;
+const isShowingDigits = (rockpool: Rockpool, digits: string) =>
+  digitsOf(rockpool.view().linking) === digits;
 
 export const ADDING = requestTable({
   /**
@@ -45,7 +46,7 @@ export const ADDING = requestTable({
   confirmDevice: request(map({ same: flag }), async ({ same }, { rockpool, caller }) => {
     const attempt = attempts.get(caller);
     if (attempt === undefined) throw new AgentError('AGENT_VERSION');
-    if (shows(rockpool, attempt.digits)) rockpool.answerDigits(same);
+    if (isShowingDigits(rockpool, attempt.digits)) rockpool.answerDigits(same);
     unwrap(await attempt.added);
   }),
 });

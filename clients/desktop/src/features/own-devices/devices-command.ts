@@ -86,7 +86,7 @@ function list({ terminal }: CommandContext, { json }: AgentOptions, account: Acc
     ];
   });
   terminal.out(textTable(['device', 'id', 'kind', 'added', 'last seen'], rows));
-  terminal.error(waysBack(account));
+  terminal.error(recoveryOptionsInWords(account));
 }
 
 async function add(
@@ -156,7 +156,7 @@ function withBrowser({ terminal }: CommandContext, options: AgentOptions) {
     const account = await changed.catch(explainEnd);
     if (options.json === true) terminal.out(jsonLine({ event: 'changed', ...account }));
     else if (device !== undefined) terminal.error(plainLine(`${device.name} is removed.`));
-    else terminal.error(waysBack(account));
+    else terminal.error(recoveryOptionsInWords(account));
   };
 }
 
@@ -169,7 +169,7 @@ function explainEnd(error: unknown): never {
   throw new AgentError('AGENT_STOPPED', next, { cause: error });
 }
 
-function waysBack({ passkeys, paperKeyMs }: AccountSummary): string {
+function recoveryOptionsInWords({ passkeys, paperKeyMs }: AccountSummary): string {
   const paper = paperKeyMs === undefined ? 'no paper key' : 'a paper key';
   return `Your account has ${countInWords(passkeys.length, 'passkey', 'passkeys')} and ${paper}.`;
 }

@@ -181,7 +181,7 @@ interface PoolOptions extends AgentOptions {
   readonly yes?: boolean | undefined;
 }
 
-interface Use {
+interface ActionContext {
   readonly agent: AgentConnection;
   /** This is the origin of the account's server. */
   readonly server: string | undefined;
@@ -193,7 +193,7 @@ interface PoolAction {
   /** Lists the names of the action's arguments. A name in brackets is optional. */
   readonly takes: readonly string[];
   /** Returns the function that runs the action against the agent. Throws UsageError if the arguments are wrong. */
-  prepare(given: readonly string[], options: PoolOptions): (use: Use) => Promise<void>;
+  prepare(given: readonly string[], options: PoolOptions): (use: ActionContext) => Promise<void>;
 }
 
 const REPORTED_WORDS = {
@@ -205,7 +205,12 @@ const REPORTED_WORDS = {
 /** Builds an action whose first argument names a pool. */
 function inPool(
   takes: readonly string[],
-  run: (use: Use, pool: PoolSummary, other: string, options: PoolOptions) => Promise<void>,
+  run: (
+    use: ActionContext,
+    pool: PoolSummary,
+    other: string,
+    options: PoolOptions,
+  ) => Promise<void>,
 ): PoolAction {
   return {
     takes: ['POOL', ...takes],
@@ -225,7 +230,7 @@ const POOL_ACTIONS: Readonly<Record<string, PoolAction | undefined>> = {
         if (options['no-keep'] === true) await setKept(use, { id, name }, false, options);
         if (options['on-server'] === true) await keepOnServer(use, { id, name }, options);
         else if (options.json !== true && !(await mentionMailbox(use, id)))
-          await mentionServerAnchor(use, id);
+          await mentionServerAlwaysOnDevice(use, id);
       };
     },
   },
@@ -408,7 +413,7 @@ const POOL_ACTIONS: Readonly<Record<string, PoolAction | undefined>> = {
 };
 
 async function agreeToLeave(
-  { terminal, signal }: Use,
+  { terminal, signal }: ActionContext,
   { name }: Named,
   warnings: readonly string[],
   { yes, json }: PoolOptions,
@@ -420,7 +425,7 @@ async function agreeToLeave(
 }
 
 async function setKept(
-  use: Use,
+  use: ActionContext,
   { id, name }: Named,
   kept: boolean,
   options: PoolOptions,
@@ -432,14 +437,18 @@ async function setKept(
   report(use, options, { event: 'kept', id, name, kept }, text);
 }
 
-async function keepOnServer(use: Use, { id, name }: Named, options: PoolOptions): Promise<void> {
+async function keepOnServer(
+  use: ActionContext,
+  { id, name }: Named,
+  options: PoolOptions,
+): Promise<void> {
   await use.agent.request(POOLS.addServerAnchor, { pool: id });
   const text = `The always-on device of whoever runs the server is a member of ${name} now. It can read everything that it keeps.`;
   report(use, options, { event: 'keptOnServer', id, name }, text);
 }
 
 /** Prints how to turn the pool's mailbox on. Resolves to false, and prints nothing, if the servers have no mailbox. */
-async function mentionMailbox({ agent, terminal }: Use, pool: string): Promise<boolean> {
+async function mentionMailbox({ agent, terminal }: ActionContext, pool: string): Promise<boolean> {
   const state = await agent.request(MAILBOX.mailbox, { pool });
   if (state.server === undefined) return false;
   terminal.error(
@@ -448,7 +457,10 @@ async function mentionMailbox({ agent, terminal }: Use, pool: string): Promise<b
   return true;
 }
 
-async function mentionServerAnchor({ agent, terminal }: Use, pool: string): Promise<void> {
+async function mentionServerAlwaysOnDevice(
+  { agent, terminal }: ActionContext,
+  pool: string,
+): Promise<void> {
   if (!(await agent.request(POOLS.hasServerAnchor, {}))) return;
   terminal.error(
     `Whoever runs the server offers an always-on device, through which messages arrive while nobody else is online. It would be a member, and could read everything that it keeps. To add it: rockpool pools keep ${shortId(pool)} --on-server`,
@@ -485,11 +497,16 @@ function silenceAction(isSilenced: boolean, result: string): PoolAction {
   });
 }
 
-function membersOf({ agent }: Use, { id: pool }: PoolSummary): Promise<PoolMembers> {
+function membersOf({ agent }: ActionContext, { id: pool }: PoolSummary): Promise<PoolMembers> {
   return agent.request(AGENT.members, { pool });
 }
 
-function report({ terminal }: Use, options: PoolOptions, event: object, text: string): void {
+function report(
+  { terminal }: ActionContext,
+  options: PoolOptions,
+  event: object,
+  text: string,
+): void {
   if (options.json === true) terminal.out(jsonLine(event));
   else terminal.error(plainLine(text));
 }

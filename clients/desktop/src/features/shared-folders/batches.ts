@@ -1,7 +1,7 @@
 // Stores the signed batches of a shared folder. For the batches that the index needs, only a summary is kept in memory.
 // Replaced batches stay in the store for a while, as the folder's history.
 
-import { decoded } from '@rockpool/client-core/folders';
+import { decodeStoredBatch } from '@rockpool/client-core/folders';
 import { type Bytes, toHex } from '@rockpool/protocol';
 import { readFolderBatch } from '@rockpool/protocol/live';
 import type { DatedBatch } from './folder-index/past.ts';
@@ -171,7 +171,7 @@ export class Batches {
     const dated: DatedBatch[] = [];
     for (const [id, { bytes, madeMs }] of all) {
       await pace(stop);
-      dated.push({ id, madeMs, ...decoded(bytes) });
+      dated.push({ id, madeMs, ...decodeStoredBatch(bytes) });
     }
     return dated.sort((a, b) => a.madeMs - b.madeMs);
   }

@@ -4,7 +4,7 @@ import { readdirSync, rmSync } from 'node:fs';
 import { childOf, isWithin, parentOf } from '@rockpool/client-core/folder-paths';
 import { FOLDER_OWN_NAME } from '@rockpool/protocol/live';
 import { sha256 } from './blocks.ts';
-import { overflowOf, type Weighed, type Worth } from './folder-index/bin-order.ts';
+import { overflowOf, type RetentionRank, type Weighed } from './folder-index/bin-order.ts';
 import type { Ledger } from './ledger.ts';
 import { BIN_DAYS, BIN_WATCH_MS, BINNED_BYTES_MIN, DAY_MS } from './limits.ts';
 import { pace } from './pace.ts';
@@ -156,7 +156,7 @@ export class Bin {
    * Returns how many more bytes fit into the bin. Only files whose `Worth` is in `worths` count as using space, because
    * the other files are deleted first.
    */
-  spaceBytes(limitBytes: number, worths: readonly Worth[] = ['last']): number {
+  spaceBytes(limitBytes: number, worths: readonly RetentionRank[] = ['last']): number {
     const kept = this.#weighed().filter(({ worth }) => worths.includes(worth));
     return kept.reduce((freeBytes, { bytes }) => freeBytes - bytes, limitBytes);
   }
@@ -165,7 +165,11 @@ export class Bin {
    * [FOLD-15] Deletes files that are too old or that exceed the size limit. Files added within the last `keptMs` stay,
    * because a rename may need them. Returns the `Worth` of each file that was deleted early.
    */
-  async prune(limitBytes: number, keptMs: number, stop: AbortSignal): Promise<readonly Worth[]> {
+  async prune(
+    limitBytes: number,
+    keptMs: number,
+    stop: AbortSignal,
+  ): Promise<readonly RetentionRank[]> {
     await this.load(stop);
     const ageOf = ({ version }: BinnedFile) => this.#clock.nowMs() - version;
     const all = this.#clock.isRight() ? [...this.#files.values()] : [];
@@ -203,7 +207,7 @@ export class Bin {
     const ledger = this.#ledger;
     const files = [...this.#files.values()].sort((a, b) => a.version - b.version);
     const newest = new Map(files.map((file) => [file.path, file]));
-    const worthOf = (file: BinnedFile): Worth => {
+    const worthOf = (file: BinnedFile): RetentionRank => {
       if (ledger.has(file.data ?? '')) return 'surplus';
       // The index wants this content at its path again, so somebody is restoring the file.
       if (file.data !== undefined && ledger.index.target(file.path)?.data === file.data)

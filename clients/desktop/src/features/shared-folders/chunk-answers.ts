@@ -11,7 +11,7 @@ import {
   type FolderFrame,
   writeFolderPiece,
 } from '@rockpool/protocol/live';
-import { TURN_MS, WAITING_REQUESTS_MAX } from './limits.ts';
+import { TIME_SLICE_MS, WAITING_REQUESTS_MAX } from './limits.ts';
 
 type Asked = Extract<FolderFrame, { type: 'get' }>['parts'][number];
 type Connection = Pick<AnswersDeps['files'], 'sendBulk' | 'bulkOpen' | 'bulkBufferedBytes'>;
@@ -71,7 +71,7 @@ export class ChunkAnswers {
     const { files } = this.#deps;
     const connections = files.extra?.preferred ?? [files];
     const via = connections.reduce((a, b) => (b.bulkBufferedBytes < a.bulkBufferedBytes ? b : a));
-    const endMs = performance.now() + TURN_MS;
+    const endMs = performance.now() + TIME_SLICE_MS;
     const outlet = {
       send: (bytes: Bytes) => via.sendBulk(bytes),
       bufferedBytes: () => via.bulkBufferedBytes,

@@ -14,16 +14,19 @@ import { hasExecuteBit, stampOf } from './tree.ts';
 
 export class FileReader {
   readonly large: LargeFiles;
-  /** The set has the changed paths that are not read until their time in `#resting` has passed. */
+  /** The set has the changed paths that are not read until their time in `#cooldownUntilMs` has passed. */
   readonly deferred = new Set<string>();
   readonly #context: FolderContext;
   /** Maps each path to the time before which the path is not read again. */
-  readonly #resting = new Map<string, number>();
+  readonly #cooldownUntilMs = new Map<string, number>();
   /**
    * Tracks the files that have changed too often to be read. Each value has the time when tracking began, and the
    * file's size at that time.
    */
-  readonly #restless = new Map<string, { readonly sinceMs: number; readonly size: number }>();
+  readonly #frequentlyChanged = new Map<
+    string,
+    { readonly sinceMs: number; readonly size: number }
+  >();
   #results: ReadonlyMap<string, LargeResult> = new Map();
 
   constructor(context: FolderContext) {
@@ -39,12 +42,12 @@ export class FileReader {
   /** Returns the paths that are due to be read. Called at the start of a scan. */
   takeDue(): readonly string[] {
     const due = [];
-    for (const path of this.#restless.keys()) {
-      if (!this.deferred.has(path) && !this.large.has(path)) this.#restless.delete(path);
+    for (const path of this.#frequentlyChanged.keys()) {
+      if (!this.deferred.has(path) && !this.large.has(path)) this.#frequentlyChanged.delete(path);
     }
-    for (const [path, untilMs] of this.#resting) {
+    for (const [path, untilMs] of this.#cooldownUntilMs) {
       if (untilMs > performance.now()) continue;
-      this.#resting.delete(path);
+      this.#cooldownUntilMs.delete(path);
       if (this.deferred.delete(path)) due.push(path);
     }
     this.#results = this.large.takeResults();
@@ -55,16 +58,17 @@ export class FileReader {
   /** Schedules a wake-up for each deferred path. Called at the end of a scan. */
   wakeForDeferred(): void {
     for (const path of this.deferred) {
-      this.#context.wake((this.#resting.get(path) ?? 0) - performance.now());
+      this.#context.wake((this.#cooldownUntilMs.get(path) ?? 0) - performance.now());
     }
   }
 
   endRests(): void {
-    for (const path of this.#resting.keys()) this.#resting.set(path, 0);
+    for (const path of this.#cooldownUntilMs.keys()) this.#cooldownUntilMs.set(path, 0);
   }
 
   defer(path: string, delayMs: number): undefined {
-    if (!this.#resting.has(path)) this.#resting.set(path, performance.now() + delayMs);
+    if (!this.#cooldownUntilMs.has(path))
+      this.#cooldownUntilMs.set(path, performance.now() + delayMs);
     this.deferred.add(path);
     return undefined;
   }
@@ -84,7 +88,7 @@ export class FileReader {
     if (isOpenDatabase(tree, path)) throw new Problem('inUse');
     const hashed = await this.#hashed(path, stat);
     if (hashed === undefined) return undefined;
-    this.#restless.delete(path);
+    this.#frequentlyChanged.delete(path);
     return this.#findingOf(path, ...hashed);
   }
 
@@ -98,7 +102,7 @@ export class FileReader {
     const isGrowing = this.#isGrowing(path, stat);
     const settleMs = stat.ctimeMs % 1000 === 0 ? COARSE_SETTLE_MS : this.#context.timing.settleMs;
     const isSettled = isGrowing || Math.abs(Date.now() - stat.ctimeMs) >= settleMs;
-    if (this.#resting.has(path) || !isSettled) return this.defer(path, settleMs);
+    if (this.#cooldownUntilMs.has(path) || !isSettled) return this.defer(path, settleMs);
     if (isGrowing || stat.size >= LARGE_FILE_BYTES)
       return void this.large.add(path, stat, isGrowing);
     const beganMs = performance.now();
@@ -111,8 +115,8 @@ export class FileReader {
 
   /** Returns true if the file has grown slowly for a long time, as a log file does. */
   #isGrowing(path: string, { size }: Stats): boolean {
-    const first = this.#restless.get(path) ?? { sinceMs: performance.now(), size };
-    this.#restless.set(path, first);
+    const first = this.#frequentlyChanged.get(path) ?? { sinceMs: performance.now(), size };
+    this.#frequentlyChanged.set(path, first);
     const [grown, passedMs] = [size - first.size, performance.now() - first.sinceMs];
     const isSlow = grown > 0 && grown < passedMs * GROWTH_BYTES_PER_MS_MAX;
     return isSlow && passedMs >= this.#context.timing.lastingMs;
@@ -142,6 +146,6 @@ export class FileReader {
   }
 
   #rest(path: string, spentMs: number): void {
-    this.#resting.set(path, performance.now() + this.#context.timing.restMs + 10 * spentMs);
+    this.#cooldownUntilMs.set(path, performance.now() + this.#context.timing.restMs + 10 * spentMs);
   }
 }

@@ -4,9 +4,9 @@ import type { FolderQuestion } from '@rockpool/client-core/window';
 import type { Folder } from './folder.ts';
 import { stateOf } from './folder-facts.ts';
 import type { UnsentChanges } from './folder-rows.ts';
-import { OUT_OF_STEP_MS } from './limits.ts';
+import { OUT_OF_SYNC_MS } from './limits.ts';
 import type { SharedFolders } from './shared-folders.ts';
-import { inStepMsOf, onlyHere, unsentOf } from './unsent.ts';
+import { inSyncMsOf, onlyHere, unsentOf } from './unsent.ts';
 
 interface Subject {
   readonly folders: SharedFolders;
@@ -52,8 +52,8 @@ function hasLongUnsent({ folders, folder }: Subject): boolean {
   const { ledger, clock } = context;
   if (settings.isPaused || !folder.hasPool || !context.mayWrite()) return false;
   if (ledger.counts.files === 0 || folders.followings(folder).length > 0) return false;
-  const isLongAgo = (ms: number) => clock.nowMs() - ms > OUT_OF_STEP_MS;
-  const inStepMs = Math.max(settings.historySinceMs ?? Infinity, inStepMsOf(folders, folder));
+  const isLongAgo = (ms: number) => clock.nowMs() - ms > OUT_OF_SYNC_MS;
+  const inStepMs = Math.max(settings.historySinceMs ?? Infinity, inSyncMsOf(folders, folder));
   if (!isLongAgo(inStepMs)) return false;
   const batches = onlyHere(folders, folder);
   if (batches.length === 0) return false;

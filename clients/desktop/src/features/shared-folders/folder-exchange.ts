@@ -114,14 +114,14 @@ export class FolderExchange implements ComputerConnection {
     const following = this.following.get(id);
     following?.report();
     following?.trackProgress();
-    if (this.#wasPausedFor.has(id) && !this.#isPaused(id)) this.#tellOfPauseEnd(id);
+    if (this.#wasPausedFor.has(id) && !this.#isPaused(id)) this.#announcePauseEnd(id);
   }
 
   /** Called when the person's transfer limits may allow more data. */
   onLimitsReady(): void {
     this.requests.sendSoon();
     this.answers.send();
-    for (const id of this.#wasPausedFor) if (!this.#isPaused(id)) this.#tellOfPauseEnd(id);
+    for (const id of this.#wasPausedFor) if (!this.#isPaused(id)) this.#announcePauseEnd(id);
   }
 
   close(): void {
@@ -202,7 +202,7 @@ export class FolderExchange implements ComputerConnection {
     return this.#limits?.isPaused === true || this.#folders.get(id)?.settings.isPaused === true;
   }
 
-  #tellOfPauseEnd(id: string): void {
+  #announcePauseEnd(id: string): void {
     this.#wasPausedFor.delete(id);
     this.send({ type: 'more', folder: bytesOf(id) });
   }

@@ -35,7 +35,7 @@ export const STOPPED: readonly FolderState[] = [
 ];
 const AT_REST: readonly FolderState[] = ['upToDate', 'waiting', 'alone'];
 
-export type Standing = Required<Pick<SharedFolder, 'state' | 'overall'>> &
+export type FolderStateSummary = Required<Pick<SharedFolder, 'state' | 'overall'>> &
   Pick<SharedFolder, 'unsent'>;
 
 export function poolWith({ pools, ownPool }: ClientView, id: string): PoolView | undefined {
@@ -98,7 +98,7 @@ export function loosenedOf({ context: { gitignores } }: Folder): Pick<SharedFold
  * Returns the `overall` state that the window, the tray and the commands show. `state` ignores unsent changes, because
  * programs expect that.
  */
-export function standingOf(folders: SharedFolders, folder: Folder): Standing {
+export function standingOf(folders: SharedFolders, folder: Folder): FolderStateSummary {
   const [state, own] = [stateOf(folders, folder), stateWithoutBackup(folders, folder)];
   const [unsent] = STOPPED.includes(state) ? [] : unsentOf(folders, folder);
   const reading = readingOf(folders, folder);

@@ -13,7 +13,7 @@ import {
   type FolderTask,
   isRunning,
   requireRunning,
-  scanAndTell,
+  scanAndPublish,
   waitUntilFollowed,
 } from './folder-waits.ts';
 import { recallHistory } from './recovery.ts';
@@ -79,7 +79,7 @@ export async function restoreFiles(
 export async function restoreVersion(task: FolderTask, path: string, hash: string) {
   const { context } = task.folder;
   requireWriter(task);
-  await scanAndTell(task);
+  await scanAndPublish(task);
   const versions = filesOf(await historyOf(task.folder)).get(path);
   const change = versions?.findLast(({ data }) => data === hash);
   // The restore is refused if a directory has taken the file's name, because the directory would keep the name.
@@ -102,7 +102,7 @@ async function restoreFromBin(folder: Folder, top: string, version?: number) {
 async function restorePrevious(task: FolderTask, top: string): Promise<readonly FolderRow[]> {
   const { folder } = task;
   const { context } = folder;
-  await scanAndTell(task);
+  await scanAndPublish(task);
   const history = await historyOf(folder);
   const binned = await folder.enqueue(() => context.bin.list(top, context.stop));
   const newestHere = new Map(binned.toReversed().map(({ path, data }) => [path, data]));
@@ -140,7 +140,7 @@ async function restoreAsOf(
 ) {
   const { context } = task.folder;
   requireWriter(task);
-  await scanAndTell(task);
+  await scanAndPublish(task);
   const history = await historyOf(task.folder);
   requireKnown(task.folder, top);
   const startMs = historyStartMs(context);

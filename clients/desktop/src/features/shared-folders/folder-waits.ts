@@ -20,7 +20,7 @@ const REPORT_WAIT_MS = 2_000;
 const TELLING_WAIT_MS = 5_000;
 const CONFIRMATION_WAIT_MS = 120_000;
 /** These problems go away without any action by the person. */
-const PASSING = ['unavailable', 'changing', 'inUse'];
+const TRANSIENT_PROBLEMS = ['unavailable', 'changing', 'inUse'];
 
 export interface FolderTask {
   readonly folders: SharedFolders;
@@ -110,7 +110,7 @@ export async function waitUntilHere(task: FolderTask, top: string): Promise<void
 }
 
 function failIfLasting(folder: Folder, problems: readonly (readonly [string, string])[]): void {
-  const lasting = problems.find(([, reason]) => !PASSING.includes(reason));
+  const lasting = problems.find(([, reason]) => !TRANSIENT_PROBLEMS.includes(reason));
   // A problem is not final while the folder is busy, because a path can be blocked by a file that has not been scanned
   // yet.
   if (lasting === undefined || folder.isBusy) return;
@@ -128,7 +128,7 @@ export async function scan(task: FolderTask): Promise<void> {
 }
 
 /** Makes sure that the index has the person's latest changes. A file that keeps changing causes only a brief delay. */
-export async function scanAndTell(task: FolderTask): Promise<void> {
+export async function scanAndPublish(task: FolderTask): Promise<void> {
   await scan(task);
   await until(task, () => !task.folder.scanner.isBusy, TELLING_WAIT_MS);
 }
@@ -149,7 +149,7 @@ export async function waitForSecondCopy(task: FolderTask): Promise<void> {
     }
     if (folders.hasNewerChanges(folder)) throw new AgentError('SHARED_FOLDER_NEWER', root);
     if (folder.isBusy) return false;
-    const lasting = problemsOf(folder).find(({ reason }) => !PASSING.includes(reason));
+    const lasting = problemsOf(folder).find(({ reason }) => !TRANSIENT_PROBLEMS.includes(reason));
     if (lasting)
       throw new AgentError(
         'SHARED_FOLDER_ONLY_HERE',

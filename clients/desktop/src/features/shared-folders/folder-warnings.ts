@@ -49,7 +49,7 @@ export function folderWarnings(folders: SharedFolders, folder: Folder): readonly
 }
 
 /** Returns the warning for a folder that still has unsent changes when the agent stops. */
-export function stayingWarning(
+export function unsentAtStopWarning(
   view: ClientView,
   folders: SharedFolders,
   folder: Folder,

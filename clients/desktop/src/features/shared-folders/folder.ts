@@ -4,7 +4,7 @@
 import { setImmediate } from 'node:timers/promises';
 import type { StorePort } from '@rockpool/client-core';
 import { SerialQueue } from '@rockpool/client-core/turns';
-import { releaseMemoryAtRest } from '../../platform/release-memory.ts';
+import { releaseMemoryWhenIdle } from '../../platform/release-memory.ts';
 import { Bin } from './bin.ts';
 import { DeviceRecords } from './device-records.ts';
 import type { Finding, FolderContext, FolderPool } from './folder-context.ts';
@@ -235,10 +235,10 @@ export class Folder {
       const mayHaveMissed = this.halt !== undefined || this.failure !== undefined;
       if (mayHaveMissed) this.#lastMs.rescan = -Infinity;
       this.halt = await findHalt(this.context);
-      await (this.halt === undefined ? this.#work() : this.#rest());
+      await (this.halt === undefined ? this.#work() : this.#idleWhileHalted());
       this.failure = undefined;
       if (this.halt !== undefined || !this.puller.isBusy) this.context.ledger.dropCaches();
-      releaseMemoryAtRest();
+      releaseMemoryWhenIdle();
     } catch (error) {
       this.failure = reasonOf(error);
       this.#wake(this.context.timing.markerMs);
@@ -250,7 +250,7 @@ export class Folder {
     this.#pool?.onTurnEnded(this);
   }
 
-  async #rest(): Promise<void> {
+  async #idleWhileHalted(): Promise<void> {
     this.scanner.watcher.close();
     await this.#save();
     if (this.halt !== 'paused') this.#wake(this.context.timing.markerMs);

@@ -27,7 +27,7 @@ export async function sendLastChanges(
     await sleep(LAST_CHANGES.pollMs);
     if (!running().some((it) => isSending(folders, it))) break;
   }
-  return withStayingChanges(folders);
+  return foldersWithUnsentChanges(folders);
 }
 
 /** Ends the pauses of all folders, so that delayed bundles are sent at once. */
@@ -39,7 +39,7 @@ export function hurry(folders: SharedFolders): void {
  * Returns the folders that have, or may have, unsent changes. A stopped folder is included, because such a folder does
  * not scan its disk.
  */
-export function withStayingChanges(folders: SharedFolders): readonly Folder[] {
+export function foldersWithUnsentChanges(folders: SharedFolders): readonly Folder[] {
   return writing(folders).filter((folder) => {
     if (STOPPED.includes(stateOf(folders, folder)) || isReading(folder)) return true;
     const unsent = unsentOf(folders, folder);

@@ -8,7 +8,12 @@ import {
   nameOf,
   parentOf,
 } from '@rockpool/client-core/folder-paths';
-import { decoded, FolderIndex, isConflictCopy, isSameContent } from '@rockpool/client-core/folders';
+import {
+  decodeStoredBatch,
+  FolderIndex,
+  isConflictCopy,
+  isSameContent,
+} from '@rockpool/client-core/folders';
 import type { Bytes } from '@rockpool/protocol';
 import type { FolderChange } from '@rockpool/protocol/live';
 import { Batches, type Times } from './batches.ts';
@@ -91,7 +96,7 @@ export class Ledger {
    */
   async #buildMaps(undatedMs: number): Promise<void> {
     for await (const { bytes, madeMs = undatedMs } of this.batches.stored())
-      this.addBatch(bytes, decoded(bytes).changes, { madeMs, isStored: true });
+      this.addBatch(bytes, decodeStoredBatch(bytes).changes, { madeMs, isStored: true });
     const rows = await this.rows.listJson('h/', heldRowSchema);
     // The rows are sorted by path, so that they fill one page after another.
     for (const [key, [path, held]] of rows.sort(([, [a]], [, [b]]) => (a < b ? -1 : 1))) {

@@ -53,9 +53,9 @@ export const UNWATCHED_RESCAN_MS = 60_000;
  */
 export const EVENTS_IN_A_ROW_MAX = 8_000;
 /** Synchronous disk work yields to the event loop after this time. */
-export const TURN_MS = 15;
+export const TIME_SLICE_MS = 15;
 /** A scan sends its findings each time it has read this many bytes, so that transfers begin early. */
-export const UNTOLD_BYTES_MAX = 32 * 2 ** 20;
+export const UNPUBLISHED_BYTES_MAX = 32 * 2 ** 20;
 /** Files of at least this size are read outside the folder's work loop, so that they do not delay other changes. */
 export const LARGE_FILE_BYTES = 32 * 2 ** 20;
 /**
@@ -80,7 +80,7 @@ export const DAY_MS = 86_400_000;
 /** On a busy computer, the estimate of the servers' time may lag by up to this much. */
 export const SERVER_TIME_LAG_MAX_MS = 5_000;
 /** A folder notifies the person after its changes have had no second copy for this long. */
-export const OUT_OF_STEP_MS = 3 * DAY_MS;
+export const OUT_OF_SYNC_MS = 3 * DAY_MS;
 /** These limits apply to the spare copies of a device's own files. The copies use at most `shareOfBin` of the bin's space. */
 export const SPARES = {
   fileBytesMax: 8 * 2 ** 20,

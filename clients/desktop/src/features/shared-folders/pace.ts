@@ -3,13 +3,13 @@
 // and the action that relies on the check.
 
 import { setImmediate } from 'node:timers/promises';
-import { TURN_MS } from './limits.ts';
+import { TIME_SLICE_MS } from './limits.ts';
 
 let turnBeganMs = 0;
 
 /** Yields to the event loop if the time slice is used up. Rejects once `stop` has aborted. */
 export async function pace(stop: AbortSignal): Promise<void> {
-  if (performance.now() - turnBeganMs > TURN_MS) {
+  if (performance.now() - turnBeganMs > TIME_SLICE_MS) {
     await setImmediate();
     turnBeganMs = performance.now();
   }

@@ -51,7 +51,7 @@ function checked(context: FolderContext, path: string): Stats | undefined {
  * Works like `checked`, but also throws if a program is using the file. Called for a path that is about to be replaced
  * or moved.
  */
-export function unused(context: FolderContext, path: string): Stats | undefined {
+export function checkedNotInUse(context: FolderContext, path: string): Stats | undefined {
   const stat = checked(context, path);
   if (isInUse(context.tree, path)) throw new Problem('inUse');
   return stat;
@@ -60,7 +60,7 @@ export function unused(context: FolderContext, path: string): Stats | undefined 
 /** Removes a path. A file goes to the bin. A directory must be empty except for system files such as `.DS_Store`. */
 export function remove(context: FolderContext, path: string): void {
   const { tree, ledger, bin } = context;
-  const [stat, held] = [unused(context, path), ledger.held(path)];
+  const [stat, held] = [checkedNotInUse(context, path), ledger.held(path)];
   if (stat === undefined || held === undefined) return;
   if (held.kind === 'folder') {
     // The deletion of the directory's children must be recorded first, or the children would stay in the ledger without
@@ -122,7 +122,7 @@ export function takeBack(context: FolderContext, file: BinnedFile, isNameFree = 
 
 /** Renames the file to a conflict copy, which the next scan shares. The caller must record that the path is empty. */
 export function setAside(context: FolderContext, path: string): void {
-  unused(context, path);
+  checkedNotInUse(context, path);
   const copy = freeConflictPath(context, path, context.ledger.held(path) ?? DELETED);
   context.tree.move(path, copy);
   context.suspect(copy);
@@ -222,7 +222,7 @@ export function placeFile(
  */
 export function rename(context: FolderContext, from: string, target: FolderChange): void {
   const { tree, ledger } = context;
-  const [stat, held] = [unused(context, from), ledger.held(from)];
+  const [stat, held] = [checkedNotInUse(context, from), ledger.held(from)];
   if (stat === undefined || held === undefined) throw new Problem('changing');
   remove(context, target.path);
   tree.move(from, target.path);

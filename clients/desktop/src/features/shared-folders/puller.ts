@@ -15,13 +15,13 @@ import { DOWNLOADS_MAX } from './limits.ts';
 import { pace } from './pace.ts';
 import {
   adopt,
+  checkedNotInUse,
   create,
   keepsIgnored,
   placeFile,
   remove,
   rename,
   setAside,
-  unused,
 } from './placing.ts';
 import { Problem, type Reason, reasonOf } from './problem.ts';
 import { UNFINISHED_PATH } from './tree.ts';
@@ -188,14 +188,14 @@ export class Puller {
     const isReady = ready !== undefined && isSameState(ready.target, target);
     const oldPath = isReady ? undefined : this.#oldPathOf(target);
     if (target.kind === 'file' && !isReady && oldPath === undefined) {
-      unused(context, path);
+      checkedNotInUse(context, path);
       this.#queued.add(path);
     } else if (action === 'setAside') {
       await followOthers(context, [path], () => setAside(context, path));
       this.#replacing.add(path);
       await context.record([{ path, found: DELETED }]);
     } else {
-      if (isReady) unused(context, path);
+      if (isReady) checkedNotInUse(context, path);
       this.#ready.delete(path);
       await followOthers(context, [path, oldPath ?? path], () => {
         if (isReady)

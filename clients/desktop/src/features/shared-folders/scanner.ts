@@ -7,7 +7,7 @@ import { FOLDER_BATCH_CHANGES_MAX, FOLDER_OWN_NAME } from '@rockpool/protocol/li
 import { FileReader } from './file-reader.ts';
 import type { Finding, FolderContext } from './folder-context.ts';
 import type { LargeFiles } from './large-files.ts';
-import { EMPTIED_FILES_MIN, UNTOLD_BYTES_MAX } from './limits.ts';
+import { EMPTIED_FILES_MIN, UNPUBLISHED_BYTES_MAX } from './limits.ts';
 import { Losses } from './losses.ts';
 import { type Reason, reasonOf } from './problem.ts';
 import { followRenames } from './recording.ts';
@@ -52,7 +52,7 @@ export class Scanner {
     for (const path of this.#reader.takeDue()) this.#suspects.add(path);
     const isWhole = this.#suspects.has('');
     const walk = await this.#walk();
-    if (walk !== undefined) await this.#tell(this.#readAll(walk.changed.keys()));
+    if (walk !== undefined) await this.#recordFindings(this.#readAll(walk.changed.keys()));
     this.#reader.wakeForDeferred();
     if (isWhole && !this.#suspects.has('')) {
       const unread = new Set(this.#reader.unread());
@@ -102,7 +102,7 @@ export class Scanner {
     const unread = this.#unreadKnownFiles();
     if (!this.#areLossesDue()) {
       if (losses.overwritten.size === 0 || !losses.areFew(unread)) return 'waiting';
-      await this.#tell(losses.takeOverwritten());
+      await this.#recordFindings(losses.takeOverwritten());
       return 'told';
     }
     if (losses.areMany()) return 'tooMany';
@@ -113,7 +113,7 @@ export class Scanner {
   }
 
   async tellAllLosses(): Promise<void> {
-    await this.#tell(this.losses.takeOverwritten());
+    await this.#recordFindings(this.losses.takeOverwritten());
     await this.#context.record(
       this.losses.takeVanished().map((path) => ({ path, found: DELETED })),
     );
@@ -207,7 +207,7 @@ export class Scanner {
     }
   }
 
-  async #tell(found: AsyncIterable<Finding> | Iterable<Finding>): Promise<void> {
+  async #recordFindings(found: AsyncIterable<Finding> | Iterable<Finding>): Promise<void> {
     const { ledger, record } = this.#context;
     const { vanished } = this.losses;
     const identityOf = (it: Finding['disk'], data?: string) => it?.birth ?? data;
@@ -229,7 +229,7 @@ export class Scanner {
       }
       findings.push(finding);
       bytes += content.size;
-      if (findings.length < FOLDER_BATCH_CHANGES_MAX - 1 && bytes < UNTOLD_BYTES_MAX) continue;
+      if (findings.length < FOLDER_BATCH_CHANGES_MAX - 1 && bytes < UNPUBLISHED_BYTES_MAX) continue;
       await record(findings);
       [findings, bytes] = [[], 0];
     }

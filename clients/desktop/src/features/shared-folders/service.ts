@@ -10,7 +10,7 @@ import { errorsOf, type FolderError } from './folder-errors.ts';
 import { standingOf } from './folder-facts.ts';
 import type { FolderRequest } from './folder-request.ts';
 import type { FolderRow, OverallFolderState } from './folder-rows.ts';
-import { allFolderWarnings, stayingWarning } from './folder-warnings.ts';
+import { allFolderWarnings, unsentAtStopWarning } from './folder-warnings.ts';
 import { KeptFolders } from './kept-folders.ts';
 import { sendLastChanges } from './last-changes.ts';
 import { SharedFolders } from './shared-folders.ts';
@@ -56,7 +56,7 @@ export async function beforeEngine({
       state: standingOf(folders, folder).overall,
     }));
   const sendLast: Services['sendLastChanges'] = async (rockpool) =>
-    (await sendLastChanges(folders)).map((it) => stayingWarning(rockpool.view(), folders, it));
+    (await sendLastChanges(folders)).map((it) => unsentAtStopWarning(rockpool.view(), folders, it));
   return {
     ports: { topics: folders.topics, onFolderMail: folders.onFolderMail },
     diskBytes: () => kept?.bytes ?? 0,

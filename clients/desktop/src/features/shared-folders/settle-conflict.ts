@@ -6,7 +6,7 @@ import { isConflictCopy, namesOfConflict } from '@rockpool/client-core/folders';
 import { AgentError } from '../../platform/agent-errors.ts';
 import type { FolderContext } from './folder-context.ts';
 import { type FolderTask, requireRunning } from './folder-waits.ts';
-import { unused } from './placing.ts';
+import { checkedNotInUse } from './placing.ts';
 import { Problem, reasonOf } from './problem.ts';
 
 type Kept = 'original' | 'copy' | 'both';
@@ -32,7 +32,7 @@ function settle(context: FolderContext, copy: string, keep: Kept): void {
   const { tree, bin, suspect } = context;
   const { original, labelled } = namesOfConflict(copy);
   context.requireDirectory();
-  if (unused(context, copy) === undefined) throw new Problem('changing');
+  if (checkedNotInUse(context, copy) === undefined) throw new Problem('changing');
   bin.nextVersion();
   if (keep !== 'both') putIntoBin(context, keep === 'copy' ? original : copy);
   if (keep !== 'original') {
@@ -48,7 +48,7 @@ function settle(context: FolderContext, copy: string, keep: Kept): void {
  * discarding.
  */
 function putIntoBin(context: FolderContext, path: string): void {
-  const [stat, held] = [unused(context, path), context.ledger.held(path)];
+  const [stat, held] = [checkedNotInUse(context, path), context.ledger.held(path)];
   if (stat === undefined || held === undefined) return;
   if (held.kind !== 'file') throw new Problem('blocked');
   const { size, data, hashes } = held;

@@ -114,14 +114,14 @@ export class SharedFolders {
   #onPoolChanged(pool: string): void {
     const topic = this.#topics.get(pool);
     if (this.#isClosed || topic === undefined || !topic.mail?.bundles.isRead) return;
-    const telling = this.#changes.run(() => this.#tell(topic));
+    const telling = this.#changes.run(() => this.#updatePoolRecords(topic));
     topic.deps.log.spawn(telling, 'The pool was not told which folders this device keeps.');
     topic.checkBundles();
     this.onRecords?.();
   }
 
   /** [FOLD-17] Brings the pool's records in line with the folders that this device has joined. */
-  async #tell({ mail, deps, isStopped }: FolderTopic): Promise<void> {
+  async #updatePoolRecords({ mail, deps, isStopped }: FolderTopic): Promise<void> {
     if (this.#isClosed || isStopped || !mail?.records.mayWrite) return;
     const recorded = mail.records.folders();
     const joined = this.#inPool(mail.pool).map(({ settings }) => [settings.id, settings] as const);

@@ -74,7 +74,7 @@ export function onlyHere(
   if (backup?.state()?.files === 0) return [];
   const lacked = backup?.lacked();
   const records = new Map(folder.devices.all().map(([id, it]) => [deps.describe(id).id, it]));
-  const [all, sinceMs] = [[...deliveries], inStepMsOf(folders, folder)];
+  const [all, sinceMs] = [[...deliveries], inSyncMsOf(folders, folder)];
   const isOwn = (id: string) => deps.describe(batches.authorOf(id) ?? '').id === deps.self;
   const isOwedToAll = (id: string) => all.length > 0 && all.every(([, each]) => each.has(id));
   // A confirmation counts only if the computer lacks no files, because a computer also confirms changes whose content
@@ -92,7 +92,7 @@ export function onlyHere(
  * Returns the last time at which a device that is still in the pool had all files of this device, or 0 if that never
  * happened.
  */
-export function inStepMsOf(folders: SharedFolders, folder: Folder): number {
+export function inSyncMsOf(folders: SharedFolders, folder: Folder): number {
   const deps = folders.depsOf(folder);
   const records = folder.devices.all().filter(([id]) => !deps?.describe(id).isRemoved);
   return Math.max(0, ...records.map(([, { inStepMs = 0 }]) => inStepMs));

@@ -3,7 +3,7 @@
 
 import type { Clock } from '@rockpool/client-core';
 import type { FolderError } from '../shared-folders/folder-errors.ts';
-import { type Screen, shortened, type Wishes } from './notifier.ts';
+import { type NotificationSettings, type Screen, shortened } from './notifier.ts';
 
 /**
  * An error is shown only after it has lasted this long, because after a login a disk may be mounted, and other
@@ -14,11 +14,11 @@ export const ERROR_LASTS_MS = 20_000;
 export class ErrorNotifier {
   readonly #clock: Clock;
   readonly #screen: Screen;
-  readonly #wishes: () => Wishes;
+  readonly #wishes: () => NotificationSettings;
   /** The map's keys are the tags of the notifications. */
   readonly #known = new Map<string, { readonly count: number; cancel(): void }>();
 
-  constructor(clock: Clock, screen: Screen, wishes: () => Wishes) {
+  constructor(clock: Clock, screen: Screen, wishes: () => NotificationSettings) {
     this.#clock = clock;
     this.#screen = screen;
     this.#wishes = wishes;

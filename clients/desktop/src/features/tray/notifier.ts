@@ -34,7 +34,7 @@ const TEXT_CHARACTERS_MAX = 300;
 /** These characters could disguise a name by changing the direction of text, or cannot be passed to the system. */
 const UNSAFE = /[\u202a-\u202e\u2066-\u2069\ufffe\uffff]|[^\P{Cc}\n]/gu;
 
-export interface Wishes {
+export interface NotificationSettings {
   /** This flag is false while a window is open, because a window shows its own notifications. */
   readonly notifies: boolean;
   readonly showsText: boolean;
@@ -65,7 +65,7 @@ export class Notifier {
   }
 
   /** Must be called after each change of the view or of the notification settings. */
-  update(view: ClientView, wishes: Wishes): void {
+  update(view: ClientView, wishes: NotificationSettings): void {
     const nowMs = this.#clock.nowMs();
     const { messages, downloads } = this.#watcher.next(view, nowMs);
     this.#ring(wishes.notifies ? callNotice(view, wishes) : undefined);
@@ -76,7 +76,7 @@ export class Notifier {
       this.#waiting.clear();
     for (const items of [this.#waiting, this.#shown]) {
       for (const [tag, item] of items) {
-        const current = stillUpdate(item, view, nowMs);
+        const current = currentItem(item, view, nowMs);
         if (current !== undefined) items.set(tag, current);
         else if (items.delete(tag) && items === this.#shown) this.#screen.close(tag);
       }
@@ -117,7 +117,7 @@ export class Notifier {
 }
 
 /** Returns undefined unless a call is ringing. */
-function callNotice(view: ClientView, wishes: Wishes): Notice | undefined {
+function callNotice(view: ClientView, wishes: NotificationSettings): Notice | undefined {
   const pool = view.pools.find((it) => it.incomingCall);
   const entry = pool?.entries.findLast(({ id }) => id === pool.incomingCall?.entryId);
   if (pool === undefined || entry?.kind !== 'text') return undefined;
@@ -128,7 +128,7 @@ function callNotice(view: ClientView, wishes: Wishes): Notice | undefined {
  * Returns the item's current state. Returns undefined if the message was read on any device, was withdrawn, has
  * expired, or should no longer cause a notification.
  */
-function stillUpdate(item: Item, view: ClientView, nowMs: number): Item | undefined {
+function currentItem(item: Item, view: ClientView, nowMs: number): Item | undefined {
   const { id, timeMs, author } = item.entry;
   const pool = allPools(view).find((it) => it.id === item.pool.id);
   if (pool === undefined || levelOf(pool) === 'none' || pool.ignored[author.userId])
@@ -140,7 +140,12 @@ function stillUpdate(item: Item, view: ClientView, nowMs: number): Item | undefi
   return { ...item, pool, entry: isMessage ? entry : item.entry };
 }
 
-function noticeOf(tag: string, item: Item, view: ClientView, { showsText, texts }: Wishes): Notice {
+function noticeOf(
+  tag: string,
+  item: Item,
+  view: ClientView,
+  { showsText, texts }: NotificationSettings,
+): Notice {
   const { pool, entry, isDownload } = item;
   const publicBody = isDownload
     ? texts.hiddenDownload

@@ -12,7 +12,7 @@ import { showWindow } from '../window/show-window.ts';
 import { ErrorNotifier } from './error-notifier.ts';
 import type { Action, Icon, Menu } from './icon-messages.ts';
 import { menuOf } from './menu.ts';
-import { Notifier, type Wishes } from './notifier.ts';
+import { type NotificationSettings, Notifier } from './notifier.ts';
 import { iconOpener, type OpenIcon } from './open-icon.ts';
 import { type Sync, syncOf } from './sync-state.ts';
 import { textsIn } from './texts.ts';
@@ -20,7 +20,7 @@ import { earlyCrashes, startWatchdog } from './watchdog.ts';
 
 /** A page stores its language under this key: see clients/web/src/platform/language/choice.ts. */
 const LANGUAGE_CHOICE = 'rockpool-language';
-const CRASHES_TOLD = 3;
+const CRASHES_BEFORE_NOTICE = 3;
 /** The folders' state is polled, because folders do not report when they begin or end their work, and polling is cheap. */
 const SYNC_POLL_MS = 2_000;
 const QUIT_ASKED_MS = 60_000;
@@ -34,14 +34,19 @@ export class Tray {
   readonly #notifier: Notifier;
   readonly #errors: ErrorNotifier;
   readonly #stopWatchdog: () => void;
-  #wishes: Wishes;
+  #wishes: NotificationSettings;
   #warning: PoolWarning | undefined;
   #sync: Sync | undefined;
   #menu: Menu;
   #quitAskedMs = -Infinity;
   #cancelPoll: (() => void) | undefined;
 
-  private constructor(deps: RunningDeps, rockpool: Rockpool, wishes: Wishes, openIcon: OpenIcon) {
+  private constructor(
+    deps: RunningDeps,
+    rockpool: Rockpool,
+    wishes: NotificationSettings,
+    openIcon: OpenIcon,
+  ) {
     const { log, clock, sockets } = deps.platform;
     this.#deps = deps;
     this.#services = deps.provided();
@@ -58,15 +63,20 @@ export class Tray {
     this.#notifier = new Notifier(clock, this.#icon);
     this.#errors = new ErrorNotifier(clock, this.#icon, () => this.#wishes);
     this.#stopWatchdog = startWatchdog(deps.dataDirectory, this.#log);
-    if (earlyCrashes() >= CRASHES_TOLD) this.#tell(wishes.texts.keepsCrashing);
+    if (earlyCrashes() >= CRASHES_BEFORE_NOTICE) this.#tell(wishes.texts.keepsCrashing);
     this.#poll();
   }
 
   static async start(deps: RunningDeps, rockpool: Rockpool): Promise<Tray> {
     const { windows } = deps.provided();
-    const tray = new Tray(deps, rockpool, await wishesOf(windows), await iconOpener());
+    const tray = new Tray(
+      deps,
+      rockpool,
+      await notificationSettingsOf(windows),
+      await iconOpener(),
+    );
     const refresh = async () => {
-      tray.#wishes = await wishesOf(windows);
+      tray.#wishes = await notificationSettingsOf(windows);
       tray.update();
     };
     windows.watch(() => tray.#log.spawn(refresh(), 'The settings of windows were not read.'));
@@ -187,7 +197,7 @@ export class Tray {
   }
 }
 
-async function wishesOf(windows: Services['windows']): Promise<Wishes> {
+async function notificationSettingsOf(windows: Services['windows']): Promise<NotificationSettings> {
   const { areOpen, values } = await windows.now();
   const { choice, closed, text } = NOTIFICATION_CHOICES;
   const language = values[LANGUAGE_CHOICE] || new Intl.DateTimeFormat().resolvedOptions().locale;

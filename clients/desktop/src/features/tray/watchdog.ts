@@ -10,7 +10,7 @@ import { onceInputEnds } from '@rockpool/system/stopping';
 
 const MAIN = fileURLToPath(new URL('./watchdog-main.ts', import.meta.url));
 /** This file exists while the Debian package is being replaced: see tools/release/deb. */
-const UPGRADE_MARK = join(INSTALLATION, '.upgrading');
+const UPGRADE_MARKER_FILE = join(INSTALLATION, '.upgrading');
 
 /** Returns how many agents in a row have crashed soon after their start, as counted by the watchdog. */
 export function earlyCrashes(): number {
@@ -18,7 +18,7 @@ export function earlyCrashes(): number {
 }
 
 /** Returns the function to call when the agent stops cleanly. */
-export function startWatchdog(dataDirectory: string, log: Log, upgradeMark = UPGRADE_MARK) {
+export function startWatchdog(dataDirectory: string, log: Log, upgradeMark = UPGRADE_MARKER_FILE) {
   const env: NodeJS.ProcessEnv = { ...process.env, WATCHDOG_SINCE_MS: `${Date.now()}` };
   // A typed passphrase is not available to the restarted agent, so the passphrase must be asked for again.
   if (env['ROCKPOOL_PASSPHRASE_FILE'] === '-') delete env['ROCKPOOL_PASSPHRASE_FILE'];

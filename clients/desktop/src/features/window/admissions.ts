@@ -34,7 +34,12 @@ export function hashOf(secret: string): string {
 }
 
 /** Inserts the entry as the newest in the map. Returns the oldest key if the map then has more than `max` entries. */
-export function putNewest<Value>(map: Map<string, Value>, key: string, value: Value, max: number) {
+export function putAsMostRecent<Value>(
+  map: Map<string, Value>,
+  key: string,
+  value: Value,
+  max: number,
+) {
   map.delete(key);
   map.set(key, value);
   return map.size > max ? map.keys().next().value : undefined;
@@ -56,7 +61,7 @@ export class Admissions {
     const hash = hashOf(token);
     const used = Promise.withResolvers<boolean>();
     const cancelTimer = this.#clock.after(TOKEN_LIFE_MS, () => this.#end(hash, false));
-    const oldest = putNewest(this.#tokens, hash, { fragment, used, cancelTimer }, TOKENS_MAX);
+    const oldest = putAsMostRecent(this.#tokens, hash, { fragment, used, cancelTimer }, TOKENS_MAX);
     if (oldest !== undefined) this.#end(oldest, false);
     return { token, used: used.promise };
   }
@@ -68,7 +73,7 @@ export class Admissions {
     const proof = token === undefined ? this.#keys.get(hash) : newSecret();
     if (proof === undefined) return undefined;
     const key = token === undefined ? secret : newSecret();
-    const oldest = putNewest(this.#keys, hashOf(key), proof, KEYS_MAX);
+    const oldest = putAsMostRecent(this.#keys, hashOf(key), proof, KEYS_MAX);
     if (oldest !== undefined) this.#keys.delete(oldest);
     return { key, proof, fragment: token?.fragment };
   }

@@ -5,7 +5,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { pipeline } from 'node:stream/promises';
 import type { FileSource } from '@rockpool/client-core';
 import type { Caller } from '../../agent/control-server.ts';
-import { hashOf, newSecret, putNewest } from './admissions.ts';
+import { hashOf, newSecret, putAsMostRecent } from './admissions.ts';
 
 /** Each preview opens a file. Beyond this number, the least recently used file is closed. */
 const FILES_MAX = 1024;
@@ -21,7 +21,7 @@ export class OpenedFiles {
   /** Registers the file, and returns its secret name. */
   add(file: FileSource): string {
     const name = newSecret();
-    const oldest = putNewest(this.#files, hashOf(name), file, FILES_MAX);
+    const oldest = putAsMostRecent(this.#files, hashOf(name), file, FILES_MAX);
     if (oldest !== undefined) this.#files.delete(oldest);
     return name;
   }
@@ -29,7 +29,7 @@ export class OpenedFiles {
   find(name: string): FileSource | undefined {
     const hash = hashOf(name);
     const file = this.#files.get(hash);
-    if (file !== undefined) putNewest(this.#files, hash, file, FILES_MAX);
+    if (file !== undefined) putAsMostRecent(this.#files, hash, file, FILES_MAX);
     return file;
   }
 }

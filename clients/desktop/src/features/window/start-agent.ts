@@ -25,7 +25,7 @@ const POLLS_MAX = 2_400;
 const END_POLLS_MAX = 400;
 const KEYRING_PAUSES_MS = [2_000, 5_000, 10_000, 20_000, 30_000, 60_000, 60_000, 120_000];
 /** This file exists while a start at login waits for the keyring. Deleting the file ends that wait. */
-const WAIT_MARK = 'awaits-keyring';
+const KEYRING_WAIT_FILE = 'awaits-keyring';
 const WAIT_POLL_MS = 500;
 
 interface Context extends Pick<CommandContext, 'env'> {
@@ -56,7 +56,7 @@ export async function ensureAgent(directory: string, context: Context, signal: A
 
 /** Works like `ensureAgent`, but retries, because at login the agent may start before the keyring does. */
 export async function ensureAgentAtLogin(directory: string, context: Context, signal: AbortSignal) {
-  const mark = join(directory, WAIT_MARK);
+  const mark = join(directory, KEYRING_WAIT_FILE);
   try {
     for (let tries = 0; ; tries++) {
       try {
@@ -79,7 +79,7 @@ export async function ensureAgentAtLogin(directory: string, context: Context, si
 /** Ends the wait for the keyring, which could otherwise start the app after the person has quit. */
 export function endWaitAtLogin(directory: string): Promise<void> {
   // Errors are ignored, because the file usually does not exist, and the caller reports an unusable directory.
-  return rm(join(directory, WAIT_MARK)).catch(() => {});
+  return rm(join(directory, KEYRING_WAIT_FILE)).catch(() => {});
 }
 
 async function start(

@@ -31,7 +31,7 @@ export function encryptedKeyStore(rows: StorePort, masterKey: Uint8Array): KeySt
       if (known !== undefined) return known;
       const row = await rows.get(name);
       if (row === undefined) return undefined;
-      const pair = await importPair(openRow(row, name, masterKey), algorithmOf(name));
+      const pair = await importPair(decryptRow(row, name, masterKey), algorithmOf(name));
       loaded.set(name, pair);
       return pair;
     },
@@ -74,7 +74,7 @@ function encryptRow(plain: Uint8Array, name: string, masterKey: Uint8Array): Uin
   return new Uint8Array(Buffer.concat([Uint8Array.of(VERSION), nonce, ...encrypted]));
 }
 
-function openRow(row: Uint8Array, name: string, masterKey: Uint8Array): Uint8Array {
+function decryptRow(row: Uint8Array, name: string, masterKey: Uint8Array): Uint8Array {
   if (row[0] !== VERSION || row.length < HEAD_BYTES + POINT_BYTES + TAG_BYTES) {
     throw new AgentError('AGENT_KEYS_DAMAGED');
   }

@@ -25,7 +25,7 @@ const BYTE_ORDER_MARK = '\ufeff';
  * Gives two decodings of a passphrase file. Releases up to 0.5.0 read every file as UTF-8, so a key may be encrypted
  * with `former`.
  */
-export interface Readings {
+export interface PassphraseDecodings {
   /** The text is undefined if the file cannot be decoded. */
   readonly text: string | undefined;
   readonly former: string;
@@ -36,7 +36,7 @@ export interface PassphrasePort {
    * `choose` asks for a new passphrase, which a person should type twice. `unlock` asks for the existing passphrase.
    * Resolves to undefined if there is nobody to ask, or if the person gave up.
    */
-  ask(purpose: 'choose' | 'unlock'): Promise<string | Readings | undefined>;
+  ask(purpose: 'choose' | 'unlock'): Promise<string | PassphraseDecodings | undefined>;
 }
 
 export interface MasterKeySources {

@@ -11,7 +11,7 @@ import { isDiskFull } from '../disk-full.ts';
 const MARKER_NAME = /^state-(\d{1,15})$/;
 
 /** Returns false for a store without a marker file, as written by releases up to 0.5.0. */
-export function isCopiedBack(store: string): boolean {
+export function isRestoredCopy(store: string): boolean {
   const [path, another] = markersIn(store).map((number) => pathOf(store, number));
   if (path === undefined || another !== undefined) return another !== undefined;
   // An empty marker file is accepted, because a full disk has space only for an empty file.

@@ -83,7 +83,10 @@ class Listener {
   readonly #server: Server;
   readonly #identities = new WeakMap<TLSSocket, string>();
   /** The map has the sockets that have not finished the handshake, keyed by remote address and port. */
-  readonly #unknown = new Map<string, { readonly address: string; readonly socket: Socket }>();
+  readonly #pendingHandshakes = new Map<
+    string,
+    { readonly address: string; readonly socket: Socket }
+  >();
 
   constructor({ host, port, handshakeTimeoutMs = HANDSHAKE_TIMEOUT_MS }: TlsSettings) {
     const server = createServer({
@@ -108,31 +111,36 @@ class Listener {
   /** Stops listening. Sockets that were already handed to the engine stay open. */
   close(): void {
     this.#server.close();
-    for (const { socket } of this.#unknown.values()) socket.destroy();
+    for (const { socket } of this.#pendingHandshakes.values()) socket.destroy();
   }
 
   #admit(socket: Socket, timeoutMs: number): void {
     const address = socket.remoteAddress ?? '';
-    const fromThere = [...this.#unknown.values()].filter((other) => other.address === address);
-    if (this.#unknown.size >= HANDSHAKES_MAX || fromThere.length >= HANDSHAKES_PER_ADDRESS_MAX) {
+    const fromThere = [...this.#pendingHandshakes.values()].filter(
+      (other) => other.address === address,
+    );
+    if (
+      this.#pendingHandshakes.size >= HANDSHAKES_MAX ||
+      fromThere.length >= HANDSHAKES_PER_ADDRESS_MAX
+    ) {
       socket.destroy();
       return;
     }
     const name = nameOf(socket);
     const entry = { address, socket };
-    const isUnknown = () => this.#unknown.get(name) === entry;
-    this.#unknown.set(name, entry);
+    const isUnknown = () => this.#pendingHandshakes.get(name) === entry;
+    this.#pendingHandshakes.set(name, entry);
     // A separate timer is used, because every byte would restart the socket's own timeout.
     const timer = setTimeout(() => isUnknown() && socket.destroy(), timeoutMs).unref();
     socket.once('close', () => {
       clearTimeout(timer);
-      if (isUnknown()) this.#unknown.delete(name);
+      if (isUnknown()) this.#pendingHandshakes.delete(name);
     });
   }
 
   #handOver(socket: TLSSocket): void {
     socket.on('error', () => {});
-    this.#unknown.delete(nameOf(socket));
+    this.#pendingHandshakes.delete(nameOf(socket));
     const expected = this.expected.get(this.#identities.get(socket) ?? '');
     if (expected === undefined) socket.destroy();
     else expected.onSocket(new BatchedSocket(socket));

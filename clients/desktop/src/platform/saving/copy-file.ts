@@ -8,7 +8,7 @@ import { isHole } from './holes.ts';
  * A copy made by the operating system shows no progress and cannot be interrupted, so only files up to this size are
  * copied that way.
  */
-export const AT_ONCE_BYTES_MAX = 32 * 1024 * 1024;
+export const SYSTEM_COPY_BYTES_MAX = 32 * 1024 * 1024;
 export const PIECE_BYTES = 8 * 1024 * 1024;
 /** A direct write (O_DIRECT) must consist of whole sectors. */
 const SECTOR_BYTES = 4096;
@@ -44,7 +44,7 @@ export async function copyCheaply(
   options.signal?.throwIfAborted();
   if (copiedBytes > 0) return succeeds(copyDirectly(source, path, options, copiedBytes));
   const { COPYFILE_EXCL, COPYFILE_FICLONE, COPYFILE_FICLONE_FORCE } = constants;
-  const isSmall = source.size <= AT_ONCE_BYTES_MAX;
+  const isSmall = source.size <= SYSTEM_COPY_BYTES_MAX;
   // A clone shares the disk blocks of the blob, and takes neither time nor space.
   const clone = isSmall ? COPYFILE_FICLONE : COPYFILE_FICLONE_FORCE;
   if (await succeeds(copyFile(source.path, path, COPYFILE_EXCL | clone))) return true;

@@ -3,11 +3,11 @@
 import { mkdir, rm, statfs } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
-  AT_ONCE_BYTES_MAX,
   canClone,
   copyDirectly,
   directMemory,
   PIECE_BYTES,
+  SYSTEM_COPY_BYTES_MAX,
 } from './copy-file.ts';
 import { temporaryPath } from './temporary-files.ts';
 
@@ -25,7 +25,7 @@ export interface BlobStart {
 }
 
 /** The temporary file at `path` contains the first `blob.size` bytes of the blob. */
-export interface Begun {
+export interface PartialCopy {
   readonly path: string;
   readonly blob: BlobStart;
 }
@@ -43,7 +43,7 @@ export interface EarlyCopyOptions {
 }
 
 /** The caller must remove the returned temporary file. Never rejects. */
-export async function copyEarly(options: EarlyCopyOptions): Promise<Begun | undefined> {
+export async function copyEarly(options: EarlyCopyOptions): Promise<PartialCopy | undefined> {
   const path = temporaryPath(options.directory);
   // A failure is ignored, because the whole file is then saved from its start, which reports the same problem.
   const blob = await follow(path, options).catch(() => undefined);
@@ -55,7 +55,7 @@ export async function copyEarly(options: EarlyCopyOptions): Promise<Begun | unde
 
 async function follow(path: string, options: EarlyCopyOptions): Promise<BlobStart | undefined> {
   const { directory, enough, signal } = options;
-  if (options.size <= AT_ONCE_BYTES_MAX) return undefined;
+  if (options.size <= SYSTEM_COPY_BYTES_MAX) return undefined;
   await mkdir(directory, { recursive: true });
   const { bavail, bsize } = await statfs(directory);
   // The download may need the same disk, and must not fail because the copy has used the space.

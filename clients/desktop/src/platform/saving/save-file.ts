@@ -15,7 +15,7 @@ import { SLICE_BYTES_MAX } from '../frames.ts';
 import { nameBytes } from '../name-bytes.ts';
 import type { Attributes } from '../preserved-attributes.ts';
 import { type CopyOptions, copyCheaply } from './copy-file.ts';
-import type { Begun } from './early-copy.ts';
+import type { PartialCopy } from './early-copy.ts';
 import { isHole } from './holes.ts';
 import type { ReceivedFile } from './received-file.ts';
 import { temporaryPath } from './temporary-files.ts';
@@ -25,7 +25,7 @@ export const NAMES_TRIED_MAX = 10_000;
 export interface SaveOptions extends CopyOptions {
   readonly directory: string;
   /** This early partial copy is continued if it comes from the blob that is being saved. */
-  readonly begun?: Begun | undefined;
+  readonly begun?: PartialCopy | undefined;
 }
 
 interface FileOptions extends SaveOptions {
@@ -79,7 +79,8 @@ async function write(path: string, file: ReceivedFile, options: FileOptions): Pr
     else await writeSlices(file, handle, options);
     await markAsDownloaded([path]);
     // A failure is ignored, because some file systems store no times.
-    if (attributes) await handle.utimes(new Date(), timeOf(attributes.modifiedMs)).catch(() => {});
+    if (attributes)
+      await handle.utimes(new Date(), secondsOf(attributes.modifiedMs)).catch(() => {});
     await handle.sync();
   } finally {
     await handle.close();
@@ -101,7 +102,7 @@ async function writeSlices(
 }
 
 /** Converts milliseconds to seconds. The extra half microsecond keeps rounding from losing a millisecond. */
-export function timeOf(ms: number): number {
+export function secondsOf(ms: number): number {
   return ms / 1000 + 5e-7;
 }
 

@@ -23,7 +23,7 @@ import { pathBelow } from '../originals/original.ts';
 import { isHole } from './holes.ts';
 import { nameRulesIn } from './name-rules.ts';
 import type { ReceivedFile } from './received-file.ts';
-import { codeOf, NAMES_TRIED_MAX, type SaveOptions, saveError, timeOf } from './save-file.ts';
+import { codeOf, NAMES_TRIED_MAX, type SaveOptions, saveError, secondsOf } from './save-file.ts';
 import { temporaryPath } from './temporary-files.ts';
 
 export interface ReceivedFolder {
@@ -106,7 +106,7 @@ async function writeMembers(
   // The times of directories are set last, because each new entry changes the time of its directory.
   for (const { path, modifiedMs } of folders.values()) {
     if (modifiedMs !== undefined)
-      ifSupported(() => utimesSync(path, new Date(), timeOf(modifiedMs)));
+      ifSupported(() => utimesSync(path, new Date(), secondsOf(modifiedMs)));
   }
   const directories = [root, ...folders.values().map(({ path }) => path)];
   return { files, directories, renamed };
@@ -147,7 +147,7 @@ async function writeMember(path: Buffer, member: ArchivedMember, readAt: ReadAt)
         ftruncateSync(file, done);
       } else done += writeSync(file, piece, 0, piece.length, done);
     }
-    ifSupported(() => futimesSync(file, new Date(), timeOf(member.modifiedMs)));
+    ifSupported(() => futimesSync(file, new Date(), secondsOf(member.modifiedMs)));
   } finally {
     closeSync(file);
   }

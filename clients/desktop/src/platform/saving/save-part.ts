@@ -15,7 +15,7 @@ import { openArchive } from './unpack.ts';
 const SLASH = 0x2f;
 
 /** Describes either one file, or the members below a subfolder with their paths relative to that subfolder. */
-export type Part = { readonly name: string; readonly size: number } & (
+export type FolderSelection = { readonly name: string; readonly size: number } & (
   | { readonly file: ArchivedMember }
   | { readonly members: readonly ArchivedMember[] }
 );
@@ -28,7 +28,7 @@ export async function membersOf(archive: ReceivedFile): Promise<readonly Archive
 }
 
 /** `typed` is a path as `rockpool files list` shows it. Throws FOLDER_PATH_UNKNOWN if the folder has no such path. */
-export function partAt(all: readonly ArchivedMember[], typed: string): Part {
+export function partAt(all: readonly ArchivedMember[], typed: string): FolderSelection {
   const parts = withSlashes(typed)
     .split('/')
     .filter((part) => part !== '' && part !== '.');
@@ -53,7 +53,7 @@ function withoutFolders(path: Uint8Array, count: number): Uint8Array {
 
 export async function savePart(
   archive: ReceivedFile,
-  part: Part,
+  part: FolderSelection,
   options: SaveOptions,
 ): Promise<Saved> {
   if ('members' in part) {

@@ -18,7 +18,7 @@ import { fileNameOf, type NamedFile, reasonOf } from './named-files.ts';
  * The listing uses synchronous calls, which are five times as fast, and yields after this many entries so that Ctrl-C
  * is noticed.
  */
-const ENTRIES_PER_TURN = 1000;
+const ENTRIES_PER_YIELD = 1000;
 const OWNER_EXECUTES = 0o100n;
 
 export interface Skipped {
@@ -53,7 +53,7 @@ export async function listFolder(named: NamedFile, signal?: AbortSignal): Promis
         const detail = `${named.path} has more than ${FOLDER_ENTRIES_MAX} entries: send its parts.`;
         throw new AgentError('SEND_UNREADABLE', detail);
       }
-      if (count % ENTRIES_PER_TURN === 0) await setImmediate();
+      if (count % ENTRIES_PER_YIELD === 0) await setImmediate();
       signal?.throwIfAborted();
     }
     const original: OriginalFolder = { path: root, members, marksBinaryPaths: true };

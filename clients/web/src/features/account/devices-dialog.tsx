@@ -29,7 +29,7 @@ import { CreatePaperKey } from './create-paper-key.tsx';
 import { listedDevices } from './listed-devices.ts';
 import { ChangeLock, LockSection } from './lock/change-lock.tsx';
 import { SilenceMark } from './lost-device-banners.tsx';
-import { WaysBack } from './passkeys.tsx';
+import { RecoveryMethods } from './passkeys.tsx';
 import { RemoveDevice } from './remove-device.tsx';
 import { SignOut } from './sign-out.tsx';
 import { t } from './texts.ts';
@@ -146,7 +146,7 @@ function DeviceList({ onStep }: { readonly onStep: (step: DevicesStep) => void }
       {isAgentWindow && <InWebClient what="passkeys" />}
       {!hasPasskeys && !isAgentWindow && <Caution>{t('phone.noPasskeys')}</Caution>}
       {me !== undefined && !isTemporary && hasPasskeys && (
-        <WaysBack me={me} onCreatePaperKey={() => onStep('paperKey')} />
+        <RecoveryMethods me={me} onCreatePaperKey={() => onStep('paperKey')} />
       )}
       <Advanced startsOpen={lock !== undefined}>
         {takeStorage && hasPasskeys && <LockSection onChange={() => onStep('lock')} />}

@@ -104,7 +104,7 @@ function usesInWords({ devices }: Me, { passkeyId }: PasskeyView): string {
 }
 
 /** Lists the passkeys and the paper key, with which the person can recover the account after losing all devices. */
-export function WaysBack(props: { readonly me: Me; readonly onCreatePaperKey: () => void }) {
+export function RecoveryMethods(props: { readonly me: Me; readonly onCreatePaperKey: () => void }) {
   const { me } = props;
   const ways = me.passkeys.length + (me.paperKeyMs === undefined ? 0 : 1);
 

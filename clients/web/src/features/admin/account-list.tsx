@@ -11,7 +11,7 @@ import { TextField } from '../../ui/field.tsx';
 import { useAction } from '../../ui/use-action.ts';
 import { DeleteDialog, InviteButton, LabelDialog, PromoteDialog } from './account-dialogs.tsx';
 import { t } from './texts.ts';
-import { useCurrent } from './use-current.ts';
+import { usePolledAnswer } from './use-current.ts';
 
 const ID_BEGINNING = /^[0-9a-f]{0,16}$/;
 const LABELS_SHOWN_MAX = 20;
@@ -42,7 +42,7 @@ export function AccountList() {
   const prefix = isId ? id : '';
   const from = starts.at(-1) ?? prefix;
   const request = useMemo(() => ({ op: 'accounts', prefix, from }) as const, [prefix, from]);
-  const { page, error, refresh } = useCurrent(request);
+  const { page, error, refresh } = usePolledAnswer(request);
   const { accounts = [], next } = (isId && page) || {};
   const labelled = Object.entries(names)
     .filter(

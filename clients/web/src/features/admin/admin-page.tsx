@@ -15,13 +15,13 @@ import { AccountList } from './account-list.tsx';
 import { figuresOf, NODE_TONES, reportOf, sentence, summaryOf } from './admin-words.ts';
 import { OperatorForm } from './operator-form.tsx';
 import { t } from './texts.ts';
-import { useCurrent } from './use-current.ts';
+import { usePolledAnswer } from './use-current.ts';
 import './admin-page.css';
 
 const OVERVIEW = { op: 'overview' } as const;
 
 export function AdminPage() {
-  const { overview, error, refresh } = useCurrent(OVERVIEW);
+  const { overview, error, refresh } = usePolledAnswer(OVERVIEW);
   const lacksMailbox = useView().me?.mailbox === undefined;
   if (error && (overview === undefined || error.code === 'AUTH_NOT_ADMIN'))
     return <Failure error={error} />;

@@ -8,7 +8,7 @@ import { useServices } from '../../platform/services.ts';
 const ASK_EVERY_MS = 2_000;
 
 /** Repeats a request while the tab is visible, and returns the latest answer. After a failure, the previous answer is kept. */
-export function useCurrent(request: AdminRequest) {
+export function usePolledAnswer(request: AdminRequest) {
   const { rockpool } = useServices();
   const [state, setState] = useState<AdminAnswer & { readonly error?: ActionError }>({});
   const askNow = useRef(async () => {});

@@ -13,7 +13,7 @@ import { alwaysOnInWords, serverAnchorInWords, useServerAnchor } from './keepers
 import { t } from './texts.ts';
 
 /** Shows whose always-on devices serve the pool, and lets a person choose whether their own always-on device does. */
-function AlwaysOn({ pool }: { readonly pool: PoolView }) {
+function AlwaysOnSection({ pool }: { readonly pool: PoolView }) {
   const { rockpool } = useServices();
   const { me, ownPool } = useView();
   const { busy, error, run } = useAction();
@@ -61,5 +61,5 @@ function AlwaysOn({ pool }: { readonly pool: PoolView }) {
 }
 
 export const alwaysOn: Feature = {
-  detailSections: [AlwaysOn],
+  detailSections: [AlwaysOnSection],
 };

@@ -63,7 +63,7 @@ function Choice(props: { readonly fragment: string; readonly request: AppRequest
   const pools = all.filter(({ chat }) => chat === undefined);
   const only = pools.length === 1 && !me?.isReadingPools ? pools[0] : undefined;
   const pool = pools.find(({ id }) => id === chosenId) ?? only;
-  const isArmed = useArmed(pool !== undefined);
+  const isArmed = useDoubleTapGuard(pool !== undefined);
   if (pools.length === 0) {
     return (
       <>
@@ -126,7 +126,7 @@ function Refuse({ request, busy }: { readonly request: AppRequest; readonly busy
  * Returns true once the page has been in front for longer than a double tap. The requesting app controls when this page
  * appears, and could make the second tap of a double tap approve the request.
  */
-function useArmed(isShown: boolean): boolean {
+function useDoubleTapGuard(isShown: boolean): boolean {
   const isSeen = usePageInUse() && isShown;
   const [hasWaited, setWaited] = useState(false);
   useEffect(() => {

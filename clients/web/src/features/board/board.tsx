@@ -65,7 +65,7 @@ export function Board({ pool }: { readonly pool: PoolView }) {
       {panel === 'shapes' && <ShapeList editor={editor} onClose={closePanel} />}
       {panel === 'erased' && <ErasedList editor={editor} onClose={closePanel} />}
       {panel === 'keys' && <KeyList onClose={closePanel} />}
-      <Notes pool={pool} editor={editor} connection={connection} />
+      <BoardNotices pool={pool} editor={editor} connection={connection} />
       <p id={hintId} hidden>
         {t('hint')}
       </p>
@@ -101,7 +101,7 @@ function transferHandlers(editor: Editor) {
   };
 }
 
-function Notes({
+function BoardNotices({
   pool,
   editor,
   connection,

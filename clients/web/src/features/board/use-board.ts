@@ -8,7 +8,7 @@ import { mayWrite } from '../../shell/rights.ts';
 import { BoardConnection, PREVIEW_KEYS_MAX } from './board-connection.ts';
 import { endTyping } from './edit/commands.ts';
 import { Editor } from './edit/editor.ts';
-import { KeptTyping } from './edit/kept-typing.ts';
+import { SavedTyping } from './edit/kept-typing.ts';
 import { KeyboardInput } from './edit/keyboard-input.ts';
 import { PointerInput } from './edit/pointer-input.ts';
 import { BoardModel } from './model/board-model.ts';
@@ -24,7 +24,7 @@ export function useBoard(pool: PoolView) {
   const [{ editor, connection, typed }] = useState(() => {
     const model = new BoardModel();
     const made = new BoardConnection(rockpool, pool.id, model);
-    const kept = new KeptTyping(pageStorage(), rockpool.view().me?.userId ?? '', pool.id);
+    const kept = new SavedTyping(pageStorage(), rockpool.view().me?.userId ?? '', pool.id);
     const store = async (patch: Patch) => (await made.store(patch)) && kept.onStored(patch);
     return {
       connection: made,
@@ -85,7 +85,7 @@ function shareActivity(editor: Editor, connection: BoardConnection): () => void 
 function arrangeOnceRead(
   editor: Editor,
   connection: BoardConnection,
-  typed: KeptTyping,
+  typed: SavedTyping,
 ): () => void {
   const end = connection.subscribe(() => {
     if (!connection.state.isRead) return;

@@ -112,7 +112,7 @@ function SendingPanel({ sent }: { readonly sent: Sending }) {
         <Failure error={isGone ? POOL_GONE : pool && !mayWrite(pool) ? refusal : BROKEN} />
       )}
       <CaptureNotices capture={capture} />
-      <Note text={isBroken ? '' : isSuspended ? t('suspended.sending') : note} />
+      <StatusLine text={isBroken ? '' : isSuspended ? t('suspended.sending') : note} />
       {tracks.audio && !isBroken && <SentSound sent={sent} />}
       {tracks.video && !isBroken && <Picture canvas={canvas} label={t('ownPicture')} isSmall />}
     </LivePanel>
@@ -125,7 +125,7 @@ function SentSound({ sent }: { readonly sent: Sending }) {
   return (
     <>
       <LevelMeter level={sent.encoder.level} />
-      <Note text={isSilent && !isMuted ? silence : ''} />
+      <StatusLine text={isSilent && !isMuted ? silence : ''} />
     </>
   );
 }
@@ -181,7 +181,7 @@ function ListeningPanel({ heard }: { readonly heard: Listening }) {
       }
     >
       {error && <Failure error={error} />}
-      <Note text={error ? '' : noteOf({ ...state, isSuspended }, announced !== undefined)} />
+      <StatusLine text={error ? '' : noteOf({ ...state, isSuspended }, announced !== undefined)} />
       {hasPicture && !isEnlarged && picture}
       {hasPicture && isEnlarged && (
         <Enlarged title={title} controls={sound} onClose={() => setEnlarged(false)}>
@@ -222,7 +222,7 @@ function noteOf(heard: ListeningState, isAnnounced: boolean): string {
   return t(isLong ? 'state.noPlace' : `state.${state}`);
 }
 
-function Note({ text }: { readonly text: string }) {
+function StatusLine({ text }: { readonly text: string }) {
   return (
     <p role="status" className={text === '' ? 'visually-hidden' : 'small'}>
       {text}

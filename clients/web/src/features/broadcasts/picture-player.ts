@@ -48,7 +48,7 @@ class PicturePlayer implements Player {
 
   add(chunk: MediaChunk): void {
     if (this.#waiting.length >= WAITING_MAX) {
-      this.#shed(this.#waiting.length);
+      this.#dropWaiting(this.#waiting.length);
       this.#closeDecoder();
     }
     this.#waiting.push(chunk);
@@ -72,7 +72,9 @@ class PicturePlayer implements Player {
     for (const frame of due) this.#show(frame, frame === due.at(-1));
     // If the processor is too slow, playback skips to the newest key frame that is due, just as frames are dropped on a
     // slow connection.
-    this.#shed(this.#waiting.findLastIndex((it) => it.isKey && this.#waitMs(it.timestampUs) <= 0));
+    this.#dropWaiting(
+      this.#waiting.findLastIndex((it) => it.isKey && this.#waitMs(it.timestampUs) <= 0),
+    );
     while (this.#decoded.length + this.#queued < DECODED_MAX) {
       const chunk = this.#waiting.shift();
       if (chunk === undefined) break;
@@ -118,7 +120,7 @@ class PicturePlayer implements Player {
     context?.drawImage(frame, (width - w) / 2, (height - h) / 2, w, h);
   }
 
-  #shed(count: number): void {
+  #dropWaiting(count: number): void {
     for (const _ of this.#waiting.splice(0, count))
       this.#timing.meter.onPicture(false, performance.now());
   }

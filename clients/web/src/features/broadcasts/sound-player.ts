@@ -33,9 +33,9 @@ export async function soundPlayer(
     // connection does.
     playout.onArrived(timestampUs, nowMs, true);
     const dueS = nowS + (playout.dueMs(timestampUs) - nowMs) / 1000;
-    const isInStep = endS > nowS && Math.abs(endS - dueS) < TOLERANCE_S;
+    const isInSync = endS > nowS && Math.abs(endS - dueS) < TOLERANCE_S;
     // The start is rounded to a whole sample, because a buffer that begins between two samples would click.
-    const startS = isInStep ? endS : Math.round(dueS * context.sampleRate) / context.sampleRate;
+    const startS = isInSync ? endS : Math.round(dueS * context.sampleRate) / context.sampleRate;
     if (context.state !== 'running' || startS < Math.max(nowS, endS)) return;
     const node = new AudioBufferSourceNode(context, { buffer });
     node.connect(output);

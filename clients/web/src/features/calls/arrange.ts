@@ -12,7 +12,7 @@ export interface Box extends Size {
 }
 
 /** A tile's aspect ratio, as width divided by height. The ratio is undefined for a tile without a picture. */
-export type Shape = number | undefined;
+export type AspectRatio = number | undefined;
 
 interface Block extends Size {
   readonly boxes: readonly Box[];
@@ -34,7 +34,11 @@ const AVATAR_SHAPE = 4 / 3;
  * Returns one box for each entry of `shapes`, in the same order. `large` is the index of the large tile; without it,
  * all tiles have the same height.
  */
-export function arrange(area: Size, shapes: readonly Shape[], large?: number): readonly Box[] {
+export function arrange(
+  area: Size,
+  shapes: readonly AspectRatio[],
+  large?: number,
+): readonly Box[] {
   if (large === undefined) return centred(pack(area, shapes), area);
   const others = shapes.toSpliced(large, 1);
   const [main, ...rest] =
@@ -48,20 +52,20 @@ export function arrange(area: Size, shapes: readonly Shape[], large?: number): r
 }
 
 /** A tile without a picture fills the whole area. */
-function fitted(area: Size, shape: Shape): Block {
+function fitted(area: Size, shape: AspectRatio): Block {
   const width = shape === undefined ? area.width : Math.min(area.width, area.height * shape);
   const size = { width, height: shape === undefined ? area.height : width / shape };
   return { ...size, boxes: [{ x: 0, y: 0, ...size }] };
 }
 
-function inCorner(area: Size, shape: Shape = 1): Box {
+function inCorner(area: Size, shape: AspectRatio = 1): Box {
   const height = (CORNER_SHARE * Math.min(area.width, area.height)) / Math.sqrt(shape);
   const width = height * shape;
   return { x: area.width - width - GAP_PX, y: area.height - height - GAP_PX, width, height };
 }
 
 /** The small tiles go below or beside the large tile, whichever leaves the large tile more space. */
-function withStrip(area: Size, shape: number, others: readonly Shape[]): Block {
+function withStrip(area: Size, shape: number, others: readonly AspectRatio[]): Block {
   const stripWidth = Math.max(STRIP_WIDTH_PX, area.width * STRIP_SHARE);
   const left = fitted({ ...area, width: Math.max(0, area.width - stripWidth - GAP_PX) }, shape);
   const above = fitted({ ...area, height: area.height * (1 - STRIP_SHARE) - GAP_PX }, shape);
@@ -78,7 +82,11 @@ function withStrip(area: Size, shape: number, others: readonly Shape[]): Block {
 }
 
 /** Tries every number of tiles per row, and returns the layout whose smallest tile is largest. */
-function pack(area: Size, shapes: readonly Shape[], areaMax = Number.POSITIVE_INFINITY): Block {
+function pack(
+  area: Size,
+  shapes: readonly AspectRatio[],
+  areaMax = Number.POSITIVE_INFINITY,
+): Block {
   const squared = shapes.map((shape) => shape ?? 1);
   const smallest = ({ boxes }: Block) => Math.min(...boxes.map(areaOf));
   const tried = shapes.map((_, at) => inRows(area, squared, shapes.length - at, areaMax));

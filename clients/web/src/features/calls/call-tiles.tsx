@@ -14,7 +14,7 @@ import { PoolAvatar } from '../../ui/pool-avatar.tsx';
 import { poolName } from '../../ui/pool-name.ts';
 import { arrange, type Box, type Size } from './arrange.ts';
 import type { Calling } from './calling.ts';
-import { largeOf, type Shown, speaks, tilesOf } from './partners.ts';
+import { type CallTile, largeOf, speaks, tilesOf } from './partners.ts';
 import { t } from './texts.ts';
 
 export interface CallProps {
@@ -86,7 +86,7 @@ function useArea() {
 const sizeOf = ({ width, height }: Size): Size => ({ width, height });
 
 interface TileProps extends CallProps {
-  readonly tile: Shown;
+  readonly tile: CallTile;
   readonly box: Box | undefined;
   readonly isLarge: boolean;
   readonly canPin: boolean;
@@ -142,8 +142,8 @@ function Tile({ call, pool, tile, box, isLarge, canPin, onShape }: TileProps) {
 }
 
 function labelOf(
-  { userId, phase }: NonNullable<Shown['partner']>,
-  variant: Shown['variant'],
+  { userId, phase }: NonNullable<CallTile['partner']>,
+  variant: CallTile['variant'],
   pool: PoolView | undefined,
 ): string {
   const name = nameOf(pool, userId);

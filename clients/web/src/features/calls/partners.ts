@@ -37,7 +37,7 @@ export function nextSpeaker(
   return link === undefined || isKept ? before : { link, spokeMs: nowMs };
 }
 
-export interface Shown {
+export interface CallTile {
   readonly key: string;
   readonly variant?: 'own' | 'screen';
   readonly track: MediaStreamTrack | undefined;
@@ -49,7 +49,7 @@ export interface Shown {
 export function tilesOf(
   partners: readonly Partner[],
   ownCamera: MediaStreamTrack | undefined,
-): readonly Shown[] {
+): readonly CallTile[] {
   const present = partners.filter((partner) => !isGone(partner));
   const faces = present.map((partner) => {
     const { link, hasCamera, phase, tracks } = partner;
@@ -58,7 +58,7 @@ export function tilesOf(
   });
   const screens = present
     .filter(({ hasScreen, phase }) => hasScreen && phase === 'connected')
-    .map((partner): Shown => {
+    .map((partner): CallTile => {
       const track = partner.tracks.screen;
       return { key: `${partner.link}/screen`, variant: 'screen', partner, track };
     });
@@ -70,9 +70,9 @@ export function tilesOf(
  * pictures has no large tile.
  */
 export function largeOf(
-  tiles: readonly Shown[],
+  tiles: readonly CallTile[],
   keys: { readonly pinned?: string | undefined; readonly speaker?: string | undefined },
-): Shown | undefined {
+): CallTile | undefined {
   const pinned = tiles.find(({ key }) => key === keys.pinned);
   const pictured = tiles.find(({ partner, track }) => partner && track);
   if (pinned !== undefined || tiles.length <= 2) return pinned ?? tiles[0];

@@ -79,7 +79,7 @@ export const chats: Feature = {
   poolBars: [
     ({ pool: { id, wasChatUntil: third } }) =>
       third && (
-        <Told
+        <DismissibleBanner
           key={id}
           topic="chatOpened"
           flag={`rockpool-chat-opened-${id}`}
@@ -89,7 +89,7 @@ export const chats: Feature = {
       ),
     ({ pool: { id, addedBy } }) =>
       addedBy && (
-        <Told
+        <DismissibleBanner
           key={id}
           topic="added"
           flag={`rockpool-added-${id}`}
@@ -306,7 +306,7 @@ function Invite({ entry: { author }, tabIndex }: MessageBodyProps) {
 }
 
 /** A banner that stays until the person dismisses it, because the person should know who can read what they write. */
-function Told(props: {
+function DismissibleBanner(props: {
   readonly topic: 'chatOpened' | 'added';
   readonly flag: string;
   readonly icon: ReactNode;

@@ -24,12 +24,12 @@ const UNFILTERED_MAX = 7;
 const LISTED_MAX = 100;
 
 /** `pool` is one in which the person can be reached. */
-type Known = MemberView & { readonly pool: PoolView };
+type KnownPerson = MemberView & { readonly pool: PoolView };
 
 /** A person is reached through a pool with a mailbox if possible, because a new chat inherits that setting. */
-function knownPeople(pools: readonly PoolView[]): readonly Known[] {
+function knownPeople(pools: readonly PoolView[]): readonly KnownPerson[] {
   const rank = ({ chat, mailbox }: PoolView) => (chat ? 2 : mailbox?.isOn ? 0 : 1);
-  const known = new Map<Id, Known>();
+  const known = new Map<Id, KnownPerson>();
   for (const pool of pools.filter(maySend).sort((a, b) => rank(a) - rank(b))) {
     for (const member of whisperPartners({ ...pool, isPair: false }))
       if (
@@ -41,7 +41,9 @@ function knownPeople(pools: readonly PoolView[]): readonly Known[] {
   return withDistinctNames([...known.values()].sort((a, b) => a.name.localeCompare(b.name)));
 }
 
-export function NewChatDialog(props: DialogProps & { readonly onChoose: (person: Known) => void }) {
+export function NewChatDialog(
+  props: DialogProps & { readonly onChoose: (person: KnownPerson) => void },
+) {
   return (
     <Dialog title={t('new')} onClose={props.onClose}>
       <People people={knownPeople(props.pools)}>
@@ -69,7 +71,7 @@ export function AddPeopleDialog({ pool, pools, onClose }: DialogProps & PoolProp
   );
 }
 
-function Adding(props: PoolProps & { readonly person: Known; readonly label: ReactNode }) {
+function Adding(props: PoolProps & { readonly person: KnownPerson; readonly label: ReactNode }) {
   const { pool, person } = props;
   const { rockpool } = useServices();
   const { busy, error, run } = useAction();
@@ -100,13 +102,13 @@ function Adding(props: PoolProps & { readonly person: Known; readonly label: Rea
 }
 
 function People(props: {
-  readonly people: readonly Known[];
-  readonly children: (person: Known, label: ReactNode) => ReactNode;
+  readonly people: readonly KnownPerson[];
+  readonly children: (person: KnownPerson, label: ReactNode) => ReactNode;
 }) {
   const { people } = props;
   const [filter, setFilter] = useState('');
   const found = people.filter(({ name }) => foldText(name).includes(foldText(filter.trim())));
-  const labelOf = (person: Known) => (
+  const labelOf = (person: KnownPerson) => (
     <>
       <PersonAvatar person={person} />
       <span className="pool-rail-words">

@@ -14,7 +14,7 @@ import { download } from '../files/save-to-disk.ts';
 import { csvOf } from './csv.ts';
 import { inMenu } from './menu-texts.ts';
 import { t } from './texts.ts';
-import { useAsked } from './use-asked.ts';
+import { useQuery } from './use-asked.ts';
 import './events.css';
 
 /** The table shows only this many of the newest dates. The CSV file has all dates. */
@@ -28,7 +28,7 @@ export function AttendanceDialog({ entry, onClose }: PopupProps) {
   const { rockpool } = useServices();
   const { poolId } = useMessageContext();
   const { revision = '', firstDay = '' } = entry.event ?? {};
-  const result = useAsked(() => rockpool.eventAttendance(poolId, entry.id), revision);
+  const result = useQuery(() => rockpool.eventAttendance(poolId, entry.id), revision);
   const save = ({ dates, people }: Attendance) => {
     const head = [t('attendance.name'), t('attendance.sum'), ...dates.map((it) => dayOf(it.start))];
     const rows = people.map(({ person, answers }) => [

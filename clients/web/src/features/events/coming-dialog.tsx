@@ -16,7 +16,7 @@ import { EventFacts, EventNotes } from './event-card.tsx';
 import { inMenu } from './menu-texts.ts';
 import { ANSWERS, t, timesInWords } from './texts.ts';
 import { TimesFields, timesIn, typedTimes } from './times-fields.tsx';
-import { useAsked } from './use-asked.ts';
+import { useQuery } from './use-asked.ts';
 
 export function ComingDialog({ pool, onClose }: PoolProps & { readonly onClose: () => void }) {
   const { rockpool } = useServices();
@@ -25,7 +25,7 @@ export function ComingDialog({ pool, onClose }: PoolProps & { readonly onClose: 
   const [opened, setOpened] = useState<{ date: ListedDate; plan: EventPlan }>();
   const { events = [] } = pool;
   const basis = events.map(({ id, event }) => [id, event?.revision, event?.next.date]).join();
-  const list = useAsked(() => rockpool.listEvents(pool.id, limit), `${limit} ${basis}`);
+  const list = useQuery(() => rockpool.listEvents(pool.id, limit), `${limit} ${basis}`);
   const mayPlan = mayWrite(pool) && maySend(pool) && hasAllFeatures(pool);
   const mayChange = ({ entryId }: ListedDate) =>
     mayPlan &&

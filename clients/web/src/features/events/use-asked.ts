@@ -5,7 +5,7 @@ import { useEffect, useEffectEvent, useState } from 'react';
 import { failedUnexpectedly } from '../../ui/own-error.ts';
 
 /** Runs `ask` again whenever `basis` changes, and returns the previous result until the new result arrives. */
-export function useAsked<Value>(ask: () => Promise<ActionResult<Value>>, basis: string) {
+export function useQuery<Value>(ask: () => Promise<ActionResult<Value>>, basis: string) {
   const [result, setResult] = useState<ActionResult<Value>>();
   const askNow = useEffectEvent((_basis: string) => ask().catch(failedUnexpectedly));
   useEffect(() => {

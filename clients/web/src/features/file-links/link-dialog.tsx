@@ -56,7 +56,7 @@ export function LinkDialog(props: {
   return (
     <Dialog title={t('title')} onClose={props.onClose}>
       {shown ? (
-        <Shown key={shown.id} link={shown} onAnother={() => setShownId(undefined)} />
+        <ShownLink key={shown.id} link={shown} onAnother={() => setShownId(undefined)} />
       ) : (
         <Step>
           {shownId !== undefined && <p role="status">{t('ended')}</p>}
@@ -86,7 +86,7 @@ export function LinkDialog(props: {
   );
 }
 
-function Shown(props: { readonly link: FileLinkView; readonly onAnother: () => void }) {
+function ShownLink(props: { readonly link: FileLinkView; readonly onAnother: () => void }) {
   const { link } = props.link;
   const [copied, setCopied] = useState<boolean>();
   return (

@@ -30,7 +30,7 @@ import { nextStep } from './next-step.ts';
 import { playsInCard, ViewButton } from './preview/view-button.tsx';
 import { saveToDisk } from './save-to-disk.ts';
 import { t } from './texts.ts';
-import { factWords, noteWords, transferWords } from './transfer-words.ts';
+import { factWords, hintWords, transferWords } from './transfer-words.ts';
 import { AudioPlayer } from './voice/audio-player.tsx';
 import './file-card.css';
 
@@ -73,7 +73,7 @@ export function FileCard({ entry, poolId }: { readonly entry: FileEntry; readonl
   const { transfer } = entry;
   const isInMailbox = useIsInMailbox(poolId, transfer.state === 'complete' ? undefined : entry.id);
   const inBackup = useFileFromBackup(poolId, entry);
-  const note = noteWords(entry, isInMailbox, inBackup);
+  const note = hintWords(entry, isInMailbox, inBackup);
   const words = transferWords(entry, isInMailbox);
   const name = fileName(entry);
   const Icon = iconOf(entry);

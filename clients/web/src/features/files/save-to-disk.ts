@@ -8,7 +8,7 @@ import { log, logged } from '../../platform/log.ts';
 import type { AppServices } from '../../platform/services.ts';
 import { ownError } from '../../ui/own-error.ts';
 import { saveByAgent } from '../window/agent-work.ts';
-import { named, savesBySheet, shareFiles, toSheet } from './share-files.ts';
+import { namedFile, savesBySheet, shareFiles, toSheet } from './share-files.ts';
 import { t } from './texts.ts';
 
 const SLICE_BYTES = 4 * 1024 * 1024;
@@ -60,7 +60,8 @@ export async function saveContent(
     else {
       const file = await toDownload();
       if (!file) return unreadable;
-      if (!(await handOut(file, content.name, bySheet))) return { ok: true, value: undefined };
+      if (!(await shareOrDownload(file, content.name, bySheet)))
+        return { ok: true, value: undefined };
     }
     return { ok: true, value: target?.name ?? content.name };
   } catch (cause) {
@@ -101,13 +102,15 @@ export async function writeTarget(
  * Saves without a save dialog: through the share sheet if the sheet accepts the file, or else as a download. Returns
  * false if the person cancelled.
  */
-export async function handOut(
+export async function shareOrDownload(
   file: Blob | URL,
   name: string,
   bySheet = savesBySheet(),
 ): Promise<boolean> {
   const isForSheet = bySheet && file instanceof Blob;
-  const end = isForSheet ? await toSheet([named(file, { name, mediaType: file.type })]) : 'failed';
+  const end = isForSheet
+    ? await toSheet([namedFile(file, { name, mediaType: file.type })])
+    : 'failed';
   if (end === 'failed') download(file, name);
   return end !== 'closed';
 }

@@ -5,7 +5,7 @@ import type { ActionResult } from '@rockpool/client-core';
 import { toHex } from '@rockpool/protocol';
 import { loadedSoon } from '../../platform/loaded-on-use.ts';
 import type { AppServices } from '../../platform/services.ts';
-import { handOut, pickTarget, saveFailed, writeTarget } from './save-to-disk.ts';
+import { pickTarget, saveFailed, shareOrDownload, writeTarget } from './save-to-disk.ts';
 import type { ZipContent } from './zip-file.ts';
 
 export const zipFile = loadedSoon(async () => {
@@ -38,7 +38,7 @@ export async function saveZip(
     await writeZip(content, streamTo(blobs, blob), options);
     const file = await blobs.asFile(blob);
     if (file === undefined) throw new Error('the ZIP file was deleted');
-    return { ok: true, value: (await handOut(file, name)) ? name : undefined };
+    return { ok: true, value: (await shareOrDownload(file, name)) ? name : undefined };
   } catch (cause) {
     return options.signal.aborted ? { ok: true, value: undefined } : saveFailed(cause);
   }

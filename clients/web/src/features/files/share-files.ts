@@ -27,7 +27,7 @@ export function firstForSheet(entries: readonly FileEntry[]): readonly FileEntry
 export function canShareFiles(entries: readonly FileEntry[]): boolean {
   const isWhole = ({ transfer, folder }: FileEntry) => transfer.state === 'complete' && !folder;
   if (isAgentWindow || entries.length === 0 || !entries.every(isWhole)) return false;
-  return canShare({ files: entries.map((entry) => named(new Blob(), entry)) });
+  return canShare({ files: entries.map((entry) => namedFile(new Blob(), entry)) });
 }
 
 /** On iPhones and iPads, only the share sheet can save into Photos, and an installed web app gets stuck on a download. */
@@ -57,13 +57,13 @@ export async function shareFiles(
     const content =
       opened.ok && opened.value.blobName && (await blobs.asFile(opened.value.blobName));
     if (!content) return false;
-    files.push(named(content, entry));
+    files.push(namedFile(content, entry));
   }
   return (await toSheet(files)) !== 'failed';
 }
 
 /** Wraps the content in a File with its name and media type, because the share sheet chooses apps by the type. */
-export function named(content: Blob, entry: Pick<FileEntry, 'name' | 'mediaType'>): File {
+export function namedFile(content: Blob, entry: Pick<FileEntry, 'name' | 'mediaType'>): File {
   const type = /^$|\/octet-stream/.test(entry.mediaType) ? shownType(entry) : undefined;
   return new File([content], entry.name, { type: type ?? entry.mediaType.replace(/;.*/, '') });
 }

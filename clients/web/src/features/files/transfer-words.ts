@@ -57,7 +57,7 @@ export function factWords({ folder, size, transfer }: FileEntry): string {
 }
 
 /** Returns a hint that helps the person decide what to do with the file, or undefined if there is none. */
-export function noteWords(
+export function hintWords(
   { transfer, mine }: FileEntry,
   isInMailbox = false,
   inBackup?: string,

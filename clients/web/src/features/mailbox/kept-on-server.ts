@@ -4,7 +4,7 @@
 import type { ActionResult, Me, PoolView, Rockpool } from '@rockpool/client-core';
 
 /** `paused` means that the backup is on and the mailbox is off. Only commands can set that state. */
-export type Kept = 'nothing' | 'paused' | 'delivery' | 'history';
+export type ServerRetention = 'nothing' | 'paused' | 'delivery' | 'history';
 
 type Pool = Pick<PoolView, 'id' | 'mailbox' | 'backup'>;
 
@@ -15,7 +15,7 @@ const SETTINGS = {
   history: { mailbox: true, backup: true },
 } as const;
 
-export function keptOf({ mailbox, backup }: Pool): Kept {
+export function keptOf({ mailbox, backup }: Pool): ServerRetention {
   if (backup?.isOn) return mailbox?.isOn ? 'history' : 'paused';
   return mailbox?.isOn ? 'delivery' : 'nothing';
 }
@@ -26,20 +26,22 @@ export function keptOf({ mailbox, backup }: Pool): Kept {
  */
 export function keptChoices(
   offer: Me['mailbox'],
-  now: Kept = 'nothing',
+  now: ServerRetention = 'nothing',
   isOwn = false,
-): readonly Kept[] {
-  const isPossible = (kept: Kept) => {
+): readonly ServerRetention[] {
+  const isPossible = (kept: ServerRetention) => {
     const { mailbox, backup } = SETTINGS[kept];
     if (mailbox && offer === undefined) return false;
     if (isOwn) return backup === SETTINGS[now].backup;
     return kept !== 'paused' && (!backup || offer?.hasBackup === true);
   };
-  return (Object.keys(SETTINGS) as Kept[]).filter((kept) => kept === now || isPossible(kept));
+  return (Object.keys(SETTINGS) as ServerRetention[]).filter(
+    (kept) => kept === now || isPossible(kept),
+  );
 }
 
 /** Returns which of the backup and the mailbox the server empties because of this change. */
-export function emptiedBy(now: Kept, next: Kept) {
+export function emptiedBy(now: ServerRetention, next: ServerRetention) {
   return (['backup', 'mailbox'] as const).filter(
     (box) => SETTINGS[now][box] && !SETTINGS[next][box],
   );
@@ -52,7 +54,7 @@ export function emptiedBy(now: Kept, next: Kept) {
 export async function setKept(
   rockpool: Pick<Rockpool, 'setBackup' | 'setMailbox'>,
   pool: Pool,
-  next: Kept,
+  next: ServerRetention,
 ): Promise<ActionResult> {
   const [before, after] = [SETTINGS[keptOf(pool)], SETTINGS[next]];
   if (before.backup !== after.backup) {

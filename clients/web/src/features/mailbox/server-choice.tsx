@@ -12,7 +12,7 @@ import { SelectField } from '../../ui/select-field.tsx';
 import { useAction } from '../../ui/use-action.ts';
 import { bytesInWords } from '../../ui/words.ts';
 import { BackupState } from '../backup/backup-state.tsx';
-import { emptiedBy, type Kept, keptChoices, keptOf, setKept } from './kept-on-server.ts';
+import { emptiedBy, keptChoices, keptOf, type ServerRetention, setKept } from './kept-on-server.ts';
 import { declined, whomToAsk } from './offer.ts';
 
 const t = texts('mailbox-settings', english);
@@ -47,9 +47,9 @@ export function ServerSection({ pool }: PoolProps) {
 }
 
 export function ServerField(props: {
-  readonly value: Kept;
-  readonly choices: readonly Kept[];
-  readonly onChoose: (kept: Kept) => unknown;
+  readonly value: ServerRetention;
+  readonly choices: readonly ServerRetention[];
+  readonly onChoose: (kept: ServerRetention) => unknown;
 }) {
   return (
     <SelectField
@@ -63,10 +63,10 @@ export function ServerField(props: {
 }
 
 /** A choice that deletes data needs a confirmation, because the arrow keys select every option that they pass. */
-function Choosing({ pool, choices }: PoolProps & { readonly choices: readonly Kept[] }) {
+function Choosing({ pool, choices }: PoolProps & { readonly choices: readonly ServerRetention[] }) {
   const { rockpool } = useServices();
   const { busy, error, run } = useAction();
-  const [less, setLess] = useState<Kept>();
+  const [less, setLess] = useState<ServerRetention>();
   const frame = useRef<HTMLDivElement>(null);
   const now = keptOf(pool);
   const emptied = emptiedBy(now, less ?? now);
@@ -74,12 +74,12 @@ function Choosing({ pool, choices }: PoolProps & { readonly choices: readonly Ke
     setLess(undefined);
     frame.current?.querySelector('select')?.focus();
   };
-  const choose = (next: Kept) => {
+  const choose = (next: ServerRetention) => {
     const deletes = emptiedBy(now, next).length > 0;
     setLess(deletes ? next : undefined);
     return deletes || next === now ? undefined : run(() => setKept(rockpool, pool, next));
   };
-  const confirm = async (next: Kept) => {
+  const confirm = async (next: ServerRetention) => {
     const set = await run(() => setKept(rockpool, pool, next));
     if (set.ok && emptied.includes('mailbox')) declined(pool.id).set(true);
     endQuestion();

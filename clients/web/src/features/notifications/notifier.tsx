@@ -49,7 +49,7 @@ import { useLasting } from '../../ui/use-lasting.ts';
 import { usePageInUse } from '../../ui/use-screen.ts';
 import { lineWords } from '../events/menu-texts.ts';
 import { subscribe, unsubscribe } from './push-subscription.ts';
-import { mayJoinYet, takePushed } from './pushed-records.ts';
+import { applyPushedRecords, mayJoinYet } from './pushed-records.ts';
 import {
   type PushState,
   setSetting,
@@ -90,7 +90,7 @@ function OwnNotifier() {
   usePush(isOn);
   useOpenedPlace(isOn && isInUse && !isAgentWindow);
   usePushedRecords(view);
-  useClosing(isOn, view, isInUse && pane === undefined ? shown?.id : undefined);
+  useCloseNotifications(isOn, view, isInUse && pane === undefined ? shown?.id : undefined);
   useEffect(() => {
     const ownPool = ownId === undefined ? undefined : { id: ownId, name: ownName };
     if (runsEngine && isOn)
@@ -100,7 +100,7 @@ function OwnNotifier() {
       ).catch(logged('The state for notifications was not stored.'));
     if (runsEngine) setBadge(unread);
   }, [runsEngine, isOn, showsText, unread, hasNoLock, expiryMs, chats, ownId, ownName]);
-  const downloaded = useNews(isOn, showsText);
+  const downloaded = useUpdateNotifications(isOn, showsText);
   const notices = document.querySelector('.notices');
   if (downloaded === undefined || notices === null) return null;
   return createPortal(<p className="notice">{t('downloaded', downloaded)}</p>, notices);
@@ -192,7 +192,7 @@ function useTitle(count: number, pool: string | undefined): void {
  * Closes the notifications for the pool that is on the screen, and for messages that were read on any device, were
  * withdrawn or have expired.
  */
-function useClosing(isOn: boolean, view: ClientView, seenId: Id | undefined): void {
+function useCloseNotifications(isOn: boolean, view: ClientView, seenId: Id | undefined): void {
   const { pools, ownPool } = view;
   const close = useEffectEvent(() =>
     closeNotifications(({ poolId, entryId, timeMs, isDownload, isUnsent }) => {
@@ -232,7 +232,7 @@ function useClosing(isOn: boolean, view: ClientView, seenId: Id | undefined): vo
  * Shows notifications for new messages and finished downloads. Returns the finished download that the page itself
  * should currently announce.
  */
-function useNews(isOn: boolean, showsText: boolean) {
+function useUpdateNotifications(isOn: boolean, showsText: boolean) {
   const { rockpool, runsEngine, seenPools } = useServices();
   const [downloaded, setDownloaded] = useState<{ readonly name: string }>();
   const tell = useEffectEvent(async (watcher: UpdateWatcher) => {
@@ -345,14 +345,13 @@ function usePushedRecords({ me, pools, server }: ClientView): void {
   useEffect(() => {
     if (!state) return;
     const take = () =>
-      takePushed(rockpool, changeState).catch(logged('Pushed records were not read.'));
+      applyPushedRecords(rockpool, changeState).catch(logged('Pushed records were not read.'));
     const onMessage = ({ data }: MessageEvent) => data.type === RECORDS_PUSHED && void take();
     navigator.serviceWorker?.addEventListener('message', onMessage);
     void take();
     return () => navigator.serviceWorker?.removeEventListener('message', onMessage);
   }, [rockpool, state]);
 }
-
 
 /**
  * The agent's window has no service worker (ADR 0045), so the page shows notifications itself, and they end with the

@@ -23,7 +23,7 @@ const t = texts('notifications', english);
 
 export function OffersInList() {
   return (
-    useExpectsNews() && (
+    useExpectsMessages() && (
       <>
         <NotificationsOffer topic="notificationsInList" />
         <InstallOffer />
@@ -38,10 +38,10 @@ export function OffersInList() {
  */
 export function OfferInConversation() {
   const isOnePane = useMediaQuery(ONE_PANE);
-  return useExpectsNews() && isOnePane && <NotificationsOffer topic="notifications" />;
+  return useExpectsMessages() && isOnePane && <NotificationsOffer topic="notifications" />;
 }
 
-function useExpectsNews(): boolean {
+function useExpectsMessages(): boolean {
   const { me, pools } = useView();
   const hasOthers = pools.some(({ members, invites }) => members.length > 1 || invites.length > 0);
   return hasOthers && me?.temporaryUntilMs === undefined;
@@ -78,11 +78,12 @@ function NotificationsOffer({
 /** The offer is not repeated after the next start, even if it was not answered. */
 function InstallOffer() {
   const { permission } = useNotificationSettings();
-  const hasDeclinedNews = useSetting('choice') === 'off';
+  const hasDeclinedNotifications = useSetting('choice') === 'off';
   const [isOver, setOver] = useState(useSetting('install') !== null);
   const hasPrompt = useSyncExternalStore(watchInstallOffer, canInstall);
   const isInstallable = isAppleTab() || (hasPrompt && isTouchScreen());
-  if (isOver || hasDeclinedNews || !isInstallable || permission === 'uninstalled') return null;
+  if (isOver || hasDeclinedNotifications || !isInstallable || permission === 'uninstalled')
+    return null;
   const answer = (accepts: boolean) => {
     setOver(true);
     if (!accepts) return;

@@ -10,7 +10,10 @@ type Engine = Pick<Rockpool, 'view' | 'receivePushed'>;
  * Deletes each stored push once the engine has stored or refused its records. A push that cannot be judged without
  * reaching a node is kept.
  */
-export async function takePushed(rockpool: Engine, change: typeof changeState): Promise<void> {
+export async function applyPushedRecords(
+  rockpool: Engine,
+  change: typeof changeState,
+): Promise<void> {
   const kept = (await change((state) => state))?.pushed ?? [];
   for (const [poolId, pushes] of Map.groupBy(kept, ({ pool }) => pool)) {
     if (!(await isSettled(rockpool, poolId, pushes))) continue;

@@ -14,7 +14,7 @@ import { bytesInWords, lastSeenInWords, listInWords, shortTimeInWords } from '..
 import { SilenceMark } from '../account/lost-device-banners.tsx';
 import { LinkList, useFileLinks } from '../file-links/link-list.tsx';
 import { SharedButton } from '../files/shared/shared-button.tsx';
-import { KeptField } from '../pools/rules/kept-field.tsx';
+import { RetentionField } from '../pools/rules/kept-field.tsx';
 import { t } from './texts.ts';
 import '../../ui/two-lines.css';
 import './own-pool.css';
@@ -61,7 +61,7 @@ export function OwnPoolDetails(props: {
         </ul>
       </section>
       <Advanced>
-        <KeptField
+        <RetentionField
           where="own"
           days={props.pool.keptDaysHere ?? 0}
           onChange={(days) => rockpool.setKeptDaysHere(props.pool.id, days)}

@@ -45,22 +45,22 @@ export const pins: Feature = {
   poolBars: [MarkedBar],
   messageParts: [ImportanceNotice],
   messageActions: [
-    marking('pin', Pin, ['pin', true], ({ isPinned }) => !isPinned),
-    marking('unpin', PinOff, ['pin', false], ({ isPinned }) => isPinned === true),
-    marking(
+    markAction('pin', Pin, ['pin', true], ({ isPinned }) => !isPinned),
+    markAction('unpin', PinOff, ['pin', false], ({ isPinned }) => isPinned === true),
+    markAction(
       'important',
       Megaphone,
       ['important', true],
       ({ importance }, { ownPool }) => ownPool !== 'this' && importance === undefined,
     ),
-    marking(
+    markAction(
       'confirm',
       BadgeCheck,
       ['confirm', true],
       ({ importance }, { userId }) =>
         importance !== undefined && importance.missing > 0 && !importance.userIds.includes(userId),
     ),
-    marking(
+    markAction(
       'unconfirm',
       BadgeMinus,
       ['confirm', false],
@@ -69,7 +69,7 @@ export const pins: Feature = {
         importance.userIds.length > 1 &&
         importance.userIds.includes(userId),
     ),
-    marking(
+    markAction(
       'unmark',
       MegaphoneOff,
       ['important', false],
@@ -83,7 +83,7 @@ export const pins: Feature = {
  * Creates an owner's action that pins a message, marks it as important, or undoes that. The action is offered only
  * while `fits` returns true.
  */
-function marking(
+function markAction(
   name: 'pin' | 'unpin' | 'important' | 'confirm' | 'unconfirm' | 'unmark',
   Icon: LucideIcon,
   [mark, isOn]: readonly ['pin' | 'important' | 'confirm', boolean],

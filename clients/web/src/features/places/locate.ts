@@ -1,7 +1,7 @@
 // Finds this device's location. A phone's first fix often comes from the network, and a better fix follows within
 // seconds.
 
-import type { Spot } from './place-text.ts';
+import type { GeoPosition } from './place-text.ts';
 
 export const GOOD_METRES = 100;
 /** How long to wait for a good fix after the first one. */
@@ -12,7 +12,7 @@ const FIRST_WAIT_MS = 20_000;
 export interface Located {
   readonly state: 'searching' | 'found' | 'refused' | 'unavailable';
   /** The most accurate position so far. */
-  readonly spot?: Spot;
+  readonly spot?: GeoPosition;
 }
 
 /** Returns a function that stops the search. */
@@ -21,7 +21,7 @@ export function locate(
   after: (ms: number, run: () => void) => () => void,
   tell: (located: Located) => void,
 ): () => void {
-  let spot: Spot | undefined;
+  let spot: GeoPosition | undefined;
   let cancelWait: (() => void) | undefined;
   const stop = () => {
     cancelWait?.();

@@ -1,24 +1,24 @@
 // Pure functions that build the map links for a place. Nothing is fetched from a map service until somebody follows a
 // link.
 
-import type { Spot } from './place-text.ts';
+import type { GeoPosition } from './place-text.ts';
 
 /** Five decimal places are accurate to about a metre. */
-export function degreesOf({ latitude, longitude }: Spot): readonly string[] {
+export function degreesOf({ latitude, longitude }: GeoPosition): readonly string[] {
   return [latitude.toFixed(5), longitude.toFixed(5)];
 }
 
-function webLink(spot: Spot): string {
+function webLink(spot: GeoPosition): string {
   const [latitude, longitude] = degreesOf(spot);
   return `https://www.openstreetmap.org/?mlat=${latitude}&mlon=${longitude}&zoom=17`;
 }
 
-export function textOfSpot(spot: Spot): string {
+export function textOfSpot(spot: GeoPosition): string {
   return `📍 ${webLink(spot)} (±${Math.ceil(spot.accuracyMetres)} m)`;
 }
 
 /** Apple's systems ignore `geo:` links, but open their map app for maps.apple.com. An iPad reports itself as a Macintosh. */
-export function mapLink(spot: Spot, userAgent: string): string {
+export function mapLink(spot: GeoPosition, userAgent: string): string {
   const point = degreesOf(spot).join(',');
   if (/Android/.test(userAgent)) return `geo:${point}?q=${point}`;
   if (/iPhone|iPad|Macintosh/.test(userAgent))

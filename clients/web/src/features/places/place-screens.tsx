@@ -12,7 +12,7 @@ import { Dialog } from '../../ui/dialog.tsx';
 import { GOOD_METRES, type Located, locate } from './locate.ts';
 import { degreesOf, mapLink, textOfSpot } from './map-links.ts';
 import { inMenu } from './menu-texts.ts';
-import { type Spot, spotOf } from './place-text.ts';
+import { type GeoPosition, spotOf } from './place-text.ts';
 import './places.css';
 
 const t = texts('places', english);
@@ -30,7 +30,7 @@ export function PlaceCard({ entry, tabIndex, mark }: MessageBodyProps) {
 }
 
 /** The card shows no map, because the server of the map tiles would learn the location. */
-function MapLink({ spot, tabIndex }: { readonly spot: Spot; readonly tabIndex?: number }) {
+function MapLink({ spot, tabIndex }: { readonly spot: GeoPosition; readonly tabIndex?: number }) {
   const metres = Math.ceil(spot.accuracyMetres);
   return (
     <a

@@ -3,7 +3,7 @@
 import type { Message } from '../../shell/rights.ts';
 
 /** A position in degrees, with the radius within which the device was. */
-export interface Spot {
+export interface GeoPosition {
   readonly latitude: number;
   readonly longitude: number;
   readonly accuracyMetres: number;
@@ -13,7 +13,7 @@ const PLACE =
   /^📍 https:\/\/www\.openstreetmap\.org\/\?mlat=(-?\d+\.\d+)&mlon=(-?\d+\.\d+)&zoom=17 \(±(\d{1,8}) m\)$/u;
 
 /** Returns undefined if the message is not a location. */
-export function spotOf(entry: Message): Spot | undefined {
+export function spotOf(entry: Message): GeoPosition | undefined {
   const found = entry.kind === 'text' ? PLACE.exec(entry.text) : null;
   if (found === null) return undefined;
   const [, latitude = 0, longitude = 0, accuracyMetres = 0] = found.map(Number);

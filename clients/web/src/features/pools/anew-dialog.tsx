@@ -17,7 +17,7 @@ import { Choice, CreatePoolForm } from './create-pool.tsx';
 import { t } from './members/texts.ts';
 import './anew-dialog.css';
 
-export function AnewDialog({ pool, onClose }: DialogProps & PoolProps) {
+export function PoolFromMembersDialog({ pool, onClose }: DialogProps & PoolProps) {
   const { rockpool } = useServices();
   const { busy, error, run } = useAction();
   const others = pool.members.filter(({ isMe, isDeleted }) => !isMe && !isDeleted);

@@ -20,7 +20,7 @@ import { tooLongInWords } from '../../ui/too-long.ts';
 import { useAction } from '../../ui/use-action.ts';
 import { ONE_PANE, useMediaQuery } from '../../ui/use-screen.ts';
 import { serverAnchorInWords, useServerAnchor } from '../always-on/keepers.ts';
-import { type Kept, keptChoices, setKept } from '../mailbox/kept-on-server.ts';
+import { keptChoices, type ServerRetention, setKept } from '../mailbox/kept-on-server.ts';
 import { ServerField } from '../mailbox/server-choice.tsx';
 import { JoinForm } from '../ways-in/on-use.ts';
 
@@ -52,7 +52,7 @@ export function CreatePoolForm(props: {
   const [name, setName] = useState('');
   const { me } = useView();
   const choices = keptChoices(me?.mailbox);
-  const [chosen, setChosen] = useState<Kept>();
+  const [chosen, setChosen] = useState<ServerRetention>();
   const kept = chosen ?? choices.at(-1) ?? 'nothing';
   const hasMailbox = kept !== 'nothing';
   const hasOwnAnchor = me?.devices.some(({ kind }) => kind === 'anchor') === true;

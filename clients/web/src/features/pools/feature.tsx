@@ -22,7 +22,9 @@ import {
 } from './pool-banners.tsx';
 import { RenamePoolDialog } from './rename-pool-dialog.tsx';
 
-const AnewDialog = dialogOnUse(async () => (await import('./anew-dialog.tsx')).AnewDialog);
+const AnewDialog = dialogOnUse(
+  async () => (await import('./anew-dialog.tsx')).PoolFromMembersDialog,
+);
 const PeopleHereDialog = dialogOnUse(
   async () => (await import('./people-here-dialog.tsx')).PeopleHereDialog,
 );

@@ -17,14 +17,14 @@ export function useSecondOwnerBanner({ id, asksForOwner }: PoolView): PoolBanner
   const { rockpool } = useServices();
   if (!asksForOwner) return undefined;
   const content = (
-    <Asking
+    <BannerContent
       icon={<UserPlus aria-hidden="true" />}
       text={t('second.note')}
       hide={t('second.decline')}
       onHide={() => rockpool.declineSecondOwner(id)}
     >
       <Button onClick={() => openDialog('second-owner')}>{t('second.choose')}</Button>
-    </Asking>
+    </BannerContent>
   );
   return { topic: 'secondOwner', content };
 }
@@ -42,7 +42,7 @@ export function useDeletedMemberBanner({ id, members, chat }: PoolView): PoolBan
   };
   const name = shownName(member);
   const content = (
-    <Asking
+    <BannerContent
       icon={<UserX aria-hidden="true" />}
       text={t('deleted.note', { name })}
       hide={t('deleted.hide')}
@@ -51,7 +51,7 @@ export function useDeletedMemberBanner({ id, members, chat }: PoolView): PoolBan
       <Button onClick={() => openDialog(`member/${member.userId}`)}>
         {t('deleted.remove', { name })}
       </Button>
-    </Asking>
+    </BannerContent>
   );
   return { topic: 'deletedMember', content };
 }
@@ -68,14 +68,14 @@ export function useStaleLinkBanner(pool: PoolView): PoolBanner | undefined {
     update();
   };
   const content = (
-    <Asking
+    <BannerContent
       icon={<Link aria-hidden="true" />}
       text={t('stale.note')}
       hide={t('stale.hide')}
       onHide={hide}
     >
       <Button onClick={() => openDialog('invite')}>{t('stale.replace')}</Button>
-    </Asking>
+    </BannerContent>
   );
   return { topic: 'staleLink', content };
 }
@@ -93,7 +93,7 @@ export function useNamesakeBanner({ id, members, chat }: PoolView): PoolBanner |
     update();
   };
   const content = (
-    <Asking
+    <BannerContent
       icon={<Users aria-hidden="true" />}
       text={t('namesake.note', { name: me.distinctName })}
       hide={t('namesake.hide')}
@@ -102,7 +102,7 @@ export function useNamesakeBanner({ id, members, chat }: PoolView): PoolBanner |
       <Button onClick={() => openDialog(me.hasAlias ? 'alias' : 'profile')}>
         {t('namesake.change')}
       </Button>
-    </Asking>
+    </BannerContent>
   );
   return { topic: 'namesake', content };
 }
@@ -121,7 +121,7 @@ export function useTimeLimitBanner({ id, role, rules }: PoolView): PoolBanner | 
     update();
   };
   const content = (
-    <Asking
+    <BannerContent
       icon={<Timer aria-hidden="true" />}
       text={t('timeLimit.note', { count })}
       hide={t('timeLimit.hide')}
@@ -131,7 +131,7 @@ export function useTimeLimitBanner({ id, role, rules }: PoolView): PoolBanner | 
   return { topic: 'timeLimit', content };
 }
 
-function Asking(props: {
+function BannerContent(props: {
   readonly icon: ReactNode;
   readonly text: string;
   readonly hide: string;

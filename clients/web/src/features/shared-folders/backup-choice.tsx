@@ -8,7 +8,7 @@ import { Caution } from '../../ui/caution.tsx';
 import { Switch } from '../../ui/switch.tsx';
 import { bytesInWords } from '../../ui/words.ts';
 import { useAgent } from '../window/agent-work.ts';
-import { Note, usePool } from './parts.tsx';
+import { FolderNotice, usePool } from './parts.tsx';
 import type { ScreenProps } from './screen.ts';
 import { t } from './state-words.ts';
 import { useRequest } from './use-agent.tsx';
@@ -19,15 +19,15 @@ type Measured = {
   readonly choice?: string | undefined;
   readonly obeysGitignore?: boolean;
 };
-type Fit = ReturnType<FolderRequests['backupFit']>['fit'];
+type BackupFit = ReturnType<FolderRequests['backupFit']>['fit'];
 
 /**
  * Returns the folder's size and the backup's free space. The result is undefined until the agent has measured the
  * folder, or if the servers do not report their free space.
  */
-function useFit({ poolId, folder, choice, obeysGitignore = false }: Measured): Fit {
+function useFit({ poolId, folder, choice, obeysGitignore = false }: Measured): BackupFit {
   const ask = useAgent();
-  const [fit, setFit] = useState<Fit>();
+  const [fit, setFit] = useState<BackupFit>();
   useEffect(() => {
     let isWanted = true;
     setFit(undefined);
@@ -47,7 +47,7 @@ function useFit({ poolId, folder, choice, obeysGitignore = false }: Measured): F
   return fit;
 }
 
-function fitInWords({ bytes, roomBytes: spaceBytes }: NonNullable<Fit>): string {
+function fitInWords({ bytes, roomBytes: spaceBytes }: NonNullable<BackupFit>): string {
   const sizes = { size: bytesInWords(bytes), room: bytesInWords(spaceBytes) };
   return t(bytes === 0 ? 'room' : bytes <= spaceBytes ? 'fits' : 'fitsNot', sizes);
 }
@@ -107,7 +107,7 @@ export function BackupQuestion({ folder: { id, poolId } }: Pick<ScreenProps, 'fo
   const answer = (isBackedUp: boolean) => request('setFolderBackedUp', { folder: id, isBackedUp });
   return (
     <>
-      <Note
+      <FolderNotice
         text={[t('question'), t('switch.on'), fit && fitInWords(fit)].filter(Boolean).join(' ')}
       >
         <Button variant="primary" busy={busy} onClick={() => answer(true)}>
@@ -116,7 +116,7 @@ export function BackupQuestion({ folder: { id, poolId } }: Pick<ScreenProps, 'fo
         <Button busy={busy} onClick={() => answer(false)}>
           {t('question.no')}
         </Button>
-      </Note>
+      </FolderNotice>
       {failure}
     </>
   );

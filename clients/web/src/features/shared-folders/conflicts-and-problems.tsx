@@ -5,7 +5,7 @@ import { File, FileWarning, FolderOpen } from 'lucide-react';
 import { useState } from 'react';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { bytesInWords } from '../../ui/words.ts';
-import { Lead, List, Note, Outcome, Row } from './parts.tsx';
+import { FolderNotice, Lead, List, Outcome, Row } from './parts.tsx';
 import type { ScreenProps } from './screen.ts';
 import { t } from './texts.ts';
 import { useList, useRequest } from './use-agent.tsx';
@@ -105,9 +105,9 @@ export function Problems({ folder, show }: ScreenProps) {
     <>
       <Lead>{t('problemsAre')}</Lead>
       {isWaiting && !folder.here.isReadOnly && (
-        <Note text={t('goneForGood')}>
+        <FolderNotice text={t('goneForGood')}>
           <Button onClick={() => show({ name: 'giveUp' })}>{t('confirm.giveUp')}</Button>
-        </Note>
+        </FolderNotice>
       )}
       {failure}
       <List label={t('screen.problems')} listed={listed} empty={t('noProblems')}>

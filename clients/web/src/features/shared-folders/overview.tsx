@@ -10,7 +10,7 @@ import { bytesInWords } from '../../ui/words.ts';
 import { useAgent } from '../window/agent-work.ts';
 import { BackupQuestion } from './backup-choice.tsx';
 import { StateIcon } from './folder-list.tsx';
-import { Note, usePoolName } from './parts.tsx';
+import { FolderNotice, usePoolName } from './parts.tsx';
 import { Question } from './questions.tsx';
 import type { ScreenProps } from './screen.ts';
 import { obstacleInWords, t as ofState, stateInWords } from './state-words.ts';
@@ -56,38 +56,38 @@ export function Overview(props: ScreenProps & BrowsingProps) {
           max={here.bytes + here.neededBytes}
         />
       )}
-      {isRunning && folder.overall !== 'upToDate' && <HeldBack />}
-      {obstacle && <Note text={obstacle} />}
+      {isRunning && folder.overall !== 'upToDate' && <PausedNotice />}
+      {obstacle && <FolderNotice text={obstacle} />}
       <Question {...{ folder, show, details }} />
       {here.backupChoice === 'asked' && !here.question && <BackupQuestion folder={folder} />}
-      {state === 'noPool' && <Note text={t('noPool')} />}
-      {here.needsUpdate && <Note text={t('needsUpdate')} />}
-      {here.needsWriter && <Note text={t('needsWriter')} />}
-      {here.needsSender && <Note text={t('needsSender')} />}
-      {here.hasOtherTool && <Note text={t('otherTool')} />}
+      {state === 'noPool' && <FolderNotice text={t('noPool')} />}
+      {here.needsUpdate && <FolderNotice text={t('needsUpdate')} />}
+      {here.needsWriter && <FolderNotice text={t('needsWriter')} />}
+      {here.needsSender && <FolderNotice text={t('needsSender')} />}
+      {here.hasOtherTool && <FolderNotice text={t('otherTool')} />}
       {here.loosened && (
-        <Note text={loosenedInWords(here.loosened)}>
+        <FolderNotice text={loosenedInWords(here.loosened)}>
           <Button onClick={() => request('confirmFolderRules', { folder: id })}>
             {t('loosened.confirm')}
           </Button>
-        </Note>
+        </FolderNotice>
       )}
       {told && (
-        <Note text={t('toldBefore', { count: told.files })}>
+        <FolderNotice text={t('toldBefore', { count: told.files })}>
           <Button onClick={() => show({ name: 'rewind', timeMs: told.sinceMs - 1 })}>
             {t('undoThat')}
           </Button>
-        </Note>
+        </FolderNotice>
       )}
       {here.conflicts > 0 && (
-        <Note text={t('hasConflicts', { count: here.conflicts })}>
+        <FolderNotice text={t('hasConflicts', { count: here.conflicts })}>
           <Button onClick={() => show({ name: 'conflicts' })}>{t('settle')}</Button>
-        </Note>
+        </FolderNotice>
       )}
       {here.problems > 0 && state !== 'working' && (
-        <Note text={t('hasProblems', { count: here.problems })}>
+        <FolderNotice text={t('hasProblems', { count: here.problems })}>
           <Button onClick={() => show({ name: 'problems' })}>{t('seeWhy')}</Button>
-        </Note>
+        </FolderNotice>
       )}
       <div className="synced-actions">
         {state !== 'missing' && (
@@ -119,14 +119,14 @@ export function Overview(props: ScreenProps & BrowsingProps) {
 }
 
 /** Says that transfers are paused, because the folder would otherwise seem to be stuck for no reason. */
-function HeldBack() {
+function PausedNotice() {
   const ask = useAgent();
   const pause = usePolled(useCallback(() => ask('limits', { changes: {} }), [ask])).value?.pause;
   return (
     pause !== undefined && (
-      <Note text={t('heldBack', { pause })}>
+      <FolderNotice text={t('heldBack', { pause })}>
         {pause !== 'tray' && <Button onClick={() => openDialog('limits')}>{t('limits')}</Button>}
-      </Note>
+      </FolderNotice>
     )
   );
 }

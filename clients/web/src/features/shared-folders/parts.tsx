@@ -109,7 +109,7 @@ export function Outcome({ text }: { readonly text: string | undefined }) {
 }
 
 /** A notice about the folder, with the buttons that deal with it. */
-export function Note(props: { readonly text: ReactNode; readonly children?: ReactNode }) {
+export function FolderNotice(props: { readonly text: ReactNode; readonly children?: ReactNode }) {
   return (
     <div className="synced-note">
       <p>{props.text}</p>

@@ -6,7 +6,7 @@ import { openDialog } from '../../platform/place/use-place.ts';
 import { Button } from '../../ui/button.tsx';
 import { Caution } from '../../ui/caution.tsx';
 import { bytesInWords, withCommas } from '../../ui/words.ts';
-import { Lead, Note } from './parts.tsx';
+import { FolderNotice, Lead } from './parts.tsx';
 import { OVERVIEW, type ScreenProps } from './screen.ts';
 import { BIN_SIZES } from './tabs.tsx';
 import { t } from './texts.ts';
@@ -22,10 +22,10 @@ export function Question(props: ScreenProps & { readonly details: FolderDetails 
   if (question === undefined) return null;
   if (question === 'diskFull') {
     const needed = here.neededBytes > 0 && t('needed', { size: bytesInWords(here.neededBytes) });
-    return <Note text={[t('question.diskFull'), needed].filter(Boolean).join(' ')} />;
+    return <FolderNotice text={[t('question.diskFull'), needed].filter(Boolean).join(' ')} />;
   }
   if (question === 'failed')
-    return <Note text={t('question.failed', { reason: reasonInWords(reason) })} />;
+    return <FolderNotice text={t('question.failed', { reason: reasonInWords(reason) })} />;
   const find = async () => {
     const chosen = await request('choose', { kind: 'directory', title: t('find') });
     const choice = chosen.ok ? chosen.value[0]?.id : undefined;
@@ -38,7 +38,9 @@ export function Question(props: ScreenProps & { readonly details: FolderDetails 
   const lost = question === 'emptied' && files > 0 && t('lost', { count: files, names: some });
   return (
     <>
-      <Note text={[t(`question.${question}`, { directory }), lost].filter(Boolean).join(' ')}>
+      <FolderNotice
+        text={[t(`question.${question}`, { directory }), lost].filter(Boolean).join(' ')}
+      >
         {question === 'binFull' ? (
           <Button
             variant="primary"
@@ -65,7 +67,7 @@ export function Question(props: ScreenProps & { readonly details: FolderDetails 
             {t(`send.${question}`)}
           </Button>
         )}
-      </Note>
+      </FolderNotice>
       {failure}
     </>
   );

@@ -22,7 +22,7 @@ import { usePolled } from '../../ui/use-polled.ts';
 import { bytesInWords, listInWords } from '../../ui/words.ts';
 import { useAgent } from '../window/agent-work.ts';
 import { NewBackupSwitch } from './backup-choice.tsx';
-import { Lead, Note, usePool, usePoolName } from './parts.tsx';
+import { FolderNotice, Lead, usePool, usePoolName } from './parts.tsx';
 import { t as ofState } from './state-words.ts';
 import { t } from './texts.ts';
 import { useFolders, useRequest } from './use-agent.tsx';
@@ -38,7 +38,7 @@ type Found = ReturnType<FolderRequests['folderPlace']>;
  * Asks the agent which directory a folder of this name would get. `found` is undefined until the agent has checked the
  * directory.
  */
-function usePlace(name: string, obeysGitignore = false) {
+function useFolderPlace(name: string, obeysGitignore = false) {
   const ask = useAgent();
   const [place, setPlace] = useState<FolderPlace>({});
   const [answer, setAnswer] = useState<{ place: FolderPlace; name: string; found: Found }>();
@@ -117,7 +117,7 @@ export function ShareDialog(
   const isKept = useHasAlwaysOn(poolId) && wantsKept;
   const [isBackedUp, setBackedUp] = useState(true);
   const name = typed.trim();
-  const { place, setPlace, found } = usePlace(name, true);
+  const { place, setPlace, found } = useFolderPlace(name, true);
   const [wantsAll, setAll] = useState(false);
   const ignored = found?.ignored.count ? found.ignored : undefined;
   const obeysGitignore = !(ignored && wantsAll);
@@ -194,9 +194,9 @@ export function ShareDialog(
         />
         <KeptSwitch {...{ poolId, busy }} isOn={isKept} onChange={setKept} />
         {namesake && (
-          <Note text={t('namesake', { name })}>
+          <FolderNotice text={t('namesake', { name })}>
             <Button onClick={() => props.onShared(namesake.id)}>{t('joinInstead')}</Button>
-          </Note>
+          </FolderNotice>
         )}
         {failure}
         <Button variant="primary" type="submit" busy={busy}>
@@ -210,7 +210,7 @@ export function ShareDialog(
 export function Join({ folder }: { readonly folder: FolderSummary }) {
   const { id, name, people, poolId } = folder;
   const pool = usePoolName(poolId) ?? '';
-  const { place, setPlace, found } = usePlace(name);
+  const { place, setPlace, found } = useFolderPlace(name);
   const { request, busy, failure } = useRequest();
   const [isJoined, setJoined] = useState(false);
   const [leftOut, setLeftOut] = useState<readonly string[]>([]);

@@ -8,7 +8,7 @@ import { Button } from '../../ui/button.tsx';
 import { usePolled } from '../../ui/use-polled.ts';
 import { bytesInWords } from '../../ui/words.ts';
 import { useAgent } from '../window/agent-work.ts';
-import { Note } from './parts.tsx';
+import { FolderNotice } from './parts.tsx';
 import { OVERVIEW, type ScreenProps } from './screen.ts';
 import { t } from './texts.ts';
 import { type JoinedFolder, useRequest } from './use-agent.tsx';
@@ -38,7 +38,7 @@ export function Space({
   return (
     <>
       {failure}
-      {keptFiles > 0 && <Note text={t('notFreed', { count: keptFiles })} />}
+      {keptFiles > 0 && <FolderNotice text={t('notFreed', { count: keptFiles })} />}
       <div className="synced-actions">
         {space.leftOut.files > 0 && (
           <Button

@@ -16,7 +16,7 @@ import { bytesInWords } from '../../ui/words.ts';
 import { BackupSwitch } from './backup-choice.tsx';
 import { FileList, type Place, SearchField } from './file-list.tsx';
 import { Deleted } from './going-back.tsx';
-import { List, Note, Row, usePool } from './parts.tsx';
+import { FolderNotice, List, Row, usePool } from './parts.tsx';
 import type { ScreenProps } from './screen.ts';
 import { KeptSwitch } from './share-and-join.tsx';
 import { Space } from './space.tsx';
@@ -181,7 +181,7 @@ function Settings({ folder, show, details, refreshDetails }: TabProps) {
         />
       )}
       {bin !== undefined && bin.lostFiles > 0 && (
-        <Note text={t('binLoss', { count: bin.lostFiles })} />
+        <FolderNotice text={t('binLoss', { count: bin.lostFiles })} />
       )}
       <BackupSwitch folder={folder} />
       {!folder.here.isReadOnly && (

@@ -13,7 +13,7 @@ let count = 0;
  * Stores the files' names. Resolves to one function for each file, to be called once the file is added or the person
  * knows that it was not.
  */
-export function noteNames(rockpool: Rockpool, poolId: Id, folder: Id, files: readonly File[]) {
+export function storeNames(rockpool: Rockpool, poolId: Id, folder: Id, files: readonly File[]) {
   const noting = files.map(async ({ name }) => {
     const key = `${PREFIX}${PAGE_ID}-${count++}`;
     // The composer ignores this `note`, because it reads only those that have a `v` field.

@@ -21,7 +21,7 @@ import { bytesInWords } from '../../ui/words.ts';
 import { inOwnWords, t, useAgent, useAgentWork } from './agent-work.ts';
 import { Saved } from './saved-banner.tsx';
 
-interface Asked extends NearbyQuestion {
+interface PendingQuestion extends NearbyQuestion {
   answer(isAgreed: boolean): void;
 }
 
@@ -34,7 +34,7 @@ export function NearbyDialog({ onClose }: { readonly onClose: () => void }) {
   const askAgent = useAgent();
   const work = useAgentWork();
   const [doing, setDoing] = useState<'sending' | 'receiving'>('sending');
-  const [asked, setAsked] = useState<Asked>();
+  const [asked, setAsked] = useState<PendingQuestion>();
   const [done, setDone] = useState<{ readonly to: string } | Chosen>();
   const cancel = useCallback(
     () => void askAgent('nearbyCancel', {}).catch(logged('A hand-over was not cancelled.')),
@@ -92,7 +92,13 @@ export function NearbyDialog({ onClose }: { readonly onClose: () => void }) {
   );
 }
 
-function Digits({ asked, isReceiving }: { readonly asked: Asked; readonly isReceiving: boolean }) {
+function Digits({
+  asked,
+  isReceiving,
+}: {
+  readonly asked: PendingQuestion;
+  readonly isReceiving: boolean;
+}) {
   const { name, digits, offer, answer } = asked;
   return (
     <Step>

@@ -25,7 +25,7 @@ export class Resender {
   /** Call this method whenever the chats may have changed. */
   onChanged(chats: readonly Chat[]): void {
     for (const chat of chats.filter(({ state }) => state === 'open')) {
-      const due = this.#stranded(chat).filter(({ id }) => !this.#tried.has(id));
+      const due = this.#whispersToResend(chat).filter(({ id }) => !this.#tried.has(id));
       for (const { id } of due) this.#tried.add(id);
       // An album is copied as a whole, with its caption.
       const wholes = Map.groupBy(due, ({ id, album }) => album?.captionId ?? album?.id ?? id);
@@ -36,7 +36,7 @@ export class Resender {
     }
   }
 
-  #stranded({ main, partner, threads }: Chat): readonly Message[] {
+  #whispersToResend({ main, partner, threads }: Chat): readonly Message[] {
     const { openPools, session } = this.#engine;
     // Any open pool will do, because each of the person's pools knows their devices.
     const isOfThisDevice = (it: Message) =>

@@ -53,7 +53,7 @@ export class BackupBundles implements RecordReader {
    * The set has the bundles that were known when the last listing began. Only these bundles count as lost if the
    * listing omits them.
    */
-  #looked = new WeakSet<BackupBundle>();
+  #knownAtLastListing = new WeakSet<BackupBundle>();
   readonly #sought = new WeakSet<BackupBundle>();
   /** The set has the names (hex) of the uploads that may still be resumed. */
   readonly #begun = new Set<string>();
@@ -130,11 +130,11 @@ export class BackupBundles implements RecordReader {
   async list(): Promise<void> {
     const known = new WeakSet(this.#known.values());
     await this.#backup.backupSync.files.list();
-    this.#looked = known;
+    this.#knownAtLastListing = known;
   }
 
   wasLookedFor(bundle: BackupBundle): boolean {
-    return this.#looked.has(bundle);
+    return this.#knownAtLastListing.has(bundle);
   }
 
   /**

@@ -38,7 +38,7 @@ export class FolderBackup {
   #isClosed = false;
   #unnamedSinceMs: number | undefined;
   /** Encodes the parts of the state that change without an upload or a listing, as last reported to the copy. */
-  #told = '';
+  #lastReportedState = '';
 
   constructor(deps: BackupDeps, copy: Copy) {
     this.#deps = deps;
@@ -235,7 +235,7 @@ export class FolderBackup {
     const pauseMs = (scope.nowMs() - (this.#unnamedSinceMs ?? 0)) / 4;
     if (isUnnamed && !sender.isRefused)
       write.runAfter(Math.min(IN_BACKUP.pauseMs, Math.max(IN_BACKUP.soonMs, pauseMs)));
-    if (`${isUnnamed} ${isShort}` !== this.#told) this.#copy.onChanged(false);
-    this.#told = `${isUnnamed} ${isShort}`;
+    if (`${isUnnamed} ${isShort}` !== this.#lastReportedState) this.#copy.onChanged(false);
+    this.#lastReportedState = `${isUnnamed} ${isShort}`;
   }
 }

@@ -46,7 +46,12 @@ export function* freeConflictPaths(
 }
 
 /** Returns the changes that turn a file into a conflict copy, for a file that lost a conflict and is on no disk. */
-export function settingAside(index: FolderIndex, file: FolderChange, to: string, writer: number) {
+export function conflictCopyChanges(
+  index: FolderIndex,
+  file: FolderChange,
+  to: string,
+  writer: number,
+) {
   const deletion = { ...DELETED, path: file.path, vector: withCounter(file.vector, writer, 1) };
   return [overruling(index, to, file, writer), deletion];
 }

@@ -120,7 +120,7 @@ export function deleting(
  * Returns a function that maps each deleted path at or below `top` to the path at which it is restored. A name that has
  * been reused in the meantime gets a number.
  */
-export function returnOf(index: FolderIndex, top: string): (path: string) => string {
+export function restoredPathOf(index: FolderIndex, top: string): (path: string) => string {
   const gone = [top, ...ancestorsOf(top)].findLast((it) => !isDirectory(index, it));
   if (gone === undefined) return (path) => path;
   const to = placeFor(index, parentOf(gone), nameOf(gone)).path;

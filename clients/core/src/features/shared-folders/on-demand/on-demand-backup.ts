@@ -5,7 +5,7 @@ import type { Bytes } from '@rockpool/protocol';
 import { rowKeys } from '../../../base/store/row-keys.ts';
 import type { BackupDeps } from '../backup/copy.ts';
 import { FolderBackup } from '../backup/folder-backup.ts';
-import { decoded } from '../batch-rules.ts';
+import { decodeStoredBatch } from '../batch-rules.ts';
 import type { BundleContent } from '../bundle-file.ts';
 import type { Bundle, Bundles } from '../bundles.ts';
 import type { OnDemandIndex } from './on-demand-index.ts';
@@ -30,7 +30,8 @@ class OwnBundles {
     const before = [...this.contents.keys()];
     for (const bundle of own.filter((it) => !this.contents.has(it))) {
       const content = await bundles.open(bundle);
-      for (const bytes of content?.batches ?? []) index.add(bytes, decoded(bytes).changes);
+      for (const bytes of content?.batches ?? [])
+        index.add(bytes, decodeStoredBatch(bytes).changes);
       if (content) this.contents.set(bundle, content);
     }
     const known = new Set(own);

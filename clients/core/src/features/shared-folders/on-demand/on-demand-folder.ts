@@ -23,16 +23,16 @@ import {
   type OnDemandRow,
   type OnDemandVersion,
 } from '../api.ts';
-import { decoded, inBatches, signedBatch } from '../batch-rules.ts';
+import { decodeStoredBatch, inBatches, signedBatch } from '../batch-rules.ts';
 import type { BundleContent } from '../bundle-file.ts';
 import type { Bundle } from '../bundles.ts';
 import { originOf } from '../conflict-origin.ts';
 import { bytesOf } from '../file-chunks.ts';
 import {
+  conflictCopyChanges,
   freeConflictPaths,
   isConflictCopy,
   namesOfConflict,
-  settingAside,
 } from '../folder-index/conflict-names.ts';
 import type { Deletion } from '../folder-index/deleted-files.ts';
 import { linkedIn, linkOf } from '../folder-index/file-links.ts';
@@ -51,7 +51,7 @@ import {
   type IfTaken,
   makingDirectory,
   renaming,
-  returnOf,
+  restoredPathOf,
 } from '../folder-index/on-demand-changes.ts';
 import { isLitter, nameOf } from '../folder-index/paths.ts';
 import {
@@ -110,11 +110,11 @@ export class OnDemandFolder {
     const folder = new OnDemandFolder(deps, id, definition);
     const prefix = rowKeys.folderBatches(openPool.ref[1], id);
     for (const [key, bytes] of await openPool.deps.platform.store.list(prefix))
-      folder.index.add(bytes, decoded(bytes).changes, key.slice(prefix.length));
+      folder.index.add(bytes, decodeStoredBatch(bytes).changes, key.slice(prefix.length));
     // The page may have stopped after storing a bundle but before storing the rows of the bundle's batches.
     for (const bundle of folder.#waiting()) {
       for (const bytes of (await bundles.open(bundle))?.batches ?? [])
-        folder.index.add(bytes, decoded(bytes).changes);
+        folder.index.add(bytes, decodeStoredBatch(bytes).changes);
     }
     await folder.backup.stored.load();
     topic.open(folder.index);
@@ -167,13 +167,13 @@ export class OnDemandFolder {
       );
       const origin = originOf(
         file,
-        topic.deps.describe(batch ? decoded(batch).author : openPool.deviceId),
+        topic.deps.describe(batch ? decodeStoredBatch(batch).author : openPool.deviceId),
       );
       await this.#change((writer) => {
         const [to] = index.versions(file.path).includes(file)
           ? freeConflictPaths(index, file, origin)
           : [];
-        return to ? settingAside(index, file, to, writer) : [];
+        return to ? conflictCopyChanges(index, file, to, writer) : [];
       });
     }
   }
@@ -319,7 +319,7 @@ export class OnDemandFolder {
         this.#isSaved(it.data) ||
         (isConnected && this.#binned.has(it)) ||
         contents.some((content) => content.files.has(it.data));
-      const isKept = !files[0] || files.some(isKnown) || (await this.#isBinned(files[0]));
+      const isKept = !files[0] || files.some(isKnown) || (await this.#isKeptByComputer(files[0]));
       return isKept ? [rowOf(deletion)] : [];
     });
     return succeeded((await Promise.all(listing)).flat());
@@ -335,14 +335,14 @@ export class OnDemandFolder {
     if (versions.length === 0) return failed('FOLDER_PATH_UNKNOWN');
     const contents = await this.#contents();
     const sourceOf = async (it: Version) =>
-      it.size === 0 || this.#isSaved(it.data) || (await this.#isBinned(it))
+      it.size === 0 || this.#isSaved(it.data) || (await this.#isKeptByComputer(it))
         ? 'kept'
         : contents.find(({ files }) => files.has(it.data));
     const sources = await Promise.all(versions.map(sourceOf));
     const lost = sources.filter((it) => it === undefined).length;
     const files = versions.filter(({ size }) => size > 0).length;
     if (lost > 0 && lost === files) return failed('FOLDER_NOT_KEPT');
-    const pathOf = returnOf(index, top);
+    const pathOf = restoredPathOf(index, top);
     const isFree = (path: string) =>
       isFolderPath(path) && (index.versions(path)[0]?.kind ?? 'deleted') === 'deleted';
     const bringBack = (some: readonly Version[], carried?: Carried) =>
@@ -416,7 +416,7 @@ export class OnDemandFolder {
     );
   }
 
-  async #isBinned(version: Version): Promise<boolean> {
+  async #isKeptByComputer(version: Version): Promise<boolean> {
     const { crypto } = this.#deps.openPool.deps.platform;
     try {
       await readerOf(crypto, version, () => this.#holders(version.data, []));

@@ -272,7 +272,7 @@ export class OnDemandFolders implements Plugin {
   }
 
   /** A batch cannot be removed from an index, so the folder is erased and all its batches are fetched again. */
-  async #beginAnew(id: string): Promise<void> {
+  async #resetFolder(id: string): Promise<void> {
     await this.#forget(id);
     await this.#with(id, async () => succeeded());
     this.#openPool.changed();
@@ -306,7 +306,8 @@ export class OnDemandFolders implements Plugin {
     const gone = this.#recorded.filter((id) => !this.#records.folders().has(id));
     this.#recorded = [...this.#records.folders().keys()];
     for (const id of gone) await this.#forget(id);
-    for (const [id, folder] of [...this.#opened]) if (folder.isOutlived) await this.#beginAnew(id);
+    for (const [id, folder] of [...this.#opened])
+      if (folder.isOutlived) await this.#resetFolder(id);
     if (!this.#records.mayWrite || openPool.scope.isClosed) return;
     const own = bundles.all().filter((it) => bundles.isOwn(it));
     for (const id of new Set([...own.map(({ folder }) => folder), ...this.#opened.keys()])) {

@@ -12,7 +12,7 @@ import {
   LONG_ROUND_TRIP_MS,
   MOVE_PAUSE_MAX_MS,
 } from './limits.ts';
-import { Parallel } from './parallel.ts';
+import { ParallelConnections } from './parallel.ts';
 import { signalSender } from './signal-sender.ts';
 import type { TlsSockets } from './tls-sockets.ts';
 
@@ -37,7 +37,7 @@ export class ExtraConnections {
   readonly #peer: Peer;
   readonly #deps: ExtraDeps;
   readonly #tls: TlsSockets | undefined;
-  readonly #parallel: Parallel;
+  readonly #parallel: ParallelConnections;
   #attemptMs = Number.NEGATIVE_INFINITY;
   /**
    * The shortest round-trip time seen so far. The minimum is used because a transfer fills queues, which makes a short
@@ -53,7 +53,7 @@ export class ExtraConnections {
     this.#peer = peer;
     this.#deps = deps;
     this.#tls = tls;
-    this.#parallel = new Parallel(deps);
+    this.#parallel = new ParallelConnections(deps);
   }
 
   /** The connections on which blocks should be requested now. */
@@ -72,14 +72,14 @@ export class ExtraConnections {
   /** Opens the extra connections that help when many blocks are to be fetched. It is safe to call this method for every block. */
   open(): void {
     this.#trackRoundTrip(this.#peer.roundTripMs);
-    if (this.#isLong && !this.#isClosed) this.#tls?.parallel?.open();
+    if (this.#hasLongRoundTrip && !this.#isClosed) this.#tls?.parallel?.open();
     const nowMs = this.#deps.platform.clock.nowMs();
     const isRecent = Math.abs(nowMs - this.#attemptMs) < EXTRA_RETRY_MS;
     if (isRecent || this.#tls?.hasMoved) return;
     this.#attemptMs = nowMs;
     this.#ifAllowed((path) => {
       this.#tls?.open(path);
-      if (this.#isLong) this.#parallel.open();
+      if (this.#hasLongRoundTrip) this.#parallel.open();
     });
   }
 
@@ -104,7 +104,7 @@ export class ExtraConnections {
     this.#parallel.close();
   }
 
-  get #isLong(): boolean {
+  get #hasLongRoundTrip(): boolean {
     return this.#roundTripMs >= LONG_ROUND_TRIP_MS && Number.isFinite(this.#roundTripMs);
   }
 

@@ -19,7 +19,7 @@ import { ParallelConnection } from './parallel-connection.ts';
  */
 const totals = new WeakMap<PeerConnectionPort, number>();
 
-export class Parallel {
+export class ParallelConnections {
   readonly #deps: ExtraDeps;
   readonly #connections = new Map<number, ParallelConnection>();
   #nextNumber = 0;

@@ -35,7 +35,7 @@ export class TlsStream {
    * Buffers the single frame that the other device may send while its signature is being verified. After that frame,
    * the other device waits for an answer.
    */
-  #early: readonly [kind: number, content: Bytes] | undefined;
+  #earlyFrame: readonly [kind: number, content: Bytes] | undefined;
   #state: 'new' | 'verifying' | 'verified' | 'closed' = 'new';
 
   constructor(deps: ExtraDeps, socket: TlsSocket, role: Role, events: StreamEvents) {
@@ -101,8 +101,8 @@ export class TlsStream {
     if (!isValid || this.#state === 'closed') return this.close();
     this.#state = 'verified';
     this.events.onVerified?.();
-    if (this.#early !== undefined) this.#onFrame(...this.#early);
-    this.#early = undefined;
+    if (this.#earlyFrame !== undefined) this.#onFrame(...this.#earlyFrame);
+    this.#earlyFrame = undefined;
   }
 
   #onFrame(kind: number, content: Bytes): void {
@@ -111,7 +111,8 @@ export class TlsStream {
     else if (this.#state === 'new' && isSignature) {
       this.#state = 'verifying';
       this.#verify(content.slice()).catch(() => this.close());
-    } else if (this.#state === 'verifying' && !this.#early) this.#early = [kind, content.slice()];
+    } else if (this.#state === 'verifying' && !this.#earlyFrame)
+      this.#earlyFrame = [kind, content.slice()];
     else this.close();
   }
 }

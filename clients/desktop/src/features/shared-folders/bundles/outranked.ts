@@ -1,7 +1,7 @@
 // [FOLD-21] Makes conflict copies of versions that lost against another version. A computer does this for on-demand
 // devices, which have no directory on disk for such a copy.
 
-import { isSameContent, settingAside } from '@rockpool/client-core/folders';
+import { conflictCopyChanges, isSameContent } from '@rockpool/client-core/folders';
 import type { FolderChange } from '@rockpool/protocol/live';
 import type { Folder } from '../folder.ts';
 import { drawWriter } from '../folder-settings.ts';
@@ -21,7 +21,7 @@ export function keepOutranked(folder: Folder, files: readonly FolderChange[]): P
     const changes = files
       .filter(isOutranked)
       .flatMap((file) =>
-        settingAside(ledger.index, file, freeConflictPath(context, file.path, file), writer),
+        conflictCopyChanges(ledger.index, file, freeConflictPath(context, file.path, file), writer),
       );
     await context.publish(changes);
     context.wake();

@@ -2,7 +2,7 @@
 
 import {
   type BundleContent,
-  decoded,
+  decodeStoredBatch,
   LINE_BYTES,
   MANIFEST_BYTES_MAX,
   packedBytesOf,
@@ -88,7 +88,7 @@ function wholeBytesOf({ batches }: Ledger, id: string): number {
   const known = wholeBytes.get(summary);
   if (known !== undefined) return known;
   const batch = batches.get(id);
-  const bytes = (batch ? decoded(batch).changes : []).reduce(
+  const bytes = (batch ? decodeStoredBatch(batch).changes : []).reduce(
     (sum, { size }) => sum + LINE_BYTES + packedBytesOf(size),
     summary.size + 2 * LINE_BYTES,
   );
@@ -106,7 +106,7 @@ function filesOf(
   batch: Bytes,
   { had, bytesMax }: Pick<Packing, 'had' | 'bytesMax'>,
 ) {
-  const needed = decoded(batch).changes.filter(({ path, kind, size, data }) => {
+  const needed = decodeStoredBatch(batch).changes.filter(({ path, kind, size, data }) => {
     const isInIndex = ledger.index.versions(path).some((it) => it.batch === id);
     const isHere = Iterator.from(ledger.pathsOf(data)).some((it) => !ledger.held(it)?.isUnshared);
     return kind === 'file' && size > 0 && isInIndex && isHere && !had.has(data);
@@ -132,7 +132,7 @@ export async function movedContent(
 ): Promise<ReadonlySet<string>> {
   if (hadMs === 0) return new Set();
   const batches = ids.flatMap((id) => ledger.batches.get(id) ?? []);
-  const changes = batches.flatMap((bytes) => decoded(bytes).changes);
+  const changes = batches.flatMap((bytes) => decodeStoredBatch(bytes).changes);
   const deleted = new Set(changes.flatMap(({ kind, path }) => (kind === 'deleted' ? path : [])));
   if (deleted.size === 0 || !changes.some(({ kind }) => kind === 'file')) return new Set();
   const before = new Map<string, string>();

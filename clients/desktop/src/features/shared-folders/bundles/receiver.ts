@@ -5,7 +5,7 @@ import {
   acceptedChanges,
   type Bundle,
   type BundleContent,
-  decoded,
+  decodeStoredBatch,
   isWriter,
 } from '@rockpool/client-core/folders';
 import type { FolderChange } from '@rockpool/protocol/live';
@@ -94,7 +94,9 @@ export class BundleReceiver {
     const { batches } = this.#deps.folder.context.ledger;
     const found = bundle.batches.flatMap((id) => batches.get(id) ?? replaced.get(id)?.bytes ?? []);
     if (found.length < bundle.batches.length) return undefined;
-    return found.flatMap((bytes) => decoded(bytes).changes).filter(({ kind }) => kind === 'file');
+    return found
+      .flatMap((bytes) => decodeStoredBatch(bytes).changes)
+      .filter(({ kind }) => kind === 'file');
   }
 
   /**

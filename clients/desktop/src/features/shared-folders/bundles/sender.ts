@@ -111,8 +111,8 @@ export class BundleSender {
     for (const copy of known) if (!others.some(({ number }) => number === copy)) owed.end(copy);
     for (const computer of others) {
       const { number } = computer;
-      if (!known.includes(number)) owed.begin(number, this.#firstDebt(computer));
-      if (this.#isInStep(computer)) owed.settle(number, owed.to(number));
+      if (!known.includes(number)) owed.begin(number, this.#initiallyOwedBatches(computer));
+      if (this.#isInSync(computer)) owed.settle(number, owed.to(number));
       this.#readReceipts(computer);
     }
     if (owed.revision !== revision) wake();
@@ -138,7 +138,9 @@ export class BundleSender {
     const ids = [...new Set([...due.values()].flat())].sort((a, b) => madeMsOf(b) - madeMsOf(a));
     const joinedMs = Math.max(...computers.map(({ ms }) => ms));
     const hadMs = Math.min(...computers.map((it) => this.#inStepMs(it)));
-    const wasWrong = this.#own().some((it) => to.some((copy) => this.#wasTooThin(it, copy)));
+    const wasWrong = this.#own().some((it) =>
+      to.some((copy) => this.#omittedNeededContent(it, copy)),
+    );
     const had = await movedContent(ledger, ids, wasWrong ? 0 : hadMs, stop);
     const packed = await pack(ledger, {
       ...{ ids, stop, had, bytesMax: largestBundle(fileBytesMax) },
@@ -170,7 +172,7 @@ export class BundleSender {
    * Returns the batches that are owed to a newly seen computer. A computer that joined after this device is owed the
    * batches of all authors, because those authors may be gone.
    */
-  #firstDebt(computer: Computer): readonly string[] {
+  #initiallyOwedBatches(computer: Computer): readonly string[] {
     const { folder, topic, computers } = this.#deps;
     const { batches } = folder.context.ledger;
     const isLater = computers().some((it) => it.device === topic.self && it.ms <= computer.ms);
@@ -187,7 +189,7 @@ export class BundleSender {
     return inStepMs > ms ? inStepMs : 0;
   }
 
-  #isInStep({ device }: Computer): boolean {
+  #isInSync({ device }: Computer): boolean {
     const progress = this.#deps.followings().find((it) => it.device === device)?.progress;
     return progress?.files === 0 || progress?.isBehind === 0;
   }
@@ -199,7 +201,7 @@ export class BundleSender {
     const receiptOf = (bundle: Bundle) => mail.bundles.receiptsOf(bundle).get(number);
     for (const bundle of ledger.owed.to(number).size > 0 ? all : []) {
       const receipt = receiptOf(bundle);
-      if (!receipt || this.#wasTooThin(bundle, number)) continue;
+      if (!receipt || this.#omittedNeededContent(bundle, number)) continue;
       if (!ledger.owed.settle(number, bundle.batches) || ledger.owed.to(number).size > 0) continue;
       // The computer is not in sync with this device while it still awaits the changes of a third device.
       const awaited = all.filter((it) => it.to?.includes(number) && !receiptOf(it));
@@ -213,13 +215,13 @@ export class BundleSender {
    * Returns true if the bundle omitted content that the recipient turned out to lack. The bundle's batches then stay
    * owed, and are sent again with all their content.
    */
-  #wasTooThin(bundle: Bundle, copy: number): boolean {
+  #omittedNeededContent(bundle: Bundle, copy: number): boolean {
     return bundle.isThin && this.#deps.mail.bundles.receiptsOf(bundle).get(copy)?.misses === 1;
   }
 
   /** Returns this device's bundles that deliver something to the given copy. */
   #addressedTo(copy: number, bundles = this.#own()): readonly Bundle[] {
-    return bundles.filter((it) => it.to?.includes(copy) && !this.#wasTooThin(it, copy));
+    return bundles.filter((it) => it.to?.includes(copy) && !this.#omittedNeededContent(it, copy));
   }
 
   /** Returns this device's bundles that contain an owed batch and need no replacement. */

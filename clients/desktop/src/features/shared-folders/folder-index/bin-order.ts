@@ -4,18 +4,18 @@
  * Ranks a file in the bin. `last` is the only remaining version of a deleted file, `previous` is the version before the
  * current version, and `surplus` is any other version.
  */
-export type Worth = 'last' | 'previous' | 'surplus';
+export type RetentionRank = 'last' | 'previous' | 'surplus';
 
 export interface Weighed {
-  readonly worth: Worth;
+  readonly worth: RetentionRank;
   readonly bytes: number;
   readonly version: number;
 }
 
-const RANKS: Readonly<Record<Worth, number>> = { last: 0, previous: 1, surplus: 2 };
+const RANKS: Readonly<Record<RetentionRank, number>> = { last: 0, previous: 1, surplus: 2 };
 
 /**
- * Returns the files that exceed the limit. Among files of equal `Worth` the small files stay, so that a large file that
+ * Returns the files that exceed the limit. Among files of equal `RetentionRank` the small files stay, so that a large file that
  * is saved often displaces only its own versions.
  */
 export function overflowOf<T extends Weighed>(files: readonly T[], limitBytes: number): T[] {

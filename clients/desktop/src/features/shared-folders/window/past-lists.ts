@@ -65,7 +65,7 @@ export async function authorsIn(task: FolderTask) {
  * Returns a function that marks a row as gone if neither this device nor a connected device has the content of any of
  * the row's versions.
  */
-function goneMarker({ folders, folder }: FolderTask) {
+function unavailableContentChecker({ folders, folder }: FolderTask) {
   // In doubt, a row is not marked as gone. A paused device sends nothing, and a busy or throttled device would keep the
   // list waiting.
   const isUnsure = folders.followings(folder).some((it) => it.isStopped);
@@ -108,7 +108,7 @@ export const deletedList: Lister<FolderLists['folderDeleted']> = async (task, li
     else rows.set(top, [change]);
   }
   const byPath = Map.groupBy(rows.size > 0 ? past : [], ({ path }) => path);
-  const markIfGone = goneMarker(task);
+  const markIfGone = unavailableContentChecker(task);
   return awaitedPageOf([...rows], listing, async ([path, deletions]) => {
     const [newest] = deletions;
     const count = path !== newest.path && { files: deletions.length };
@@ -125,7 +125,7 @@ export const versionList: Lister<FolderLists['folderVersions']> = async (task, l
   const all = past.filter(({ path, action }) => path === listing.path && action !== 'deleted');
   // Content that has been restored is listed only once, with its newest time.
   const versions = [...Map.groupBy(all, ({ data }) => data).values()].flatMap(([it]) => it ?? []);
-  const markIfGone = goneMarker(task);
+  const markIfGone = unavailableContentChecker(task);
   return awaitedPageOf(versions, listing, async (change) => {
     const { data: hash, size } = change;
     const gone = hash !== present && (await markIfGone([change]));

@@ -31,7 +31,7 @@ import { restoreVersion } from '../folder-past.ts';
 import type { FolderRequest } from '../folder-request.ts';
 import { type FolderRow, rowsOf } from '../folder-rows.ts';
 import { type FolderTask, freeFiles, want } from '../folder-waits.ts';
-import { hurry, sendLastChanges, withStayingChanges } from '../last-changes.ts';
+import { foldersWithUnsentChanges, hurry, sendLastChanges } from '../last-changes.ts';
 import { NAMED_FILES_MAX, PREVIEWED_DIRECTORIES_MAX, WANTED_PATHS_MAX } from '../limits.ts';
 import { reasonOf } from '../problem.ts';
 import { countExistingFiles, EXISTING_FILES_MAX, measureDirectory } from '../requests.ts';
@@ -55,7 +55,7 @@ export const FOLDER_SCREENS = windowRequests<FolderRequests>({
     map({ waits: flag }),
     async ({ waits }, { sharedFolders: folders, rockpool }) => {
       hurry(folders);
-      const staying = waits ? await sendLastChanges(folders) : withStayingChanges(folders);
+      const staying = waits ? await sendLastChanges(folders) : foldersWithUnsentChanges(folders);
       const ids = staying.map(({ settings }) => settings.id);
       return summariesOf(rockpool.view(), folders).filter(({ id }) => ids.includes(id));
     },

@@ -6,7 +6,7 @@ import { flushSync } from 'react-dom';
 import { log } from '../../../platform/log.ts';
 import { IconButton } from '../../../ui/button.tsx';
 import { Popup } from '../../../ui/popup.tsx';
-import { handOut } from '../../files/save-to-disk.ts';
+import { shareOrDownload } from '../../files/save-to-disk.ts';
 import type { Editor } from '../edit/editor.ts';
 import { toPng, toSvg } from '../paint/export.ts';
 import type { Stage } from '../stage.ts';
@@ -28,7 +28,7 @@ export function BoardMenu(props: {
       const shapes = [...model.sorted];
       const file = await (format === 'png' ? toPng(shapes, images) : toSvg(shapes, model.get));
       const name = `whiteboard-${new Date().toISOString().slice(0, 10)}.${format}`;
-      if (await handOut(file, name)) editor.say(t('said.saved'));
+      if (await shareOrDownload(file, name)) editor.say(t('said.saved'));
     } catch (cause) {
       log.warn('The board was not exported.', cause);
       editor.set({ problem: 'export' });

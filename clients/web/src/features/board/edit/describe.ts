@@ -1,11 +1,11 @@
 // Describes a shape and its position in words, for people who cannot see the board.
 
-import { upright } from '../model/geometry.ts';
+import { normalised } from '../model/geometry.ts';
 import { COLORS, type Shape } from '../model/shape.ts';
 import { t } from '../texts.ts';
 
 export function describe({ body, box, style }: Shape): string {
-  const [x = 0, y = 0, width = 0, height = 0] = upright(box).map((it) => Math.round(it) + 0);
+  const [x = 0, y = 0, width = 0, height = 0] = normalised(box).map((it) => Math.round(it) + 0);
   const color = t(`color.${COLORS[style[0]] ?? 'ink'}`);
   if (body.kind === 'text') return t('describe.text', { text: body.text, color, x, y });
   if (body.kind === 'image') return t('describe.image', { x, y, width, height });

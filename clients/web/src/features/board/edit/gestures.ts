@@ -4,11 +4,11 @@ import {
   between,
   grown,
   moved,
+  normalised,
   reaches,
   storedBox,
   touches,
   unionOf,
-  upright,
 } from '../model/geometry.ts';
 import {
   newId,
@@ -101,7 +101,9 @@ function beginShape(
   const isStraight = kind === 'arrow' || kind === 'line';
   const id = newId();
   const shapeOf = (across: number, down: number): Shape => {
-    const box = storedBox(isStraight ? [...from, across, down] : upright([...from, across, down]));
+    const box = storedBox(
+      isStraight ? [...from, across, down] : normalised([...from, across, down]),
+    );
     return { id, body: { kind }, box, style, layer: editor.layer() };
   };
   let shape = shapeOf(0, 0);
@@ -151,7 +153,7 @@ function beginErasing(editor: Editor, first: Press): Gesture {
     const points = Array.from({ length: count }, (_, at): Point => {
       return [x + (across * (at + 1)) / count, y + (down * (at + 1)) / count];
     });
-    const area = grown(upright([x, y, across, down]), radius);
+    const area = grown(normalised([x, y, across, down]), radius);
     const untilMs = performance.now() + ERASER_MS_MAX;
     for (const shape of editor.model.sorted.filter((it) => reaches(it, area)).reverse()) {
       if (erased.has(shape.id) || shape.body.kind === 'image') continue;

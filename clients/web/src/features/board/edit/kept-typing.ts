@@ -14,7 +14,7 @@ interface Typed {
   readonly textBefore: string | undefined;
 }
 
-export class KeptTyping {
+export class SavedTyping {
   readonly #storage: PageStorage;
   /**
    * The key is among those of the pool's drafts, so the text is encrypted like a draft, and erased when the person

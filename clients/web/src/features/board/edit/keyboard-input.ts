@@ -103,14 +103,15 @@ export class KeyboardInput {
     if (arrow !== undefined) this.#onArrow(arrow, event);
     else if (key === 'Enter') this.#onEnter();
     else if (key === ' ') this.isSpaceHeld = true;
-    else if (key === 'PageDown' || key === 'PageUp') this.#goOn(key === 'PageDown' ? 1 : -1);
+    else if (key === 'PageDown' || key === 'PageUp') this.#selectNext(key === 'PageDown' ? 1 : -1);
     else return false;
     return true;
   }
 
   #onKey(event: KeyboardEvent): boolean {
     if (event.key === 'Escape') return this.#onEscape();
-    const run = event.ctrlKey || event.metaKey ? this.#withControl(event) : this.#alone(event);
+    const run =
+      event.ctrlKey || event.metaKey ? this.#withControl(event) : this.#withoutControl(event);
     if (run === undefined || event.altKey) return false;
     this.finish();
     // The focus moves to the board, because the focused button may be about to vanish, and a newly chosen tool is of
@@ -134,7 +135,7 @@ export class KeyboardInput {
     return commands[shortcutKeyOf({ key, code })];
   }
 
-  #alone({ key, code, shiftKey, target }: KeyboardEvent): (() => void) | undefined {
+  #withoutControl({ key, code, shiftKey, target }: KeyboardEvent): (() => void) | undefined {
     const editor = this.#editor;
     if (key === 'Delete' || key === 'Backspace') return () => eraseSelection(editor);
     if (singleKeysOff.isSet() && target !== this.#surface) return undefined;
@@ -150,7 +151,7 @@ export class KeyboardInput {
       editor.say(t('zoom.level', { zoom: editor.state.camera.zoom }));
     };
     const commands: Readonly<Record<string, () => void>> = {
-      n: () => this.#goOn(shiftKey ? -1 : 1),
+      n: () => this.#selectNext(shiftKey ? -1 : 1),
       f: () => bringToFront(editor),
       '+': zoom(ZOOM_STEP),
       '=': zoom(ZOOM_STEP),
@@ -237,7 +238,7 @@ export class KeyboardInput {
   }
 
   /** Selects the next or previous shape in the order of layers, wrapping around at the ends. */
-  #goOn(by: 1 | -1): void {
+  #selectNext(by: 1 | -1): void {
     const editor = this.#editor;
     this.finish();
     const { sorted } = editor.model;

@@ -7,8 +7,8 @@ import {
   grown,
   isLine,
   moved,
+  normalised,
   storedBox,
-  upright,
 } from '../model/geometry.ts';
 import type { Box, Point, Shape } from '../model/shape.ts';
 import { saySelection, selectionFrame } from './commands.ts';
@@ -136,7 +136,7 @@ function beginArea(editor: Editor, from: Point, kept: readonly Shape[]): Gesture
       editor.move({ selectingFrom: from, pointer: to });
     },
     end() {
-      const area = upright(between(from, to));
+      const area = normalised(between(from, to));
       editor.move({ selectingFrom: undefined });
       editor.select([...kept, ...editor.model.sorted.filter(({ box }) => contains(area, box))]);
       saySelection(editor);

@@ -38,7 +38,7 @@ export interface ModelChange {
   readonly images: readonly string[];
 }
 
-export interface Unstored {
+export interface PendingChange {
   readonly patch: Patch;
   readonly update: Uint8Array;
 }
@@ -54,7 +54,7 @@ export class BoardModel {
   readonly #shapes = new Map<string, Shape>();
   #doc = new Y.Doc();
   #values = this.#doc.getMap(ROOT);
-  #unstored: readonly Unstored[] = [];
+  #unstored: readonly PendingChange[] = [];
   /** The newest value of each key in `#unstored`. */
   readonly #own = new Map<string, unknown>();
   #sorted: Shape[] | undefined = [];
@@ -96,7 +96,7 @@ export class BoardModel {
   /** Applies the updates in order until `isTimeUp`, and returns how many were processed. Invalid updates are skipped. */
   apply(updates: readonly BoardUpdate[], isTimeUp = () => false): number {
     const keys: string[] = [];
-    const arrived = new Set<Unstored>();
+    const arrived = new Set<PendingChange>();
     let count = 0;
     // All updates share one transaction, because the cost of a transaction is proportional to the number of Yjs
     // clients.
@@ -132,7 +132,7 @@ export class BoardModel {
    * Shows this person's change at once. The change overlays the document until its updates arrive as records, or until
    * `takeBack` is called.
    */
-  change(patch: Patch): readonly Unstored[] {
+  change(patch: Patch): readonly PendingChange[] {
     const parts = splitPatch(patch).map(([part, update]) => ({ patch: part, update }));
     this.#unstored = [...this.#unstored, ...parts];
     for (const [key, value] of patch) this.#own.set(key, value);
@@ -140,7 +140,7 @@ export class BoardModel {
     return parts;
   }
 
-  takeBack(parts: readonly Unstored[]): void {
+  takeBack(parts: readonly PendingChange[]): void {
     this.#forget(new Set(parts));
     this.#refresh(parts.flatMap(({ patch }) => [...patch.keys()]));
   }
@@ -164,7 +164,7 @@ export class BoardModel {
     return undefined;
   }
 
-  #forget(parts: ReadonlySet<Unstored>): void {
+  #forget(parts: ReadonlySet<PendingChange>): void {
     if (parts.size === 0) return;
     this.#unstored = this.#unstored.filter((it) => !parts.has(it));
     this.#own.clear();

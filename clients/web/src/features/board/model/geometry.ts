@@ -23,7 +23,7 @@ export function storedBox([x, y, width, height]: Box): Box {
 }
 
 /** Returns the same box with a width and height that are not negative. */
-export function upright([x, y, width, height]: Box): Box {
+export function normalised([x, y, width, height]: Box): Box {
   return [Math.min(x, x + width), Math.min(y, y + height), Math.abs(width), Math.abs(height)];
 }
 
@@ -52,7 +52,7 @@ export function unionOf(boxes: Iterable<Box>): Box | undefined {
 }
 
 export function frameOf(shapes: readonly Shape[]): Box | undefined {
-  return unionOf(shapes.map(({ box }) => upright(box)));
+  return unionOf(shapes.map(({ box }) => normalised(box)));
 }
 
 /** How far a shape may paint beyond its box. */
@@ -63,7 +63,7 @@ function marginOf(shape: Shape): number {
 
 /** The box around everything that a shape paints. */
 export function boundsOf(shape: Shape): Box {
-  return grown(upright(shape.box), marginOf(shape));
+  return grown(normalised(shape.box), marginOf(shape));
 }
 
 /**
@@ -82,7 +82,7 @@ export function reaches(shape: Shape, area: Box): boolean {
 }
 
 export function contains([x, y, width, height]: Box, inner: Box): boolean {
-  const [left, top, innerWidth, innerHeight] = upright(inner);
+  const [left, top, innerWidth, innerHeight] = normalised(inner);
   return left >= x && top >= y && left + innerWidth <= x + width && top + innerHeight <= y + height;
 }
 
@@ -129,7 +129,7 @@ export function touches(shape: Shape, point: Point, radius: number): boolean {
   const isInside =
     body.kind === 'ellipse'
       ? Math.hypot((2 * x) / box[2] - 1, (2 * y) / box[3] - 1) <= 1
-      : contains(upright(box), [...point, 0, 0]);
+      : contains(normalised(box), [...point, 0, 0]);
   const isFilled = (body.kind === 'rectangle' || body.kind === 'ellipse') && style[2] === 1;
   if (isInside && (isFilled || body.kind === 'text' || body.kind === 'image')) return true;
   const reach = radius + lineWidthOf(shape) / 2;

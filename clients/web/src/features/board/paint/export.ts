@@ -1,6 +1,6 @@
 // Exports a board as a PNG or SVG file. Both formats use the light palette on white, whatever the theme.
 
-import { boundsOf, grown, lineWidthOf, unionOf, upright } from '../model/geometry.ts';
+import { boundsOf, grown, lineWidthOf, normalised, unionOf } from '../model/geometry.ts';
 import type { Box, Shape } from '../model/shape.ts';
 import { fileOf, type Images } from './images.ts';
 import {
@@ -15,7 +15,7 @@ import {
   rounded,
   textScaleOf,
 } from './outline.ts';
-import { aim, paint } from './painter.ts';
+import { applyCamera, paint } from './painter.ts';
 
 const MARGIN_PIXELS = 24;
 /** Safari cannot create a canvas larger than 4096 by 4096 pixels. */
@@ -28,7 +28,7 @@ function pageOf(shapes: readonly Shape[]): Box {
 }
 
 /** Yields the shapes, and pauses from time to time so that the page stays responsive. */
-async function* inTurns(shapes: readonly Shape[]): AsyncIterable<Shape> {
+async function* withPauses(shapes: readonly Shape[]): AsyncIterable<Shape> {
   let untilMs = performance.now() + WORK_MS_MAX;
   for (const shape of shapes) {
     yield shape;
@@ -47,8 +47,8 @@ export async function toPng(shapes: readonly Shape[], images: Images): Promise<B
   if (context === null) throw new Error('the browser has no canvas for the export');
   context.fillStyle = 'white';
   context.fillRect(0, 0, size.width, size.height);
-  aim(context, { x: x + across / 2, y: y + down / 2, zoom, ...size });
-  for await (const shape of inTurns(shapes)) {
+  applyCamera(context, { x: x + across / 2, y: y + down / 2, zoom, ...size });
+  for await (const shape of withPauses(shapes)) {
     if (shape.body.kind === 'image') await images.loaded(shape.body);
     paint(context, shape, zoom, { palette: PALETTES.light, images });
   }
@@ -66,7 +66,7 @@ export async function toSvg(shapes: readonly Shape[], get: (key: string) => unkn
     `<rect x="${x}" y="${y}" ${size} fill="#fff"/>`,
   ];
   const written = new Set<string>();
-  for await (const shape of inTurns(shapes)) {
+  for await (const shape of withPauses(shapes)) {
     const { body } = shape;
     const file = body.kind === 'image' && !written.has(body.image) && fileOf(body, get);
     if (file) {
@@ -85,7 +85,7 @@ export async function toSvg(shapes: readonly Shape[], get: (key: string) => unkn
 function elementOf(shape: Shape): string {
   const { body, box } = shape;
   const color = PALETTES.light[shape.style[0]];
-  const [x, y, width, height] = upright(box);
+  const [x, y, width, height] = normalised(box);
   if (body.kind === 'image') {
     return `<use href="#i${body.image}" transform="translate(${x} ${y}) scale(${width} ${height})"/>`;
   }

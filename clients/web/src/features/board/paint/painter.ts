@@ -1,7 +1,7 @@
 // Paints shapes on a canvas.
 
 import type { Camera } from '../model/camera.ts';
-import { lineWidthOf, pointsOf, upright } from '../model/geometry.ts';
+import { lineWidthOf, normalised, pointsOf } from '../model/geometry.ts';
 import type { Body, Shape } from '../model/shape.ts';
 import type { Images } from './images.ts';
 import {
@@ -30,7 +30,7 @@ export interface Appearance {
 }
 
 /** Makes a context paint in the coordinates of the board. */
-export function aim(context: CanvasRenderingContext2D, camera: Camera): void {
+export function applyCamera(context: CanvasRenderingContext2D, camera: Camera): void {
   const { width, height } = context.canvas;
   const scale = (camera.zoom * width) / camera.width;
   const [left, top] = [width / 2 - camera.x * scale, height / 2 - camera.y * scale];
@@ -46,7 +46,7 @@ export function clear(context: CanvasRenderingContext2D, camera: Camera): void {
   if (canvas.width !== width || canvas.height !== height) Object.assign(canvas, { width, height });
   context.resetTransform();
   context.clearRect(0, 0, width, height);
-  aim(context, camera);
+  applyCamera(context, camera);
 }
 
 function isDot({ box }: Shape, zoom: number): boolean {
@@ -74,7 +74,7 @@ export function paint(
   const color = appearance.palette[shape.style[0]] ?? '';
   context.fillStyle = color;
   if (isDot(shape, zoom)) {
-    const [x, y, width, height] = upright(box);
+    const [x, y, width, height] = normalised(box);
     context.fillRect(x, y, Math.max(width, 1 / zoom), Math.max(height, 1 / zoom));
     return;
   }
@@ -83,8 +83,8 @@ export function paint(
   else if (body.kind === 'image') {
     const image = appearance.images.get(body);
     if (image === undefined) context.globalAlpha = FILL_OPACITY;
-    if (image === undefined) context.fillRect(...upright(box));
-    else context.drawImage(image, ...upright(box));
+    if (image === undefined) context.fillRect(...normalised(box));
+    else context.drawImage(image, ...normalised(box));
   } else {
     context.translate(box[0], box[1]);
     context.strokeStyle = color;
@@ -124,7 +124,7 @@ function paintLine(context: CanvasRenderingContext2D, shape: Shape): void {
 }
 
 function paintText(context: CanvasRenderingContext2D, shape: Shape, text: string): void {
-  const [x, y, width] = upright(shape.box);
+  const [x, y, width] = normalised(shape.box);
   const scale = textScaleOf(shape, text);
   context.translate(x, y);
   context.scale(scale, scale);

@@ -55,7 +55,7 @@ export class StillLayer {
     const { camera, shapes } = scene;
     const changes = this.#changes;
     this.#changes = [];
-    this.#mend(scene, changes);
+    this.#repaintChanged(scene, changes);
     if (this.#job !== undefined) this.#job.changes = [...this.#job.changes, ...changes];
     else if (this.#isStale || this.#camera !== camera) {
       this.#job = { camera, shapes, count: shapes.length, next: 0, changes: [] };
@@ -83,11 +83,11 @@ export class StillLayer {
     this.#back.canvas.style.opacity = '0';
     this.#camera = job.camera;
     this.#job = undefined;
-    this.#mend(scene, job.changes);
+    this.#repaintChanged(scene, job.changes);
   }
 
   /** Repaints only the area that has changed. If that area has too many shapes, a full repaint is scheduled instead. */
-  #mend({ shapes, hidden, appearance }: Scene, changes: readonly ShapeChange[]): void {
+  #repaintChanged({ shapes, hidden, appearance }: Scene, changes: readonly ShapeChange[]): void {
     const camera = this.#camera;
     if (camera === undefined || changes.length === 0) return;
     const isLight = (some: readonly Shape[]) =>

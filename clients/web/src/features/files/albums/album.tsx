@@ -10,8 +10,8 @@ import { picturesInWords } from '../../../shell/message/quote.tsx';
 import { previewKind } from '../../../shell/pictures/preview-kind.ts';
 import { useObservable } from '../../../ui/observable.ts';
 import { t as ofFiles } from '../texts.ts';
-import { noteWords } from '../transfer-words.ts';
-import { Arrival } from './arrival.tsx';
+import { hintWords } from '../transfer-words.ts';
+import { DownloadStatus } from './arrival.tsx';
 import type { AlbumData } from './stored-album.tsx';
 import { t } from './texts.ts';
 import { shownPreview, useThumbnail } from './thumbnails.ts';
@@ -54,7 +54,7 @@ export function describeAlbum(
   const hasLine = (file: FileEntry) => {
     const { state, isOriginalLost, lacksSpace } = file.transfer;
     return state === 'complete'
-      ? noteWords(file)
+      ? hintWords(file)
       : state === 'failed' || isOriginalLost || lacksSpace;
   };
   if (files.some(hasLine)) return undefined;
@@ -115,7 +115,7 @@ export function Album(props: {
           ))}
         </div>
       )}
-      <Arrival files={files} poolId={poolId} tabIndex={tabIndex} />
+      <DownloadStatus files={files} poolId={poolId} tabIndex={tabIndex} />
     </article>
   );
 }

@@ -12,14 +12,14 @@ import { bytesInWords } from '../../../ui/words.ts';
 import { FileCard, STEP_ICONS } from '../file-card.tsx';
 import { nextStep } from '../next-step.ts';
 import { t } from '../texts.ts';
-import { noteWords, transferWords } from '../transfer-words.ts';
+import { hintWords, transferWords } from '../transfer-words.ts';
 import './albums.css';
 
 /**
  * Shows one line for all the files, with the amount downloaded and one button. The line disappears once all files are
  * complete.
  */
-export function Arrival(props: {
+export function DownloadStatus(props: {
   readonly files: readonly FileEntry[];
   readonly poolId: Id;
   readonly tabIndex?: number;
@@ -35,7 +35,7 @@ export function Arrival(props: {
     lacking.find(({ transfer }) => !transfer.onRequest) ??
     lacking[0];
   if (next === undefined) {
-    const note = files.map((file) => noteWords(file)).find(Boolean);
+    const note = files.map((file) => hintWords(file)).find(Boolean);
     return note && <p className="soft small">{note}</p>;
   }
   // A failed file is shown as a card, because the card has the buttons that fix the failure.
@@ -82,7 +82,7 @@ export function Arrival(props: {
   return (
     <>
       {line}
-      {next.transfer.lacksSpace && <p className="soft small">{noteWords(next)}</p>}
+      {next.transfer.lacksSpace && <p className="soft small">{hintWords(next)}</p>}
     </>
   );
 }

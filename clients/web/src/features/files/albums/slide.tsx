@@ -9,7 +9,7 @@ import { displayable } from '../../../shell/pictures/heic.ts';
 import { previewKind, shownType } from '../../../shell/pictures/preview-kind.ts';
 import { type ImageFault, imageSize } from '../../../ui/shown-images.ts';
 import { canStream } from '../preview/media-url.ts';
-import { Opened } from '../preview/viewer-dialog.tsx';
+import { OpenedFile } from '../preview/viewer-dialog.tsx';
 import { t } from './texts.ts';
 import { useThumbnail } from './thumbnails.ts';
 
@@ -38,7 +38,9 @@ export function Slide(props: {
       {url !== undefined && <img src={url} alt="" draggable={false} />}
       {typeof photo === 'object' && <img src={photo.url} alt={entry.name} draggable={false} />}
       {typeof photo === 'string' && <p role="status">{t(`fault.${photo}`)}</p>}
-      {isVideo && isShown && (isHere || canStream()) && <Opened entry={entry} poolId={poolId} />}
+      {isVideo && isShown && (isHere || canStream()) && (
+        <OpenedFile entry={entry} poolId={poolId} />
+      )}
     </>
   );
 }

@@ -31,13 +31,13 @@ export interface Thumbnail extends Omit<FilePreview, 'image'> {
 }
 
 /** The cache of thumbnails, with the least recently used thumbnail first. */
-const kept = new Map<string, Thumbnail>();
+const thumbnailCache = new Map<string, Thumbnail>();
 /** Thumbnails are drawn one at a time, because decoding a photo briefly needs some hundred megabytes. */
 const drawings = new SerialQueue();
 
 /** Returns the image bytes of a preview that this page has shown recently. The image's size has already been checked. */
 export function shownPreview({ id }: FileEntry): Uint8Array | undefined {
-  return kept.get(`${id}/preview/true`)?.image;
+  return thumbnailCache.get(`${id}/preview/true`)?.image;
 }
 
 /** With `isLarge`, a photo gets a sharper thumbnail once its file has arrived. */
@@ -50,7 +50,9 @@ export function useThumbnail(poolId: Id, entry: FileEntry, isLarge = false): Thu
   // The key changes when the preview arrives, which can be after its file.
   const previewKey = `${id}/preview/${entry.preview !== undefined}`;
   const drawnKey = `${id}/drawn/${isSharp}`;
-  const [shown, setShown] = useState(() => kept.get(drawnKey) ?? kept.get(previewKey));
+  const [shown, setShown] = useState(
+    () => thumbnailCache.get(drawnKey) ?? thumbnailCache.get(previewKey),
+  );
   useEffect(() => {
     let isWanted = true;
     const show = (key: string, thumbnail: Thumbnail) => {
@@ -58,9 +60,9 @@ export function useThumbnail(poolId: Id, entry: FileEntry, isLarge = false): Thu
       if (isWanted) setShown((before) => ({ ...before, ...known }));
     };
     const load = async () => {
-      const known = kept.get(drawnKey);
+      const known = thumbnailCache.get(drawnKey);
       if (known?.url !== undefined) return show(drawnKey, known);
-      const preview = kept.get(previewKey) ?? (await readPreview(rockpool, poolId, id));
+      const preview = thumbnailCache.get(previewKey) ?? (await readPreview(rockpool, poolId, id));
       show(previewKey, preview);
       if (!canDraw || (preview.url !== undefined && !isSharp)) return;
       if (known !== undefined) return show(drawnKey, known);
@@ -106,13 +108,13 @@ async function draw(content: Blob, isSharp: boolean): Promise<Thumbnail> {
 
 /** Returns the cached thumbnail, which may be an earlier one, because two components may have loaded the same thumbnail. */
 function keep(key: string, thumbnail: Thumbnail): Thumbnail {
-  const known = kept.get(key) ?? thumbnail;
+  const known = thumbnailCache.get(key) ?? thumbnail;
   if (known !== thumbnail) URL.revokeObjectURL(thumbnail.url ?? '');
-  kept.delete(key);
-  kept.set(key, known);
-  for (const [oldest, { url = '' }] of kept) {
-    if (kept.size <= KEPT_MAX) break;
-    kept.delete(oldest);
+  thumbnailCache.delete(key);
+  thumbnailCache.set(key, known);
+  for (const [oldest, { url = '' }] of thumbnailCache) {
+    if (thumbnailCache.size <= KEPT_MAX) break;
+    thumbnailCache.delete(oldest);
     URL.revokeObjectURL(url);
   }
   return known;

@@ -23,7 +23,7 @@ import { dateInWords } from '../../../ui/words.ts';
 import { SaveFiles } from '../save-files.tsx';
 import { canShareFiles } from '../share-files.ts';
 import { t as ofFiles } from '../texts.ts';
-import { Arrival } from './arrival.tsx';
+import { DownloadStatus } from './arrival.tsx';
 import { type Size, Slide } from './slide.tsx';
 import { type SlideData, useSwipe } from './swipe.ts';
 import { t } from './texts.ts';
@@ -144,7 +144,7 @@ export function Viewer(
             {withoutMarks(caption.text)}
           </p>
         )}
-        <Arrival files={props.isAlbum ? files : [shown]} poolId={pool.id} />
+        <DownloadStatus files={props.isAlbum ? files : [shown]} poolId={pool.id} />
         {props.isAlbum && files.length > 1 && files.every(isComplete) && (
           <Button onClick={() => setSaved({ files })}>{ofFiles('action.saveAll')}</Button>
         )}

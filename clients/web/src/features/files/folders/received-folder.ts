@@ -46,7 +46,7 @@ export async function openReceived(
       source = again.value;
       return source.read(offset, length);
     });
-  return receivedMembers({ size: source.size, read: inBlocks(read) });
+  return receivedMembers({ size: source.size, read: withBlockCache(read) });
 }
 
 export async function receivedMembers(
@@ -66,7 +66,7 @@ export async function receivedMembers(
 }
 
 /** Caches whole blocks, because small files lie side by side in the archive, so one read from the engine serves many files. */
-function inBlocks(read: FileSource['read']): FileSource['read'] {
+function withBlockCache(read: FileSource['read']): FileSource['read'] {
   const kept = new Map<number, Promise<Uint8Array>>();
   return async (offset, length) => {
     const start = offset - (offset % BLOCK_BYTES);

@@ -31,13 +31,13 @@ export function ViewerDialog({ entry, poolId, onClose }: Props & { readonly onCl
   return (
     <Dialog title={entry.name} onClose={onClose}>
       <div className="viewer" data-kind={kind}>
-        <Opened entry={entry} poolId={poolId} />
+        <OpenedFile entry={entry} poolId={poolId} />
       </div>
     </Dialog>
   );
 }
 
-export function Opened({ entry, poolId }: Props) {
+export function OpenedFile({ entry, poolId }: Props) {
   const { rockpool } = useServices();
   const [opened, setOpened] = useState<ActionResult<FileSource>>();
   useEffect(() => {
@@ -64,7 +64,7 @@ function Player({ file }: { readonly file: FileSource }) {
   const isStopped = fault !== undefined;
   /** The playback position is remembered, so that playing resumes there after an interruption. */
   const seconds = useRef(0);
-  const notePosition = (event: { readonly currentTarget: HTMLMediaElement }) => {
+  const rememberPosition = (event: { readonly currentTarget: HTMLMediaElement }) => {
     seconds.current = event.currentTarget.currentTime;
   };
   useEffect(() => {
@@ -107,8 +107,8 @@ function Player({ file }: { readonly file: FileSource }) {
             setLacksPicture('videoWidth' in currentTarget && currentTarget.videoWidth === 0);
             if (isFocusLost()) currentTarget.focus();
           }}
-          onSeeking={notePosition}
-          onTimeUpdate={notePosition}
+          onSeeking={rememberPosition}
+          onTimeUpdate={rememberPosition}
           onError={() => fail('unplayable')}
         />
         {lacksPicture && <p role="alert">{t('noPicture')}</p>}

@@ -39,9 +39,9 @@ const FAILURES = new Map([
 ]);
 
 /** Begins to store a recording while it is made. The argument is an empty file with the recording's name and type. */
-type Keep = (named: File) => Recording['kept'];
+type StoreRecording = (named: File) => Recording['kept'];
 
-export async function startRecording(keep: Keep): Promise<Recording | ActionError> {
+export async function startRecording(keep: StoreRecording): Promise<Recording | ActionError> {
   const format = FORMATS.find(([type]) => window.MediaRecorder?.isTypeSupported(type));
   if (format === undefined || navigator.mediaDevices === undefined) return UNSUPPORTED;
   let stream: MediaStream | undefined;
@@ -57,7 +57,7 @@ export async function startRecording(keep: Keep): Promise<Recording | ActionErro
 function record(
   stream: MediaStream,
   [type, ending]: (typeof FORMATS)[number],
-  keep: Keep,
+  keep: StoreRecording,
 ): Recording {
   const options = { mimeType: type, audioBitsPerSecond: BITS_PER_SECOND };
   const recorder = new MediaRecorder(stream, options);

@@ -7,7 +7,7 @@ import { texts } from '../../../platform/language/texts.ts';
 import { WAVEFORM_BARS } from '../../../shell/pictures/waveform.ts';
 import { IconButton } from '../../../ui/button.tsx';
 import { useFileFromBackup } from '../../backup/files.ts';
-import { Arrival } from '../albums/arrival.tsx';
+import { DownloadStatus } from '../albums/arrival.tsx';
 import { AudioPlayer, Bars } from './audio-player.tsx';
 import { durationInWords } from './duration.ts';
 import { isPlayable } from './track.ts';
@@ -38,7 +38,7 @@ export function VoiceMessage({ entry, poolId }: Props) {
           </span>
         </div>
       )}
-      <Arrival files={[entry]} poolId={poolId} />
+      <DownloadStatus files={[entry]} poolId={poolId} />
     </article>
   );
 }

@@ -88,7 +88,7 @@ function Member(props: MemberProps) {
  * Returns true briefly after a button has changed to its opposite action. The button is blocked meanwhile, because a
  * second tap may come too late for `ignoreStraySecondTaps`.
  */
-function useHasTurned(isOn: boolean): boolean {
+function useHasJustToggled(isOn: boolean): boolean {
   return useSettled(isOn, isOn) !== isOn;
 }
 
@@ -96,7 +96,7 @@ export function Silence({ pool, member }: MemberProps) {
   const { rockpool } = useServices();
   const { busy, error, run } = useAction();
   const isOn = isSilenced(pool, member);
-  const hasTurned = useHasTurned(isOn);
+  const hasTurned = useHasJustToggled(isOn);
   return (
     <Choice title={t('silence.title')} text={t('silence.effect', { name: member.name })}>
       <Button
@@ -115,7 +115,7 @@ function Role({ pool, member, onOutcomes, onClose }: MemberProps) {
   const { busy, error, run } = useAction();
   const { userId, name, role } = member;
   const isOwner = role === 'owner';
-  const hasTurned = useHasTurned(isOwner);
+  const hasTurned = useHasJustToggled(isOwner);
   const also = useAlsoIn(pool, member, (it) => it.role === role && (!isOwner || it.isRemovable));
   // An owner may have made or seen any of the open invites, so demoting an owner ends the invites, and the dialog warns
   // of that.

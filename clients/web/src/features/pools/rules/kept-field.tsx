@@ -20,7 +20,7 @@ export function keptInWords(days: number): string {
 }
 
 /** A shorter time deletes messages, so choosing one needs a confirmation. */
-export function KeptField(props: {
+export function RetentionField(props: {
   /** The setting is for the whole `pool`, for this device (`here`), or for this device in "My devices" (`own`). */
   readonly where: 'pool' | 'here' | 'own';
   /** With 0 days there is no limit. */

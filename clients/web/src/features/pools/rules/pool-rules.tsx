@@ -15,7 +15,7 @@ import { lacksHistory } from '../../../ui/lacks-history.ts';
 import { SelectField } from '../../../ui/select-field.tsx';
 import { useAction } from '../../../ui/use-action.ts';
 import { listInWords } from '../../../ui/words.ts';
-import { KeptField, keptInWords } from './kept-field.tsx';
+import { keptInWords, RetentionField } from './kept-field.tsx';
 
 const t = texts('rules', english);
 
@@ -47,7 +47,7 @@ export function RuleFields({ pool }: { readonly pool: PoolView }) {
         />
       )}
       {error !== undefined && <Failure error={error} />}
-      <KeptField
+      <RetentionField
         where="pool"
         days={rules.keptDays}
         lossAt={(keptDays) => lostEventsInWords(pool, keptDays)}

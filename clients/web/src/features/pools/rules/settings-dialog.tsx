@@ -11,7 +11,7 @@ import { Failure } from '../../../ui/failure.tsx';
 import { Switch } from '../../../ui/switch.tsx';
 import { useAction } from '../../../ui/use-action.ts';
 import { PictureField } from '../../profiles/picture-field.tsx';
-import { KeptField } from './kept-field.tsx';
+import { RetentionField } from './kept-field.tsx';
 import { ImportanceField, RuleFields, RuleList } from './pool-rules.tsx';
 import './settings-dialog.css';
 
@@ -34,7 +34,7 @@ export function SettingsDialog(props: { readonly pool: PoolView; readonly onClos
         {isOwner && <ImportanceField pool={pool} />}
         <section className="dialog-form pool-settings">
           <h3>{t('forYou')}</h3>
-          <KeptField
+          <RetentionField
             where="here"
             days={pool.keptDaysHere ?? 0}
             daysMax={pool.rules?.keptDays}

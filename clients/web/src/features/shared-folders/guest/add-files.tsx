@@ -18,7 +18,7 @@ import { useLeaveGuard } from '../../../ui/use-leave-guard.ts';
 import { useWakeLock } from '../../../ui/use-wake-lock.ts';
 import { Lead } from '../parts.tsx';
 import { t as common } from '../texts.ts';
-import { noteNames } from '../unadded-files.ts';
+import { storeNames } from '../unadded-files.ts';
 import { t } from './texts.ts';
 
 type Answer = 'replace' | 'keepBoth' | undefined;
@@ -40,7 +40,7 @@ async function addAll(
   files: readonly File[],
   { onDone, ask }: Reports,
 ): Promise<ActionResult> {
-  const ends = await noteNames(rockpool, poolId, folder, files);
+  const ends = await storeNames(rockpool, poolId, folder, files);
   const [unsure, taken, names]: [File[], File[], Set<string>] = [[], [], new Set()];
   const add = async (some: readonly File[], answer?: Answer): Promise<ActionResult> => {
     for (const file of some) {

@@ -3,7 +3,7 @@
 
 import type { OnDemandPage } from '@rockpool/client-core';
 import { CircleCheck, RefreshCw } from 'lucide-react';
-import { Note } from '../parts.tsx';
+import { FolderNotice } from '../parts.tsx';
 import { t as common } from '../texts.ts';
 import type { OpenFolder } from './on-demand-screens.tsx';
 import { t } from './texts.ts';
@@ -19,19 +19,19 @@ function InBackup({ folder, page, isAdding }: Props) {
   if (error && count > 0)
     return (
       <>
-        <Note text={t(`unsaved.${error}`, { count })} />
+        <FolderNotice text={t(`unsaved.${error}`, { count })} />
         {!hasNoComputer && waitsIn !== 'leaving' && (
           <p className="soft">{t(`waits.${waitsIn}`, { count })}</p>
         )}
       </>
     );
-  if (error === 'unreachable') return <Note text={t('unreachable')} />;
+  if (error === 'unreachable') return <FolderNotice text={t('unreachable')} />;
   if (count > 0) return <Line text={t('waits.leaving', { count })} />;
   if (isAdding) return <Line text={t('adding')} />;
   if (page.isPartial) return null;
   if (page.notBackedUp === undefined) return <Line text={t('looking')} />;
   if (page.notBackedUp > 0)
-    return <Note text={t('onlyOnComputers', { count: page.notBackedUp })} />;
+    return <FolderNotice text={t('onlyOnComputers', { count: page.notBackedUp })} />;
   return <Line text={common('state.upToDate')} isGood />;
 }
 
@@ -40,7 +40,7 @@ function OnComputers({ pool, folder, page, isAdding }: Props) {
     <>
       <p className="soft small">{t(pool.backup?.isOn ? 'noBackup.unchosen' : 'noBackup.off')}</p>
       {!folder.isOnline && !(page.isFetching && page.files === 0) && (
-        <Note text={t(page.files > 0 ? 'offListed' : 'offUnlisted')} />
+        <FolderNotice text={t(page.files > 0 ? 'offListed' : 'offUnlisted')} />
       )}
       {folder.waiting > 0 && !isAdding && (
         <p className="soft">{t(`waits.${folder.waitsIn}`, { count: folder.waiting })}</p>

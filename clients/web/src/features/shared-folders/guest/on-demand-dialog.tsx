@@ -15,7 +15,7 @@ import { bytesInWords, listInWords } from '../../../ui/words.ts';
 import { folderDialog, linkInDialog } from '../file-link.ts';
 import { FileList, type Place, SearchField } from '../file-list.tsx';
 import { knownFolder } from '../on-demand-banner.tsx';
-import { Lead, Note, useRowCount } from '../parts.tsx';
+import { FolderNotice, Lead, useRowCount } from '../parts.tsx';
 import { t as common } from '../texts.ts';
 import { useUnadded } from '../unadded-files.ts';
 import { facts, nameOf, parentOf } from '../words.ts';
@@ -195,12 +195,12 @@ function Files(
       <div role="status" className="synced-status synced-notes">
         {page && <FolderState {...{ pool, folder, page }} isAdding={adding.busy} />}
         {names.length > 0 && (
-          <Note text={t('unadded', { names: listInWords(names) })}>
+          <FolderNotice text={t('unadded', { names: listInWords(names) })}>
             <Button onClick={unadded.forget}>{common('done')}</Button>
-          </Note>
+          </FolderNotice>
         )}
-        {page?.rows.some((it) => it.conflictWith) && <Note text={t('conflicts')} />}
-        {page?.isPartial && <Note text={t('partial')} />}
+        {page?.rows.some((it) => it.conflictWith) && <FolderNotice text={t('conflicts')} />}
+        {page?.isPartial && <FolderNotice text={t('partial')} />}
       </div>
       {deleted !== undefined && <Undo {...{ pool, folder }} path={deleted} />}
       {mayWrite && (
@@ -219,7 +219,7 @@ function Files(
       <SearchField words={place.words} onType={(words) => setPlace({ ...place, words })} />
       <FileList
         {...{ name: folder.name, place, listed, empty, onEnter: setPlace }}
-        noteOn={(row) => noteOn(row, folder)}
+        noteOn={(row) => remarkOn(row, folder)}
         onOpen={({ link }) => {
           show(undefined);
           goTo({ ...places.current(), dialog: folderDialog(folder.id, link) });
@@ -250,7 +250,7 @@ function Files(
   );
 }
 
-function noteOn(row: OnDemandRow, { isBackedUp }: OpenFolder['folder']): string {
+function remarkOn(row: OnDemandRow, { isBackedUp }: OpenFolder['folder']): string {
   return facts(
     row.conflictWith && t('rowConflict', { name: nameOf(row.conflictWith) }),
     row.isWaiting && t(isBackedUp ? 'rowUnsaved' : 'rowWaits'),

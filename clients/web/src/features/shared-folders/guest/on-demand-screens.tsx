@@ -26,7 +26,7 @@ import { bytesInWords } from '../../../ui/words.ts';
 import { Content } from '../../files/preview/viewer-dialog.tsx';
 import { saveContent, slicesOf } from '../../files/save-to-disk.ts';
 import { folderDialog, postedText } from '../file-link.ts';
-import { Lead, Note } from '../parts.tsx';
+import { FolderNotice, Lead } from '../parts.tsx';
 import { t as common } from '../texts.ts';
 import { facts, nameOf, whenInWords } from '../words.ts';
 import { t } from './texts.ts';
@@ -74,7 +74,7 @@ export function OpenedFile(
       </p>
       {opened === undefined && row.kind === 'file' && <p role="status">{common('loading')}</p>}
       {opened?.ok === false && <Failure error={opened.error} />}
-      {opened?.earlier && <Note text={t('earlier')} />}
+      {opened?.earlier && <FolderNotice text={t('earlier')} />}
       {file && <Preview file={file} />}
       {progress}
       {failure}
