@@ -34,9 +34,9 @@ export const LOG_FORMATS = ['json', 'text'] as const;
 export type LogFormat = (typeof LOG_FORMATS)[number];
 
 const MEGABYTE = 1_000_000;
-/** STUN_URLS_MAX is the number of STUN addresses that fit into the hello frame. */
 /** Browsers accept at least five related sites (WebAuthn section 5.11), which bounds the number of former hosts. */
 const FORMER_HOSTS_MAX = 4;
+/** This many STUN addresses fit into the hello frame. */
 const STUN_URLS_MAX = 16;
 /** The control socket is in the data directory, and its path may have at most 108 bytes on Linux (sun_path). */
 const DATA_DIR_BYTES_MAX = 90;

@@ -22,12 +22,13 @@ import { DEFAULT_RULES } from '../view/default-rules.ts';
 import type { Entry } from '../view/entries.ts';
 import type { PoolView } from '../view/pool.ts';
 import { createLogs } from './connect-logs.ts';
+import { createPrograms } from './connect-programs.ts';
 import { createUnread, migrateUnread } from './connect-unread.ts';
 import { KnownLengths } from './delivery/known-lengths.ts';
 import { Recipients } from './delivery/recipients.ts';
-import type { PrivateMessages } from './entries/pool-entries.ts';
 import { PoolEntries } from './entries/pool-entries.ts';
 import type { PoolFiles } from './entries/pool-files.ts';
+import type { PrivateMessages } from './entries/private-messages.ts';
 import { StoredHistory } from './entries/stored-history.ts';
 import { AwayDevices } from './live/away.ts';
 import { createTopics } from './live/pool-topics.ts';
@@ -37,7 +38,7 @@ import { Members } from './members/members.ts';
 import type { People } from './members/people.ts';
 import { PoolAlarm } from './members/pool-alarm.ts';
 import { deviceNameIn } from './members/pool-names.ts';
-import { Programs } from './members/programs.ts';
+import type { Programs } from './members/programs.ts';
 import { RecordAuthors } from './members/record-authors.ts';
 import type { PoolInstanceDeps } from './pool-instance-deps.ts';
 import { PoolPeers } from './pool-peers.ts';
@@ -158,7 +159,7 @@ export class PoolInstance {
       read: deviceNameIn,
       changed: (_, device) => deviceChanged(device),
     });
-    this.programs = this.#createPrograms(deviceChanged);
+    this.programs = createPrograms(this, deviceChanged);
     this.entries = new PoolEntries({
       ...{ platform, writer, pool, self, members, authors, logs, nowMs, changed },
       ...{ swarm, entriesShown, entriesUnshown: () => this.#entriesUnshown },
@@ -218,23 +219,6 @@ export class PoolInstance {
       if (this.#state !== 'closed') this.logs.reader.show(await this.logs.reader.readState());
     };
     this.#stateReads.run(read).catch(this.onReadFailed);
-  }
-
-  #createPrograms(deviceChanged: (device: string) => void): Programs {
-    return new Programs({
-      newestRecords: (rule) => this.newestRecords(rule),
-      idsOf: (device) => this.logs.idsOf(device),
-      changed: (device) => {
-        deviceChanged(device);
-        this.changed();
-      },
-      onWithdrawn: (device, beforeMs) =>
-        void this.deps.swarm.withdrawCopies(device, beforeMs).catch(this.onReadFailed),
-      onNewWithdrawal: (device) => {
-        this.entries.forgetHolder(device);
-        this.peers.sync.repeatStored(device);
-      },
-    });
   }
 
   #createHistory(): StoredHistory {

@@ -7,7 +7,7 @@ import type { RecordsResult } from '../records/logs/pool-log-deps.ts';
 import type { RecordReader } from '../records/readers.ts';
 import type { Id } from '../view/entries.ts';
 import type { MemberView, PoolView } from '../view/pool.ts';
-import type { PrivateMessages } from './entries/pool-entries.ts';
+import type { PrivateMessages } from './entries/private-messages.ts';
 import type { Aggregator, Message } from './relations/aggregate-entry.ts';
 import type { PluginSummary } from './sleep/summary.ts';
 import type { Lengths } from './unread/read-markers.ts';

@@ -9,7 +9,7 @@ import { logOf } from '../../base/log.ts';
 import { SerialQueue } from '../../base/serial-queue.ts';
 import type { DevicePluginOf } from '../../engine/feature.ts';
 import { newestState } from '../../identity/chains/stored-chain.ts';
-import type { PrivateMessages } from '../../pool/entries/pool-entries.ts';
+import type { PrivateMessages } from '../../pool/entries/private-messages.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import type { PoolPlugin } from '../../pool/pool-plugin.ts';
 import type { Position, StoredRecord } from '../../records/logs/device-log.ts';

@@ -13,7 +13,6 @@ import type { Position } from '../../records/logs/device-log.ts';
 import { type LogLength, logKeyOf, type StoredRecord } from '../../records/logs/device-log.ts';
 import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
 import type { PoolLogs } from '../../records/logs/pool-logs.ts';
-import type { RecordBatch } from '../../records/logs/record-batch.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import {
   isOffer,
@@ -40,37 +39,11 @@ import type { Keeping } from '../rules/keeping.ts';
 import type { Rules, Written } from '../rules/rules.ts';
 import { EntryWindow } from './entry-window.ts';
 import { PoolFiles } from './pool-files.ts';
+import type { PrivateMessages } from './private-messages.ts';
 import type { BareEntry, RecordEntriesDeps } from './record-entries.ts';
 import { bareEntry, retractedEntry, unreadableEntry, whisperEntry } from './record-entries.ts';
 import { RenameLines } from './rename-lines.ts';
 import { SettingLines } from './setting-lines.ts';
-
-/**
- * Gives access to whispers, which only one other member can read. The pool shows and counts whispers; a feature
- * encrypts them.
- */
-export interface PrivateMessages {
-  /** Resolves once the private messages among the records so far have become entries. */
-  readonly opened: Promise<void>;
-  /** Resolves with the id of the new entry, or with undefined if no device of the recipient is known. */
-  write(
-    to: Ref,
-    content: Omit<WhisperContent, 'v' | 'to'>,
-    rowsOf?: RecordBatch['rowsOf'],
-  ): Promise<Id | undefined>;
-  /** Resolves with undefined unless the record is a whisper that this user can read. */
-  contentOf(record: StoredRecord): Promise<WhisperContent | undefined>;
-  /** Returns the key of a whisper that this user has decrypted. */
-  keyOf(position: Position): Bytes | undefined;
-  /** Returns the number of devices on which the recipient (hex user id) can read this user's whisper. */
-  copiesOf(position: Position, to: string): number;
-  /** Returns the length of a log up to the newest record that a whisper needs. */
-  endOf(logKey: string): number;
-  /** Called when another device has reported more records of a second log. */
-  onStored(): void;
-  /** Called when an entry of any kind has been dropped from memory. */
-  onRemoved(entryId: Id): void;
-}
 
 export interface PoolEntriesDeps {
   readonly platform: Platform;
