@@ -158,7 +158,7 @@ t.test(
   },
 );
 
-t.test("a restored cluster has the cluster version of its backup", async (t) => {
+t.test('a restored cluster has the cluster version of its backup', async (t) => {
   for (const clusterVersion of [1, 2]) {
     const nodes = await TestNodes.init(counterMachine, 1, 1, clusterVersion);
     t.teardown(() => nodes.end());

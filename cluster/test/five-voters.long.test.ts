@@ -62,7 +62,7 @@ t.test('five machines survive the loss of each pair, and then rest', async (t) =
   await cluster.runUntil(() => groups().every(({ isResting }) => isResting));
 });
 
-t.test("[STO-27] three vote until the cluster version is 3", async (t) => {
+t.test('[STO-27] three vote until the cluster version is 3', async (t) => {
   const cluster = await clusterOf(onMachines('abcde'), 2);
   for (const machine of cluster.machines) {
     t.same(sizesOf(cluster), [3]);

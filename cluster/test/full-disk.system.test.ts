@@ -38,7 +38,7 @@ const sizeOf = (path: string) =>
     () => 0,
   );
 
-t.test("[STO-26] changes are refused only while no majority has free space", async (t) => {
+t.test('[STO-26] changes are refused only while no majority has free space', async (t) => {
   const free = [10 * MIN, 10 * MIN];
   let looks = 0;
   const nodes = await TestNodes.init(counterMachine, 3);

@@ -26,7 +26,7 @@ function clusterRows(clusterVersion: number): KeyValue[] {
   return rows.map(({ key, payload }) => [key.subarray(5), payload!]);
 }
 
-t.test("[STO-11] the cluster version rises and never sinks", (t) => {
+t.test('[STO-11] the cluster version rises and never sinks', (t) => {
   const meta = new MetaState(clusterRows(1), 3);
   const heard: number[] = [];
   meta.onClusterVersionChanged(() => heard.push(meta.clusterVersion));
@@ -49,7 +49,7 @@ t.test('[STO-27] the stored number of voters keeps its bytes, and damage is refu
   t.end();
 });
 
-t.test("[STO-11] a node refuses only a cluster of a higher version than its own", (t) => {
+t.test('[STO-11] a node refuses only a cluster of a higher version than its own', (t) => {
   t.equal(new MetaState(clusterRows(1), 2).clusterVersion, 1);
   t.equal(new MetaState(clusterRows(2), 2).clusterVersion, 2);
   t.throws(() => new MetaState(clusterRows(3), 2), { code: 'FEATURE_LEVEL' });
@@ -58,42 +58,45 @@ t.test("[STO-11] a node refuses only a cluster of a higher version than its own"
   t.end();
 });
 
-t.test("[STO-11] a command of the application in the meta group raises the cluster version", async (t) => {
-  const meta = new MetaState(clusterRows(1), 2);
-  const sessions = new ClientTable(0, []);
-  const ports = {
-    machine: counterMachine,
-    newestClusterVersion: 2,
-    slots: { epoch: 1, ranges: [] },
-    meta,
-    sessions,
-    getMany: async () => [undefined],
-  };
-  const entry = { group: 0, term: 1, checksum: 0, entryTimeMs: 0, tableEpoch: 1 };
-  const commandOf = (sequence: number) =>
-    encodeCommand({ slot: META, session: 1, sequence, oldest: 1, body: new Uint8Array(0) });
-  const opening = encodeCommand(openSession(new Uint8Array(16)));
-  const entries = [opening, commandOf(1), commandOf(2)].map((command, at) => {
-    return {
-      ...entry,
-      kind: 'command' as const,
-      index: at + 1,
-      ruleVersion: at === 0 ? 1 : at,
-      command,
+t.test(
+  '[STO-11] a command of the application in the meta group raises the cluster version',
+  async (t) => {
+    const meta = new MetaState(clusterRows(1), 2);
+    const sessions = new ClientTable(0, []);
+    const ports = {
+      machine: counterMachine,
+      newestClusterVersion: 2,
+      slots: { epoch: 1, ranges: [] },
+      meta,
+      sessions,
+      getMany: async () => [undefined],
     };
-  });
-  await applyCommands(entries.slice(0, 2), ports);
-  t.equal(meta.clusterVersion, 1);
-  const { operations } = await applyCommands(entries.slice(2), ports);
-  t.equal(meta.clusterVersion, 2);
-  t.match(
-    operations.find(({ key }) => key[0] === 0x22),
-    { payload: new Uint8Array([0, 2]) },
-  );
-  const newer = [{ ...entries[2]!, index: 4, ruleVersion: 3 }];
-  await t.rejects(applyCommands(newer, ports), { code: 'FEATURE_LEVEL' }, 'an unknown level');
-  t.equal(meta.clusterVersion, 2);
-});
+    const entry = { group: 0, term: 1, checksum: 0, entryTimeMs: 0, tableEpoch: 1 };
+    const commandOf = (sequence: number) =>
+      encodeCommand({ slot: META, session: 1, sequence, oldest: 1, body: new Uint8Array(0) });
+    const opening = encodeCommand(openSession(new Uint8Array(16)));
+    const entries = [opening, commandOf(1), commandOf(2)].map((command, at) => {
+      return {
+        ...entry,
+        kind: 'command' as const,
+        index: at + 1,
+        ruleVersion: at === 0 ? 1 : at,
+        command,
+      };
+    });
+    await applyCommands(entries.slice(0, 2), ports);
+    t.equal(meta.clusterVersion, 1);
+    const { operations } = await applyCommands(entries.slice(2), ports);
+    t.equal(meta.clusterVersion, 2);
+    t.match(
+      operations.find(({ key }) => key[0] === 0x22),
+      { payload: new Uint8Array([0, 2]) },
+    );
+    const newer = [{ ...entries[2]!, index: 4, ruleVersion: 3 }];
+    await t.rejects(applyCommands(newer, ports), { code: 'FEATURE_LEVEL' }, 'an unknown level');
+    t.equal(meta.clusterVersion, 2);
+  },
+);
 
 t.test('[STO-13] the address of a moved node changes, and no other', (t) => {
   const ids = ['0a'.repeat(16), '0b'.repeat(16), '0f'.repeat(16)];

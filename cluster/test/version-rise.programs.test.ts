@@ -51,19 +51,22 @@ function riseOf() {
   return { rise, meta, state, change, refusal };
 }
 
-t.test("[STO-11] the cluster version may rise at once when all nodes are connected and new", async (t) => {
-  const { rise, meta, state, change, refusal } = riseOf();
-  change(SECOND, 2);
-  change(THIRD, 1);
-  state.nowMs = 100 * CLUSTER_VERSION_AWAY_MS;
-  t.equal(rise.status.risesAtMs, undefined, 'an older node that runs is waited for');
-  t.equal(await refusal(), 'LEVEL_NOT_SHARED: Node 3 runs an older version.');
-  change(THIRD, 3);
-  t.equal(rise.status.risesAtMs, state.nowMs);
-  await rise.raise();
-  await rise.raise();
-  t.same([meta.clusterVersion, state.submitted, rise.status.risesAtMs], [2, 1, undefined]);
-});
+t.test(
+  '[STO-11] the cluster version may rise at once when all nodes are connected and new',
+  async (t) => {
+    const { rise, meta, state, change, refusal } = riseOf();
+    change(SECOND, 2);
+    change(THIRD, 1);
+    state.nowMs = 100 * CLUSTER_VERSION_AWAY_MS;
+    t.equal(rise.status.risesAtMs, undefined, 'an older node that runs is waited for');
+    t.equal(await refusal(), 'LEVEL_NOT_SHARED: Node 3 runs an older version.');
+    change(THIRD, 3);
+    t.equal(rise.status.risesAtMs, state.nowMs);
+    await rise.raise();
+    await rise.raise();
+    t.same([meta.clusterVersion, state.submitted, rise.status.risesAtMs], [2, 1, undefined]);
+  },
+);
 
 t.test('[STO-11] a minority that is away is waited for during ten minutes', async (t) => {
   const { rise, meta, state, change, refusal } = riseOf();
@@ -80,7 +83,7 @@ t.test('[STO-11] a minority that is away is waited for during ten minutes', asyn
   t.equal(meta.clusterVersion, 2);
 });
 
-t.test("[STO-11] the cluster version never rises while most voters are away", async (t) => {
+t.test('[STO-11] the cluster version never rises while most voters are away', async (t) => {
   const { rise, state, refusal } = riseOf();
   state.nowMs = 100 * CLUSTER_VERSION_AWAY_MS;
   t.equal(rise.status.risesAtMs, undefined);
@@ -111,32 +114,35 @@ async function nodesOfClusterVersion2(t: Test, machine: StateMachine) {
   return { nodes, start };
 }
 
-t.test("[STO-11] the next cluster version arrives with the last node that is updated", async (t) => {
-  const { machine, versions } = recordingMachine();
-  const { nodes, start } = await nodesOfClusterVersion2(t, machine);
-  const [first, second] = [await start(0, 3), await start(1, 3), await start(2, 2)];
-  const command = new Uint8Array([1]);
-  await first.submit(1, command);
-  t.same([...versions], [2], 'commands have the level of the cluster, not of the node');
-  await until(() => first.nodes.peers().every(({ connected }) => connected));
-  await t.rejects(first.raiseClusterVersion(), { code: 'LEVEL_NOT_SHARED', detail: /Node 3 / });
-  t.match(first.status(), { level: { cluster: 2, newest: 3 } });
-  t.equal(first.status().level.risesAtMs, undefined);
-  await nodes.stop(2);
-  const third = await start(2, 3);
-  await until(() =>
-    first.nodes
-      .peers()
-      .every(({ connected, level: clusterVersion }) => connected && clusterVersion === 3),
-  );
-  await first.raiseClusterVersion();
-  await Promise.all([first, second, third].map((node) => untilClusterVersion(node, 3)));
-  await first.submit(1, command);
-  t.ok(versions.has(3));
-  await nodes.stop(2);
-  await t.rejects(start(2, 2), { code: 'FEATURE_LEVEL' }, 'a late older program is refused');
-  t.equal((await start(2, 3)).clusterVersion, 3, 'its data is intact');
-});
+t.test(
+  '[STO-11] the next cluster version arrives with the last node that is updated',
+  async (t) => {
+    const { machine, versions } = recordingMachine();
+    const { nodes, start } = await nodesOfClusterVersion2(t, machine);
+    const [first, second] = [await start(0, 3), await start(1, 3), await start(2, 2)];
+    const command = new Uint8Array([1]);
+    await first.submit(1, command);
+    t.same([...versions], [2], 'commands have the level of the cluster, not of the node');
+    await until(() => first.nodes.peers().every(({ connected }) => connected));
+    await t.rejects(first.raiseClusterVersion(), { code: 'LEVEL_NOT_SHARED', detail: /Node 3 / });
+    t.match(first.status(), { level: { cluster: 2, newest: 3 } });
+    t.equal(first.status().level.risesAtMs, undefined);
+    await nodes.stop(2);
+    const third = await start(2, 3);
+    await until(() =>
+      first.nodes
+        .peers()
+        .every(({ connected, level: clusterVersion }) => connected && clusterVersion === 3),
+    );
+    await first.raiseClusterVersion();
+    await Promise.all([first, second, third].map((node) => untilClusterVersion(node, 3)));
+    await first.submit(1, command);
+    t.ok(versions.has(3));
+    await nodes.stop(2);
+    await t.rejects(start(2, 2), { code: 'FEATURE_LEVEL' }, 'a late older program is refused');
+    t.equal((await start(2, 3)).clusterVersion, 3, 'its data is intact');
+  },
+);
 
 t.test('[STO-11] an older node that was away during the rise stops itself', async (t) => {
   const { nodes, start } = await nodesOfClusterVersion2(t, counterMachine);

@@ -3,7 +3,7 @@ import { expect as base } from '@playwright/test';
 
 /** Long, because a busy machine can freeze and journeys do not measure speed. */
 export const WAIT_MAX_MS = 60_000;
-/** Each look costs processor time in the page, which other journeys need during a long wait. */
+/** Each poll costs processor time in the page, which other journeys need during a long wait. */
 const intervals = [50, 50, 100, 250];
 
 export const expect = base.configure({ timeout: WAIT_MAX_MS });

@@ -1,4 +1,4 @@
-// Each note of the page stands alone, covers nothing, and can be read in light and dark colours.
+// Each banner of the page stands alone, covers nothing, and can be read in light and dark colours.
 import t from 'tap';
 import { contrastFaults } from '../kit/browser/accessibility.ts';
 import { openBrowser } from '../kit/browser/browser.ts';

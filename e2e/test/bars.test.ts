@@ -65,7 +65,7 @@ t.test('a bar stays on the page when the window changes its width', async (t) =>
   }
 });
 
-t.test('a phone shows one explanation at a time, and a note moves no message', async (t) => {
+t.test('a phone shows one explanation at a time, and a banner moves no message', async (t) => {
   const appearance = {
     name: 'phone',
     colorScheme: 'light',
@@ -90,7 +90,7 @@ t.test('a phone shows one explanation at a time, and a note moves no message', a
   t.same(await moved.evaluate((find) => find()), []);
 });
 
-t.test('a reader at the end stays there when one note replaces another', async (t) => {
+t.test('a reader at the end stays there when one banner replaces another', async (t) => {
   const viewport = { ...PHONE, height: 500 };
   const appearance = { name: 'phone', colorScheme: 'light', viewport, isTouch: true } as const;
   const visit = await gallery.visit(browser, appearance);

@@ -1,4 +1,4 @@
-// Runs the front door of deploy/ on loopback, before three fake nodes that serve different pages.
+// Runs the reverse proxy of deploy/ on loopback, before three fake nodes that serve different pages.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFile, writeFile } from 'node:fs/promises';
@@ -44,7 +44,7 @@ async function openNode(name: string) {
   return node;
 }
 
-/** Starts Caddy with the front door of deploy/ before these nodes; a fourth one is the mailbox. Resolves to its port. */
+/** Starts Caddy as the reverse proxy of deploy/ before these nodes; a fourth one is the mailbox. Resolves to its port. */
 async function openReverseProxy(
   t: Test,
   nodes: readonly { readonly port: number }[],

@@ -31,7 +31,8 @@ t.test('the bytes until a pool is on the screen have not jumped', async (t) => {
   await devTools.send('Network.setCacheDisabled', { cacheDisabled: true });
   await ada.reload();
   await ada.reads('Low tide is at noon');
-  // The screen waits neither for Inter nor for the visits to the mailbox, of which any number may have begun by then.
+  // The screen waits neither for Inter nor for the sync runs with the mailbox, of which any number may have begun by
+  // then.
   const loaded = (await ada.page.evaluate(loadedBeforeMark)).filter(
     ({ name }) => !name.endsWith('.woff2') && !name.startsWith('/mailbox/'),
   );

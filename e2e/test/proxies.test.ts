@@ -73,7 +73,7 @@ function temporary(dir: string): string {
   return kinds.map((kind) => `${kind}_temp_path ${dir}/${kind};`).join(' ');
 }
 
-/** Replaces the front door. Returns the received headers, and accepts every WebSocket. */
+/** Replaces Rockpool's reverse proxy. Returns the received headers, and accepts every WebSocket. */
 async function openInner() {
   const seen = ({ headers }: IncomingMessage) => {
     return JSON.stringify([headers.host, headers['x-forwarded-for']]);

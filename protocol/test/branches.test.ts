@@ -25,7 +25,7 @@ const ROOT = name(0);
 /** Many times the usual duration, but less than an algorithm needs that compares all branches at every fork. */
 const CPU_MAX_MICROSECONDS = 3_000_000;
 
-/** Link `n` after `prev`. It may revoke signers. */
+/** Chain entry `n` after `prev`. It may revoke signers. */
 function chainEntry(
   n: number,
   prev: number,
@@ -116,8 +116,8 @@ t.test(
   },
 );
 
-t.test('the choice is fast even with the maximum number of links and many forks', (t) => {
-  // At every step there is a fork with two sides of equal length, and the last link has many successors.
+t.test('the choice is fast even with the maximum number of chain entries and many forks', (t) => {
+  // At every step there is a fork with two sides of equal length, and the last chain entry has many successors.
   const [steps, chainEntries]: [number, BranchChainEntry[]] = [12, []];
   const add = (prev: number) => chainEntries.push(chainEntry(chainEntries.length + 1, prev));
   let at = 0;
@@ -145,7 +145,7 @@ const trees = fc
     ),
   );
 
-t.test('[DIR-16] the choice does not depend on the order in which links arrive', (t) => {
+t.test('[DIR-16] the choice does not depend on the order in which chain entries arrive', (t) => {
   const orders = trees.chain((chainEntries) => {
     return fc.tuple(
       fc.constant(chainEntries),
@@ -159,7 +159,7 @@ t.test('[DIR-16] the choice does not depend on the order in which links arrive',
   t.end();
 });
 
-t.test('every returned tip is the last link of a branch', (t) => {
+t.test('every returned tip is the last chain entry of a branch', (t) => {
   holdsForAll(
     t,
     fc.property(trees, (chainEntries) => {
@@ -175,7 +175,7 @@ t.test('every returned tip is the last link of a branch', (t) => {
   t.end();
 });
 
-t.test('links that add something have signers and revoke nobody', (t) => {
+t.test('chain entries that add something have signers and revoke nobody', (t) => {
   const anna = createTestPerson();
   const pool = createTestPool(anna);
   const added = anna.deviceAdd();
@@ -198,7 +198,7 @@ t.test('links that add something have signers and revoke nobody', (t) => {
   t.end();
 });
 
-t.test('links that take something back name everybody whose authority they end', (t) => {
+t.test('chain entries that take something back name everybody whose authority they end', (t) => {
   const [anna, ben] = [createTestPerson(), createTestPerson()];
   const pool = createTestPool(anna);
   const paper = createTestKey();

@@ -81,7 +81,7 @@ t.test(
 );
 
 t.test(
-  '[POOL-8] a pool is replayed with its authors at the heads that its links cite',
+  '[POOL-8] a pool is replayed with its authors at the heads that its chain entries cite',
   async (t) => {
     const whole = replayPool(pool.links, authorsAmong(nina, ben));
     if (!whole.ok) throw new Error(whole.detail);

@@ -124,7 +124,7 @@ t.test('[ENC-3] the size limit is checked before anything is parsed', async (t) 
 });
 
 t.test(
-  '[ENC-3] what a shape allows is built, however much a newer version has added',
+  '[ENC-3] what a schema allows is built, however much a newer version has added',
   async (t) => {
     const many = <T>(item: T) => Array.from({ length: 2 * SURPLUS_ITEMS_MAX }, () => item);
     const rows = array(map({ at: tuple(uint(), text(4)) }), 2 * SURPLUS_ITEMS_MAX);

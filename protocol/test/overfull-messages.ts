@@ -1,4 +1,5 @@
-// Runs in a thread with little memory. Gives the shape of each route and frame overfull messages, at each of its places.
+// Runs in a thread with little memory. Gives the schema of each route and frame overfull messages, at each of its
+// places.
 
 import { parentPort } from 'node:worker_threads';
 import { ANYTHING, NOTHING, type Outline } from '../src/encoding/outline.ts';

@@ -73,7 +73,7 @@ t.test(
 );
 
 t.test(
-  '[POOL-2] a link is validated against its author’s state at exactly the cited head',
+  '[POOL-2] a chain entry is validated against its author’s state at exactly the cited head',
   async (t) => {
     const { envelope } = pool.invite(olga);
     t.equal(validate(pool.state, envelope, mara.state), 'CHAIN_AUTHORITY', 'another author');
@@ -308,7 +308,7 @@ t.test('[POOL-6] at most 500 members and 500 open invites', async (t) => {
 });
 
 t.test(
-  '[POOL-7] a link continues its own pool by seq and previous hash, or conflicts',
+  '[POOL-7] a chain entry continues its own pool by seq and previous hash, or conflicts',
   async (t) => {
     const { envelope } = pool.invite(olga);
     const changed = (change: Record<string, unknown>) =>

@@ -71,7 +71,7 @@ t.test('[POOL-9] members leave, and owners end memberships', async (t) => {
   t.equal(trying(pool)(olga, end(ben)), 'accepted', 'an owner corrects where logs end');
 });
 
-t.test('[POOL-15] a statement has room for its logs, however long they are', async (t) => {
+t.test('[POOL-15] a statement has space for its logs, however long they are', async (t) => {
   const [olga, ben] = [person(), person()];
   const attempt = trying(poolOf(olga, ben));
   const { id: device } = ben.device;

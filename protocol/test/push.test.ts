@@ -43,7 +43,7 @@ t.test('[PUSH-1] quiet hours go by the time zone, also across midnight', async (
 });
 
 t.test(
-  '[PUSH-2] sealed parts have one length, and no bytes make their decoder throw',
+  '[PUSH-2] encrypted parts have one length, and no bytes make their decoder throw',
   async (t) => {
     const ignored = Array.from({ length: PUSH_IGNORED_MAX }, () => new Uint8Array(8));
     const rules = { ignored, quiet: { from: 1439, to: 1439 } };

@@ -12,7 +12,7 @@ import { createTestPerson, createTestPool } from '../testing/index.ts';
 
 const NOW = 1_800_000_000_000;
 
-t.test('[USR-14] the end of a chain is left for links that take something back', async (t) => {
+t.test('[USR-14] the end of a chain is left for entries that take something back', async (t) => {
   const anna = createTestPerson({ nowMs: NOW });
   const pool = createTestPool(anna, { nowMs: NOW });
   const lastSeq = CHAIN_ENTRIES_MAX - CHAIN_RESERVED_ENTRIES;

@@ -37,7 +37,7 @@ const code = (result: Result<ValidatedUserChainEntry>) => (result.ok ? 'accepted
 const validate = (state: UserState | undefined, envelope: Bytes, timeMs = NOW) =>
   code(validateUserChainEntry(state, envelope, timeMs));
 
-/** Requires that the link is accepted and all signatures are valid. */
+/** Requires that the chain entry is accepted and all signatures are valid. */
 function counts(state: UserState | undefined, envelope: Bytes, timeMs = NOW): boolean {
   const checked = validateUserChainEntry(state, envelope, timeMs);
   return checked.ok && verifyChecks(checked.value.checks);
@@ -168,7 +168,7 @@ t.test('[USR-5] a credential record is accepted only in canonical form', async (
   t.equal(enter({ id: new Uint8Array(0) }), 'CHAIN_MALFORMED');
 });
 
-t.test('[USR-7] a link with another seq or previous hash is a conflict', async (t) => {
+t.test('[USR-7] a chain entry with another seq or previous hash is a conflict', async (t) => {
   const { envelope } = nina.deviceAdd();
   t.equal(validate(nina.state, nina.genesis), 'CHAIN_CONFLICT');
   t.equal(validate(undefined, envelope), 'CHAIN_UNKNOWN');
@@ -207,7 +207,7 @@ t.test('[USR-8] expiry is judged by log time, which never goes back along a chai
   );
 });
 
-t.test('[USR-9] a new device signs the link itself', async (t) => {
+t.test('[USR-9] a new device signs the chain entry itself', async (t) => {
   const { envelope, device } = nina.deviceAdd();
   t.ok(counts(nina.state, envelope));
   t.equal(validate(nina.state, withEnvelope(envelope, { own: undefined })), 'CHAIN_MALFORMED');
@@ -363,7 +363,7 @@ t.test('[USR-14] at most 32 devices; expired temporary ones do not count', async
   t.equal(validate(person.state, person.deviceAdd({ nowMs: later }).envelope, later), 'accepted');
 });
 
-t.test('[USR-14] a chain is full at 4096 links or 4 MiB', async (t) => {
+t.test('[USR-14] a chain is full at 4096 entries or 4 MiB', async (t) => {
   const { envelope } = nina.deviceAdd();
   const full = { ...nina.state, chainBytes: 4 * 1024 * 1024 };
   t.equal(validate(full, envelope), 'CHAIN_QUOTA');
@@ -371,7 +371,7 @@ t.test('[USR-14] a chain is full at 4096 links or 4 MiB', async (t) => {
   t.equal(validate(long, withStatement(envelope, { seq: 4097 })), 'CHAIN_QUOTA');
 });
 
-t.test('[USR-15] the id of a link does not depend on its signatures', async (t) => {
+t.test('[USR-15] the id of a chain entry does not depend on its signatures', async (t) => {
   const { envelope } = nina.deviceAdd({ by: nina.device });
   const { link: chainEntry } = envelopeOf(envelope);
   const resigned = withEnvelope(envelope, { sigs: [deviceSignature(nina.device, chainEntry)] });

@@ -44,7 +44,7 @@ function withPhone(): { owner: TestPerson; phone: ReturnType<typeof createTestDe
   return { owner, phone: device };
 }
 
-t.test('[USR-18] a passkey shuts out a device and a passkey with one link', async (t) => {
+t.test('[USR-18] a passkey revokes a device and a passkey with one chain entry', async (t) => {
   const { owner, phone } = withPhone();
   const spare = createTestPasskey();
   owner.append(owner.change({ add: spare.credential }));
@@ -60,7 +60,7 @@ t.test('[USR-18] a passkey shuts out a device and a passkey with one link', asyn
   t.strictSame(decodeUserState(encodeUserState(owner.state)), { ok: true, value: owner.state });
 });
 
-t.test('[USR-18] a passkey signs exactly this link', async (t) => {
+t.test('[USR-18] a passkey signs exactly this chain entry', async (t) => {
   const { owner, phone } = withPhone();
   const change = owner.change({ devices: [phone.id] });
   t.ok(counts(owner.state, change));

@@ -15,11 +15,11 @@ import {
 export interface ReplayedPool {
   readonly state: PoolState;
   readonly checks: readonly SignatureCheck[];
-  /** State after each link, in order. */
+  /** State after each chain entry, in order. */
   readonly states: readonly PoolState[];
 }
 
-/** Validates a pool's links in order. `authorAt` returns a user's state at exactly the given head. */
+/** Validates a pool's chain entries in order. `authorAt` returns a user's state at exactly the given head. */
 export function replayPool(
   chainEntries: readonly StoredChainEntry[],
   authorAt: (user: Ref, head: Head) => UserState | undefined,

@@ -59,21 +59,21 @@ export interface TestPerson {
   readonly ref: Ref;
   /** The genesis' envelope. */
   readonly genesis: Bytes;
-  /** All links so far, as a server would store and send them. */
+  /** All chain entries so far, as a server would store and send them. */
   readonly links: readonly StoredChainEntry[];
   readonly state: UserState;
   readonly head: Head;
-  /** The author field for a pool link; it cites the newest link. Default: the first device. */
+  /** The author field for an entry of a pool's chain; it cites the person's newest chain entry. Default: the first device. */
   author(device?: TestDevice): Author;
-  /** An envelope that adds a device after the newest link. Does not append it. */
+  /** An envelope that adds a device after the newest chain entry. Does not append it. */
   deviceAdd(options?: DeviceAddOptions): { readonly envelope: Bytes; readonly device: TestDevice };
-  /** An envelope with `user.change` after the newest link. Signed by the passkey if no other signer is given. */
+  /** An envelope with `user.change` after the newest chain entry. Signed by the passkey if no other signer is given. */
   change(change: AccountChange, by?: TestPasskey | TestDevice | TestKey): Bytes;
-  /** An envelope in which a device extends its sign-in, after the newest link. Default: the first device. */
+  /** An envelope in which a device extends its sign-in, after the newest chain entry. Default: the first device. */
   extend(expiry: number, device?: TestDevice): Bytes;
   /** Validates and appends an envelope. Throws if it is refused. */
   append(envelope: Bytes, timeMs?: number): void;
-  /** A copy with the same keys and links, whose chain can then continue differently. */
+  /** A copy with the same keys and chain entries, whose chain can then continue differently. */
   fork(): TestPerson;
 }
 

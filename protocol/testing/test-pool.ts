@@ -29,7 +29,7 @@ import { verifyChecks } from './verify-checks.ts';
 
 export interface TestInvite {
   readonly envelope: Bytes;
-  /** Link hash of the invite. */
+  /** Hash of the invite's chain entry. */
   readonly hash: Bytes;
   readonly key: TestKey;
 }
@@ -49,7 +49,7 @@ export interface TestPool {
   readonly links: readonly StoredChainEntry[];
   readonly state: PoolState;
   readonly head: Head;
-  /** Builds an invite by this person after the newest link. Does not append it. */
+  /** Builds an invite by this person after the newest chain entry. Does not append it. */
   invite(by: TestPerson, options?: InviteOptions): TestInvite;
   join(by: TestPerson, invite: TestInvite, device?: TestDevice): Bytes;
   /** Builds a statement that ends a membership, changes a role or withdraws an invite. Does not append it. */

@@ -152,7 +152,7 @@ t.test('names in .env that the compose file drops are refused', async (t) => {
   t.match(await run(['config', '--dotenv', '/none/.env'], arrived), { code: 0 });
 });
 
-t.test('values that the front door or the relay cannot use are refused', async (t) => {
+t.test('values that the reverse proxy or the relay cannot use are refused', async (t) => {
   const good = { ROCKPOOL_HOST: 'Pool.Example.org', ROCKPOOL_RELAY: 'Yes', FRONT_DOOR_SCHEME: '' };
   const config = (env: Environment) => {
     return run(['config', '--dotenv', '/none/.env'], { ...good, ...env });

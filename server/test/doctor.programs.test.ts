@@ -30,7 +30,7 @@ type Served = {
   mailbox?: { name: string; usedPercent: number } | 'down';
 };
 
-/** A front door at both MACHINES whose certificate is in the middle of its life, or has `remainingDays` of 90 days. */
+/** A reverse proxy at both MACHINES whose certificate is in the middle of its life, or has `remainingDays` of 90 days. */
 async function reverseProxy(
   t: Test,
   remainingDays = 45,

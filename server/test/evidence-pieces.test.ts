@@ -1,4 +1,4 @@
-// Accounts whose links are too many for one command.
+// Accounts whose chain entries are too many for one command.
 
 import type { Cluster } from '@rockpool/cluster';
 import { type Bytes, EVIDENCE_BYTES_MAX, type StoredChainEntry } from '@rockpool/protocol';
@@ -83,7 +83,7 @@ t.test('[CMD-4] a long account joins, makes a pool, and invites after more sign-
   t.same(await memberEvidence(directory, own.ref, ben.ref), ben.state);
 });
 
-t.test('[CMD-4] no piece reaches the log for a link that would be refused', async (t) => {
+t.test('[CMD-4] no piece reaches the log for a chain entry that would be refused', async (t) => {
   const { directory, anna, ben, pool, invite, join, append } = invited();
   const { length } = directory.log;
   t.equal(await append(pool.join(ben, { ...invite, key: createTestKey() })), 'CHAIN_SIGNATURE');

@@ -114,7 +114,7 @@ t.test(
   },
 );
 
-t.test('without a restore no group is searched for collected links', async (t) => {
+t.test('without a restore no group is searched for collected chain entries', async (t) => {
   const cluster = new RestoredCluster();
   let scans = 0;
   const { scanGroup } = cluster;

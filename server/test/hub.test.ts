@@ -151,7 +151,7 @@ t.test(
 );
 
 t.test(
-  "[HUB-7] members and the user's own devices are notified of new links, each socket once",
+  '[HUB-7] members and the user’s own devices are notified of new chain entries, each socket once',
   async (t) => {
     const network = new HubNetwork();
     t.teardown(() => network.close());
@@ -302,26 +302,29 @@ t.test('when a snapshot replaces the state, all clients are disconnected', async
   t.same([...anna.ends, ...bela.ends], ['CLUSTER_DRAINING', 'CLUSTER_DRAINING']);
 });
 
-t.test('[GW-25] news for many sockets takes several turns, and skips who has left', async (t) => {
-  const network = new HubNetwork();
-  t.teardown(() => network.close());
-  const hub = network.node('1');
-  const sockets = [11, 12, 13].map((device) => new FakeSocket(ANNA, device));
-  for (const socket of sockets) await network.watch(hub, socket);
-  let ms = 0;
-  network.monotonicMs = () => ms++;
-  hub.nodesChanged([]);
-  const told = () => sockets.filter((socket) => socket.last('nodes')).length;
-  t.equal(told(), 1);
-  await turnUntil(() => told() >= 3);
-  const [first, second, third] = sockets;
-  first!.push = () => void setImmediate(() => hub.detach(third!));
-  const bela = new FakeSocket(BELA, 22);
-  await network.watch(hub, bela);
-  const seesBela = (socket?: FakeSocket) => socket?.online.has(toHex(id(22)));
-  await turnUntil(() => seesBela(bela));
-  t.same([seesBela(second), seesBela(third)], [true, false]);
-});
+t.test(
+  '[GW-25] an update for many sockets takes several turns, and skips who has left',
+  async (t) => {
+    const network = new HubNetwork();
+    t.teardown(() => network.close());
+    const hub = network.node('1');
+    const sockets = [11, 12, 13].map((device) => new FakeSocket(ANNA, device));
+    for (const socket of sockets) await network.watch(hub, socket);
+    let ms = 0;
+    network.monotonicMs = () => ms++;
+    hub.nodesChanged([]);
+    const told = () => sockets.filter((socket) => socket.last('nodes')).length;
+    t.equal(told(), 1);
+    await turnUntil(() => told() >= 3);
+    const [first, second, third] = sockets;
+    first!.push = () => void setImmediate(() => hub.detach(third!));
+    const bela = new FakeSocket(BELA, 22);
+    await network.watch(hub, bela);
+    const seesBela = (socket?: FakeSocket) => socket?.online.has(toHex(id(22)));
+    await turnUntil(() => seesBela(bela));
+    t.same([seesBela(second), seesBela(third)], [true, false]);
+  },
+);
 
 t.test(
   '[OWN-8] an offer of an always-on device crosses nodes, and ends with its socket',

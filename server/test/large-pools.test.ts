@@ -59,7 +59,7 @@ t.test('[HUB-13] with 2,000 devices online each socket is told in frames that fi
 
 const link = (n: number): StoredChainEntry => ({ envelope: id(n), time: n });
 
-t.test('[HUB-7] a socket is sent the new link, and the chain of a new member', async (t) => {
+t.test('[HUB-7] a socket is sent the new chain entry, and the chain of a new member', async (t) => {
   const network = new HubNetwork();
   t.teardown(() => network.close());
   const hub = network.node('1');

@@ -49,7 +49,7 @@ t.test('[GW-12] paths choose the node, addresses are sent to localhost', (t) => 
   t.end();
 });
 
-/** A fake node behind the front door. It responds with its name and records requests. */
+/** A fake node behind the reverse proxy. It responds with its name and records requests. */
 class FakeNode {
   ready = true;
   readonly name: string;
@@ -143,7 +143,7 @@ function firstMessage(proxy: ReverseProxy, path: string): Promise<string> {
 }
 
 t.test(
-  '[GW-12] the front door keeps serving when a node is down, and uses it again afterwards',
+  '[GW-12] the reverse proxy keeps serving when a node is down, and uses it again afterwards',
   async (t) => {
     const { nodes, proxy, until } = await scene(t);
     const [one, two] = nodes;
@@ -184,7 +184,7 @@ t.test('[GW-12] if no node is ready, browsers get a page that says so', async (t
 });
 
 t.test(
-  "the front door tells nodes the client's address, and redirects requests to IP addresses",
+  'the reverse proxy tells nodes the client’s address, and redirects requests to IP addresses',
   async (t) => {
     const { nodes, proxy } = await scene(t);
     await get(proxy, '/n/1/x', { 'x-forwarded-for': '192.0.2.99' });

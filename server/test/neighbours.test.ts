@@ -89,7 +89,7 @@ t.test('[GW-26] the other machine learns who the visitor is, whatever they claim
   socket.destroy();
 });
 
-t.test('the front door learns that no machine has a ready node', async (t) => {
+t.test('the reverse proxy learns that no machine has a ready node', async (t) => {
   const { second, third, ask } = await open(t);
   second.ready = false;
   third.ready = false;

@@ -6,7 +6,7 @@ import { type OfferFrame, offerChainEntries } from '../src/commands/offer-chain-
 import { pendingAccount, poolState, userState } from '../src/directory/queries.ts';
 import { NOW, RestoredCluster } from './directory/restored-cluster.ts';
 
-/** A restored cluster, and a function that offers links to one of its nodes. */
+/** A restored cluster, and a function that offers chain entries to one of its nodes. */
 function restoredNode() {
   const directory = new RestoredCluster();
   const cluster = directory as unknown as Cluster;

@@ -235,7 +235,7 @@ t.test('[PUSH-8] the secret outlasts new nodes and new keys, but not a restore',
 });
 
 t.test(
-  '[PUSH-2] what the HPKE library seals opens, but not changed, cut or elsewhere',
+  '[PUSH-2] what the HPKE library encrypts can be decrypted, but not changed, cut or elsewhere',
   async (t) => {
     const [pair, other] = [
       deriveKeyPair(randomBytes(32), 'seal'),

@@ -71,7 +71,7 @@ function watching(more: object, network: Partial<NetworkView>) {
 }
 
 t.test(
-  'the front door must lead to this cluster, with a certificate that is renewed',
+  'the reverse proxy must lead to this cluster, with a certificate that is renewed',
   async (t) => {
     const found = async (remainingDays: number, cluster?: string) => {
       const { port } = await reverseProxy(t, remainingDays, cluster);
@@ -85,7 +85,7 @@ t.test(
   },
 );
 
-t.test('without a way to the public address, the front door is asked inside', async (t) => {
+t.test('without a way to the public address, the reverse proxy is asked inside', async (t) => {
   for (const [scheme, days, states] of [
     ['https', 30, 'up up'],
     ['http', 'plain', 'up unknown'],
@@ -139,7 +139,7 @@ t.test('a dead machine is named by its address, though others answer for the nam
   ]);
 });
 
-t.test('a single mailbox is asked at the front door', async (t) => {
+t.test('a single mailbox is asked at the reverse proxy', async (t) => {
   const { port, mailbox } = await reverseProxy(t, 30);
   const check = watching({ publicOrigin: `https://${HOST}:${port}` }, ROUTED);
   t.notMatch(await check('words'), /mailbox/);

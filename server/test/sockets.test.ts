@@ -341,7 +341,7 @@ t.test('[GW-27] after a cut, sockets that do not answer are closed at the next s
   t.end();
 });
 
-t.test('a node that is cut off sends all its clients to the front door', (t) => {
+t.test('a node that is cut off sends all its clients to the reverse proxy', (t) => {
   const { gate } = gateway();
   const sockets = Array.from({ length: 300 }, () => new FakeSocket());
   for (const socket of sockets) gate.accept(socket, 'o', 'a');

@@ -79,7 +79,7 @@ t.test('nodes with different addresses do not look safe on one machine or in two
   t.end();
 });
 
-t.test('the level is shown with what the operator can do next', (t) => {
+t.test('the cluster version is shown with what the operator can do next', (t) => {
   const own = { cluster: 1, newest: 2, isHeld: false };
   const known = { level: 2 };
   const told = (clusterVersion: Partial<ClusterVersionStatus>, second = {}, third = {}) => {

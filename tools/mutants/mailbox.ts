@@ -1,4 +1,4 @@
-// [BOX-5] to [BOX-20] What a device checks before it trusts a key, seals with it, or gives it to somebody.
+// [BOX-5] to [BOX-20] What a device checks before it trusts a key, encrypts with it, or gives it to somebody.
 
 import { mutantsOf } from './mutant.ts';
 

@@ -1,4 +1,4 @@
-// [WEL-3] to [WEL-6] What a device checks before it seals to an invite, and what it takes back.
+// [WEL-3] to [WEL-6] What a device checks before it encrypts to an invite, and what it takes back.
 
 import { mutantsOf } from './mutant.ts';
 

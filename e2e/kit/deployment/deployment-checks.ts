@@ -72,7 +72,7 @@ export async function checkMetricsAndStun(cluster: Deployment): Promise<void> {
   assert.ok(await stunReturnsOurPort('127.0.0.1', STUN_PORT));
 }
 
-/** Checks that containers have minimal privileges, restart after a crash, and that only the front door publishes ports. */
+/** Checks that containers have minimal privileges, restart after a crash, and that only the reverse proxy publishes ports. */
 export async function checkContainers(cluster: Deployment): Promise<void> {
   for (const service of permanentServices(cluster)) {
     const { Config, HostConfig } = await cluster.container(service);
@@ -91,7 +91,7 @@ export async function checkContainers(cluster: Deployment): Promise<void> {
   }
 }
 
-/** Starts the mailbox, and checks what the front door answers before, with it, and while it is down. */
+/** Starts the mailbox, and checks what the reverse proxy answers before, with it, and while it is down. */
 export async function checkMailbox(cluster: Deployment): Promise<void> {
   const answers = (status: number) =>
     waitUntil(`/mailbox answers ${status}`, ANSWER_TIMEOUT_MS, async () => {

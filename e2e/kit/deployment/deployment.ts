@@ -103,7 +103,7 @@ export class Deployment implements Servers {
     return this.operator.compose('exec', '-T', service, ...command);
   }
 
-  /** Sends a request to the front door, and verifies its certificate. */
+  /** Sends a request to the reverse proxy, and verifies its certificate. */
   ask(asked: ReverseProxyRequest): Promise<ReverseProxyResponse> {
     return askReverseProxy(HOST, this.#authority, asked);
   }

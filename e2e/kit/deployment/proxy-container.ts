@@ -10,11 +10,11 @@ import { blockOf, inlineOf, settingsOf } from './page-commands.ts';
 const COMPOSE_PAGE = 'docs/operating/other-ways.md';
 const PAGE = 'docs/operating/proxies.md';
 const SERVES_TIMEOUT_MS = 60_000;
-/** As in Tailscale: the front door trusts proxies there only by a setting. */
+/** As in Tailscale: Rockpool's reverse proxy trusts other proxies there only by a setting. */
 const SUBNET = '100.64.77.0/24';
 const RUN = 'docker run --detach --name proxy --network proxy --publish 127.0.0.1:443:443';
 
-/** Moves the front door into the network `proxy`. */
+/** Moves Rockpool's reverse proxy into the network `proxy`. */
 export async function joinProxyNetwork(cluster: Deployment): Promise<void> {
   const { operator, host } = cluster;
   await operator.docker('network', 'create', '--subnet', SUBNET, 'proxy');
@@ -29,14 +29,17 @@ export async function joinProxyNetwork(cluster: Deployment): Promise<void> {
   assert.match(running, /"trusted_proxies":\[[^\]]*"100\.64\.0\.0\/10"/);
 }
 
-/** Removes the front door too, which is in that network. */
+/** Removes Rockpool's reverse proxy too, which is in that network. */
 export async function removeProxyNetwork({ operator }: Deployment): Promise<void> {
   await operator.compose('rm', '--stop', '--force', 'front-door');
   await operator.docker('network', 'rm', 'proxy');
   await rm(join(operator.deploy, 'docker-compose.override.yml'));
 }
 
-/** Each resolves to the arguments of its container. Both show the front door's certificate, which the browsers trust. */
+/**
+ * Each resolves to the arguments of its container. Both show the certificate of Rockpool's reverse proxy, which the
+ * browsers trust.
+ */
 export const PROXIES = {
   async Traefik({ operator, host }: Deployment) {
     const stored = `/data/caddy/certificates/local/${host}/${host}`;

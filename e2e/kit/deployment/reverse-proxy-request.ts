@@ -1,4 +1,4 @@
-// Sends HTTP requests to the front door on this machine without a browser, so that tests control all headers.
+// Sends HTTP requests to the reverse proxy on this machine without a browser, so that tests control all headers.
 import { once } from 'node:events';
 import { type IncomingHttpHeaders, type IncomingMessage, request as plain } from 'node:http';
 import { request as secure } from 'node:https';

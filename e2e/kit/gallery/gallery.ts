@@ -114,7 +114,7 @@ export class GalleryVisit {
     }
   }
 
-  /** In the scenes that are shown from now on, timers take a twentieth of their time. Many notes wait for two seconds. */
+  /** In the scenes that are shown from now on, timers take a twentieth of their time. Many banners wait for two seconds. */
   async hurry(): Promise<void> {
     await this.page.addInitScript(`{
       const usual = setTimeout;

@@ -24,7 +24,7 @@ export class ClusterMailbox {
     return readFile(this.logPath, 'utf8');
   }
 
-  /** Kills it, and keeps it down until start(). The front door answers 502 for it meanwhile. */
+  /** Kills it, and keeps it down until start(). The reverse proxy answers 502 for it meanwhile. */
   async stop(): Promise<void> {
     let killed: number | undefined;
     this.#letStart ??= this.#output().watch(() => {

@@ -11,7 +11,7 @@ export async function recordTraffic(people: readonly Person[]) {
   const bodies: Buffer[] = [];
   /** For how long, by its own clock, each page has exchanged nothing. */
   const silentMs = new Map<Person, number>();
-  /** The requests without an answer, except those in which a page waits for news. */
+  /** The requests without an answer, except those in which a page waits for changes. */
   const running = new Set<Request>();
   for (const person of people) {
     await allowAdvancing(person.page);
@@ -36,7 +36,7 @@ export async function recordTraffic(people: readonly Person[]) {
   }
   return {
     bodies,
-    /** No screen says that a receipt or a key has been left, so the moment passes for which a person looks at the page. */
+    /** No screen says that a receipt or a key has been uploaded, so the moment passes for which a person looks at the page. */
     async isQuiet(person: Person, quietMs = QUIET_MS): Promise<void> {
       silentMs.set(person, 0);
       while ((silentMs.get(person) ?? 0) < quietMs) {

@@ -1,6 +1,6 @@
-// Usage: forward-main.ts FROM TO. Forwards TCP connections from one address and port to another. Each client of the lab reaches
-// the front door by it at http://localhost, which browsers treat as secure. After SIGHUP it closes all connections and
-// prints `cut`.
+// Usage: forward-main.ts FROM TO. Forwards TCP connections from one address and port to another. Each client of the lab
+// reaches the reverse proxy by it at http://localhost, which browsers treat as secure. After SIGHUP it closes all
+// connections and prints `cut`.
 import { createConnection, createServer, type Socket } from 'node:net';
 
 const [, , from = '', to = ''] = process.argv;

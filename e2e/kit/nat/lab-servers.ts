@@ -1,5 +1,5 @@
-// A cluster of three nodes on the lab's internet, each with its own STUN addresses, behind one front door. Each client
-// reaches the front door at http://localhost:8080.
+// A cluster of three nodes on the lab's internet, each with its own STUN addresses, behind one reverse proxy. Each
+// client reaches the reverse proxy at http://localhost:8080.
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,5 +1,5 @@
-// Usage: reverse-proxy-main.ts PORT NODE_PORT…. Runs the launcher's front door for nodes named 1, 2, …. Prints `ready` when all
-// nodes are ready.
+// Usage: reverse-proxy-main.ts PORT NODE_PORT…. Runs the launcher's reverse proxy for nodes named 1, 2, …. Prints
+// `ready` when all nodes are ready.
 import { openReverseProxy } from '@rockpool/server';
 import { until } from '@rockpool/system/testing';
 

@@ -1,4 +1,5 @@
-// What surrounds the messages of a pool: pictures, marked messages, rules, and the note about devices that are offline.
+// What surrounds the messages of a pool: pictures, marked messages, rules, and the banner about devices that are
+// offline.
 
 import assert from 'node:assert/strict';
 import type { Locator } from 'playwright-core';
@@ -103,7 +104,7 @@ export async function directNewcomerSteps(test: ClusterTest, ada: Person, ben: P
   await test.step('a device that comes back names those that may have newer messages', async () => {
     const note = ada.page.getByText('There may be newer messages on a device that is offline');
     await expect(note).toHaveText(/: Skipper \(.+\)\.$/);
-    // By now the newcomer's page would have shown its notes, which wait for two seconds.
+    // By now the newcomer's page would have shown its banners, which wait for two seconds.
     await expect(cy.page.getByText(/not on this device yet|arrive as soon as/)).toHaveCount(0);
     await ben.open(test.cluster.origin);
     await note.waitFor({ state: 'detached' });

@@ -11,7 +11,7 @@ export async function linksInBackup(path: string): Promise<readonly Buffer[]> {
   return links;
 }
 
-/** [STO-2]: kind (0x20) | group (4) | slot (2) | key of the directory, which begins with U or P for a link. */
+/** [STO-2]: kind (0x20) | group (4) | slot (2) | key of the directory, which begins with U or P for a chain entry. */
 function isLinkKey(key: Uint8Array): boolean {
   return key[0] === 0x20 && (key[7] === 0x55 || key[7] === 0x50);
 }

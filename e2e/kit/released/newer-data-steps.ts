@@ -59,7 +59,7 @@ export async function newerDataSteps(
 function withNewerStatement(bytes: string | Buffer): string | Buffer {
   const read = typeof bytes === 'string' ? undefined : decodeServerFrame(new Uint8Array(bytes));
   if (read?.ok && read.value.type === 'chains') {
-    // A device fetches each chain that differs and comes without links.
+    // A device fetches each chain that differs and comes without entries.
     const differing = Array.from({ length: read.value.count }, (_, at) => [at, [], 0]);
     return Buffer.from(encodeCbor({ ...read.value, differing }));
   }

@@ -1,5 +1,5 @@
-// What only the servers keep for somebody who has taken every default: a pool's backup, the person's key and notes, a welcome
-// and a folder's parcel. The sample has no device, so all that the reader finds has come from there.
+// What only the servers keep for somebody who has taken every default: a pool's backup, the person's key and notes, a
+// welcome and a folder's bundle. The sample has no device, so all that the reader finds has come from there.
 
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
@@ -18,7 +18,7 @@ import { pack } from './write-data.ts';
 
 /** Mail has expired by then, and only the backup is left. */
 const LATER_MS = 35 * 24 * 3_600_000;
-/** A computer waits for further changes before it leaves a parcel. Only the writer waits for that, once for each release. */
+/** A computer waits for further changes before it uploads a bundle. Only the writer waits for that, once for each release. */
 const BUNDLE_UPLOADED_MS = 20_000;
 
 const archiveOf = (commit: string) => join(RELEASED, commit, 'servers.tar.gz');

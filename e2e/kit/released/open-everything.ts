@@ -44,8 +44,8 @@ export class Everything {
   }
 
   /**
-   * To be called before the servers start. With a mailbox, the agents make and take parcels, which count in their caches and
-   * change their folders.
+   * To be called before the servers start. With a mailbox, the agents make and download bundles, which count in their
+   * caches and change their folders.
    */
   async withoutServers(): Promise<void> {
     await this.#offline('desk', this.#data.agent, 'files cache');

@@ -1,5 +1,5 @@
 // A restored directory with a pool's undelivered message, a settled fork, and an account that is pending, has tried a
-// code, has ended an app pass and has a link that was brought back.
+// code, has ended an app pass and has a chain entry that was brought back.
 
 import assert from 'node:assert/strict';
 import type * as Chains from '@rockpool/protocol/testing';
@@ -34,7 +34,7 @@ export async function restoredDirectory() {
     branch.append(branch.deviceAdd({ nowMs: NOW }).envelope, NOW);
     assert.deepEqual(restored.offerUserChainEntries(branch, 0), ['ok']);
   }
-  // A node has stopped between a piece of evidence and the lost link that needs it.
+  // A node has stopped between a piece of evidence and the lost chain entry that needs it.
   const piece = { ref: pool.ref, envelope: pool.invite(anna).envelope, evidence: anna.links };
   restored.apply(pool.ref[0], { kind: 'addEvidence', ...piece });
   restored.endGracePeriod();

@@ -47,7 +47,7 @@ export interface RareForms {
   > & {
     /** Not in 08f46f77. */
     removing?: KeptDevice;
-    /** Not in 08f46f77. It keeps three files of another device, with room for one. */
+    /** Not in 08f46f77. It keeps three files of another device, with space for one. */
     keeping?: KeptDevice;
     /** Not in 08f46f77. */
     erasing?: KeptDevice;
@@ -64,9 +64,9 @@ export interface RareForms {
     sleeping?: KeptDevice;
     /** Not in 08f46f77. It has talked for 30 seconds. */
     called?: KeptDevice;
-    /** Not in 9630f90a. It has stopped between the two links of an account with only a paper key. */
+    /** Not in 9630f90a. It has stopped between the two chain entries of an account with only a paper key. */
     unfinished?: KeptDevice;
-    /** Not in 819604aa. It holds a removed device's other branch, the withdrawal of a restored one, and an erased shape. */
+    /** Not in 819604aa. It stores a removed device's other branch, the withdrawal of a restored one, and an erased shape. */
     forked?: KeptDevice;
     /** Not in 819604aa. It shares the secrets of its welcome, and knows that another member's account is deleted. */
     newcomer?: KeptDevice;

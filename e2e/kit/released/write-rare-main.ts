@@ -105,7 +105,7 @@ await session([ada], async (a) => {
   }
   await a.succeeds(a.rockpool.setQuietHours(rare.QUIET_HOURS));
   await new OwnReceiver(ada.platform(), a.rockpool).answer({ op: 'nearby', directory: '/srv/in' });
-  // Two histories: the cluster loses a link, and Ada's other device writes another in its place.
+  // Two histories: the cluster loses a chain entry, and Ada's other device writes another in its place.
   const other = await furtherDevice(ada);
   await time.pass(5_000);
   await other.client.stop();
@@ -162,7 +162,7 @@ await session([ann, bob], async (a, b) => {
 });
 second.time.jump(2 * 3_600_000);
 
-// A new device waits for its first sync, is granted the key of the whisper, and closes its logs.
+// A new device waits for its first sync, receives the wrapped key of the whisper, and closes its logs.
 const tablet = keptDevice(second.device(bob.authenticator));
 const fresh = tablet.open();
 await fresh.succeeds(fresh.rockpool.signIn());
@@ -232,7 +232,7 @@ later.catchingUp = await bob.keep();
 await second.time.pass(120_000);
 await second.time.settled(stopAll(slow, ahead));
 
-// Ann leaves two messages in the mailbox, and deletes one while the mailbox is down.
+// Ann uploads two messages to the mailbox, and deletes one while the mailbox is down.
 second.cluster.mailbox.state = 'up';
 await session([ann], async (a) => {
   await act(a, (it, pool) => it.setMailbox(pool, true));
@@ -313,7 +313,7 @@ async function called() {
 }
 later.called = await called();
 
-// Bob keeps more of Ann's files than he has room for.
+// Bob keeps more of Ann's files than he has space for.
 await session([ann, bob], async (a, b) => {
   const reef = a.view.pools.find((it) => !it.chat)?.id ?? '';
   for (const byte of [1, 2, 3])
@@ -381,7 +381,8 @@ const toFay = { whisperTo: await club.visit(fay, userOf) };
 await club.visit(eve, (e) => e.succeeds(e.rockpool.sendText(club.poolId, 'psst', toFay)));
 later.restorable = await eve.keep();
 
-// Fay's computer has a shared folder. Eve's browser has added a file, which waits in a parcel, and another one was taken.
+// Fay's computer has a shared folder. Eve's browser has added a file, which waits in a bundle, and another one was
+// downloaded.
 await club.visit(fay, async ({ openPool }) => {
   const copy = { number: 1, ms: 1, writes: 1 } as const;
   await openPool.writeSecond('folder', { v: 1, definition: rare.FOLDER, copy });
@@ -415,7 +416,7 @@ await club.visit(fay, async ({ openPool }) => {
   await openPool.writeSecond('folder', { v: 1, definition, copy, backedUp: 1 });
 });
 
-// Eve has started a folder in the backup. A computer stores the same head of its parcel, under another key.
+// Eve has started a folder in the backup. A computer stores the same head of its bundle, under another key.
 await club.visit(eve, async (e) => {
   await e.succeeds(e.rockpool.setBackup(club.poolId, true));
   const folder = await e.succeeds(e.rockpool.startFolder(club.poolId, 'Saved'));
@@ -487,7 +488,7 @@ await shore.world.time.pass(10_000);
 await greeted.stop();
 later.newcomer = await max.keep();
 
-// Gil's page ends between the two links of an account with only a paper key.
+// Gil's page ends between the two chain entries of an account with only a paper key.
 const gil = keptDevice(new TestWorld().device());
 const page = gil.open(gil.world.adminFragment);
 await gil.world.time.pass(1_000);

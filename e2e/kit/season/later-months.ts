@@ -166,7 +166,7 @@ export async function keepMinutes(club: Club): Promise<void> {
     'Ada reads them while no computer is on, and adds a photo',
     async (it) => {
       const dialog = it.page.getByRole('dialog');
-      // One note shows at a time, and she has left this one unanswered since the club has grown.
+      // One banner shows at a time, and she has left this one unanswered since the club has grown.
       await it.press('Stay the only owner');
       await it.press('Open folder');
       const file = {

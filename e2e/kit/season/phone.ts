@@ -111,7 +111,7 @@ export class Phone {
       await this.#wake();
       await this.#setWorkerClock();
       for (const { bytes } of waiting) await this.browser.deliverBytes(bytes);
-      // Chromium closes a notification after 25 seconds, so the last look alone would not show a wrong one.
+      // Chromium closes a notification after 25 seconds, so the last check alone would not show a wrong one.
       const seen = new Set<string>();
       const look = async () => {
         for (const words of await this.#notifications()) seen.add(words);

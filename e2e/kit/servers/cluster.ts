@@ -1,5 +1,5 @@
-// Runs a cluster as `npm start` does: the launcher as a child process, three nodes, and the front door on a free port, with
-// its own data directory. Tests read what it prints.
+// Runs a cluster as `npm start` does: the launcher as a child process, three nodes, and the reverse proxy on a free
+// port, with its own data directory. Tests read what it prints.
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';

@@ -1,4 +1,4 @@
-// Three machines behind one front door. Each has a node and a mailbox, and runs a version of its own.
+// Three machines behind one reverse proxy. Each has a node and a mailbox, and runs a version of its own.
 import { type ChildProcess, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
@@ -38,7 +38,7 @@ export class MixedCluster implements Servers {
   readonly directory: string;
   readonly #ports: Ports;
   #proxy: Awaited<ReturnType<typeof openReverseProxy>> | undefined;
-  /** The mailboxes that answer. The front door sends devices to the first one. */
+  /** The mailboxes that answer. The reverse proxy sends devices to the first one. */
   readonly #readyMailboxes = new Set<ProcessName>();
   readonly #running = new Map<ProcessName, RunningProcess>();
   readonly #output = new Map<ProcessName, string>();
@@ -156,7 +156,7 @@ export class MixedCluster implements Servers {
     this.#proxy = await openReverseProxy({
       port,
       upstreams: NODES.map((name) => ({ name, port: this.#ports[`node-${name}`].http })),
-      // The front door reads this for each request.
+      // The reverse proxy reads this for each request.
       get mailboxPort() {
         return mailboxPort();
       },

@@ -119,7 +119,7 @@ t.test(
   },
 );
 
-t.test('[DIR-32] an account stays deleted when its lost links come back', async (t) => {
+t.test('[DIR-32] an account stays deleted when its lost chain entries come back', async (t) => {
   const cluster = new RestoredCluster();
   const anna = createTestPerson({ nowMs: RESTORED_MS });
   cluster.loadUser(anna);

@@ -13,7 +13,7 @@ const number = (n: number) =>
   Uint8Array.from({ length: 32 }, (_, at) => (at < 2 ? (n >> (8 * at)) & 255 : 0));
 const CHAIN = number(0);
 
-/** An offer of `count` links that all follow the first link. Their hashes are the numbers from `from` on. */
+/** An offer of `count` chain entries that all follow the first entry. Their hashes are the numbers from `from` on. */
 function siblings(signer: number, from: number, count: number, size = 10): Offer {
   const entries = Array.from({ length: count }, (_, at) => {
     const hash = number(from + at);
@@ -24,7 +24,7 @@ function siblings(signer: number, from: number, count: number, size = 10): Offer
   return { chain: 'user', id: CHAIN, entries, links: chainEntries, state, isStateKept: false };
 }
 
-/** An offer of one link that follows the link `prev`. */
+/** An offer of one chain entry that follows the entry `prev`. */
 function successor(signer: number, hash: number, prev: number, stateBytes: number): Offer {
   const offer = siblings(signer, hash, 1);
   const entries = offer.entries.map((entry) => ({ ...entry, prev: number(prev) }));
@@ -37,7 +37,7 @@ function rowAfter(before: BranchesRow | undefined, offer: Offer): BranchesRow | 
   return branchesRow.decode(collected.value.at(-1)!.value!);
 }
 
-t.test('[DIR-22] links by one signer are limited, so that others still have space', (t) => {
+t.test('[DIR-22] chain entries by one signer are limited, so that others still have space', (t) => {
   const full = rowAfter(undefined, siblings(1, 1, BRANCH_SIGNER_ENTRIES_MAX));
   if (typeof full === 'string') throw new Error(full);
   t.equal(rowAfter(full, siblings(1, 1_000, 1)), 'CHAIN_QUOTA');
@@ -64,7 +64,7 @@ t.test('[DIR-22] links by one signer are limited, so that others still have spac
   t.end();
 });
 
-t.test('[DIR-22] links that are offered one by one take no space from others', (t) => {
+t.test('[DIR-22] chain entries that are offered one by one take no space from others', (t) => {
   const stateBytes = BRANCH_BYTES_MAX / 16;
   const stored = new Set<string>();
   const nameOf = (key: Uint8Array) => Buffer.from(key).toString('hex');

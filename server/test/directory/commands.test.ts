@@ -119,7 +119,7 @@ t.test('[DIR-1] real commands with flipped bits never throw and never write anot
       const bytes = (isPool ? founding : genesis).slice();
       bytes[at % bytes.length] = (bytes[at % bytes.length] ?? 0) ^ (1 << bit);
       const reply = cluster.apply(isPool ? poolSlot : userSlot, bytes);
-      // The log time of an evidence link is not signed, so its change is not detected.
+      // The log time of a chain entry in the evidence is not signed, so its change is not detected.
       return !reply.ok || isPool;
     }),
     { numRuns: 300 },

@@ -33,7 +33,7 @@ function forkOf(anna: TestPerson, length: number): TestPerson {
   return fork;
 }
 
-/** The log entries that append the links from seq `from` on. */
+/** The Raft entries that append the chain entries from seq `from` on. */
 function userEntries({ ref, links: chainEntries }: TestPerson, from: number): TailEntry[] {
   return chainEntries.slice(from).map(({ envelope, time }) => ({
     slot: ref[0],
@@ -55,7 +55,7 @@ function poolEntries(
 }
 
 t.test(
-  '[DIR-25] a link that only a deposed leader had does not replace an acknowledged one',
+  '[DIR-25] a chain entry that only a deposed leader had does not replace an acknowledged one',
   async (t) => {
     const anna = person();
     const [deposed, acknowledged, equal] = [forkOf(anna, 1), forkOf(anna, 2), forkOf(anna, 1)];
@@ -85,7 +85,7 @@ t.test(
 );
 
 t.test(
-  '[DIR-25] links that only a deposed leader had cannot undo the acknowledged removal of a device',
+  '[DIR-25] chain entries that only a deposed leader had cannot undo the acknowledged removal of a device',
   async (t) => {
     const anna = person();
     const stolen = createTestDevice();
@@ -107,7 +107,7 @@ t.test(
 );
 
 t.test(
-  '[DIR-25] a link that was committed after all is kept, although no client brings it back',
+  '[DIR-25] a chain entry that was committed after all is kept, although no client brings it back',
   async (t) => {
     const cluster = new RestoredCluster();
     const [anna, ben] = [person(), person()];
@@ -169,7 +169,7 @@ t.test(
 );
 
 t.test(
-  'a link that came after its time stays refused, and so do bytes that are no command',
+  'a chain entry that came after its time stays refused, and so do bytes that are no command',
   async (t) => {
     const cluster = new RestoredCluster();
     const anna = person();
@@ -215,7 +215,7 @@ t.test('an uncommitted command that ends an earlier grace period has no effect',
   t.same(await userState(cluster, anna.ref), two.state);
 });
 
-/** A command that appends a new link to the pool's chain. */
+/** A command that appends a new entry to the pool's chain. */
 function appendOf(pool: TestPool, author: TestPerson) {
   const { envelope } = pool.invite(author);
   return { kind: 'appendPoolLink', ref: pool.ref, envelope, evidence: author.links } as const;

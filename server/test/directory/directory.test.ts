@@ -123,7 +123,7 @@ t.test('[DIR-3] apply itself refuses a genesis with an invalid signature', (t) =
 });
 
 t.test(
-  '[DIR-5] a repeated link is always answered as done, a different one with its seq is refused',
+  '[DIR-5] a repeated chain entry is always answered as done, a different one with its seq is refused',
   (t) => {
     const cluster = new MemoryCluster(NOW);
     const person = registered(cluster);
@@ -150,26 +150,29 @@ t.test(
   },
 );
 
-t.test('a user link for nobody, for another user, or a genesis as a link is refused', (t) => {
-  const cluster = new MemoryCluster(NOW);
-  const person = registered(cluster);
-  const stranger = createTestPerson({ nowMs: NOW });
-  const { envelope } = stranger.deviceAdd();
-  const chainEntry = (ref: Ref, bytes: Uint8Array) =>
-    codeOf(cluster.apply(ref[0], { kind: 'appendUserLink', ref, envelope: bytes }));
-  const before = cluster.dump();
-  t.equal(chainEntry(stranger.ref, envelope), 'CHAIN_UNKNOWN');
-  t.equal(chainEntry(person.ref, envelope), 'CHAIN_MALFORMED');
-  t.equal(chainEntry(stranger.ref, stranger.genesis), 'CHAIN_UNKNOWN');
-  t.equal(chainEntry(person.ref, new Uint8Array(9)), 'CHAIN_MALFORMED');
-  const gap = createTestPerson({ nowMs: NOW });
-  gap.append(gap.deviceAdd().envelope);
-  t.equal(chainEntry(gap.ref, gap.deviceAdd().envelope), 'CHAIN_UNKNOWN');
-  t.same(cluster.dump(), before);
-  t.end();
-});
+t.test(
+  'a user chain entry for nobody, for another user, or a genesis as a chain entry is refused',
+  (t) => {
+    const cluster = new MemoryCluster(NOW);
+    const person = registered(cluster);
+    const stranger = createTestPerson({ nowMs: NOW });
+    const { envelope } = stranger.deviceAdd();
+    const chainEntry = (ref: Ref, bytes: Uint8Array) =>
+      codeOf(cluster.apply(ref[0], { kind: 'appendUserLink', ref, envelope: bytes }));
+    const before = cluster.dump();
+    t.equal(chainEntry(stranger.ref, envelope), 'CHAIN_UNKNOWN');
+    t.equal(chainEntry(person.ref, envelope), 'CHAIN_MALFORMED');
+    t.equal(chainEntry(stranger.ref, stranger.genesis), 'CHAIN_UNKNOWN');
+    t.equal(chainEntry(person.ref, new Uint8Array(9)), 'CHAIN_MALFORMED');
+    const gap = createTestPerson({ nowMs: NOW });
+    gap.append(gap.deviceAdd().envelope);
+    t.equal(chainEntry(gap.ref, gap.deviceAdd().envelope), 'CHAIN_UNKNOWN');
+    t.same(cluster.dump(), before);
+    t.end();
+  },
+);
 
-t.test('a link after a gap is a conflict that names the head', (t) => {
+t.test('a chain entry after a gap is a conflict that names the head', (t) => {
   const cluster = new MemoryCluster(NOW);
   const person = registered(cluster);
   const { ref, head } = person;
@@ -257,7 +260,7 @@ t.test('[DIR-9] authority from an older head than the pool has seen does not cou
   t.equal(codeOf(append(cluster, twin, twin.invite(owner).envelope, update)), 'CHAIN_UNKNOWN');
 });
 
-t.test('[DIR-9] a link that cites the older head is stale, another head is a fork', (t) => {
+t.test('[DIR-9] a chain entry that cites the older head is stale, another head is a fork', (t) => {
   const cluster = new MemoryCluster(NOW);
   const owner = registered(cluster);
   const pool = createPool(cluster, owner);
@@ -299,7 +302,7 @@ t.test('[DIR-10] evidence of another user gives no authority', (t) => {
   t.end();
 });
 
-t.test('a pool is created by a genesis, and links are appended', (t) => {
+t.test('a pool is created by a genesis, and chain entries are appended', (t) => {
   const cluster = new MemoryCluster(NOW);
   const owner = registered(cluster);
   const pool = createTestPool(owner, { nowMs: NOW });

@@ -43,47 +43,50 @@ function addedSince(anna: TestPerson, afterMs = MINUTE_MS) {
   return added.device;
 }
 
-t.test('[DIR-18] links are collected in the grace period and appended afterwards', async (t) => {
-  const cluster = new RestoredCluster();
-  const anna = person();
-  cluster.loadUser(anna);
-  const device = addedSince(anna);
-  cluster.startGracePeriod();
-  const fresh = anna.deviceAdd({ by: anna.device, nowMs: cluster.timeMs }).envelope;
-  const refused = cluster.apply(anna.ref[0], {
-    kind: 'appendUserLink',
-    ref: anna.ref,
-    envelope: fresh,
-  });
-  t.equal(codeOf(refused), 'CHAIN_GRACE');
-  t.same(cluster.offerUserChainEntries(anna, 0), ['ok']);
-  t.same((await userState(cluster, anna.ref))?.seq, 0, 'read as it was restored');
-  t.equal(await cluster.settle(anna.ref), 'CHAIN_GRACE', 'the log decides when it is over');
-  cluster.endGracePeriod();
-  const late = cluster.apply(anna.ref[0], {
-    kind: 'appendUserLink',
-    ref: anna.ref,
-    envelope: fresh,
-  });
-  t.equal(codeOf(late), 'CHAIN_GRACE', 'nor may anybody be faster than the choice');
-  t.equal(await cluster.settle(anna.ref), 'ok');
-  const state = await userState(cluster, anna.ref);
-  t.same(state, anna.state);
-  t.ok(state?.devices.some(({ id }) => Buffer.compare(id, device.id) === 0));
-  t.same(await chainPage(cluster, 'user', anna.ref, 0), { links: anna.links, more: false });
-  t.equal(await cluster.settle(anna.ref), 'nothing');
-  const next = anna.deviceAdd({ by: anna.device, nowMs: cluster.timeMs }).envelope;
-  const appended = cluster.apply(anna.ref[0], {
-    kind: 'appendUserLink',
-    ref: anna.ref,
-    envelope: next,
-  });
-  t.equal(codeOf(appended), 'ok', 'the chain accepts links again');
-  t.match(cluster.events.at(-2), { event: 'userChanged', head: anna.head });
-});
+t.test(
+  '[DIR-18] chain entries are collected in the grace period and appended afterwards',
+  async (t) => {
+    const cluster = new RestoredCluster();
+    const anna = person();
+    cluster.loadUser(anna);
+    const device = addedSince(anna);
+    cluster.startGracePeriod();
+    const fresh = anna.deviceAdd({ by: anna.device, nowMs: cluster.timeMs }).envelope;
+    const refused = cluster.apply(anna.ref[0], {
+      kind: 'appendUserLink',
+      ref: anna.ref,
+      envelope: fresh,
+    });
+    t.equal(codeOf(refused), 'CHAIN_GRACE');
+    t.same(cluster.offerUserChainEntries(anna, 0), ['ok']);
+    t.same((await userState(cluster, anna.ref))?.seq, 0, 'read as it was restored');
+    t.equal(await cluster.settle(anna.ref), 'CHAIN_GRACE', 'the log decides when it is over');
+    cluster.endGracePeriod();
+    const late = cluster.apply(anna.ref[0], {
+      kind: 'appendUserLink',
+      ref: anna.ref,
+      envelope: fresh,
+    });
+    t.equal(codeOf(late), 'CHAIN_GRACE', 'nor may anybody be faster than the choice');
+    t.equal(await cluster.settle(anna.ref), 'ok');
+    const state = await userState(cluster, anna.ref);
+    t.same(state, anna.state);
+    t.ok(state?.devices.some(({ id }) => Buffer.compare(id, device.id) === 0));
+    t.same(await chainPage(cluster, 'user', anna.ref, 0), { links: anna.links, more: false });
+    t.equal(await cluster.settle(anna.ref), 'nothing');
+    const next = anna.deviceAdd({ by: anna.device, nowMs: cluster.timeMs }).envelope;
+    const appended = cluster.apply(anna.ref[0], {
+      kind: 'appendUserLink',
+      ref: anna.ref,
+      envelope: next,
+    });
+    t.equal(codeOf(appended), 'ok', 'the chain accepts links again');
+    t.match(cluster.events.at(-2), { event: 'userChanged', head: anna.head });
+  },
+);
 
 t.test(
-  '[DIR-19] the claimed time of a lost link is limited to the time that was lost',
+  '[DIR-19] the claimed time of a lost chain entry is limited to the time that was lost',
   async (t) => {
     const cluster = new RestoredCluster();
     const anna = person();
@@ -112,7 +115,7 @@ t.test(
 );
 
 t.test(
-  '[DIR-20] a client that claims a later time for a link cannot make others expire',
+  '[DIR-20] a client that claims a later time for a chain entry cannot make others expire',
   async (t) => {
     const cluster = new RestoredCluster();
     const anna = person();
@@ -208,7 +211,7 @@ t.test(
 );
 
 t.test(
-  'links that are forged, from another chain or without a known predecessor are not collected',
+  'chain entries that are forged, from another chain or without a known predecessor are not collected',
   async (t) => {
     const cluster = new RestoredCluster();
     const [anna, ben] = [person(), person()];
@@ -355,7 +358,7 @@ t.test(
   },
 );
 
-t.test('dropping an account also deletes its collected links', async (t) => {
+t.test('dropping an account also deletes its collected chain entries', async (t) => {
   const cluster = new RestoredCluster();
   const [anna, ben] = [person(), person()];
   const pool = createTestPool(anna, { nowMs: NOW });
@@ -383,7 +386,7 @@ t.test('dropping an account also deletes its collected links', async (t) => {
   t.equal(await userState(cluster, ben.ref), undefined);
 });
 
-t.test('a settlement that does not name the newest links is refused', async (t) => {
+t.test('a settlement that does not name the newest chain entries is refused', async (t) => {
   const cluster = new RestoredCluster();
   const anna = person();
   cluster.loadUser(anna);

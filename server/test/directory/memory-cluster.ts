@@ -23,7 +23,7 @@ export class MemoryCluster {
   readonly events: DirectoryEvent[] = [];
   timeMs: number;
   leader = true;
-  /** The cluster's level. */
+  /** The cluster version. */
   clusterVersion = CLUSTER_VERSION;
   readonly #rows = new Map<string, { slot: number; key: Bytes; value: Bytes }>();
   readonly #machine;

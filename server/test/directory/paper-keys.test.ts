@@ -29,7 +29,7 @@ const append = (cluster: MemoryCluster, { ref }: TestPerson, envelope: Bytes) =>
 const ownerOf = async (cluster: MemoryCluster, paper: TestKey) =>
   (await userByPaperKey(cluster, paperKeyHash(paper.point)))?.ref;
 
-/** Appends the link to the cluster and to the person's own copy. */
+/** Appends the chain entry to the cluster and to the person's own copy. */
 function change(cluster: MemoryCluster, by: TestPerson, envelope: Bytes): void {
   const code = append(cluster, by, envelope);
   if (code !== 'ok') throw new Error(code);
@@ -120,23 +120,26 @@ t.test('[DIR-31] who copies the hash of a paper key neither gets it nor removes 
   t.same(await ownerOf(cluster, paper), anna.ref);
 });
 
-t.test('[DIR-31] a paper key that a restore has lost comes back with its link', async (t) => {
-  const anna = person();
-  const [lost, older] = [createTestKey(), createTestKey()];
-  anna.append(anna.change({ paper: older }));
-  anna.append(anna.change({ paper: lost }), NOW + 1);
-  const cluster = new RestoredCluster();
-  cluster.loadUser(anna, 2);
-  t.same(await ownerOf(cluster, older), anna.ref);
-  cluster.startGracePeriod();
-  t.same(cluster.offerUserChainEntries(anna, 1), ['ok']);
-  t.equal(await recover(cluster, older), 'AUTH_PAPER_KEY', 'replaced at once');
-  cluster.endGracePeriod();
-  t.equal(await cluster.settle(anna.ref), 'ok');
-  t.same(await ownerOf(cluster, lost), anna.ref);
-  t.equal(await ownerOf(cluster, older), undefined);
-  t.equal(cluster.count('k'), 1);
-});
+t.test(
+  '[DIR-31] a paper key that a restore has lost comes back with its chain entry',
+  async (t) => {
+    const anna = person();
+    const [lost, older] = [createTestKey(), createTestKey()];
+    anna.append(anna.change({ paper: older }));
+    anna.append(anna.change({ paper: lost }), NOW + 1);
+    const cluster = new RestoredCluster();
+    cluster.loadUser(anna, 2);
+    t.same(await ownerOf(cluster, older), anna.ref);
+    cluster.startGracePeriod();
+    t.same(cluster.offerUserChainEntries(anna, 1), ['ok']);
+    t.equal(await recover(cluster, older), 'AUTH_PAPER_KEY', 'replaced at once');
+    cluster.endGracePeriod();
+    t.equal(await cluster.settle(anna.ref), 'ok');
+    t.same(await ownerOf(cluster, lost), anna.ref);
+    t.equal(await ownerOf(cluster, older), undefined);
+    t.equal(cluster.count('k'), 1);
+  },
+);
 
 t.test('[AUTH-9] [WS-8] only who has the paper key gets the chain', async (t) => {
   const cluster = new RestoredCluster();

@@ -1,4 +1,4 @@
-// A cluster after a restore or recovery, and the lost links that clients bring back.
+// A cluster after a restore or recovery, and the lost chain entries that clients bring back.
 
 import {
   BRANCH_ENTRIES_MAX,
@@ -35,7 +35,7 @@ export class RestoredCluster extends MemoryCluster {
     super(NOW, verifyChecks);
   }
 
-  /** Loads the first `count` links of the chain, as from a backup. */
+  /** Loads the first `count` entries of the chain, as from a backup. */
   loadUser(person: TestPerson, count = person.links.length): void {
     for (const [seq, { envelope, time }] of person.links.slice(0, count).entries()) {
       this.timeMs = Math.max(this.timeMs, time);
@@ -120,7 +120,7 @@ export class RestoredCluster extends MemoryCluster {
     });
   }
 
-  /** Offers all links after link `seq`, as a client does. */
+  /** Offers all chain entries after entry `seq`, as a client does. */
   offerUserChainEntries(person: TestPerson, seq: number, pool?: Ref): readonly string[] {
     return batches(person.links.slice(seq + 1)).map(({ at, links: chainEntries }) => {
       const before = person.links[seq + at];
@@ -143,7 +143,7 @@ export class RestoredCluster extends MemoryCluster {
     });
   }
 
-  /** Chooses a branch as the group's leader does. Resolves to 'nothing' if no links were collected. */
+  /** Chooses a branch as the group's leader does. Resolves to 'nothing' if no chain entries were collected. */
   async settle(ref: Ref, tip?: Bytes): Promise<string> {
     const branches = await branchesOf(this, ref);
     if (branches === undefined) return 'nothing';
@@ -171,7 +171,7 @@ export function poolHash(envelope: Bytes): Bytes {
   return opened.value.hash;
 }
 
-/** The complete chains of all authors. The shard ignores links that it has. */
+/** The complete chains of all authors. The shard ignores entries that it has. */
 function evidenceOf(
   chainEntries: readonly StoredChainEntry[],
   people: readonly TestPerson[],

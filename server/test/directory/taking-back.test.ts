@@ -112,7 +112,7 @@ t.test('[DIR-26] below level 2, nodes refuse what released nodes would not know'
 });
 
 t.test(
-  '[DIR-26] level 4 appends version 2 of an end, and version 1 only as a lost link',
+  '[DIR-26] level 4 appends version 2 of an end, and version 1 only as a lost chain entry',
   async (t) => {
     const [anna, ben] = [person(), person()];
     const early: MemberChange = { kind: 'pool.end', user: ben.ref, logs: [] };
@@ -215,39 +215,46 @@ t.test('[DIR-28] a former member reads the chain up to the end of the membership
   );
 });
 
-t.test('[DIR-28] who shares no pool any more gets no later links of an account', async (t) => {
-  const [anna, ben] = [person(), person()];
-  const { cluster, pool } = clusterWithPool(anna, ben);
-  const addDevices = () => {
-    for (const each of [anna, ben]) {
-      const { envelope } = each.deviceAdd({ nowMs: cluster.timeMs });
-      const added = cluster.apply(each.ref[0], { kind: 'appendUserLink', ref: each.ref, envelope });
-      t.equal(codeOf(added), 'ok');
-      each.append(envelope, cluster.timeMs);
+t.test(
+  '[DIR-28] who shares no pool any more gets no later chain entries of an account',
+  async (t) => {
+    const [anna, ben] = [person(), person()];
+    const { cluster, pool } = clusterWithPool(anna, ben);
+    const addDevices = () => {
+      for (const each of [anna, ben]) {
+        const { envelope } = each.deviceAdd({ nowMs: cluster.timeMs });
+        const added = cluster.apply(each.ref[0], {
+          kind: 'appendUserLink',
+          ref: each.ref,
+          envelope,
+        });
+        t.equal(codeOf(added), 'ok');
+        each.append(envelope, cluster.timeMs);
+      }
+    };
+    addDevices();
+    t.equal(codeOf(append(cluster, pool, pool.change(anna, end(ben)), anna)), 'ok');
+    for (const message of await messagesIn(cluster)) cluster.apply(message.user[0], message);
+    const read = async (reader: TestPerson, { ref }: TestPerson, from: number) => {
+      const rights = { user: reader.ref, proved: [], pools: [pool.ref] };
+      const fetch = { type: 'fetch', re: 1, chain: 'user', ref, from, fresh: 0 } as const;
+      const page = await readChain(contextOf(cluster), rights, fetch);
+      return page.ok ? [page.value.links.length, page.value.more, page.value.head?.[0]] : page.code;
+    };
+    t.same(await read(anna, ben, 5), [0, false, 1], 'a device can tell what a restore has lost');
+    cluster.timeMs += 2 * 3_600_000;
+    addDevices();
+    for (const [reader, other] of [
+      [ben, anna],
+      [anna, ben],
+    ] as const) {
+      t.same(await read(reader, other, 0), [2, false, undefined], 'all devices that could write');
+      t.same(await read(reader, other, 2), [0, false, undefined]);
+      t.same(await read(reader, other, 5), [0, false, undefined], 'nor the newest head');
+      t.same(await read(other, other, 0), [3, false, undefined]);
     }
-  };
-  addDevices();
-  t.equal(codeOf(append(cluster, pool, pool.change(anna, end(ben)), anna)), 'ok');
-  for (const message of await messagesIn(cluster)) cluster.apply(message.user[0], message);
-  const read = async (reader: TestPerson, { ref }: TestPerson, from: number) => {
-    const rights = { user: reader.ref, proved: [], pools: [pool.ref] };
-    const fetch = { type: 'fetch', re: 1, chain: 'user', ref, from, fresh: 0 } as const;
-    const page = await readChain(contextOf(cluster), rights, fetch);
-    return page.ok ? [page.value.links.length, page.value.more, page.value.head?.[0]] : page.code;
-  };
-  t.same(await read(anna, ben, 5), [0, false, 1], 'a device can tell what a restore has lost');
-  cluster.timeMs += 2 * 3_600_000;
-  addDevices();
-  for (const [reader, other] of [
-    [ben, anna],
-    [anna, ben],
-  ] as const) {
-    t.same(await read(reader, other, 0), [2, false, undefined], 'all devices that could write');
-    t.same(await read(reader, other, 2), [0, false, undefined]);
-    t.same(await read(reader, other, 5), [0, false, undefined], 'nor the newest head');
-    t.same(await read(other, other, 0), [3, false, undefined]);
-  }
-});
+  },
+);
 
 t.test('[DIR-29] during the grace period a stolen device is shut out at once', async (t) => {
   const anna = person();

@@ -176,7 +176,7 @@ t.test('[ADM-2] every node is shown, also without a majority', async (t) => {
     nodes,
     [1, 0, 2].map((sockets) => ({ figures: { sockets, version: /^\d/, backupMs: Number } })),
   );
-  await t.test('nodes that are silent or in trouble', (t) => otherNodes(t, cluster));
+  await t.test('nodes that are silent or have errors', (t) => otherNodes(t, cluster));
   await t.test('services that fail or cannot be checked', (t) => services(t, cluster));
   await t.test('more nodes than a frame holds', (t) => manyNodes(t, cluster));
 

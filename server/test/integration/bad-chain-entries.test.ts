@@ -1,4 +1,4 @@
-// Sends invalid links to a real node. Each is refused with the correct code, and the chain does not change.
+// Sends invalid chain entries to a real node. Each is refused with the correct code, and the chain does not change.
 
 import {
   encodeCbor,

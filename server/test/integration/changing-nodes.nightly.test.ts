@@ -26,7 +26,7 @@ t.teardown(() => nodes.discard());
 const anna = createTestPerson({ origin: ORIGIN, rpId: 'localhost' });
 const pool = createTestPool(anna);
 
-/** Appends links one after another, and repeats each until it is acknowledged. */
+/** Appends chain entries one after another, and repeats each until it is acknowledged. */
 class Writer {
   acknowledged = 0;
   #isOver = false;

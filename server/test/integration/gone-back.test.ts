@@ -65,7 +65,7 @@ async function copied(test: Test, nodes: 1 | 3) {
       await rm(dir, { recursive: true });
       await rename(`${dir}.copy`, dir);
     });
-  /** Offers links over a socket that has proved nothing. */
+  /** Offers chain entries over a socket that has proved nothing. */
   const offer = async (
     chain: 'user' | 'pool',
     ref: Ref,

@@ -1,4 +1,4 @@
-// Restores a backup into a new cluster. Clients then bring back the links that are newer than the backup.
+// Restores a backup into a new cluster. Clients then bring back the chain entries that are newer than the backup.
 
 import { rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -73,96 +73,99 @@ function offer(
   });
 }
 
-t.test('[GW-15] newer links come back into a restored cluster, and nothing is lost', async (t) => {
-  const { cluster, anna, pool, client, file } = await backedUp(t);
-  const added = anna.deviceAdd();
-  t.match(await client.statement('user', anna.ref, added.envelope), { type: 'ok' });
-  anna.append(added.envelope);
-  const invite = pool.invite(anna);
-  t.match(await client.statement('pool', pool.ref, invite.envelope), { type: 'ok' });
-  pool.append(invite.envelope, anna);
-  const ben = createTestPerson(HERE);
-  const guest = await cluster.client('1');
-  const admission = guest.admission(pool.ref, invite.key, ben);
-  t.match(await guest.register(ben, { admission }), { type: 'ok' });
-  t.match(await guest.auth(ben), { type: 'ok' });
-  const join = pool.join(ben, invite);
-  t.match(await guest.statement('pool', pool.ref, join), { type: 'ok' });
-  pool.append(join, ben);
-  await restored(cluster, file);
+t.test(
+  '[GW-15] newer chain entries come back into a restored cluster, and nothing is lost',
+  async (t) => {
+    const { cluster, anna, pool, client, file } = await backedUp(t);
+    const added = anna.deviceAdd();
+    t.match(await client.statement('user', anna.ref, added.envelope), { type: 'ok' });
+    anna.append(added.envelope);
+    const invite = pool.invite(anna);
+    t.match(await client.statement('pool', pool.ref, invite.envelope), { type: 'ok' });
+    pool.append(invite.envelope, anna);
+    const ben = createTestPerson(HERE);
+    const guest = await cluster.client('1');
+    const admission = guest.admission(pool.ref, invite.key, ben);
+    t.match(await guest.register(ben, { admission }), { type: 'ok' });
+    t.match(await guest.auth(ben), { type: 'ok' });
+    const join = pool.join(ben, invite);
+    t.match(await guest.statement('pool', pool.ref, join), { type: 'ok' });
+    pool.append(join, ben);
+    await restored(cluster, file);
 
-  const again = await cluster.client('1');
-  t.ok(again.hello.grace! > again.hello.time + 47 * 3_600_000, 'clients are told until when');
-  t.match(await again.auth(anna), { type: 'ok' });
-  const fresh = anna.deviceAdd({ by: anna.device });
-  const refused = await again.statement('user', anna.ref, fresh.envelope);
-  t.match(refused, { code: 'CHAIN_CONFLICT' }, 'it follows a link that is lost');
-  const other = createTestPool(anna).invite(anna);
-  t.match(await again.statement('pool', pool.ref, other.envelope), { type: 'error' });
-  const page = await again.request({
-    type: 'fetch',
-    chain: 'pool',
-    ref: pool.ref,
-    from: 2,
-    fresh: 0,
-  });
-  t.match(
-    page,
-    { links: [], head: [0, pool.ref[1]] },
-    '[GW-16] the newest links that the servers have',
-  );
+    const again = await cluster.client('1');
+    t.ok(again.hello.grace! > again.hello.time + 47 * 3_600_000, 'clients are told until when');
+    t.match(await again.auth(anna), { type: 'ok' });
+    const fresh = anna.deviceAdd({ by: anna.device });
+    const refused = await again.statement('user', anna.ref, fresh.envelope);
+    t.match(refused, { code: 'CHAIN_CONFLICT' }, 'it follows a link that is lost');
+    const other = createTestPool(anna).invite(anna);
+    t.match(await again.statement('pool', pool.ref, other.envelope), { type: 'error' });
+    const page = await again.request({
+      type: 'fetch',
+      chain: 'pool',
+      ref: pool.ref,
+      from: 2,
+      fresh: 0,
+    });
+    t.match(
+      page,
+      { links: [], head: [0, pool.ref[1]] },
+      '[GW-16] the newest links that the servers have',
+    );
 
-  const nobody = await cluster.client('1');
-  t.match(await nobody.auth(ben), { code: 'AUTH_DEVICE_UNKNOWN' }, 'his account was lost');
-  const account = () => offer(nobody, 'user', ben, { after: -1, pool: pool.ref });
-  t.match(await account(), { code: 'AUTH_ADMISSION' }, 'the pool has to vouch for it first');
-  const evidence = [...anna.links, ...ben.links];
-  t.match(await offer(nobody, 'pool', pool, { after: 1, evidence }), { code: 'CHAIN_CONFLICT' });
-  t.match(await offer(nobody, 'pool', pool, { evidence }), { type: 'ok' });
-  t.match(await offer(nobody, 'pool', pool, { evidence }), { type: 'ok' }, 'again');
-  t.match(await account(), { type: 'ok' });
-  t.match(await nobody.auth(ben), { type: 'ok' });
-  const joined = await cluster.client('1');
-  await joined.auth(ben);
-  const issued = await joined.request({ type: 'tickets', pools: [pool.ref] });
-  t.ok(
-    issued.type === 'tickets' && issued.tickets[0]?.length,
-    '[DIR-33] he has the mailbox meanwhile',
-  );
-  t.match(await offer(again, 'user', anna), { type: 'ok' });
-  const dataDir = cluster.dataDir('1');
-  t.match(await askStatus(dataDir), { grace: { chains: 2, undecided: 0, endsAtMs: Number } });
-  t.match(await run('status', '--data', dataDir), {
-    out: /grace period for (2 days|48 h) more.*CHAIN_GRACE.*changes of 2 accounts and pools/,
-  });
+    const nobody = await cluster.client('1');
+    t.match(await nobody.auth(ben), { code: 'AUTH_DEVICE_UNKNOWN' }, 'his account was lost');
+    const account = () => offer(nobody, 'user', ben, { after: -1, pool: pool.ref });
+    t.match(await account(), { code: 'AUTH_ADMISSION' }, 'the pool has to vouch for it first');
+    const evidence = [...anna.links, ...ben.links];
+    t.match(await offer(nobody, 'pool', pool, { after: 1, evidence }), { code: 'CHAIN_CONFLICT' });
+    t.match(await offer(nobody, 'pool', pool, { evidence }), { type: 'ok' });
+    t.match(await offer(nobody, 'pool', pool, { evidence }), { type: 'ok' }, 'again');
+    t.match(await account(), { type: 'ok' });
+    t.match(await nobody.auth(ben), { type: 'ok' });
+    const joined = await cluster.client('1');
+    await joined.auth(ben);
+    const issued = await joined.request({ type: 'tickets', pools: [pool.ref] });
+    t.ok(
+      issued.type === 'tickets' && issued.tickets[0]?.length,
+      '[DIR-33] he has the mailbox meanwhile',
+    );
+    t.match(await offer(again, 'user', anna), { type: 'ok' });
+    const dataDir = cluster.dataDir('1');
+    t.match(await askStatus(dataDir), { grace: { chains: 2, undecided: 0, endsAtMs: Number } });
+    t.match(await run('status', '--data', dataDir), {
+      out: /grace period for (2 days|48 h) more.*CHAIN_GRACE.*changes of 2 accounts and pools/,
+    });
 
-  t.match(await run('grace', '--end', '--data', dataDir), { code: 0, out: /is over/ });
-  const early = await (await cluster.client('1')).auth(anna, added.device);
-  t.match(
-    early.type === 'error' ? early.code : early.type,
-    /^(CHAIN_GRACE|ok)$/,
-    'her lost device is not unknown while the branch is about to be chosen',
-  );
-  await until('all is settled', async () => (await askStatus(dataDir)).grace === undefined);
-  t.match(await again.fetch('pool', pool.ref), {
-    links: pool.links.map(({ envelope }) => ({ envelope })),
-  });
-  t.match(await again.fetch('user', anna.ref), {
-    links: anna.links.map(({ envelope }) => ({ envelope })),
-  });
-  const device = await cluster.client('1');
-  t.match(
-    await device.auth(anna, added.device),
-    { type: 'ok' },
-    'her lost device can authenticate again',
-  );
-  await until('he is notified of his pool', async () => {
-    const answer = await nobody.request({ type: 'pools' });
-    return answer.type === 'pools' && answer.pools.length === 1;
-  });
-  t.match(await again.statement('user', anna.ref, fresh.envelope), { type: 'ok' }, 'it goes on');
-  t.match(await offer(again, 'pool', pool, { evidence }), { code: 'CHAIN_LATE' });
-});
+    t.match(await run('grace', '--end', '--data', dataDir), { code: 0, out: /is over/ });
+    const early = await (await cluster.client('1')).auth(anna, added.device);
+    t.match(
+      early.type === 'error' ? early.code : early.type,
+      /^(CHAIN_GRACE|ok)$/,
+      'her lost device is not unknown while the branch is about to be chosen',
+    );
+    await until('all is settled', async () => (await askStatus(dataDir)).grace === undefined);
+    t.match(await again.fetch('pool', pool.ref), {
+      links: pool.links.map(({ envelope }) => ({ envelope })),
+    });
+    t.match(await again.fetch('user', anna.ref), {
+      links: anna.links.map(({ envelope }) => ({ envelope })),
+    });
+    const device = await cluster.client('1');
+    t.match(
+      await device.auth(anna, added.device),
+      { type: 'ok' },
+      'her lost device can authenticate again',
+    );
+    await until('he is notified of his pool', async () => {
+      const answer = await nobody.request({ type: 'pools' });
+      return answer.type === 'pools' && answer.pools.length === 1;
+    });
+    t.match(await again.statement('user', anna.ref, fresh.envelope), { type: 'ok' }, 'it goes on');
+    t.match(await offer(again, 'pool', pool, { evidence }), { code: 'CHAIN_LATE' });
+  },
+);
 
 t.test('[DIR-33] a join by an invite that was withdrawn counts for nothing', async (t) => {
   const { cluster, anna, pool, client, file } = await backedUp(t);
@@ -249,7 +252,7 @@ t.test('[GW-17] the operator chooses between two equal histories', async (t) => 
   });
 });
 
-t.test('[BKP-18] no pool counts as ended while lost links may come back', async (t) => {
+t.test('[BKP-18] no pool counts as ended while lost chain entries may come back', async (t) => {
   const { headers, settings } = sharedSecret(t);
   const { cluster, anna, pool, client } = await backedUp(t, settings);
   const ended = async () => {

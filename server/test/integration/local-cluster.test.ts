@@ -9,7 +9,7 @@ import { type LocalCluster, startLocalCluster } from '../../src/launcher/local-c
 const pidOf = async (cluster: LocalCluster, name: string) =>
   (await cluster.lines()).find((line) => line.name === name)?.pid;
 
-t.test('three processes behind the front door: a killed one restarts', async (t) => {
+t.test('three processes behind the reverse proxy: a killed one restarts', async (t) => {
   const dataDir = await mkdtemp(join(tmpdir(), 'rockpool-local-'));
   const port = await freeTcpPort();
   const options = { nodes: 3, port, dataDir, fresh: false, webDir: dataDir } as const;

@@ -25,7 +25,7 @@ async function poolsOf(client: TestClient) {
   return answer.pools;
 }
 
-/** For each chain that the node has answered for: `same`, or the number of links that it has sent. */
+/** For each chain that the node has answered for: `same`, or the number of entries that it has sent. */
 async function compare(
   client: TestClient,
   ...chains: Extract<ClientFrame, { type: 'chains' }>['chains']
@@ -140,33 +140,38 @@ t.test('from level 3 on, a person has 500 pools', async (t) => {
   await owner.request({ type: 'watch', pools: [ada.ref, ...pools] });
   t.same((await owner.push('online')).also, pools, '[HUB-17] one frame says who is online in all');
 
-  await t.test('[BOX-21] one ticket waits for all boxes, and allows nothing else', async (t) => {
-    const { origin } = await testMailbox(t, { nodes: [`http://127.0.0.1:${cluster.port('1')}`] });
-    const foreign = createTestPool(ada).ref;
-    const issued = await owner.request({ type: 'listTicket', pools: [foreign, ...pools] });
-    const single = await owner.request({ type: 'tickets', pools: pools.slice(499) });
-    if (issued.type !== 'listTicket' || single.type !== 'tickets') throw new Error('no tickets');
-    t.same(issued.without, [0]);
-    const [waiter, writer] = [
-      new Caller(origin, issued.ticket),
-      new Caller(origin, single.tickets[0]!),
-    ];
-    const wait = (list: object, waitMs = 0) =>
-      waiter.ask('wait', {
-        boxes: [{ ticket: issued.ticket }],
-        list: { moved: [], skipped: [], ...list },
-        waitMs,
+  await t.test(
+    '[BOX-21] one ticket waits for all namespaces, and allows nothing else',
+    async (t) => {
+      const { origin } = await testMailbox(t, { nodes: [`http://127.0.0.1:${cluster.port('1')}`] });
+      const foreign = createTestPool(ada).ref;
+      const issued = await owner.request({ type: 'listTicket', pools: [foreign, ...pools] });
+      const single = await owner.request({ type: 'tickets', pools: pools.slice(499) });
+      if (issued.type !== 'listTicket' || single.type !== 'tickets') throw new Error('no tickets');
+      t.same(issued.without, [0]);
+      const [waiter, writer] = [
+        new Caller(origin, issued.ticket),
+        new Caller(origin, single.tickets[0]!),
+      ];
+      const wait = (list: object, waitMs = 0) =>
+        waiter.ask('wait', {
+          boxes: [{ ticket: issued.ticket }],
+          list: { moved: [], skipped: [], ...list },
+          waitMs,
+        });
+      const namespaces = pools.map(([, id]) => [id, new Uint8Array()]);
+      t.match(await wait({}), { listed: 0 });
+      t.match(await wait({ boxes: [[foreign[1], new Uint8Array()], ...namespaces] }), {
+        listed: 0,
       });
-    const namespaces = pools.map(([, id]) => [id, new Uint8Array()]);
-    t.match(await wait({}), { listed: 0 });
-    t.match(await wait({ boxes: [[foreign[1], new Uint8Array()], ...namespaces] }), { listed: 0 });
-    t.same(await wait({ boxes: namespaces }), { v: 1, changed: [], listed: 1 });
-    const woken = wait({}, 25_000);
-    await writer.ask('put', { items: [item(0, 1)] });
-    t.same((await woken).changed, [499]);
-    const { cursor } = await writer.ask('look', {});
-    t.same((await wait({ moved: [[499, cursor]] })).changed, []);
-    t.same((await wait({ skipped: [499] })).changed, []);
-    t.equal(await waiter.status('put', { items: [item(0, 1)] }), 401);
-  });
+      t.same(await wait({ boxes: namespaces }), { v: 1, changed: [], listed: 1 });
+      const woken = wait({}, 25_000);
+      await writer.ask('put', { items: [item(0, 1)] });
+      t.same((await woken).changed, [499]);
+      const { cursor } = await writer.ask('look', {});
+      t.same((await wait({ moved: [[499, cursor]] })).changed, []);
+      t.same((await wait({ skipped: [499] })).changed, []);
+      t.equal(await waiter.status('put', { items: [item(0, 1)] }), 401);
+    },
+  );
 });

@@ -204,7 +204,7 @@ t.test('a request with a wrong slot does not hide a pool from its members', asyn
 });
 
 t.test(
-  '[CMD-3] links are accepted only from their author, and only if they are valid',
+  '[CMD-3] chain entries are accepted only from their author, and only if they are valid',
   async (t) => {
     const client = await cluster.client('1');
     await client.auth(anna);

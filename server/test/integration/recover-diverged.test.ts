@@ -1,4 +1,5 @@
-// Recovers from a disk with a link that was never committed. The lost nodes had committed other links in its place.
+// Recovers from a disk with a chain entry that was never committed. The lost nodes had committed other chain entries in
+// its place.
 
 import { writeAlone } from '@rockpool/cluster/testing';
 import { CLUSTER_VERSION } from '@rockpool/protocol';
@@ -11,7 +12,7 @@ import { run } from '../kit/run-command.ts';
 import { ORIGIN, TestCluster } from '../kit/test-cluster.ts';
 
 t.test(
-  '[DIR-25] a link that only the remaining disk has loses against acknowledged ones',
+  '[DIR-25] a chain entry that only the remaining disk has loses against acknowledged ones',
   async (t) => {
     const cluster = await TestCluster.start(1);
     t.teardown(() => cluster.discard());
@@ -25,7 +26,7 @@ t.test(
     const body = encodeCommand({ kind: 'appendUserLink', ref: anna.ref, envelope });
     const [slot] = anna.ref;
     await writeAlone(dataDir, [{ slot, body, ruleVersion: CLUSTER_VERSION }]);
-    // The links that the other nodes committed.
+    // The chain entries that the other nodes committed.
     for (let at = 0; at < 2; at += 1) anna.append(anna.deviceAdd().envelope);
 
     const inspected = await run('recover', '--inspect', dataDir);

@@ -87,12 +87,12 @@ for (const [count, clusterVersion] of [
   );
 }
 
-t.test('a backup that fails does not keep the level from rising', async (t) => {
+t.test('a backup that fails does not keep the cluster version from rising', async (t) => {
   const cluster = await updated(t, 1, 3, join(t.testdir({ file: '' }), 'file', 'backups'));
   t.match(cluster.logged.join(), 'the level rises without a backup');
 });
 
-t.test('a backup that hangs does not keep the level from rising', async (t) => {
+t.test('a backup that hangs does not keep the cluster version from rising', async (t) => {
   const cluster = await TestCluster.start(1, {}, 3);
   t.teardown(() => cluster.discard());
   const { cluster: status } = await cluster.running.get('1')!.status();

@@ -23,7 +23,7 @@ export class TestCluster {
   /** Log lines of all nodes. */
   readonly logged: string[] = [];
 
-  /** False lets the level of nodes that start from now on rise by itself. */
+  /** False lets the cluster version of nodes that start from now on rise by itself. */
   keepsClusterVersion = true;
   /** The rate limits of nodes that start from now on. */
   allowances: Partial<Allowances> = {};

@@ -122,7 +122,7 @@ t.test('a deletion reaches the copy of an object that the store has lost', async
   t.same([contentsOf(it.store), contentsOf(it.copy), it.backups.damaged], [[[1, 2]], [[1, 2]], 0]);
 });
 
-t.test('it notices without traffic that it lacks room or cannot write', async (t) => {
+t.test('it notices without traffic that it lacks space or cannot write', async (t) => {
   const it = await mailbox(t, { hasCopy: false });
   const after = async (change: () => unknown) => {
     change();

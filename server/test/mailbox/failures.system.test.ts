@@ -68,7 +68,7 @@ t.test('[BOX-2] after a kill, each answered put is there, and no put in part', a
 // A user namespace lets anybody mount a small disk, where the system allows one.
 const IN_NAMESPACE = ['unshare', '--map-root-user', '--mount'];
 
-t.test('[BOX-4] a full disk gives 507, and the mailbox goes on once there is room', async (t) => {
+t.test('[BOX-4] a full disk gives 507, and the mailbox goes on once there is space', async (t) => {
   if (spawnSync(IN_NAMESPACE[0]!, [...IN_NAMESPACE.slice(1), 'true']).status !== 0)
     throw new Error('This test needs root, or a system that allows user namespaces.');
   const { caller, start, dir } = await prepare(t);

@@ -79,7 +79,7 @@ t.test('[BOX-2] a read ends at 4 MiB, and says that there is more', async (t) =>
   t.ok(items.every(([, from, , data], at) => from === at && Buffer.from(data).equals(LARGE)));
 });
 
-t.test('[BOX-2] a box that an owner switches off keeps only its switch', async (t) => {
+t.test('[BOX-2] a namespace that an owner switches off keeps only its switch', async (t) => {
   const { as } = await testMailbox(t);
   await as(2).ask('put', { items: [item(0, 1), block(0)] });
   t.equal(await as(2).status('switch', { on: 0, setting }), 403);

@@ -116,7 +116,7 @@ export class Caller {
     return answer.status;
   }
 
-  /** Rejects unless the answer is a success with the shape that devices accept. */
+  /** Rejects unless the answer is a success that matches the schema that devices accept. */
   async ask<Name extends MailboxRequestName>(name: Name, body: Omit<MailboxRequest<Name>, 'v'>) {
     const answer = await this.post(name, body);
     const schema = MAILBOX_REQUESTS[name].answer as Schema<MailboxAnswer<Name>>;

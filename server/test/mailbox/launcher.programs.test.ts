@@ -1,4 +1,4 @@
-// The mailbox as a process of `rockpool up --mailbox`, behind its front door.
+// The mailbox as a process of `rockpool up --mailbox`, behind its reverse proxy.
 import { once } from 'node:events';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { request } from 'node:http';
@@ -14,7 +14,7 @@ import { startLocalCluster } from '../../src/launcher/local-cluster.ts';
 import { mailboxToken } from '../../src/node-messages/mailbox-heartbeat.ts';
 import { Caller, id } from './kit.ts';
 
-t.test('the front door leads to the mailbox, and says 502 while it is down', async (t) => {
+t.test('the reverse proxy leads to the mailbox, and says 502 while it is down', async (t) => {
   const dataDir = join(await mkdtemp(join(tmpdir(), 'rockpool-up-')), 'data');
   const args = ['--mailbox', '--nodes', '1', '--data', dataDir, '--port', `${await freeTcpPort()}`];
   const wrong = { ROCKPOOL_MAILBOX_QUOTA: 'plenty' };

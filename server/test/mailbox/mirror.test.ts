@@ -130,7 +130,7 @@ t.test('what a standby is given is copied, although it has no index', async (t) 
   t.same(await namesIn(copy), [nameOf(1)]);
 });
 
-t.test('without room it only erases, and says so until it has caught up', async (t) => {
+t.test('without free space it only erases, and says so until it has caught up', async (t) => {
   const { backupDir, copy, start } = await places(t);
   const roomy = start();
   await Promise.all([roomy.put(1), roomy.put(2)]);

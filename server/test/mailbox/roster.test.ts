@@ -84,7 +84,7 @@ t.test(
 );
 
 t.test(
-  '[STBY-2] a mailbox that lacks room hands over to a standby in step that has more',
+  '[STBY-2] a mailbox that lacks space hands over to a standby in sync that has more',
   async (t) => {
     const run = node();
     const [nearlyFull, full] = [{ trouble: 'noFiles' }, { trouble: 'full' }] as const;

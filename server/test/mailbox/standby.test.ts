@@ -311,7 +311,7 @@ t.test('[STBY-4] a full standby gives up files, but nothing that was replaced', 
 });
 
 t.test(
-  '[STBY-7] a standby says so while the active mailbox has no room for its objects',
+  '[STBY-7] a standby says so while the active mailbox has no space for its objects',
   async (t) => {
     const { a, b, inStep, node } = await machines(t);
     const says = (hasSurplus: number) =>

@@ -83,7 +83,7 @@ for (const seed of [1, 2, 3]) {
       held.filter(
         (it) => it.pool === pool && [it.reader?.[0] ?? user, it.account[0]].includes(user),
       );
-    /** What user 2 knows of pool 100 from looks with a cursor, with the content at each version. */
+    /** What user 2 knows of pool 100 from listings with a cursor, with the content at each version. */
     const known = {
       cursor: undefined as Uint8Array | undefined,
       streams: new Map<string, MailboxStream>(),
@@ -243,7 +243,7 @@ for (const [name, quotas, pool] of [
   });
 }
 
-t.test('[BOX-3] streams are shared out too, and the largest look fits', async (t) => {
+t.test('[BOX-3] streams are shared out too, and the largest listing fits', async (t) => {
   const namespace = await testStore(t, { namespaceStreams: 4 });
   await namespace.store.put(as(1), units('records', 9));
   for (const name of [1, 2, 3, 4, 5]) await namespace.store.put(as(2), units('records', 2, name));

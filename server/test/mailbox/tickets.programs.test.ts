@@ -7,7 +7,7 @@ import { Caller, item, testMailbox } from './kit.ts';
 
 const HERE = { origin: ORIGIN, rpId: 'localhost' };
 
-t.test('[BOX-1] members get tickets that the mailbox takes, also without Web Push', async (t) => {
+t.test('[BOX-1] members get tickets that the mailbox accepts, also without Web Push', async (t) => {
   const cluster = await TestCluster.start(1, { ROCKPOOL_PUSH_SERVICES: 'none' });
   t.teardown(() => cluster.discard());
   const node = `http://127.0.0.1:${cluster.port('1')}`;

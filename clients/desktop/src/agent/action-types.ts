@@ -1,8 +1,9 @@
-// The published package lacks the engine's types, so its build writes this type out in full. It may use only JSON types.
+// Defines the types of the actions that programs may call. The published package lacks the engine's types, so its build
+// writes `ActionTypes` out in full, and only JSON types may appear in it.
 
 import type { ActionResult, ProgramActionName, Rockpool } from '@rockpool/client-core';
 
-/** The arguments of each action that the engine declares for programs, and its value if it succeeds. */
+/** Maps each action that the engine declares for programs to its arguments and the value that it returns on success. */
 export type ActionTypes = {
   [Name in ProgramActionName]: Rockpool[Name] extends (
     ...args: infer Args

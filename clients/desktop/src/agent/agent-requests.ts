@@ -1,4 +1,5 @@
-// The requests that belong to no feature. The commands of all features use them to find pools, members and messages.
+// Handles the requests that belong to no feature. The commands of all features use these requests to find pools,
+// members and messages.
 
 import type { ClientView } from '@rockpool/client-core';
 import { ENGINE_ERRORS } from '@rockpool/client-core/for-commands';
@@ -25,20 +26,24 @@ export interface AgentStatus {
   readonly server: 'connecting' | 'online' | 'offline';
   readonly node?: string;
   readonly pools: number;
-  /** What a person must act on, each with its remedy. */
+  /** The problems that the person must act on, each with its remedy. */
   readonly warnings: readonly string[];
   /** Set if one of the warnings asks for an update of this device. */
   readonly needsUpdate?: true;
 }
 
-/** A pool is chosen by its name or id, or by the beginning of one of them. An id has 64 characters. */
+/**
+ * A person chooses a pool by its name or id, or by a prefix of either. The name's length limit also covers an id, which
+ * has 64 characters.
+ */
 export const typedChoice = typedText(POOL_NAME_BYTES_MAX);
 
 export const AGENT = requestTable({
   status: request(noInput, (_, context) => agentStatus(context)),
   pools: request(noInput, (_, { view }) => poolSummaries(view)),
   pool: request(map({ choice: typedChoice }), async ({ choice }, context): Promise<Recipient> => {
-    // A device that has just joined learns the names of its pools a moment later.
+    // A failed lookup is retried briefly, because a device that has just joined learns the names of its pools a moment
+    // later.
     const found = await waitForViewUpTo(NAME_WAIT_MS, context, context.gone, (view) => {
       try {
         return recipientIn(view, choice);
@@ -101,7 +106,7 @@ async function agentStatus({
   };
 }
 
-/** Throws TEXT_TOO_LONG. */
+/** Returns the text unchanged, or throws TEXT_TOO_LONG if it is too long for a message. */
 export function checkedText(text: string): string {
   const isTooLong = typeof text === 'string' && Buffer.byteLength(text) > MESSAGE_TEXT_BYTES_MAX;
   if (isTooLong) throw new AgentError('TEXT_TOO_LONG');

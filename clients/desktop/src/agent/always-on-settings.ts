@@ -1,5 +1,5 @@
-// Whether an agent is always on, and its disk limit. Both are saved, so that a start without the options neither changes the
-// device's keys nor fills the disk.
+// Stores whether an agent is always on, and its disk limit. Both settings are saved, so that a start without the
+// options neither changes the device's keys nor fills the disk.
 
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -13,7 +13,7 @@ const ALWAYS_ON_DISK_LIMIT_BYTES = 10_000_000_000;
 export interface AgentMode {
   readonly isAlwaysOn: boolean;
   readonly isForEverybody: boolean;
-  /** Infinite if there is none. */
+  /** The value is Infinity if there is no limit. */
   readonly diskLimitBytes: number;
 }
 
@@ -31,7 +31,7 @@ export async function chooseMode(store: StorePort, choice: AlwaysOnChoice): Prom
   return { isAlwaysOn, isForEverybody: choice.isForEverybody, diskLimitBytes };
 }
 
-/** The size of LevelDB's files. LevelDB may delete some of them while they are counted. */
+/** Returns the total size of LevelDB's files. A file that LevelDB deletes during the count is counted as 0. */
 export async function storeBytes(dataDirectory: string): Promise<number> {
   const folder = join(dataDirectory, 'store');
   const sizeOf = (name: string) =>

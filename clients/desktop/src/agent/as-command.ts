@@ -1,15 +1,15 @@
-// Lets the agent do for a window what a command does, with the command's own code.
+// Lets the agent run a command's own code on behalf of a window.
 
 import type { OnProgress } from '@rockpool/client-core/window';
 import { AgentError } from '../platform/agent-errors.ts';
 import { AgentConnection } from './control-client.ts';
 import type { RequestContext } from './request.ts';
 
-/** Each report makes the page render. */
+/** Progress is reported at most this often, because each report makes the page render. */
 const PROGRESS_MS = 250;
 
 export interface WindowTask {
-  /** Aborts when the window has gone, or has cancelled the work. */
+  /** This signal aborts when the window has disconnected or has cancelled the work. */
   readonly signal: AbortSignal;
   onProgress(bytes: number, size: number): void;
 }

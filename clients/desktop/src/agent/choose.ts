@@ -1,4 +1,4 @@
-// Finds the pool, person, device or invite that somebody typed: by its name, or the beginning of its name or id.
+// Finds the pool, person, device or invite that somebody typed, by its name or by a prefix of its name or id.
 
 import type { ClientView, Id, OwnDeviceView, PoolView } from '@rockpool/client-core';
 import { AgentError, type AgentErrorCode } from '../platform/agent-errors.ts';
@@ -16,7 +16,7 @@ interface Words {
   readonly unknown: AgentErrorCode;
   readonly ambiguous: AgentErrorCode;
   readonly none: string;
-  /** These words begin the list of all choices. */
+  /** In an error message, these words introduce the list of all choices. */
   readonly all: string;
 }
 
@@ -46,8 +46,9 @@ export const KIND_WORDS: Readonly<Record<OwnDeviceView['kind'], string>> = {
 };
 
 /**
- * "My devices" for its exact words. Otherwise a pool or, if none matches, one other device by its name or kind. Other people decide
- * that a chat or a pool to which they add this person exists, and what it is called, so such a one never wins over another target.
+ * Returns "My devices" if `choice` is exactly one of OWN_POOL_WORDS. Otherwise returns the matching pool or, if no pool
+ * matches, another of the person's devices by its name or kind. Other people can create and name a private chat, or a
+ * pool to which they add this person, so such a pool never wins over another match.
  */
 export function chooseRecipient(
   { pools, ownPool, me }: ClientView,
@@ -91,12 +92,12 @@ export function chooseRecipient(
   return { pool: ownPool, device: { id: device.id, name: device.name } };
 }
 
-/** The error for when the person named one of their devices, but only a whole pool is allowed. */
+/** Returns the error to throw if the person named one of their devices where only a whole pool is allowed. */
 export function noPool(device: string): AgentError {
   return new AgentError('POOL_UNKNOWN', `"${device}" is a device; "me" is all your devices.`);
 }
 
-/** Throws AgentError with a list to choose from. */
+/** Returns the only item that matches `choice`. Otherwise throws an AgentError that lists the candidates. */
 export function choose<C extends Choosable>(
   items: readonly C[],
   choice: string,
@@ -110,7 +111,10 @@ export function choose<C extends Choosable>(
   throw new AgentError(words.unknown, `"${choice}": ${choices}.`);
 }
 
-/** The one with this id, or else all with exactly this name, or else those whose name or id begins with it. */
+/**
+ * Returns the item whose id is `choice`, or else all items with exactly that name, or else all items whose name or id
+ * begins with `choice`.
+ */
 function matches<C extends Choosable>(items: readonly C[], choice: string): readonly C[] {
   const wanted = normalized(choice);
   // A whole id is never matched against names, because a member could use another member's id as a name.
@@ -122,7 +126,7 @@ function matches<C extends Choosable>(items: readonly C[], choice: string): read
   });
 }
 
-/** The beginning of an id, which is enough for choosePool(). */
+/** Returns a prefix of the id that is long enough for choosePool(). */
 export function shortId(id: Id): string {
   return id.slice(0, ID_CHARACTERS_SHOWN);
 }

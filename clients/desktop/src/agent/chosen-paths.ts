@@ -1,4 +1,5 @@
-// The paths that the person has chosen in the system's dialog. A window knows them by ids, which end with its connection.
+// Remembers the paths that the person has chosen in the system's file dialog. A window refers to each path by an id,
+// which is valid until the window's connection closes.
 
 import { randomUUID } from 'node:crypto';
 import { basename } from 'node:path';
@@ -14,7 +15,7 @@ export function keepChosen(caller: Caller, path: string): Chosen {
   return { id, name: basename(path), path };
 }
 
-/** Throws WINDOW_CHOICE_UNKNOWN. */
+/** Throws WINDOW_CHOICE_UNKNOWN if this window has chosen no path with this id. */
 export function chosenPath(caller: Caller, id: string): string {
   const path = byWindow.get(caller)?.get(id);
   if (path === undefined) throw new AgentError('WINDOW_CHOICE_UNKNOWN');

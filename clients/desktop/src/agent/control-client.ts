@@ -1,4 +1,4 @@
-// The client of the agent's control socket, for commands and the library. It sends one request at a time.
+// Connects commands and the library to the agent's control socket. A connection sends one request at a time.
 
 import type { Socket } from 'node:net';
 import { join } from 'node:path';
@@ -18,14 +18,14 @@ import type { AgentProgress, RequestMessage } from './control-messages.ts';
 import { CONTROL_SOCKET, READ_FAILURE, readAnswer, requestMessage } from './control-messages.ts';
 import type { Request } from './request.ts';
 
-/** Called by the agent while it handles a request. */
+/** The agent triggers these callbacks while it handles a request. */
 export interface RequestCallbacks {
   onProgress?(event: AgentProgress): void;
   /** Reads a slice of the offered file. Resolves to undefined if the file has changed. */
   read?(offset: number, length: number): Promise<Bytes | undefined>;
 }
 
-/** An optional field may also be undefined, and is then left out. */
+/** A request's input as the caller gives it. An optional field may be undefined, and is then omitted from the request. */
 export type Given<Input> = {
   [Name in keyof Input]: Input[Name] | (undefined extends Input[Name] ? undefined : never);
 };
@@ -120,7 +120,7 @@ export class AgentConnection {
   }
 }
 
-/** The name of the first field for which the agent would refuse the request. */
+/** Returns the name of the first field that the agent would reject, or undefined if the input is valid. */
 function wrongField(schema: Schema<unknown>, fields: object): string | undefined {
   const problem = schema(fields);
   if (problem === undefined) return undefined;
@@ -133,7 +133,7 @@ function requestFrame(request: RequestMessage): Bytes {
   try {
     return encodeMessage(requestMessage(request));
   } catch (cause) {
-    // JSON also refuses values such as a BigInt.
+    // Encoding fails if the frame is too long, and also for values that JSON cannot represent, such as a BigInt.
     const isTooLong = cause instanceof FrameTooLong;
     throw new AgentError('ARGUMENT_WRONG', isTooLong ? 'It is too large.' : 'It is not JSON.');
   }

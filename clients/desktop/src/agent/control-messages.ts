@@ -1,5 +1,6 @@
-// The messages between commands and a running agent. A connection handles one request at a time. The agent answers with
-// any number of events and then one result. While a command offers a file, the agent requests slices of it.
+// Defines the messages between commands and a running agent. A connection handles one request at a time. The agent
+// answers with any number of events and then one result. While a command offers a file, the agent requests slices of
+// the file.
 
 import { FILE_BYTES_MAX } from '@rockpool/protocol/limits';
 import { uint } from '@rockpool/protocol/shape';
@@ -14,7 +15,7 @@ type Fields = Readonly<Record<string, unknown>>;
 /** `op` names the request, and the other fields are its input. */
 export type RequestMessage = { readonly op: string } & Fields;
 
-/** Sent instead of a slice if the command cannot read the offered file any more. */
+/** A command sends this message instead of a slice if it can no longer read the offered file. */
 export const READ_FAILURE = { op: 'broken' } as const;
 
 export type Answer =
@@ -27,25 +28,25 @@ export type Answer =
 /** The progress of a file that is sent to other devices or received by this one. */
 export interface AgentProgress {
   readonly entry: string;
-  /** Set for a file that is received and is no folder. */
+  /** The id of the file's pool. It is set only for a single file that is being received, not for a folder. */
   readonly poolOfFile?: string;
   readonly name: string;
   readonly size: number;
   readonly bytes: number;
   readonly bytesPerSecond: number;
-  /** Other devices that have the whole file. For a file that is sent, only the recipients' devices count. */
+  /** The number of other devices that have the whole file. For an outgoing file, only the recipients' devices count. */
   readonly devices: number;
-  /** Devices that are online and could receive or send the file. */
+  /** The number of devices that are online and could receive or send the file. */
   readonly online: number;
-  /** If no recipient is online: names of some recipients; empty if nobody else is in the pool. */
+  /** The names of some recipients, set only while no recipient is online. The list is empty if nobody else is in the pool. */
   readonly awaited?: readonly string[];
   /** Set if a file that is being sent cannot be delivered any more. */
   readonly isOriginalLost?: true;
-  /** Of a file that is sent: some of the people whose devices have too little free space for it. */
+  /** For an outgoing file, this lists some of the people whose devices have too little free space for the file. */
   readonly withoutSpace?: readonly string[];
-  /** Of a file that is sent, if the command has asked for it: how far it is in the mailbox. */
+  /** The state of an outgoing file's upload to the mailbox, if the command has asked for it. `left` means uploaded. */
   readonly mailbox?: 'uploading' | 'left' | 'tooLarge' | 'noRoom';
-  /** Set while receiving if no connected device has this file, or any other file that is awaited. */
+  /** Set while receiving if no connected device has this file or any other file that the command waits for. */
   readonly isUnavailable?: true;
 }
 
@@ -57,13 +58,16 @@ export function answerMessage(answer: Answer): unknown {
   return { v: CONTROL_VERSION, ...answer };
 }
 
-/** Undefined if the value is no request of this version. The declaration of the request checks its input. Never throws. */
+/**
+ * Returns undefined if the value is not a request of this version. The input is checked later, by the request's
+ * declaration. Never throws.
+ */
 export function readRequest(value: unknown): RequestMessage | undefined {
   const { v, op, ...input } = fieldsOf(value) ?? {};
   return v === CONTROL_VERSION && typeof op === 'string' ? { op, ...input } : undefined;
 }
 
-/** Undefined if the value is not a valid answer of this version. Never throws. */
+/** Returns undefined if the value is not a valid answer of this version. Never throws. */
 export function readAnswer(value: unknown): Answer | undefined {
   const fields = fieldsOf(value);
   if (fields === undefined || fields['v'] !== CONTROL_VERSION) return undefined;

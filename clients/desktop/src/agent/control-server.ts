@@ -1,4 +1,4 @@
-// The agent's control socket: it is in the data directory, and only the agent's own user can use it.
+// Serves the agent's control socket. The socket is in the data directory, and only the agent's own user can use it.
 
 import { rm } from 'node:fs/promises';
 import type { Socket } from 'node:net';
@@ -22,10 +22,13 @@ const CONNECTIONS_MAX = 64;
 
 /** A connected command. */
 export interface Caller {
-  /** Aborts when the command has disconnected. */
+  /** This signal aborts when the command disconnects. */
   readonly gone: AbortSignal;
   sendProgress(event: AgentProgress): void;
-  /** Reads a slice of what the command offers. A pipe gives fewer bytes at its end. */
+  /**
+   * Reads a slice of the file that the command offers. Pass `short` for a pipe, whose last slice may be shorter than
+   * `length`.
+   */
   read(offset: number, length: number, short?: 'or fewer'): Promise<Bytes>;
 }
 
@@ -39,7 +42,10 @@ export interface ControlServer {
   close(): Promise<void>;
 }
 
-/** Replaces an existing socket: the caller has locked the data directory, so the agent that created it has ended. */
+/**
+ * Replaces any existing socket file. That is safe because the caller has locked the data directory, so the agent that
+ * created the old socket has exited.
+ */
 export async function startControlServer(
   dataDirectory: string,
   handle: RequestHandler,

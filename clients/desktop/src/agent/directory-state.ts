@@ -5,7 +5,7 @@ import { isStoreLocked, openDeviceStore, ROW_KIND } from '../platform/adapters/s
 import { AgentError } from '../platform/agent-errors.ts';
 import { openDataDirectory } from '../platform/data-directory.ts';
 
-/** Also true while an agent uses the directory, because its store cannot be read then. */
+/** Also returns true while an agent uses the directory, because the store cannot be read then. */
 export async function hasAccount(dataDirectory: string): Promise<boolean> {
   try {
     const store = await openDeviceStore(await openDataDirectory(dataDirectory), () => {});
@@ -20,7 +20,7 @@ export async function hasAccount(dataDirectory: string): Promise<boolean> {
   }
 }
 
-/** An agent still writes to its store for a while after it has closed its control socket. */
+/** Checks the store's lock, because an agent still writes to its store for a while after it has closed its control socket. */
 export async function isInUse(dataDirectory: string): Promise<boolean> {
   return isStoreLocked(await openDataDirectory(dataDirectory));
 }

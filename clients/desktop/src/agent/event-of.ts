@@ -1,4 +1,4 @@
-// Converts the engine's entries, and news about them, to what programs get.
+// Converts the engine's entries, and updates about them, to the events that programs receive.
 
 import type { FileEntry, PersonView, PoolView, TextEntry } from '@rockpool/client-core';
 import { isMentioned, sharesNameWith } from '@rockpool/client-core/for-commands';
@@ -7,7 +7,10 @@ import type { MessageEvents } from './message-events.ts';
 import type { Message, MessageFacts, Named, PoolEvent } from './pool-events.ts';
 import type { Update } from './report-entries.ts';
 
-/** Cached per member list, because otherwise every message of a long list would search the members again. */
+/**
+ * The test for shared names is cached per member list, because otherwise every message of a long list would search the
+ * members again.
+ */
 const nameTests = new WeakMap<PoolView['members'], ReturnType<typeof sharesNameWith>>();
 
 export function eventOf(update: Update, events: readonly MessageEvents[]): PoolEvent {

@@ -1,4 +1,4 @@
-// Finds messages by time or id, also those that are too old to be in the engine's view.
+// Finds messages by time or id, including messages that are too old to be in the engine's view.
 
 import crypto from 'node:crypto';
 import type {
@@ -19,21 +19,21 @@ import { shortId } from './choose.ts';
 import { allPools } from './pool-facts.ts';
 import { unwrap } from './request.ts';
 
-/** A message by its whole or short id, in one pool or in all. */
+/** Selects a message by its full or short id, in one pool or in all pools. */
 export interface MessageChoice {
   readonly message: string;
   readonly pool?: string;
 }
 
-/** Where a text or file goes. */
+/** The destination of a text or file. */
 export interface Addressing {
   readonly pool: string;
   readonly replyTo?: string;
-  /** The id of a member. */
+  /** The user id of the member to whisper to. */
   readonly whisperTo?: string;
 }
 
-/** A message that exists. */
+/** A message that has not been retracted. */
 export interface Present {
   readonly pool: PoolView;
   readonly entry: TextEntry | FileEntry;
@@ -46,45 +46,49 @@ export interface Found {
 
 export interface Source {
   readonly rockpool: Rockpool;
-  /** Messages in this view are returned as they are there. */
+  /** A message that is in this view is returned from the view, without reading the store. */
   readonly view: ClientView;
   readonly gone: AbortSignal;
 }
 
 export interface Range {
-  /** Without it, the range covers all pools. */
+  /** If no pool is given, the range covers all pools. */
   readonly pool?: Id | undefined;
   readonly sinceMs?: number | undefined;
   /** At least this many of the newest messages are needed. */
   readonly last?: number | undefined;
 }
 
-/** Depends only on the entry's id, so it is the same on every device and at every time. */
+/** The short id depends only on the entry's id, so it is the same on every device and never changes. */
 export function shortMessageId(entryId: Id): string {
-  // `hash` takes half the time, and is missing in the first releases of Node 20, in which the library runs too.
+  // `crypto.hash` is twice as fast as `createHash`, but is missing in early releases of Node 20, which the library
+  // supports.
   return shortId(
     crypto.hash?.('sha256', entryId) ?? crypto.createHash('sha256').update(entryId).digest('hex'),
   );
 }
 
-/** The oldest first. Includes the retracted messages of the view, because their ids still name a place in the order. */
+/**
+ * Returns the messages oldest first. Includes the view's retracted messages, because their ids still identify a
+ * position in the order.
+ */
 export async function listMessages(source: Source, range: Range): Promise<readonly Found[]> {
   const lists: Found[][] = [];
   for (const pool of poolsOf(source.view, range.pool)) {
     const { shown, hasEnough } = inView(pool, range);
     lists.push(hasEnough ? [] : await beforeView(source, pool, range), shown);
   }
-  // The sort is stable, so equal times keep the order of their pool.
+  // The sort is stable, so messages with equal times keep their order within the pool.
   return lists.flat().sort((a, b) => a.entry.timeMs - b.entry.timeMs);
 }
 
-/** The messages that contain all of the words, the oldest first. */
+/** Returns the messages that contain all of the words, oldest first. */
 export async function searchMessages(
   source: Source,
   words: string,
   { pool: only, sinceMs = 0, last = Number.MAX_SAFE_INTEGER }: Range,
 ): Promise<readonly Found[]> {
-  // A chat also shows the messages of the pools that it has replaced.
+  // A private chat also shows the messages of the pools that it has replaced.
   const pools = new Map(
     poolsOf(source.view, only).flatMap((pool) =>
       [pool.id, ...(pool.chat?.replaces ?? [])].map((id) => [id, pool] as const),
@@ -128,7 +132,10 @@ export async function findMessage(source: Source, choice: MessageChoice): Promis
   return only;
 }
 
-/** For each engine and prefix of `possibleIds`: the short ids as numbers, which take 8 bytes each and never change. */
+/**
+ * Caches short ids per engine and per prefix from `possibleIds`. Short ids never change, and are stored as numbers,
+ * which take only 8 bytes each.
+ */
 const shortIds = new WeakMap<Rockpool, Map<string, number[]>>();
 
 function idsWithShortId({ rockpool }: Source, { runs, others }: PossibleIds, wanted: string): Id[] {
@@ -146,7 +153,7 @@ function idsWithShortId({ rockpool }: Source, { runs, others }: PossibleIds, wan
   return [...ids].filter((id) => shortMessageId(id) === wanted);
 }
 
-/** Reads one text or file, however old. */
+/** Reads one text or file entry from the store, however old it is. */
 export async function storedMessage(
   { rockpool }: Pick<Source, 'rockpool'>,
   pool: PoolView,
@@ -155,7 +162,7 @@ export async function storedMessage(
   return unwrap(await rockpool.search({ poolId: pool.id, entryIds: [id] })).hits[0]?.entry;
 }
 
-/** Also throws MESSAGE_RETRACTED. */
+/** Works like `findMessage`, but also throws MESSAGE_RETRACTED if the message was retracted. */
 export async function findPresent(source: Source, choice: MessageChoice): Promise<Present> {
   const found = await findMessage(source, choice);
   if (!isPresent(found)) throw new AgentError('MESSAGE_RETRACTED');
@@ -172,7 +179,7 @@ function poolsOf(view: ClientView, only: Id | undefined): readonly PoolView[] {
   return pools;
 }
 
-/** Reads from the end, because a view has thousands of entries and most callers need a few. */
+/** Scans the view from the newest entry backwards, because a view has thousands of entries and most callers need only a few. */
 function inView(pool: PoolView, { sinceMs = 0, last = Number.POSITIVE_INFINITY }: Range) {
   const shown: Found[] = [];
   let lacking = last;
@@ -186,7 +193,7 @@ function inView(pool: PoolView, { sinceMs = 0, last = Number.POSITIVE_INFINITY }
   return { shown: shown.reverse(), hasEnough: lacking === 0 };
 }
 
-/** Whether a blocked member wrote the message. The search leaves such messages out, so other lists must too. */
+/** Returns true if a blocked member wrote the message. The search omits such messages, so other lists must omit them too. */
 export function isBlocked({
   pool,
   entry,
@@ -201,7 +208,10 @@ function isMessage(entry: Entry): entry is Found['entry'] {
   return entry.kind === 'text' || entry.kind === 'file' || entry.kind === 'retracted';
 }
 
-/** The oldest first. Takes all hits from one search, so that no border between pages can split messages with the same time. */
+/**
+ * Returns the stored messages that are older than the view, oldest first. A single search fetches all of them, so that
+ * no page boundary can split messages with the same time.
+ */
 async function beforeView(source: Source, pool: PoolView, { sinceMs = 0, last }: Range) {
   const oldestMs = pool.entries[0]?.timeMs ?? Number.MAX_SAFE_INTEGER - 1;
   if (!pool.hasOlder || oldestMs < sinceMs) return [];
@@ -214,18 +224,22 @@ async function beforeView(source: Source, pool: PoolView, { sinceMs = 0, last }:
   return hits.flatMap(({ entry }) => (shown.has(entry.id) ? [] : { pool, entry }));
 }
 
-/** The oldest first. One search reads only a part of a long history, so it is repeated until all is read. */
+/**
+ * Returns the hits oldest first. One search call reads only part of a long history, so the call is repeated until the
+ * whole history has been read.
+ */
 async function hitsOf({ rockpool, gone }: Pick<Source, 'rockpool' | 'gone'>, query: SearchQuery) {
   while (unwrap(await rockpool.search({ ...query, limit: 1 })).progress < 1) gone.throwIfAborted();
   return unwrap(await rockpool.search(query)).hits.toReversed();
 }
 
-/** The answer to a whisper goes to the other person of that whisper, whatever the command says. */
+/** A reply to a whisper always goes to the other person of that whisper, regardless of the command's `whisperTo`. */
 export async function sendOptions(
   source: Source,
   { pool, replyTo, whisperTo }: Addressing,
 ): Promise<SendOptions> {
-  // [PUSH-19] Only commands and programs send this way, and no window does.
+  // [PUSH-19] `notifiesMe` is always set, because only commands and programs send messages through this function, and
+  // windows never do.
   const notifiesMe = true;
   if (replyTo === undefined) return { notifiesMe, ...(whisperTo !== undefined && { whisperTo }) };
   const { entry } = await findPresent(source, { pool, message: replyTo });

@@ -1,4 +1,4 @@
-// What an agent does with the invite link that it was started with. The same command can be repeated after any failure.
+// Uses the invite link that the agent was started with. The same command can be repeated after any failure.
 
 import type { Rockpool } from '@rockpool/client-core';
 import { AgentError } from '../platform/agent-errors.ts';
@@ -6,13 +6,16 @@ import { unwrap } from './request.ts';
 
 export interface AgentInvite {
   readonly fragment: string;
-  /** The name of the new account, as a clean line that is not empty. */
+  /** The name of the new account. If given, it is a non-empty single line that has been cleaned with `toCleanLine`. */
   readonly name: string | undefined;
-  /** Set for the first administrator's link, which leads into no pool. */
+  /** Set if the link is the first administrator's, which does not invite to a pool. */
   readonly firstAdmin?: { readonly hasTerminal: boolean };
 }
 
-/** Makes an account, and joins the pool. The paper key is shown first, so that a stop cannot leave an account that nobody can open. */
+/**
+ * Creates an account and joins the pool. The paper key is shown first, so that an interruption cannot leave an account
+ * that nobody can sign in to.
+ */
 export async function createInvitedAccount(
   rockpool: Rockpool,
   { name, firstAdmin }: AgentInvite,
@@ -20,13 +23,17 @@ export async function createInvitedAccount(
 ): Promise<void> {
   if (firstAdmin?.hasTerminal === false) throw new AgentError('AGENT_ADMIN_NEEDS_TERMINAL');
   const text = unwrap(await rockpool.createPaperKey());
-  // That has finished the account of an earlier start, whose paper key stays.
+  // If an account exists at this point, `createPaperKey` has finished creating the account of an earlier start, whose
+  // paper key remains valid.
   if (rockpool.view().me !== undefined) return;
   showPaperKey(text);
   unwrap(await rockpool.createPaperAccount(text, name));
 }
 
-/** Resolves to a warning if the agent has not joined. It never stops the agent, because a service may keep the link for years. */
+/**
+ * Resolves to a warning if the agent has not joined. A failure never stops the agent, because a system service may keep
+ * passing the same link for years.
+ */
 export async function joinWithAccount(
   rockpool: Rockpool,
   { fragment, name, firstAdmin }: AgentInvite,
@@ -36,7 +43,7 @@ export async function joinWithAccount(
     return isAccountNew
       ? undefined
       : 'The link was not used, because this directory has an account already. For a new account, give --data another directory.';
-  // Under another name, a bot would write as whoever has used this directory before.
+  // The names must match, because otherwise a bot would write as whoever used this directory before.
   if (name !== undefined && name !== rockpool.view().me?.name)
     return 'The invite link was not used, because this directory has an account with another name. For a new account, give --data another directory.';
   const joined = await rockpool.acceptInvite(fragment);

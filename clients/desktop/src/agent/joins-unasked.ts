@@ -1,10 +1,13 @@
-// Whether the agent joins the chats and pools to which members invite it. The choice is saved.
+// Decides whether the agent automatically joins the chats and pools to which members invite it, and saves the choice.
 
 import { isStoreBefore040, type StorePort } from '@rockpool/client-core';
 
 const ROW = 'agent/joinsUnasked';
 
-/** Programs of releases up to 0.3.0 count on an agent that joins nothing by itself, so one that is updated from there stays so. */
+/**
+ * An agent that was updated from release 0.3.0 or earlier joins nothing automatically by default, because programs
+ * written for those releases rely on that.
+ */
 export async function joinsUnasked(store: StorePort, chosen?: boolean): Promise<boolean> {
   const row = await store.get(ROW);
   const saved = row && row[0] === 1;

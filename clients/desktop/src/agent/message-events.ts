@@ -1,4 +1,4 @@
-// How a feature takes part in messages: in `rockpool messages`, in the agent's output, and in the library's events.
+// Defines how a feature extends messages in `rockpool messages`, in the agent's output and in the library's events.
 
 import type { FileEntry, PersonView, PoolView, TextEntry } from '@rockpool/client-core';
 import type { ChangeEvent, MessageFacts, Named } from './pool-events.ts';
@@ -6,15 +6,21 @@ import type { ChangeEvent, MessageFacts, Named } from './pool-events.ts';
 type MessageEntry = TextEntry | FileEntry;
 
 export interface MessageEvents {
-  /** The fields that the feature adds to a message. Its api.ts declares them in MessageFacts. */
+  /** Returns the fields that the feature adds to a message. The feature's api.ts declares them in MessageFacts. */
   fieldsOf?(
     entry: MessageEntry,
     named: (person: PersonView) => Named,
     pool: PoolView,
   ): Partial<MessageFacts>;
-  /** Names the event, if the message has changed in a way that concerns the feature. Its api.ts declares it in ChangeEvents. */
+  /**
+   * Returns an event name if the message has changed in a way that concerns the feature. The feature's api.ts declares
+   * the event in ChangeEvents.
+   */
   changeOf?(before: MessageEntry, now: MessageEntry): ChangeEvent['event'] | undefined;
-  /** What a person reads: a mark before the author's name, and a text in place of the message's own. */
+  /**
+   * Returns the wording for a person. `mark` is a label printed before the author's name, and `text` replaces the
+   * message's own text.
+   */
   inWords?(
     event: MessageFacts & { readonly event: string },
   ): { readonly mark: string; readonly text?: string } | undefined;

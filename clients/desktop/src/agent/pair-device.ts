@@ -9,7 +9,7 @@ import { ReportedError } from '../platform/failure.ts';
 const CODES_MAX = 10;
 
 export interface PairingDialog {
-  /** Called for every step. */
+  /** Is called for every step of pairing. */
   show(linking: LinkingView): void;
   /**
    * Asks whether the other device shows the same digits. Resolves to undefined if there is nobody to ask. `signal`

@@ -1,4 +1,5 @@
-// Messages, events and other facts about pools as programs get them, in JSON lines and from the library.
+// Defines the messages, events and other facts about pools that programs receive, both as JSON lines and from the
+// library.
 
 import type { ActionTypes } from './action-types.ts';
 
@@ -10,42 +11,42 @@ export interface Named {
   readonly isNameShared?: true;
 }
 
-/** What all entries of a pool have. */
+/** The fields that all entries of a pool have in common. */
 export interface EntryFacts {
   readonly pool: Named;
   /** The author of a message, or the member whom the entry is about. */
   readonly from: Named;
-  /** The same on all devices. */
+  /** The entry's id, which is the same on all devices. */
   readonly entry: string;
-  /** Milliseconds since 1970. */
+  /** The entry's time, in milliseconds since 1970. */
   readonly timeMs: number;
 }
 
 export interface MessageFacts extends EntryFacts {
   /** Eight characters that can be typed instead of `entry`. */
   readonly shortId: string;
-  /** Written by the agent's person, on any device. */
+  /** True if the agent's person wrote the message, on any of their devices. */
   readonly isMine: boolean;
-  /** Written through this agent. A program that answers messages should skip these. */
+  /** True if the message was written through this agent. A program that answers messages should skip such messages. */
   readonly isFromThisDevice: boolean;
-  /** The message that this one answers. The object is empty while the answered message is not on this device. */
+  /** The message that this message replies to. The object is empty while that message is not on this device. */
   readonly replyTo?: { readonly entry?: string; readonly shortId?: string };
-  /** The only member who can read it, beside the author. */
+  /** The only member, apart from the author, who can read the message. */
   readonly whisperTo?: Named;
   readonly reactions?: readonly { readonly emoji: string; readonly count: number }[];
   readonly mentionsMe?: true;
-  /** Its author passes on what somebody else has written. */
+  /** Set if the author has forwarded what somebody else wrote. */
   readonly isForwarded?: true;
   readonly isPinned?: true;
-  /** Enough owners have marked it as important. */
+  /** Set if enough owners have marked the message as important. */
   readonly isImportant?: true;
-  /** Only owners were allowed to write, and the author was not an owner. */
+  /** Set if only owners were allowed to write, and the author was not an owner. */
   readonly isUnpermitted?: true;
 }
 
 export interface TextMessage extends MessageFacts {
   readonly event: 'message';
-  /** The newest version. */
+  /** The newest version of the text. */
   readonly text: string;
   /** The time of the newest edit. */
   readonly editedMs?: number;
@@ -57,18 +58,18 @@ export interface FileMessage extends MessageFacts {
   /** The size in bytes. */
   readonly size: number;
   readonly mediaType: string;
-  /** It is a folder with this many files. `name` and `size` are those of its archive. */
+  /** Set if the message offers a folder. The message's own `name` and `size` are then those of the folder's archive. */
   readonly folder?: { readonly name: string; readonly files: number };
 }
 
 export type Message = TextMessage | FileMessage;
 
-/** A text has a new version. */
+/** A text message was edited. */
 export interface Edited extends Omit<TextMessage, 'event'> {
   readonly event: 'edited';
 }
 
-/** A file is complete on this device. */
+/** A file has been downloaded completely to this device. */
 export interface Received extends Omit<FileMessage, 'event'> {
   readonly event: 'received';
 }
@@ -81,7 +82,7 @@ export interface Reacted extends MessageFacts {
   readonly isOn: boolean;
 }
 
-/** Declares two marks that only messages have, so that a program can ask any event for them. */
+/** Declares two fields that only messages have, so that a program can read them on any event. */
 interface OtherFacts extends EntryFacts {
   readonly isFromThisDevice?: undefined;
   readonly isUnpermitted?: undefined;
@@ -97,9 +98,9 @@ export interface Retracted extends OtherFacts {
 
 export interface Joined extends OtherFacts {
   readonly event: 'joined';
-  /** The id of the invite that they used. */
+  /** The id of the invite that the new member used. */
   readonly invite?: string;
-  /** It is the agent's person who has joined. */
+  /** Set if the new member is the agent's own person. */
   readonly isMe?: true;
 }
 
@@ -107,7 +108,7 @@ export interface Joined extends OtherFacts {
 export interface MembershipChanged extends OtherFacts {
   readonly event: 'membership';
   readonly change: 'ended' | 'owner' | 'member';
-  /** Who made the change, unless it was that member. */
+  /** The person who made the change. Omitted if the affected member made it. */
   readonly by?: Named;
 }
 
@@ -128,11 +129,14 @@ export interface SettingChanged extends OtherFacts {
     | 'name'
     | 'silence'
     | 'folder';
-  /** That of `silence` is `on` or `off`. That of `folder` is `started`, `startedReadOnly`, `ended`, `broughtBack`, `takenOut` or `backedUp`. */
+  /**
+   * For the key `silence`, the value is `on` or `off`. For `folder`, it is `started`, `startedReadOnly`, `ended`,
+   * `broughtBack`, `takenOut` or `backedUp`.
+   */
   readonly value: string;
-  /** Only with `folder`: its name. */
+  /** The name of the shared folder. Set only if `key` is `folder`. */
   readonly folder?: string;
-  /** Only with `silence`. */
+  /** The member concerned. Set only if `key` is `silence`. */
   readonly whom?: Named;
 }
 
@@ -141,7 +145,10 @@ export interface Unreadable extends OtherFacts {
   readonly event: 'unreadable';
 }
 
-/** The events that have all fields of a message that has changed, by name. A feature adds its own to this interface. */
+/**
+ * Maps event names to the events that report a changed message with all its fields. A feature adds its own events to
+ * this interface.
+ */
 export interface ChangeEvents {
   readonly edited: Edited;
 }
@@ -163,18 +170,18 @@ export type PoolEvent =
 export interface MemberDevice {
   readonly deviceId: string;
   readonly kind: 'browser' | 'desktop' | 'phone' | 'anchor';
-  /** Omitted while it is not known. */
+  /** The device's name is omitted while it is unknown. */
   readonly name?: string;
   readonly person: { readonly userId: string; readonly name: string };
-  /** It belongs to this person. */
+  /** True if the device belongs to the agent's person. */
   readonly isMine: boolean;
 }
 
-/** The path to a device with which this one is, or should be, connected. */
+/** The network path to a device to which this device is, or should be, connected. */
 export interface Connection {
   readonly device: MemberDevice;
   readonly path: 'direct' | 'relayed' | 'connecting' | 'unreachable';
-  /** The member's device that relays. A `relayed` path without it leads through a TURN server. */
+  /** The member's device that relays the connection. A `relayed` path without this field goes through a TURN server. */
   readonly through?: MemberDevice;
   readonly roundTripMs?: number;
 }
@@ -187,7 +194,7 @@ export interface ReportSummary {
   readonly device: string;
   readonly deviceName?: string;
   readonly isMine: boolean;
-  /** This person may remove them from the pool. */
+  /** True if the agent's person may remove the reported person from the pool. */
   readonly isRemovable: boolean;
 }
 
@@ -198,7 +205,10 @@ export interface Sent {
   readonly shortId: string;
 }
 
-/** What a program gets from an action of the engine. If the action creates a message, the value also identifies that message. */
+/**
+ * The value that a program gets from an engine action. If the action creates a message, the value also identifies that
+ * message.
+ */
 export type ActionValue<Name extends keyof ActionTypes> = ActionTypes[Name]['value'] extends {
   readonly entryId: string;
 }

@@ -1,4 +1,4 @@
-// The facts about a pool that commands get.
+// Derives from the engine's view the facts about pools that commands receive.
 
 import type {
   ClientView,
@@ -18,28 +18,28 @@ export interface PoolSummary {
   readonly id: string;
   readonly name: string;
   readonly members: number;
-  /** Other members who are online. */
+  /** The number of other members who are online. */
   readonly online: number;
-  /** Other devices that are online, including the person's own. */
+  /** The number of other devices that are online, including the person's own. */
   readonly devices: number;
-  /** Whether the person's always-on devices take part; omitted if there is none. */
+  /** Whether the person's always-on devices take part in the pool. Omitted if the person has no such device. */
   readonly kept?: boolean;
   /** The pool's mailbox is on. */
   readonly hasMailbox?: true;
-  /** For owners: devices that have provably broken the rules. Omitted if there are none. */
+  /** Reports, shown to owners, of devices that have provably broken the rules. Omitted if there are none. */
   readonly reports?: readonly ReportSummary[];
 }
 
-/** What `--to` names. */
+/** The pool or own device that `--to` names. */
 export interface Recipient extends PoolSummary {
   /** The pool is "My devices". */
   readonly isOwn?: true;
-  /** The device in "My devices" that is meant, if only one is. */
+  /** Set if the recipient is a single device in "My devices". */
   readonly device?: Named;
 }
 
 export interface PoolMembers {
-  /** What this device may do in the pool. */
+  /** The role that determines what this device may do in the pool. */
   readonly role: Role;
   readonly members: readonly {
     readonly id: string;
@@ -47,17 +47,17 @@ export interface PoolMembers {
     readonly role: Role;
     readonly isMe: boolean;
     readonly online: boolean;
-    /** The servers say that the account is deleted. Omitted otherwise. */
+    /** Set if the servers say that the member's account is deleted. */
     readonly isDeleted?: true;
     readonly isSilenced?: true;
     readonly invite?: string;
-    /** Omitted if there are none. */
+    /** The connections to the member's devices. Omitted if there are none. */
     readonly connections?: readonly Connection[];
-    /** `chats` if some device of theirs is set to join no private chat by itself. Omitted otherwise. */
+    /** Contains `chats` if one of the member's devices is set not to join private chats automatically. Omitted otherwise. */
     readonly lacks?: readonly string[];
   }[];
   readonly invites: readonly OpenInviteView[];
-  /** What leaving now would cost.  */
+  /** Describes what could be lost if the person left the pool at this moment. */
   readonly leaving: {
     readonly unsentMessages: number;
     readonly hasUnsentDeletions: boolean;
@@ -67,15 +67,18 @@ export interface PoolMembers {
 
 type Role = 'owner' | 'member';
 
-/** An answer has a size limit. More reports follow when these are dismissed. */
+/**
+ * Only this many reports are listed, because a response has a size limit. Further reports appear once the listed ones
+ * are dismissed.
+ */
 const REPORTS_MAX = 10;
 
-/** Includes "My devices". */
+/** Returns all pools, including "My devices". */
 export function allPools({ pools, ownPool }: ClientView): readonly PoolView[] {
   return ownPool === undefined ? pools : [ownPool, ...pools];
 }
 
-/** Leaves out "My devices". `kept` is left out for a person who has no always-on device. */
+/** Omits "My devices". `kept` is omitted if the person has no always-on device. */
 export function poolSummaries({ pools, me }: ClientView): readonly PoolSummary[] {
   const hasAnchor = me?.devices.some(({ kind }) => kind === 'anchor');
   return pools.map((pool) => ({
@@ -102,10 +105,13 @@ export function countOnlineDevices(pool: PoolView): number {
   return devices.filter(({ isThis, path }) => !isThis && path !== 'offline').length;
 }
 
-/** How many names of awaited recipients are listed: a pool may have thousands of members. */
+/** At most this many names of awaited recipients are listed, because a pool may have thousands of members. */
 const AWAITED_MAX = 3;
 
-/** The recipients of this person's files: the other members, or the person's own devices if there are no others. */
+/**
+ * Counts the online devices that can receive this person's files, and names some recipients if none is online. The
+ * recipients are the other members, or the person's own devices if there are no other members.
+ */
 export function recipients(
   { members }: PoolView,
   only?: Id,
@@ -124,9 +130,9 @@ export function fileEntries(pool: PoolView | undefined): readonly FileEntry[] {
   return pool?.files ?? [];
 }
 
-/** Whether `files` is complete. If the pool has left old files in the store, this has them read. */
+/** Returns true if `pool.files` is complete. If older files are still only in the store, starts reading them. */
 export function hasAllFiles(rockpool: Rockpool, pool: PoolView): boolean {
-  // The agent stops if its store fails.
+  // The result can be ignored, because the agent stops if its store fails.
   if (pool.hasOlderFiles && !pool.isReading) void rockpool.readOlderFiles(pool.id);
   return !pool.hasOlderFiles && !pool.isReading;
 }
@@ -168,7 +174,7 @@ export function poolMembers(pool: PoolView): PoolMembers {
   };
 }
 
-/** Only neighbours, so that the list stays short in a large pool. */
+/** Lists only the devices that are this device's neighbours, so that the list stays short in a large pool. */
 function connectionsOf({ devices }: MemberView, { members }: PoolView): Connection[] {
   return devices.flatMap(({ deviceId, isThis, path, throughDeviceId, roundTripMs }) => {
     if (isThis || path === 'offline' || path === 'indirect') return [];

@@ -1,4 +1,4 @@
-// What a person must know about the agent's pools, for its output and for `rockpool status --agent`.
+// Builds the warnings about the agent's pools, for the agent's output and for `rockpool status --agent`.
 
 import type { ClientView, PoolView } from '@rockpool/client-core';
 import { allPools } from './pool-facts.ts';
@@ -6,13 +6,13 @@ import { allPools } from './pool-facts.ts';
 export interface PoolWarning {
   readonly pool: { readonly id: string; readonly name: string };
   readonly message: string;
-  /** The cause is data of a newer version. */
+  /** True if the warning is caused by data from a newer version of Rockpool. */
   readonly needsUpdate: boolean;
 }
 
 export function poolAlarms(view: ClientView): readonly PoolWarning[] {
   return allPools(view).flatMap((pool) => {
-    // Notices are left out, because they end by themselves and come with each new member.
+    // Alarms of the level `notice` are omitted, because they occur with each new member and clear by themselves.
     if (pool.alarm === undefined || pool.alarm.level === 'notice') return [];
     return warningAbout(view, pool, pool.alarm.message, pool.alarm.needsUpdate ?? false);
   });
@@ -32,7 +32,7 @@ export function warningInWords({ pool, message }: PoolWarning): string {
   return pool.name === '' ? message : `${pool.name}: ${message}`;
 }
 
-/** Reports each warning when it begins. */
+/** Reports each warning once, when it first appears. */
 export class WarningReport {
   #reported = new Set<string>();
 

@@ -1,4 +1,4 @@
-// Offers the actions that the engine declares for programs. A new one needs no code here.
+// Exposes the actions that the engine declares for programs as one request. A new action needs no code here.
 
 import type { ActionInput, ActionResult } from '@rockpool/client-core';
 import { PROGRAM_ACTIONS, type ProgramActionName } from '@rockpool/client-core';
@@ -10,7 +10,7 @@ import { findPresent, shortMessageId } from './find-messages.ts';
 import { request, requestTable, unwrap } from './request.ts';
 
 const ARGUMENTS_MAX = 16;
-/** The engine checks each argument. */
+/** This schema accepts any value, because the engine checks each argument. */
 const anything: Schema<unknown> = () => undefined;
 
 export const ACTION_NAMES = Object.keys(PROGRAM_ACTIONS) as readonly ProgramActionName[];

@@ -1,4 +1,5 @@
-// Finds new messages, files and members, and changes of messages, in the engine's view. Reports each once, in the order of the pool.
+// Finds new messages, files and members, and changes to messages, in the engine's view. Reports each update once, in
+// the order of the pool's timeline.
 
 import type { ClientView, Entry, FileEntry, Id, PoolView, TextEntry } from '@rockpool/client-core';
 import type { MessageEvents } from './message-events.ts';
@@ -14,7 +15,7 @@ export type Update =
   /** A file was downloaded completely. */
   | { readonly kind: 'received'; readonly pool: PoolView; readonly entry: FileEntry }
   | { readonly kind: 'edited'; readonly pool: PoolView; readonly entry: TextEntry }
-  /** A feature has an event for a change of this message. */
+  /** A message has changed in a way for which a feature defines an event. */
   | {
       readonly kind: 'changed';
       readonly pool: PoolView;
@@ -35,12 +36,15 @@ interface ReactionChange {
   readonly isOn: boolean;
 }
 
-/** How many entries are remembered after they have left the view. They return to it if newer entries are retracted. */
+/**
+ * This many entries are remembered after they have dropped out of the view, because they reappear if newer entries are
+ * retracted.
+ */
 const FORMER_ENTRIES_MAX = 1_000;
 
 interface ReportedPool {
   view: Pick<PoolView, 'entries' | 'files' | 'late'>;
-  /** Each entry as it was last seen. */
+  /** Maps each entry's id to the version of the entry that was last seen. */
   readonly reported: Map<Id, Entry>;
 }
 
@@ -49,19 +53,19 @@ export class EntryReport {
   readonly #sinceMs: number;
   readonly #hasOwn: boolean;
   readonly #events: readonly MessageEvents[];
-  /** Chooses the entries of earlier runs that are reported all the same. */
+  /** Entries that were stored in an earlier run are reported only if this function returns true. */
   wasMissed: (entry: Entry) => boolean = () => false;
-  /** Also reports what was written before the person joined a pool, or before this device was linked. */
+  /** If true, entries from before the person joined a pool, or before this device was linked, are reported too. */
   hasHistory = false;
 
-  /** Entries from before `sinceMs` are not reported. Those that this device wrote are only reported on request. */
+  /** Entries from before `sinceMs` are not reported. Entries that this device wrote are reported only if `own` is given. */
   constructor(sinceMs: number, events: readonly MessageEvents[], own?: 'with own entries') {
     this.#events = events;
     this.#sinceMs = sinceMs;
     this.#hasOwn = own !== undefined;
   }
 
-  /** Returns what is new in this view. */
+  /** Returns the updates since the previous view. */
   update(view: ClientView): readonly Update[] {
     return allPools(view).flatMap((pool) => this.#updatePool(pool, view.me));
   }
@@ -111,7 +115,11 @@ export class EntryReport {
   }
 }
 
-/** Others write to a person in a chat, or in a pool to which they have added them, before an agent that is off can join. */
+/**
+ * Returns the time before which an entry counts as history. This can be earlier than the time of joining, because
+ * others can write to a person in a private chat, or in a pool to which they have added the person, while the agent is
+ * off and cannot join.
+ */
 function memberSinceMs({ chat, joinedMs = 0, addedMs = joinedMs }: PoolView, entry: Entry): number {
   return chat || entry.isAfterJoining ? 0 : Math.min(joinedMs, addedMs);
 }
@@ -120,7 +128,7 @@ function isComplete(entry: Entry | undefined): boolean {
   return entry?.kind === 'file' && entry.transfer.state === 'complete';
 }
 
-/** The state of a stored file is unknown while its row is read. */
+/** A stored file that is still loading may be complete, because its state is unknown until its row has been read. */
 function mayHaveBeenComplete(entry: Entry | undefined): boolean {
   return (
     isComplete(entry) || (entry?.kind === 'file' && !!entry.wasStored && !!entry.transfer.isLoading)
@@ -145,7 +153,10 @@ function changesOf(
   ];
 }
 
-/** The reactions that one version of a message has and the other lacks. Skips emojis that the other may have left out. */
+/**
+ * Returns the reactions that the message version `one` has and `other` lacks. Skips emojis that may be missing from
+ * `other` only because its list is truncated.
+ */
 function onlyIn(one: Message, other: Message, isOn: boolean): readonly ReactionChange[] {
   if (one.reactions === other.reactions) return [];
   return (one.reactions ?? []).flatMap(({ emoji, userIds }) => {
@@ -156,7 +167,7 @@ function onlyIn(one: Message, other: Message, isOn: boolean): readonly ReactionC
   });
 }
 
-/** Keeps memory from growing with the number of messages. */
+/** Forgets the oldest entries that are no longer in the view, so that memory does not grow with the number of messages. */
 function forgetOldest({ view: { entries, files }, reported }: ReportedPool): void {
   const keptMax = entries.length + files.length + FORMER_ENTRIES_MAX;
   if (reported.size < keptMax + FORMER_ENTRIES_MAX) return;
@@ -167,8 +178,8 @@ function forgetOldest({ view: { entries, files }, reported }: ReportedPool): voi
 }
 
 /**
- * The entries in `now` between the common beginning and the common end of both lists. `now` may lack the oldest entries of
- * `before`, because a view drops them when new ones arrive.
+ * Returns the entries of `now` that lie between the common prefix and the common suffix of both lists. `now` may lack
+ * the oldest entries of `before`, because a view drops old entries when new ones arrive.
  */
 function changedPart(before: readonly Entry[], now: readonly Entry[]): readonly Entry[] {
   if (now === before) return [];

@@ -1,5 +1,5 @@
-// How a request of the control socket is declared. The agent's check of its input, its dispatch and the type of the result that
-// a caller gets all follow from that one declaration.
+// Defines how a request on the control socket is declared. One declaration provides the input validation, the dispatch
+// and the result type that a caller sees.
 
 import type { ActionResult, ClientView, Log, Platform, Rockpool } from '@rockpool/client-core';
 import type { Schema, SchemaType } from '@rockpool/protocol';
@@ -16,26 +16,26 @@ export interface Services {
 
 export interface RequestContext extends Services, Pick<Platform, 'clock' | 'blobs'> {
   readonly http?: Platform['http'];
-  /** The address of the servers. */
+  /** The origin URL of the servers. */
   readonly origin: string;
   readonly rockpool: Rockpool;
   readonly dataDirectory: string;
   /** The view at the moment when the request began. */
   readonly view: ClientView;
   readonly caller: Caller;
-  /** Aborts when the caller has disconnected. */
+  /** This signal aborts when the caller disconnects. */
   readonly gone: AbortSignal;
-  /** When the agent started. */
+  /** The time at which the agent started. */
   readonly startedMs: number;
   readonly events: readonly MessageEvents[];
   warnings(): readonly PoolWarning[];
 }
 
 export interface Request<Input = unknown, Result = unknown> {
-  /** Its name on the socket. */
+  /** The request's name on the control socket. */
   readonly op: string;
   readonly input: Schema<Input>;
-  /** Runs in the agent. A result that consists of bytes travels as a slice, and any other as JSON. */
+  /** Runs in the agent. A byte array result is sent as a slice, and any other result as JSON. */
   run(input: Input, context: RequestContext): Result | Promise<Result>;
 }
 
@@ -65,8 +65,9 @@ type FieldsFor<Args> = {
 type Field = readonly [name: string, schema: Schema<unknown>];
 
 /**
- * A request that only runs an action. `fields` name its arguments, and the compiler compares them with the action's declaration.
- * Unlike `forPrograms`, this takes the name of the request, and adds no call to the library.
+ * Declares a request that only runs an engine action. `fields` names the action's arguments, and the compiler checks
+ * them against the action's declaration. Unlike `forPrograms`, this lets the request have its own name, and adds no
+ * call to the library.
  */
 export function passOn<
   Name extends keyof Actions,
@@ -79,7 +80,7 @@ export function passOn<
   });
 }
 
-/** Names each request by its key. */
+/** Sets each request's `op` to its key in the table. */
 export function requestTable<Table extends Record<string, Unnamed>>(table: Table) {
   const named = Object.entries(table).map(([op, it]) => [op, { ...it, op }]);
   return Object.fromEntries(named) as { readonly [Op in keyof Table]: Table[Op] & { op: Op } };
@@ -90,7 +91,10 @@ export const PATH_CHARACTERS_MAX = 4096;
 export const NAME_CHARACTERS_MAX = 1024;
 export const URL_CHARACTERS_MAX = 8192;
 
-/** Any string, as a person may have typed it. The protocol's `text` would refuse some that the engine corrects or explains. */
+/**
+ * Accepts any string up to the length limit, as a person may have typed it. The protocol's `text` schema would reject
+ * some strings that the engine corrects or explains.
+ */
 export function typedText(charactersMax: number): Schema<string> {
   return (value) =>
     typeof value === 'string' && value.length <= charactersMax
@@ -116,16 +120,16 @@ export function unwrap<T>(result: ActionResult<T>): T {
 /** A page may exceed this size by one item, and still fits into a frame. */
 const PAGE_BYTES = 128 * 1024;
 
-/** For results that may not fit into a frame: keeps one list for each caller, which fetches it page by page. */
+/** Splits a result that may not fit into a frame into pages. Keeps one list per caller, which the caller fetches page by page. */
 export class Pages<Item> {
-  /** What remains of each list, with the next item last. */
+  /** Maps each caller to the remaining items of its list, in reverse order. */
   readonly #lists = new WeakMap<Caller, Item[]>();
 
   open(caller: Caller, items: readonly Item[]): void {
     this.#lists.set(caller, items.toReversed());
   }
 
-  /** Empty at the end of the list. */
+  /** Returns the caller's next page, or an empty page at the end of the list. */
   next(caller: Caller): readonly Item[] {
     const [rest, page]: [Item[], Item[]] = [this.#lists.get(caller) ?? [], []];
     for (let bytes = 0; bytes < PAGE_BYTES && rest.length > 0; ) {

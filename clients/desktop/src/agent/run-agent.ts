@@ -1,5 +1,5 @@
-// Runs the engine without a window: pairs this device if necessary, reports news and handles the requests of commands
-// until it is stopped.
+// Runs the engine without a window. Pairs this device if necessary, then reports updates and handles the requests of
+// commands until the agent is stopped.
 
 import {
   type AlwaysOnUpdate,
@@ -29,20 +29,20 @@ export interface AgentScreen {
   linking(step: LinkingView): void;
   /** Asks whether the other device shows the same digits. Resolves to undefined if there is nobody to ask. */
   confirmDigits(digits: string, signal: AbortSignal): Promise<boolean | undefined>;
-  /** Shows the paper key of the account that is about to be made. Nothing else keeps it. */
+  /** Shows the paper key of the account that is about to be created. The key is not stored anywhere else. */
   paperKey?(text: string): void;
-  /** Whether the servers keep a backup of "My devices" for the first account. */
+  /** Shows whether the servers keep a backup of "My devices" for the first account. */
   restorable?(isOn: boolean): void;
-  /** Says why the agent runs on without the invite link that it was started with. */
+  /** Explains why the agent keeps running without using the invite link that it was started with. */
   inviteUnused?(message: string): void;
   linked(view: ClientView): void;
   /** Called if this device's sign-in ended at `atMs`. The device can be paired again. */
   signInEnded(atMs: number): void;
   update(update: Update): void;
-  /** Shows what a feature has to tell. */
+  /** Shows a notice from a feature. */
   notice?(notice: Notice): void;
   warning?(warning: PoolWarning): void;
-  /** Called first, if the agent is always on or has a disk limit. */
+  /** Is called before the other methods, but only if the agent is always on or has a disk limit. */
   mode?(mode: AgentMode): void;
   alwaysOn?(update: AlwaysOnUpdate): void;
   /** Called after every change of the view. */
@@ -54,13 +54,13 @@ export interface RunAgentOptions {
   readonly dataDirectory: string;
   readonly features: LoadedFeatures;
   readonly screen: AgentScreen;
-  /** Whether to hide this device's address by connecting only through a relay. Undefined: keep the setting. */
+  /** Whether to hide this device's address by connecting only through a relay. Undefined keeps the saved setting. */
   readonly hideAddress: boolean | undefined;
   readonly mode?: AgentMode;
-  /** The platform must have its fragment as `arrivalFragment`. */
+  /** If an invite is given, the platform's `arrivalFragment` must be the fragment of the invite link. */
   readonly invite?: AgentInvite | undefined;
   readonly receiveInto?: AgentDeps['receiveInto'];
-  /** Aborts when the agent should stop. */
+  /** Aborting this signal stops the agent. */
   readonly stop: AbortSignal;
   readonly signOut?: AgentDeps['signOut'];
 }
@@ -88,7 +88,7 @@ export async function runAgent(options: RunAgentOptions): Promise<void> {
     for (const it of features.services) it.onWarnings?.(current);
   };
   try {
-    // This must happen before the engine connects to other devices.
+    // The setting must be saved before the engine connects to other devices.
     if (hideAddress !== undefined) await saveHideAddress(rockpool, hideAddress);
     const control = await startControlServer(dataDirectory, await features.start(rockpool));
     log.info('The control socket listens.');
@@ -135,7 +135,10 @@ async function saveHideAddress(rockpool: Rockpool, hideAddress: boolean): Promis
   if (!result.ok) throw new AgentError('AGENT_FAILED', result.error.message);
 }
 
-/** Pairs this device if it has no account, or makes one with the invite. Resolves to the time from which entries are reported as news. */
+/**
+ * Pairs this device if it has no account, or creates an account with the invite. Resolves to the time from which
+ * entries are reported as new.
+ */
 async function signIn(
   rockpool: Rockpool,
   { platform, screen, stop, invite }: RunAgentOptions,
@@ -149,10 +152,11 @@ async function signIn(
   if (view.stage === 'signedIn') return 0;
   if (view.signInEndedMs !== undefined) screen.signInEnded(view.signInEndedMs);
   await waitForServer(rockpool, screen, stop);
-  // A device whose sign-in has ended still has the data of its account.
+  // The invite is not used if this device's sign-in has ended, because the device still has the data of its account.
   if (invite !== undefined && view.signInEndedMs === undefined) {
     await createInvitedAccount(rockpool, invite, (text) => screen.paperKey?.(text));
-    // The first account is a person's, and gets the page's default. A bot has no other devices.
+    // The first account belongs to a person, so it gets a backup by default, as in the web page. A bot has no other
+    // devices and needs no backup.
     if (invite.firstAdmin) screen.restorable?.((await rockpool.setRestorable(true)).ok);
     screen.linked(rockpool.view());
     return platform.clock.nowMs();
@@ -168,7 +172,7 @@ async function signIn(
     stop.removeEventListener('abort', cancel);
   }
   const pairedMs = platform.clock.nowMs();
-  // Another device sends the account's name in a moment.
+  // Waits briefly for the account's name, which another device sends soon after pairing.
   await waitForViewUpTo(NAME_WAIT_MS, { rockpool, clock: platform.clock }, stop, ({ me }) =>
     me?.hasInventedName === true ? undefined : true,
   );
@@ -176,7 +180,7 @@ async function signIn(
   return pairedMs;
 }
 
-/** Pairing needs a connection to a server, which creates the code. */
+/** Pairing needs a connection to a server, because the server creates the pairing code. */
 async function waitForServer(
   rockpool: Rockpool,
   screen: AgentScreen,

@@ -1,4 +1,4 @@
-// What a feature adds to the agent, and the class that starts, queries and stops the services of all features.
+// Defines what a feature can add to the agent, and starts, queries and stops the services of all features.
 
 import type { ClientView, Platform, Rockpool } from '@rockpool/client-core';
 import { Log } from '@rockpool/client-core';
@@ -16,62 +16,71 @@ import { waitForView } from './wait-for-view.ts';
 
 /** A line of the agent's output. */
 export interface Notice {
-  /** What `--json` prints. */
+  /** The object that is printed with `--json`. */
   readonly json: object;
-  /** What a person reads. It must be safe to print. */
+  /** The text for a person. It must already be safe to print on a terminal. */
   readonly text: string;
 }
 
 export interface AgentDeps {
   readonly platform: Platform;
   readonly dataDirectory: string;
-  /** Set on an always-on device. */
+  /** This field is set only on an always-on device. */
   readonly alwaysOn?: { readonly diskLimitBytes: number } | undefined;
-  /** The absolute path of the directory in which the files of "My devices" are saved as they come. */
+  /** The absolute path of the directory in which the files of "My devices" are saved as they arrive. */
   readonly receiveInto?: string | undefined;
   tell(notice: Notice): void;
-  /** Asks all services for their warnings again. That also happens after each change of the view. */
+  /** Asks all services for their warnings again. The agent also does this after each change of the view. */
   checkWarnings(): void;
-  /** Stops the agent, which then signs this device out and deletes its data. Only `rockpool agent` offers it. */
+  /** Stops the agent, which then signs this device out and deletes its data. Only `rockpool agent` provides this function. */
   readonly signOut?: (() => void) | undefined;
 }
 
-/** What a service gets when the engine runs. */
+/** The deps that a service receives once the engine is running. */
 export interface RunningDeps extends AgentDeps {
   /** Handles the features' `windowRequests`. */
   readonly answerWindow: RequestHandler;
   readonly events: readonly MessageEvents[];
-  /** What the services provide that have started so far. */
+  /** Returns the merged `provides` of all services that have started so far. */
   provided(): Services;
 }
 
 /** The part of a feature that lives as long as the agent. */
 export interface Service {
-  /** Requests find these in their context. */
+  /** These members are added to the context of every request. */
   readonly provides?: Partial<Services>;
   onSignedIn?(): Promise<void>;
-  /** Called after each change of the view, from the sign-in on. */
+  /** Is called after each change of the view, once the device is signed in. */
   onView?(view: ClientView): void;
-  /** May add to news before the agent prints it. */
+  /** Lets the service add fields to an update before the agent prints it. */
   markUpdate?(update: Update): Update;
   warnings?(view: ClientView): readonly PoolWarning[];
-  /** Called with the warnings of all services, whenever they may have changed. */
+  /** Is called with the warnings of all services whenever the warnings may have changed. */
   onWarnings?(warnings: readonly PoolWarning[]): void;
-  /** What it keeps in the data directory beside the store and the engine's files. That counts for the disk limit. */
+  /**
+   * Returns the bytes that the service keeps in the data directory, apart from the store and the engine's files. These
+   * bytes count towards the disk limit.
+   */
   diskBytes?(): number;
-  /** Called when the agent is asked to stop, while all still runs. It may take a few seconds, and resolves to what is left undone. */
+  /**
+   * Is called when the agent is asked to stop, while everything is still running. May take a few seconds, and resolves
+   * to warnings about unfinished work.
+   */
   beforeStop?(rockpool: Rockpool): Promise<readonly PoolWarning[]>;
   stop?(): unknown;
 }
 
 /** The exports of a feature's service.ts. */
 interface ServiceModule {
-  /** For a service that adds ports to the platform, which the engine and later services then find there. */
+  /**
+   * Starts a service that adds ports to the platform, before the engine starts. The engine and later services can then
+   * use those ports.
+   */
   beforeEngine?(deps: AgentDeps): Promise<Service & { readonly ports: object }>;
   start?(deps: RunningDeps, rockpool: Rockpool): Service | Promise<Service>;
 }
 
-/** Each part is loaded on use, so that a command starts without the code of the others. */
+/** Each member loads its module on demand, so that a command starts without loading code that it does not use. */
 export interface AgentFeature {
   readonly requests?: () => Promise<Readonly<Record<string, Request>>>;
   readonly windowRequests?: () => Promise<Readonly<Record<string, Request>>>;
@@ -81,7 +90,7 @@ export interface AgentFeature {
 
 export interface LoadedFeatures {
   readonly requests: ReadonlyMap<string, Request>;
-  /** Loaded when a window first asks, because most agents never have one. */
+  /** These requests are loaded when a window first sends one, because most agents never have a window. */
   windowRequests(): Promise<ReadonlyMap<string, Request>>;
   readonly services: readonly ServiceModule[];
   readonly events: readonly MessageEvents[];
@@ -108,7 +117,7 @@ function byOp(tables: readonly Readonly<Record<string, Request>>[]): ReadonlyMap
 }
 
 export class RunningFeatures {
-  /** They are listed in the order in which they have started. */
+  /** The services are listed in the order in which they started. */
   readonly services: Service[] = [];
   readonly #features: LoadedFeatures;
   readonly #deps: AgentDeps;
@@ -123,12 +132,12 @@ export class RunningFeatures {
       if (beforeEngine === undefined) continue;
       const service = await beforeEngine(this.#deps);
       this.services.push(service);
-      // The platform is not copied, because its `arrivalFragment` changes.
+      // The platform is modified in place rather than copied, because its `arrivalFragment` changes later.
       Object.assign(this.#deps.platform, service.ports);
     }
   }
 
-  /** Starts the other services. Resolves to the handler of the control socket's requests. */
+  /** Starts the services that need the engine. Resolves to the handler of the control socket's requests. */
   async start(rockpool: Rockpool): Promise<RequestHandler> {
     let forWindows: Promise<RequestHandler> | undefined;
     const answerWindow: RequestHandler = async (...asked) => {
@@ -178,7 +187,8 @@ export class RunningFeatures {
         const result = await request.run(input, { ...shared, view, caller, gone });
         return result instanceof Uint8Array ? { slice: result } : { value: result ?? null };
       } catch (error) {
-        // The caller only gets AGENT_FAILED, because it may be a program that passes its errors on.
+        // An unexpected error is logged here. The caller only gets AGENT_FAILED, because the caller may be a program
+        // that forwards its errors to others.
         if (failureOf(error) === undefined && !gone.aborted)
           log.error(`The request ${request.op} has failed.`, error);
         throw error;
@@ -199,7 +209,8 @@ export class RunningFeatures {
   }
 
   /**
-   * All services are stopped in parallel, so that none serves requests while another closes, and none waits for one that fails.
+   * All services are stopped in parallel, so that no service handles requests while another closes, and no service
+   * waits for one that fails.
    */
   async stop(): Promise<void> {
     const log = new Log(this.#deps.platform.log, 'agent');

@@ -1,4 +1,4 @@
-// Signs this device out for good: first on the servers, then by deleting what it stores.
+// Signs this device out permanently, first on the servers and then by deleting its stored data.
 
 import { createRockpool, type Platform, type StorageUse } from '@rockpool/client-core';
 import { waitForViewUpTo } from './wait-for-view.ts';
@@ -6,8 +6,8 @@ import { waitForViewUpTo } from './wait-for-view.ts';
 const SERVER_WAIT_MS = 20_000;
 
 /**
- * Resolves to whether the servers know that this device is signed out. The caller then deletes the device's data. `check` can stop
- * that by throwing.
+ * Resolves to whether the servers know that this device is signed out. The caller then deletes the device's data.
+ * `check` can cancel the sign-out by throwing.
  */
 export async function signOut(
   platform: Platform,

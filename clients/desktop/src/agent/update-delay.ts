@@ -1,23 +1,23 @@
-// Delays news until the names of its pool and author are known. Names are records of other devices, and often arrive
-// after the messages of their pool. Until then the engine shows invented names.
+// Delays an update until the names of its pool and author are known. Names come in records from other devices, and
+// often arrive after the pool's messages. Until then the engine shows invented names.
 
 import type { ClientView, Clock, Id } from '@rockpool/client-core';
 import type { Update } from './report-entries.ts';
 
-/** If no name has arrived by then, the person has probably not chosen one. */
+/** If no name arrives within this time, the person has probably not chosen one. */
 export const NAME_WAIT_MS = 5_000;
 
 export class UpdateDelay {
   readonly #clock: Clock;
   readonly #onDue: () => void;
-  /** When a pool or member was first seen without a name. The key is the pool's id, or `pool/user`. */
+  /** The time at which a pool or member was first seen without a name. The key is the pool's id, or `pool/user`. */
   readonly #namelessSinceMs = new Map<string, number>();
-  /** Lists of members that were already searched for missing names. */
+  /** The member lists that have already been searched for missing names. */
   readonly #checkedMembers = new WeakSet<object>();
   #delayed: readonly Update[] = [];
   #cancel: (() => void) | undefined;
 
-  /** `onDue` is called when delayed news is due. */
+  /** `onDue` is called when delayed updates are due. */
   constructor(clock: Clock, onDue: () => void) {
     this.#clock = clock;
     this.#onDue = onDue;
@@ -27,7 +27,10 @@ export class UpdateDelay {
     this.#cancel?.();
   }
 
-  /** Adds news. Returns the news that is due: its names are known, or NAME_WAIT_MS is over. Keeps the order in each pool. */
+  /**
+   * Adds updates, and returns those that are due because their names are known or NAME_WAIT_MS has passed. The order of
+   * updates within each pool is kept.
+   */
   add(view: ClientView, updates: readonly Update[]): readonly Update[] {
     this.#recordMissingNames(view);
     const delayedPools = new Set<Id>();
@@ -81,7 +84,8 @@ function withCurrentNames(view: ClientView, update: Update): Update {
   const pool = view.pools.find(({ id }) => id === update.pool.id) ?? update.pool;
   if (pool === update.pool) return update;
   const now = pool.entries.findLast(({ id }) => id === update.entry.id) ?? update.entry;
-  // An edit or retraction since then is news of its own.
+  // Only a message's author is refreshed, because an edit or retraction in the meantime is reported as a separate
+  // update.
   const isMessage = update.entry.kind === 'text' || update.entry.kind === 'file';
   const entry = isMessage ? { ...update.entry, author: now.author } : now;
   return { ...update, pool, entry } as Update;

@@ -1,9 +1,11 @@
+// Builds the warning that the agent and the servers use different protocol versions.
+
 import type { ActionError, Platform } from '@rockpool/client-core';
 import { hostSystem } from '@rockpool/system/host-system';
 
 const SYSTEMS: Readonly<Record<string, string>> = { win32: 'windows', darwin: 'macos' };
 
-/** Says that the servers speak another version, with the address of their download for this computer. */
+/** Returns the version warning. If this client is outdated, adds the URL of the servers' installer for this operating system. */
 export async function versionWarning(
   { code, message, remedy }: ActionError,
   { http, origin }: { readonly http?: Platform['http']; readonly origin: string },
@@ -22,7 +24,7 @@ export async function versionWarning(
     : `${warning} Download: ${origin}${INSTALLERS_PATH}/${installerName(own)}`;
 }
 
-/** The same without asking the servers. */
+/** Returns the warning like `versionWarning`, but does not ask the servers for an installer. */
 export function versionText({ code, message, remedy }: ActionError): string {
   const hint = code === 'CLIENT_OUTDATED' ? ' `rockpool status --agent` names the download.' : '';
   return `${message} ${remedy} (${code})${hint}`;

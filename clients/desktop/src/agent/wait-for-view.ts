@@ -1,3 +1,5 @@
+// Waits until the engine's view meets a condition.
+
 import type { ClientView, Clock, Rockpool } from '@rockpool/client-core';
 import { ReportedError } from '../platform/failure.ts';
 
@@ -51,7 +53,10 @@ export async function waitForViewUpTo<T>(
   }
 }
 
-/** Wraps a `select` that waits for other devices or the servers, so that it throws while the servers speak another version. */
+/**
+ * Wraps a `select` that waits for other devices or the servers, so that it throws instead of waiting while the servers
+ * use another protocol version.
+ */
 export function unlessRefused<T>(select: (view: ClientView) => T | undefined) {
   return (view: ClientView): T | undefined => {
     const value = select(view);

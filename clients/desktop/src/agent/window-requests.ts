@@ -1,5 +1,5 @@
-// How a feature declares what a window may ask for. A window reaches only these requests, not those of the control socket,
-// which take paths.
+// Defines how a feature declares the requests that a window may send. A window cannot use the control socket's
+// requests, which accept file paths.
 
 import type { Schema } from '@rockpool/protocol';
 import { type Request, type RequestContext, requestTable } from './request.ts';
@@ -11,7 +11,7 @@ type Declared<Call> = Call extends (input: infer Input) => infer Result
     }
   : never;
 
-/** `Contract` is the feature's part of `WindowRequests`, against which the page is checked too. */
+/** `Contract` is the feature's subset of `WindowRequests`. The page is type-checked against the same contract. */
 export function windowRequests<Contract>(
   table: {
     readonly [Op in keyof Contract]: Declared<Contract[Op]>;
@@ -20,7 +20,7 @@ export function windowRequests<Contract>(
   return requestTable(table as Record<string, Omit<Request, 'op'>>);
 }
 
-/** A function of the page. Calling it returns a promise. */
+/** Returns the schema for a callback that the page passes in. Calling the callback returns a promise. */
 export function pageFunction<Call>(): Schema<Call> {
   return (value) => (typeof value === 'function' ? undefined : 'must be a function');
 }

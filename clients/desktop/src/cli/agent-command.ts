@@ -140,7 +140,7 @@ interface AgentStart {
   readonly origin: string;
   readonly json: boolean;
   readonly isVerbose: boolean;
-  /** Undefined: keep the saved setting. */
+  /** Undefined keeps the saved setting. */
   readonly hideAddress: boolean | undefined;
   readonly joins: boolean | undefined;
   readonly directPort: number | 'off';
@@ -150,7 +150,7 @@ interface AgentStart {
   readonly stop: AbortController;
 }
 
-/** No message repeats the link, because it is a secret. */
+/** Parses the invite link on the command line. Error messages never quote the link, because it is a secret. */
 function readInvite(
   { positionals: [link, ...more], terminal }: CommandContext & { positionals: readonly string[] },
   options: {
@@ -174,7 +174,8 @@ function readInvite(
   const origin = originOf(`${url.protocol}//${url.host}`);
   if (server !== undefined && originOf(server) !== origin)
     throw new UsageError(`the invite is for ${origin}; leave out --server`);
-  // The paper key goes to standard error, and with --json to a program.
+  // A terminal counts only without --json, because the paper key is shown on standard error, whereas --json would pass
+  // it to a program.
   const hasTerminal = terminal.askSecret !== undefined && options.json !== true;
   const firstAdmin = kind === 'firstAdmin' && { firstAdmin: { hasTerminal } };
   return { origin, fragment, name: toCleanLine(name ?? '') || undefined, ...firstAdmin };
@@ -227,7 +228,7 @@ async function run(
       } finally {
         screen.close();
       }
-      // `stop` has aborted already. Signing out has a time limit of its own.
+      // A new signal is needed, because `stop` has already aborted. Signing out has its own time limit.
       if (isSigningOut) await signOut(platform, new AbortController().signal);
     },
   );
@@ -262,7 +263,7 @@ async function withPlatform<T>(
   printLog: (line: string) => void,
   use: (platform: Platform) => Promise<T>,
 ): Promise<T> {
-  // Imported here, because the other commands need neither WebRTC nor a database.
+  // These modules are imported only here, because the other commands need neither WebRTC nor a database.
   const { openDesktopPlatform } = await import('../platform/open-platform.ts');
   const { systemKeyring } = await import('../platform/adapters/keyring.ts');
   let failed: Error | undefined;

@@ -1,3 +1,5 @@
+// Asks the person at the terminal a yes-or-no question.
+
 import { type Consent, confirm, type Terminal } from '@rockpool/cli';
 import { AgentError } from '../platform/agent-errors.ts';
 import { plainLine } from '../platform/plain-text.ts';

@@ -1,9 +1,9 @@
-// The lines that lead to another device: a link, its QR code, or a code to type.
+// Formats the terminal lines that a person uses to continue on another device: a link, its QR code, or a code to type.
 
 import { qrCode } from '@rockpool/cli';
 
 const INDENT = '    ';
-/** Rows for the text, the code in its box, and the last line of the terminal. */
+/** The rows needed besides the QR code: the text, the boxed pairing code and the terminal's last line. */
 const OTHER_ROWS = 10;
 
 export interface Window {
@@ -11,7 +11,10 @@ export interface Window {
   readonly rows: number;
 }
 
-/** Shows a link instead of the QR code if there is no window, as in a log, or the QR code does not fit into it. */
+/**
+ * Shows a link instead of the QR code if there is no terminal window, as in a log, or if the QR code does not fit into
+ * the window.
+ */
 export function codeLines(
   { code, link }: { readonly code: string; readonly link: string },
   window: Window | undefined,
@@ -33,7 +36,7 @@ export function codeLines(
   ];
 }
 
-/** Leads to the web client, for a change that can only be made there. */
+/** Formats a link to the web client, for a change that can only be made there. */
 export function linkLines(link: string, window: Window | undefined): readonly string[] {
   const qr = qrCode(link);
   const fits =

@@ -1,4 +1,4 @@
-// The setting of the port for TLS connections between agents.
+// Reads and checks the setting for the port of TLS connections between agents.
 
 import { type Environment, UsageError } from '@rockpool/cli';
 import type { Platform } from '@rockpool/client-core';
@@ -6,7 +6,7 @@ import { DIRECT_KEY_BYTES } from '@rockpool/protocol/extra';
 
 const PORT_MAX = 65_535;
 
-/** 0 stands for any free port. The option wins over the variable. Throws UsageError. */
+/** Returns 0 for any free port. The option overrides the environment variable. Throws UsageError for an invalid value. */
 export function readDirectPort(option: string | undefined, env: Environment): number | 'off' {
   const text = (option ?? env['ROCKPOOL_AGENT_DIRECT_PORT'] ?? '').trim().toLowerCase();
   if (text === '' || text === 'any') return 0;

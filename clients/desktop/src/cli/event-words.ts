@@ -1,5 +1,6 @@
-// Describes the events of a pool for a person on a terminal. Marks such as "whisper" come before the author's name, so that no
-// name or text of a member can make a marked message look unmarked. A name that could look like a mark is in quotes.
+// Describes a pool's events for a person on a terminal. Labels such as "whisper" come before the author's name, so that
+// a member's name or text cannot make a labelled message look unlabelled. A name that could look like a label is
+// quoted.
 
 import {
   bytesInWords,
@@ -18,7 +19,7 @@ const CHANGE_WORDS = {
   member: 'is no owner',
 };
 
-/** Safe to print. Begins with the name of the pool. */
+/** Returns text that begins with the pool's name and is safe to print on a terminal. */
 export function eventInWords(event: PoolEvent, events: readonly MessageEvents[]): string {
   const added = events.flatMap((it) => ('isMine' in event && it.inWords?.(event)) || []);
   const text = added.find((it) => it.text)?.text ?? ('text' in event ? event.text : undefined);
@@ -61,7 +62,7 @@ function headOf(event: PoolEvent, marks: readonly string[]): string {
   }
 }
 
-/** Such as `film.mkv (3.0 MB)` or `photos/ (12 files, 40.1 MB)`. */
+/** Returns text such as `film.mkv (3.0 MB)` or `photos/ (12 files, 40.1 MB)`. */
 export function fileInWords(
   { name, size, folder }: Pick<FileMessage, 'name' | 'size' | 'folder'>,
   shown = (text: string) => text,

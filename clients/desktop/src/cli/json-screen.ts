@@ -1,4 +1,4 @@
-// The agent's output for programs: prints one JSON object per line, and reads answers from standard input.
+// Prints the agent's output for programs as one JSON object per line, and reads answers from standard input.
 
 import type { CommandContext, InputLines } from '@rockpool/cli';
 import type { AlwaysOnUpdate, ClientView, LinkingView, PoolView } from '@rockpool/client-core';
@@ -21,7 +21,7 @@ export class JsonScreen implements AgentScreen {
   #copyWarning: string | undefined;
   #refusal: string | undefined;
   #isAlwaysOn = false;
-  /** The bytes in the last progress event, by entry. */
+  /** Maps a file's entry id to the byte count in its last progress event. */
   readonly #reportedBytes = new Map<string, number>();
 
   constructor(
@@ -85,7 +85,7 @@ export class JsonScreen implements AgentScreen {
 
   update(update: Update): void {
     const event = eventOf(update, this.#events);
-    // A program that passes on each `message` must not publish a whisper.
+    // A whisper gets its own event name, so that a program that forwards every `message` event does not publish it.
     const isWhisper = event.event === 'message' && event.whisperTo !== undefined;
     const onRequest = update.kind === 'entry' && update.onRequest === true && !this.#isAlwaysOn;
     this.#write({
@@ -105,7 +105,8 @@ export class JsonScreen implements AgentScreen {
 
   warning(warning: PoolWarning): void {
     this.#write({ event: 'warning', ...warning });
-    // Standard error gets a line too, for the log of a background agent. That log must not contain names.
+    // Standard error gets a line too, for the log of a background agent. The line has no details, because that log must
+    // not contain names.
     const subject = warning.needsUpdate ? 'Update Rockpool' : 'Something needs you';
     this.#terminal.error(`${subject}: see \`rockpool status --agent\`.`);
   }
@@ -114,7 +115,7 @@ export class JsonScreen implements AgentScreen {
     const { server, me } = view;
     for (const pool of allPools(view)) this.#progress(pool);
     const copyWarning = me?.copyWarning;
-    // For the log of an agent in the background, whose standard output is not kept.
+    // The warning also goes to standard error, because a background agent's log does not include standard output.
     if (copyWarning !== undefined && this.#copyWarning === undefined)
       this.#terminal.error(copyWarning);
     this.#copyWarning = copyWarning;
@@ -141,7 +142,7 @@ export class JsonScreen implements AgentScreen {
     this.#terminal.out(line);
   }
 
-  /** Reports running downloads. The engine updates their numbers twice a second. */
+  /** Reports running downloads. The engine updates their progress twice a second. */
   #progress(pool: PoolView): void {
     for (const { id, name, size, transfer } of fileEntries(pool)) {
       const isReported = this.#reportedBytes.get(id) === transfer.bytesHeld;
@@ -167,7 +168,7 @@ export class JsonScreen implements AgentScreen {
   }
 }
 
-/** `{"same":true}` or `{"same":false}`; undefined for anything else. Never throws. */
+/** Parses `{"same":true}` or `{"same":false}`, and returns undefined for anything else. Never throws. */
 export function readAnswer(line: string): boolean | undefined {
   try {
     const value: unknown = JSON.parse(line);

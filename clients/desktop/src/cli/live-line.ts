@@ -1,4 +1,4 @@
-// The last line of a terminal, which is updated in place, while other lines are printed above it. Does nothing if
+// Updates the last line of a terminal in place, while other lines are printed above it. The live line is not shown if
 // standard error is not a terminal.
 
 import type { Terminal } from '@rockpool/cli';
@@ -14,7 +14,7 @@ export class LiveLine {
     this.#terminal = terminal;
   }
 
-  /** Whether the line can be shown, because standard error is a terminal. */
+  /** True if standard error is a terminal, so that the live line can be shown. */
   get isVisible(): boolean {
     return this.#terminal.draw !== undefined;
   }
@@ -39,7 +39,7 @@ export class LiveLine {
     this.#shown = '';
   }
 
-  /** Must be called when the person has pressed Enter, which moves the line up and leaves it there. */
+  /** Must be called when the person has pressed Enter, because the line then scrolls up and can no longer be overwritten. */
   onEnter(): void {
     this.#shown = '';
   }

@@ -1,5 +1,5 @@
-// Gets the passphrase that protects this device's keys without a keyring: from a file, from standard input (the file `-`),
-// or from the terminal.
+// Gets the passphrase that protects this device's keys when there is no keyring. It comes from a file, from standard
+// input (the file `-`), or from the terminal.
 
 import { createReadStream } from 'node:fs';
 import type { CommandContext } from '@rockpool/cli';
@@ -28,9 +28,9 @@ async function fromFile(
   input?: AsyncIterable<Uint8Array>,
 ): Promise<string | PassphraseDecodings> {
   try {
-    // A stream, because the file may be a pipe from a program that first asks a person.
+    // The file is read as a stream, because it may be a pipe from a program that first asks a person.
     const bytes = await firstBytes(input ?? createReadStream(path, { end: FILE_BYTES_MAX }));
-    // The `echo` of Windows writes the space before `>` into the file.
+    // Trailing white space is trimmed, because `echo` on Windows writes the space before `>` into the file.
     const text = decodeText(bytes)?.trimEnd();
     const former = new TextDecoder().decode(bytes).replace(/\r?\n$/, '');
     if (bytes.length <= FILE_BYTES_MAX) return text === former ? text : { text, former };
@@ -40,7 +40,7 @@ async function fromFile(
   throw new AgentError('AGENT_PASSPHRASE_UNFIT', path);
 }
 
-/** Stops reading once it has more than `FILE_BYTES_MAX`. */
+/** Stops reading once more than `FILE_BYTES_MAX` bytes have arrived. */
 async function firstBytes(chunks: AsyncIterable<Uint8Array>): Promise<Buffer> {
   let bytes = Buffer.alloc(0);
   for await (const chunk of chunks) {

@@ -1,4 +1,4 @@
-// One line with the progress of a file: name, bar, bytes, rate, time left.
+// Formats a file's progress as one line with its name, a bar, the bytes, the rate and the remaining time.
 
 import { bytesInWords, secondsInWords } from '@rockpool/client-core/for-commands';
 import { columnsOf, plainLine, truncate } from '../platform/plain-text.ts';
@@ -7,7 +7,10 @@ const NAME_COLUMNS_MAX = 32;
 const NAME_COLUMNS_MIN = 6;
 const BAR_COLUMNS_MAX = 24;
 const BAR_COLUMNS_MIN = 6;
-/** The maximum width of all facts with their gaps. It is always reserved, so that the length of the bar does not change. */
+/**
+ * The maximum width of the figures after the bar, including gaps. This width is always reserved, so that the bar's
+ * length does not change.
+ */
 const FACTS_COLUMNS = 52;
 const GAP = '  ';
 
@@ -18,7 +21,10 @@ export interface Progress {
   readonly bytesPerSecond: number;
 }
 
-/** Leaves out facts that do not fit, the last ones first. `verb` says what happens to the file, such as 'saving'. */
+/**
+ * Omits figures that do not fit into `columns`, starting from the right. `verb` says what is happening to the file,
+ * such as 'saving'.
+ */
 export function progressLine(
   { name, size, bytes, bytesPerSecond }: Progress,
   columns: number,

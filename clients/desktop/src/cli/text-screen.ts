@@ -1,4 +1,5 @@
-// The agent's output for a person on a terminal: how to link the device, then news, with the status on the last line.
+// Prints the agent's output for a person on a terminal: instructions for linking the device, then updates, with the
+// status on the last line.
 
 import type { CommandContext, InputLines } from '@rockpool/cli';
 import {
@@ -243,7 +244,7 @@ function connectionText({ server, me }: ClientView): string {
   return server.status === 'connecting' ? 'Connecting' : 'No server can be reached; retrying';
 }
 
-/** "Connected to node 2 · 3 pools · 2 people online · film.mkv 34 %" */
+/** Returns a line such as "Connected to node 2 · 3 pools · 2 people online · film.mkv 34 %". */
 function statusText(view: ClientView, connection: string): string {
   const { pools } = view;
   const online = new Set(
@@ -316,7 +317,10 @@ const REFUSALS: Readonly<Record<string, string>> = {
   CHAIN_QUOTA: 'Its account is in as many pools as it may be: see `rockpool pools leave`.',
 };
 
-/** Undefined if the device waits for nothing, or does not know yet for what. */
+/**
+ * Describes the data that a new device still waits for. Returns undefined if the device waits for nothing, or does not
+ * yet know what it needs.
+ */
 function firstSyncInWords({ me }: ClientView): string | undefined {
   if (me?.firstSync === undefined) return undefined;
   const { deviceIds, poolIds } = me.firstSync;

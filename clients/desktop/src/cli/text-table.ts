@@ -1,6 +1,8 @@
+// Formats rows as a plain-text table for the terminal.
+
 import { columnsOf, plainLine } from '../platform/plain-text.ts';
 
-/** A table whose columns are as wide as their longest cell. */
+/** Each column is as wide as its longest cell. */
 export function textTable(titles: readonly string[], rows: readonly (readonly string[])[]): string {
   const lines = [titles, ...rows.map((row) => row.map(plainLine))];
   const widths = titles.map((_, i) =>

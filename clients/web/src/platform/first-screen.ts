@@ -1,12 +1,12 @@
-// The pool at which the page opens, and the data from which it is drawn before the engine has loaded
-// (docs/internals/sleeping-pools.md#the-first-screen).
+// Determines which pool the page opens first, and provides the data from which that pool is drawn before the engine has
+// loaded (docs/internals/sleeping-pools.md#the-first-screen).
 
 import type { Id, PoolView } from '@rockpool/client-core';
 import { pageStorage } from './adapters/borrowed-computer.ts';
 import { logged } from './log.ts';
 import { placeOf } from './place/place.ts';
 
-/** The key of the pool that was open last. */
+/** The id of the pool that was open last is stored under this key. */
 export const OPEN_POOL = 'rockpool-open-pool';
 
 export function firstPoolId(): Id | undefined {
@@ -15,7 +15,10 @@ export function firstPoolId(): Id | undefined {
 
 let describe: ((pool: PoolView) => object | undefined) | undefined;
 
-/** Only the panes know how a pool looks, and they load after the engine has begun. */
+/**
+ * Sets the function that describes a pool's screen. Only the panes know how a pool looks, and they load after the
+ * engine has started.
+ */
 export function setScreenSource(source: typeof describe): void {
   describe = source;
 }

@@ -1,4 +1,4 @@
-// Code that is loaded when it is needed.
+// Loads code lazily, when it is first needed.
 
 import { log } from './log.ts';
 
@@ -35,7 +35,10 @@ export class LoadedOnUse<Value> {
 
 const wantedSoon = new Set<LoadedOnUse<unknown>>();
 
-/** For code that must also work after the servers have gone, in a browser without a service worker. */
+/**
+ * Registers code for loading in the background. Use it for code that must still work when the servers are unreachable
+ * and the browser has no service worker.
+ */
 export function loadedSoon<Value>(importValue: () => Promise<Value>): LoadedOnUse<Value> {
   const code = new LoadedOnUse(importValue);
   wantedSoon.add(code);
@@ -44,6 +47,6 @@ export function loadedSoon<Value>(importValue: () => Promise<Value>): LoadedOnUs
 
 /** Loads all code that was registered with `loadedSoon`, including code that is registered during this loading. */
 export async function loadInBackground(): Promise<void> {
-  // A failure has been logged, and that code is tried again when it is used.
+  // `load` has logged any failure, and the code is loaded again when it is used.
   for (const code of wantedSoon) await code.load().catch(() => {});
 }

@@ -1,8 +1,8 @@
-// What has failed in this page. No line has content or keys, so a person can pass a report on.
+// Logs the failures of this page. No log line contains content or keys, so a person can safely share a report.
 
 import { Log, type LogPort, logLine, RecentFailures, type Rockpool } from '@rockpool/client-core';
 
-/** The console also gets the cause itself, with its stack. */
+/** Writes log lines to the console, together with the original error and its stack. */
 export const consoleLog: LogPort = {
   write(entry) {
     if (entry.level === 'info') console.debug(logLine(entry));
@@ -14,14 +14,14 @@ const pageFailures = new RecentFailures(Date.now, consoleLog);
 
 export const log = new Log(pageFailures, 'page');
 
-/** For `catch`: logs the failure as a warning, and resolves to undefined. */
+/** Returns a handler for `catch` that logs the failure as a warning and returns undefined. */
 export function logged(message: string): (cause: unknown) => undefined {
   return (cause) => void log.warn(message, cause);
 }
 
 export function logUncaught(page: Pick<Window, 'addEventListener'>): void {
   page.addEventListener('error', ({ error }) => {
-    // Events without an error, such as that of a resize observer, are no failures.
+    // Events without an `error`, such as those from a ResizeObserver, are not failures.
     if (error) log.error('An exception was not caught.', error);
   });
   page.addEventListener('unhandledrejection', ({ reason }) =>
@@ -29,7 +29,10 @@ export function logUncaught(page: Pick<Window, 'addEventListener'>): void {
   );
 }
 
-/** A browser allows copying only for a short time after the click. */
+/**
+ * The report waits only this long for the engine, because a browser allows copying to the clipboard only shortly after
+ * the click.
+ */
 const ENGINE_WAIT_MS = 800;
 
 /** The report is in English, like its log lines. `engine` is undefined if the page has no engine yet. */

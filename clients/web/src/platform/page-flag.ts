@@ -1,6 +1,7 @@
+// Stores small yes/no choices in the page's storage.
+
 import { pageStorage } from './adapters/borrowed-computer.ts';
 
-/** A small choice that this browser remembers. */
 export function pageFlag(key: string) {
   return {
     isSet: () => pageStorage().getItem(key) !== null,

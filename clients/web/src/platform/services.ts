@@ -1,3 +1,5 @@
+// Provides the engine and the page's other services to all components through a React context.
+
 import type { ClientView, Id, Rockpool } from '@rockpool/client-core';
 import type { AskAgent } from '@rockpool/client-core/window';
 import { createContext, useContext, useSyncExternalStore } from 'react';
@@ -9,27 +11,30 @@ import type { StorageWarnings } from './adapters/storage-warnings.ts';
 export interface AppServices {
   readonly rockpool: Rockpool;
   readonly blobs: Pick<BrowserBlobs, 'asFile' | 'write'>;
-  /** Set in the agent's window. */
+  /** Sends a request to the agent. The field is set only in an agent's window. */
   readonly askAgent?: AskAgent;
   readonly storageWarnings?: StorageWarnings;
-  /** Stops the engine for good, so that its storage can be changed. Not on a borrowed computer, which stores nothing. */
+  /**
+   * Stops the engine permanently and returns its storage, so that the storage can be changed. The field is absent on a
+   * borrowed computer, which stores nothing.
+   */
   readonly takeStorage?: () => Promise<BrowserStorage>;
-  /** True in one of the open tabs. The others use its engine. */
+  /** True in the one tab that runs the engine. The other tabs are clients of that engine. */
   readonly runsEngine: boolean;
-  /** The pools that the person is looking at in any tab. Known only where `runsEngine` is true. */
+  /** Returns the pools that the person is looking at in any tab. The pools are known only where `runsEngine` is true. */
   seenPools(): readonly Id[];
-  /** Set if stored data is encrypted while the page is closed. */
+  /** The lock is set if the stored data is encrypted while the page is closed. */
   readonly lock?: OpenedLock | undefined;
   /**
-   * Deletes everything that this page keeps in the browser, and opens a page that clears the browser's own copies. That
-   * needs a server: 'offline' if none answers.
+   * Deletes everything that this page stores in the browser, and opens a page that clears the browser's own copies.
+   * Resolves to 'offline' if no server delivers that page.
    */
   startAnew(isAccountClosed?: boolean): Promise<'reloading' | 'offline'>;
-  /** The page for borrowed computers, which stores nothing. */
+  /** True on the page for borrowed computers, which stores nothing. */
   readonly isBorrowed: boolean;
-  /** This page was opened by `startAnew`. */
+  /** True if this page was opened by `startAnew`. */
   readonly isStartedAnew: boolean;
-  /** This page was opened because the person has closed their account. */
+  /** True if this page was opened because the person has closed their account. */
   readonly isAccountClosed?: boolean;
 }
 

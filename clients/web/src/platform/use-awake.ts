@@ -1,3 +1,5 @@
+// A hook that keeps pools loaded while a component uses them.
+
 import { type Id, KEPT_AWAKE_MS } from '@rockpool/client-core';
 import { useEffect } from 'react';
 import { useServices, useView } from './services.ts';
@@ -6,7 +8,8 @@ import { useServices, useView } from './services.ts';
 export function useAwake(...poolIds: readonly (Id | undefined)[]): void {
   const { rockpool } = useServices();
   const ids = [...new Set(poolIds)].filter(Boolean).join();
-  // An engine that has moved to another tab must be told again.
+  // Pools that are asleep are woken immediately, because an engine that has moved to another tab does not know about
+  // the earlier `keepAwake` calls.
   const asleep = useView().pools.filter((it) => it.isAsleep && poolIds.includes(it.id));
   const asleepIds = asleep.map(({ id }) => id).join();
   useEffect(() => {

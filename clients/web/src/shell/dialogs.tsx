@@ -1,4 +1,4 @@
-// The dialog that the address names, and the usual conditions of dialogs.
+// Renders the dialog that the URL names, and provides wrappers for the common conditions under which a dialog is shown.
 
 import type { FileEntry, Id } from '@rockpool/client-core';
 import { type FunctionComponent, useState } from 'react';
@@ -10,7 +10,7 @@ import { isFullDevice } from './rights.ts';
 import { useSlots } from './slots.ts';
 import { useOlderFiles } from './use-older-files.ts';
 
-/** The address `settings` belongs to the settings of a pool. */
+/** The dialog name `settings` is already used for the settings of a pool. */
 export const SETTINGS_DIALOG = 'preferences';
 
 const toSettings = () => openDialog(SETTINGS_DIALOG);
@@ -30,12 +30,12 @@ export function Dialogs(props: Omit<DialogProps, 'id' | 'onClose'>) {
   );
 }
 
-/** A dialog about the open pool, which may be "My devices". */
+/** Wraps a dialog that needs an open pool, which may be "My devices". */
 export function inPool(Shown: FunctionComponent<DialogProps & PoolProps>) {
   return ({ pool, ...rest }: DialogProps) => pool && <Shown key={pool.id} {...rest} pool={pool} />;
 }
 
-/** A dialog about the open pool that "My devices" does not have. */
+/** Wraps a dialog that needs an open pool other than "My devices". */
 export function inSharedPool(Shown: FunctionComponent<DialogProps & PoolProps>) {
   return inPool(function InSharedPool(props) {
     const { ownPool } = useView();
@@ -44,7 +44,7 @@ export function inSharedPool(Shown: FunctionComponent<DialogProps & PoolProps>) 
   });
 }
 
-/** A dialog about the file of the open pool whose id is in the address. */
+/** Wraps a dialog about one file of the open pool. The file's id comes from the URL. */
 export function ofFile(
   Shown: FunctionComponent<{
     readonly poolId: Id;
@@ -59,7 +59,7 @@ export function ofFile(
   });
 }
 
-/** A part that a borrowed computer does not have. */
+/** Wraps a component so that it is hidden on a borrowed computer. */
 export function notBorrowed<Props extends object>(Shown: FunctionComponent<Props>) {
   return function NotBorrowed(props: Props) {
     return isFullDevice(useView()) && <Shown {...props} />;

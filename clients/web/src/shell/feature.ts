@@ -1,5 +1,5 @@
-// What a feature can add to the page. The shell imports no feature: it draws what the features have put into these slots,
-// in the order of `features.ts`.
+// Defines the slots through which a feature adds to the page. The shell imports no feature: it renders what the
+// features have put into these slots, in the order of `features.ts`.
 
 import type {
   ActionResult,
@@ -21,35 +21,44 @@ import type { Message, PoolRights } from './rights.ts';
 import type { MessageTraitsOf, PoolTraitsOf, TextWordsOf } from './traits.ts';
 
 export interface Feature {
-  /** By the name in `?dialog=NAME` or `?dialog=NAME/ID`. Anybody can type an address, so each checks its conditions. */
+  /**
+   * The keys are the names in `?dialog=NAME` or `?dialog=NAME/ID`. Anybody can type a URL, so each dialog must check
+   * its own conditions.
+   */
   readonly dialogs?: Readonly<Record<string, FunctionComponent<DialogProps>>>;
 
-  /** How the shell must treat a pool or a message. If two features name the same trait, the later one counts. */
+  /** Traits tell the shell how to treat a pool or a message. If two features set the same trait, the later feature wins. */
   readonly poolTraits?: readonly PoolTraitsOf[];
   readonly messageTraits?: readonly MessageTraitsOf[];
-  /** The first answer replaces a text wherever it is quoted, listed or announced. */
+  /** The first result of these functions replaces a message's text wherever the text is quoted, listed or announced. */
   readonly textWords?: readonly TextWordsOf[];
 
-  /** Lines about the device or the account, in whichever pane is shown. */
+  /** These bars about the device or the account appear in whichever pane is shown. */
   readonly pageBars?: readonly FunctionComponent[];
-  /** Parts that are there as long as the page is, and show a dialog or nothing. */
+  /** These components stay mounted as long as the page, and render a dialog or nothing. */
   readonly pageParts?: readonly FunctionComponent<{ readonly pool: PoolView | undefined }>[];
-  /** What this page takes part in, above the conversation of whichever pool is open. */
+  /**
+   * Panels show the activities that this page takes part in, such as a call, above the conversation of whichever pool
+   * is open.
+   */
   readonly panels?: readonly FunctionComponent<PoolsProps & { readonly shownId: Id | undefined }>[];
-  /** The screen of an account without pools. */
+  /** These components form the screen of an account without pools. */
   readonly withoutPools?: readonly FunctionComponent[];
 
-  /** Says what is going on in a pool. The list of pools shows the first such line in place of the newest message. */
+  /**
+   * Each function may describe what is going on in a pool. The list of pools shows the first such line in place of the
+   * newest message.
+   */
   readonly railLines?: readonly ((pool: PoolView) => string | undefined)[];
   /** Placeholder rows, without members, for pools that a new device has not opened or downloaded yet. */
   readonly awaitedRows?: readonly ((view: ClientView) => readonly PoolView[])[];
-  /** In the header of the list of pools. */
+  /** These buttons appear in the header of the list of pools. */
   readonly railButtons?: readonly FunctionComponent[];
-  /** Items at the top of the list of pools. */
+  /** These rows appear at the top of the list of pools. */
   readonly railRows?: readonly FunctionComponent<PoolsProps>[];
-  /** Below the list of pools. */
+  /** These banners appear below the list of pools. */
   readonly railBanners?: readonly FunctionComponent<PoolsProps>[];
-  /** Above the person's name. */
+  /** These components appear at the foot of the list of pools, above the person's name. */
   readonly railFoot?: readonly FunctionComponent[];
 
   /** The rows of Settings, each of which opens a dialog. */
@@ -57,50 +66,56 @@ export interface Feature {
   /** The switches under "Advanced" in Settings. */
   readonly advancedSettings?: readonly FunctionComponent[];
 
-  /** Under "Advanced" in the settings of a pool. */
+  /** These components appear under "Advanced" in the settings of a pool. */
   readonly poolSettings?: readonly FunctionComponent<PoolProps>[];
 
-  /** In the header of a conversation. */
+  /** These buttons appear in the header of a conversation. */
   readonly poolButtons?: readonly FunctionComponent<PoolProps>[];
-  /** Under the title of the call in which this page takes part. */
+  /** These lines appear under the title of the call in which this page takes part. */
   readonly callLines?: readonly FunctionComponent<PoolProps>[];
-  /** Lines below that header. */
+  /** These bars appear below the header of a conversation. */
   readonly poolBars?: readonly FunctionComponent<PoolProps>[];
-  /** Between the list of messages and the message field. They can use `useMessageContext`. */
+  /** These components appear between the list of messages and the message field. They can use `useMessageContext`. */
   readonly listParts?: readonly FunctionComponent<ListProps>[];
-  /** Hooks that may offer a note for below the header. Only one of all notes is shown. */
+  /** Each hook may return a banner for below the conversation's header. Only one banner is shown at a time. */
   readonly poolBanners?: readonly ((pool: PoolView) => PoolBanner | undefined)[];
-  /** In the menu "+" beside the message field. Each is asked when the menu is drawn, and undefined offers nothing. */
+  /**
+   * Each function returns an item for the "+" menu beside the message field, or undefined for no item. The functions
+   * are called when the menu is rendered.
+   */
   readonly addChoices?: readonly ((
     to: PoolProps & Pick<Draft, 'whisperTo'>,
     view: ClientView,
   ) => Choice | undefined)[];
-  /** Between the message field and the button that sends. */
+  /** These buttons appear between the message field and the Send button. */
   readonly composerButtons?: readonly FunctionComponent<ComposerProps>[];
 
-  /** The first of these that accepts a message draws it in place of its text. */
+  /** The first body that accepts a message is rendered in place of the message's text. */
   readonly messageBodies?: readonly MessageBody[];
-  /** In the line above the body of a message. */
+  /** These labels appear in the line above the body of a message. */
   readonly messageLabels?: readonly MessageLabel[];
-  /** Below the body of each message. */
+  /** These components appear below the body of each message. */
   readonly messageParts?: readonly FunctionComponent<MessageProps>[];
-  /** Before the words of the message that a reply answers. */
+  /** These components appear in a reply's quote, before the quoted text. */
   readonly quoteParts?: readonly FunctionComponent<{ readonly entryId: Id }>[];
-  /** In the dialog with the details of a message. */
+  /** These components appear in the dialog with the details of a message. */
   readonly messageDetails?: readonly FunctionComponent<Pick<MessageProps, 'entry'>>[];
-  /** In the menu of a message. */
+  /** These actions appear in the menu of a message. */
   readonly messageActions?: readonly MessageAction[];
 
-  /** The details of a pool with members begin with those, and with what people use every day. A row of buttons follows. */
+  /**
+   * The details pane of a pool other than "My devices" begins with `detailControls`: the members and the everyday
+   * controls. A row of `detailButtons` follows.
+   */
   readonly detailControls?: readonly FunctionComponent<PoolProps>[];
   readonly detailButtons?: readonly FunctionComponent<PoolProps>[];
-  /** Below those. A list that grows without end goes `atEnd`. */
+  /** These sections appear below the buttons of the details pane. Wrap a list of unlimited length in `atEnd`. */
   readonly detailSections?: readonly FunctionComponent<DetailProps>[];
-  /** In the dialog that invites: further ways to bring people in. */
+  /** These components add further ways to bring people in to the invite dialog. */
   readonly inviteChoices?: readonly FunctionComponent<PoolProps>[];
-  /** Beside each other member in the list of members. */
+  /** These buttons appear in the list of members, beside every member except the person. */
   readonly memberButtons?: readonly FunctionComponent<MemberProps>[];
-  /** In the details of "My devices". */
+  /** These sections appear in the details pane of "My devices". */
   readonly ownDetailSections?: readonly FunctionComponent<DetailProps>[];
 }
 
@@ -114,14 +129,14 @@ export interface MemberProps {
 }
 
 export interface PoolsProps {
-  /** "My devices" is the first. */
+  /** "My devices" is the first pool in the list. */
   readonly pools: readonly PoolView[];
 }
 
 export interface DialogProps extends PoolsProps {
   /** The pool that is open. */
   readonly pool: PoolView | undefined;
-  /** What follows the slash in the address. */
+  /** The ID in `?dialog=NAME/ID`. */
   readonly id: string | undefined;
   readonly draftOf: (poolId: Id) => Draft;
   readonly outbox: Outbox;
@@ -132,21 +147,21 @@ export interface SettingsRow {
   readonly dialog: string;
   readonly Icon: LucideIcon;
   label(): string;
-  /** Says in a few words what is found there. */
+  /** Returns a few words that describe what the row's dialog contains. */
   hint(view: ClientView): string;
-  /** Default: always. */
+  /** Without this method, the row is always shown. */
   isOffered?(view: ClientView): boolean;
 }
 
 export interface ListProps extends PoolProps, Pick<ActionDeps, 'tell'> {
-  /** The messages that the list has, oldest first, without hidden ones. */
+  /** The messages in the list, oldest first, without the hidden messages. */
   readonly messages: readonly Message[];
 }
 
 export interface ComposerProps extends PoolProps {
   readonly draft: Draft;
   readonly outbox: Outbox;
-  /** Nothing new can be sent now, for example during an edit. */
+  /** True while nothing new can be sent, for example during an edit. */
   readonly disabled: boolean;
 }
 
@@ -155,7 +170,7 @@ export interface DetailProps extends PoolProps {
   readonly onShow: (entryId: Id) => void;
 }
 
-/** More about the message's pool comes from `useMessageContext`. */
+/** A component gets further data about the message's pool from `useMessageContext`. */
 export interface MessageProps {
   readonly entry: Message;
   /** The `tabIndex` for each control. Only one message has tab stops; otherwise Tab would lead through the whole history. */
@@ -165,7 +180,7 @@ export interface MessageProps {
 export interface MessageLabel {
   readonly name: string;
   readonly Icon: LucideIcon;
-  /** Undefined if the message does not have this label. */
+  /** Returns undefined if the message does not have this label. */
   text(entry: Message): string | undefined;
 }
 
@@ -175,25 +190,25 @@ export interface MessageBody {
 }
 
 export interface MessageBodyProps extends MessageProps {
-  /** The time of the message, and how far it has come if it is the person's own. */
+  /** Shows the time of the message and, for the person's own message, its delivery status. */
   readonly mark: ReactNode;
-  /** The text as it is drawn without a body, with that mark. Undefined for a file. */
+  /** The default rendering of the message's text, including `mark`. The value is undefined for a file. */
   readonly text: ReactNode;
 }
 
 export interface MessageAction {
-  /** Unique among all features. A part of a message runs the action by this name. */
+  /** The name must be unique among all features. A message's components run the action by this name. */
   readonly name: string;
   readonly Icon: LucideIcon;
   label(entry: Message): string;
-  /** The engine checks it again. */
+  /** The engine checks the permission again when the action runs. */
   isAllowed(entry: Message, rights: MessageRights): boolean;
   run(entry: Message, deps: ActionDeps): void;
-  /** It also has a button at the message under the pointer. */
+  /** If true, the action also has a button on the message under the pointer. */
   readonly isInBar?: boolean;
-  /** It is seldom needed, so the menu has it behind "More". */
+  /** If true, the action is seldom needed, and the menu lists it under "More". */
   readonly isRare?: boolean;
-  /** Shown at the top of the menu while the action is allowed. */
+  /** This component is shown at the top of the menu while the action is allowed. */
   readonly InMenu?: FunctionComponent<{ readonly entry: Message }>;
 }
 
@@ -205,23 +220,23 @@ export interface MessageRights extends PoolRights {
 
 export interface PopupProps {
   readonly entry: Message;
-  /** The button that has opened it. */
+  /** The bounds of the button that opened the popup. */
   readonly beside: DOMRect | undefined;
   readonly onClose: () => void;
 }
 
-/** What an action at a message can use. */
+/** What a message action needs from the shell. */
 export interface ActionDeps {
   readonly rockpool: Rockpool;
   readonly blobs: AppServices['blobs'];
   readonly poolId: Id;
   readonly draft: Draft;
   /**
-   * Shows a notice. A `good` or `bad` one disappears after some seconds. `info` is for running work, and stays until the next
-   * notice.
+   * Shows a notice. A `good` or `bad` notice disappears after some seconds. An `info` notice is for running work, and
+   * stays until the next notice.
    */
   tell(tone: Notice['tone'], text: string): void;
-  /** Shows the error, if there is one. */
+  /** Resolves to whether the action succeeded, and shows the error if it failed. */
   succeeds(action: Promise<ActionResult<unknown>>): Promise<boolean>;
   /** Shows a popup or dialog for the message. It closes when the message is gone. */
   open(Popup: FunctionComponent<PopupProps>): void;
@@ -234,7 +249,7 @@ export type Slots = Required<Feature>;
 
 const lateParts = new WeakSet<object>();
 
-/** Puts a part behind those of all other features in its slot. */
+/** Makes a component appear after the components of all other features in its slot. */
 export function atEnd<Part extends object>(part: Part): Part {
   lateParts.add(part);
   return part;

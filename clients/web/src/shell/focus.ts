@@ -1,4 +1,4 @@
-// Where the focus goes in each pane.
+// Helpers that move the keyboard focus between and within the panes.
 
 import { isTouchScreen } from '../ui/touch.ts';
 
@@ -9,11 +9,14 @@ export type Pane = 'pools' | 'conversation' | 'details';
 export function focusPane(pane: Pane): void {
   if (pane === 'pools') focusFirstOf('.pool-rail [aria-current]', '.pool-rail button');
   else if (pane === 'details') focusFirstOf('.details-head h2');
-  // The keyboard of a touch screen would cover half of the conversation.
+  // On a touch screen the message field is not focused, because the keyboard would cover half of the conversation.
   else focusFirstOf(...(isTouchScreen() ? [] : [MESSAGE_FIELD]), '.home-main h1');
 }
 
-/** For a button of the conversation that goes away when it is pressed. */
+/**
+ * Returns a click handler for a button that disappears when pressed. The handler applies `change` and moves the focus
+ * to the conversation.
+ */
 export function leavingButton(change: () => void): () => void {
   return () => {
     change();
@@ -21,7 +24,7 @@ export function leavingButton(change: () => void): () => void {
   };
 }
 
-/** Skips elements that are missing, hidden or disabled. */
+/** Focuses the first selector's element that accepts the focus, skipping elements that are missing, hidden or disabled. */
 export function focusFirstOf(...selectors: readonly string[]): void {
   for (const selector of selectors) {
     const element = document.querySelector<HTMLElement>(selector);
@@ -31,7 +34,7 @@ export function focusFirstOf(...selectors: readonly string[]): void {
   }
 }
 
-/** In the list of pools, the arrow keys, Home and End move the focus. False for any other key. */
+/** Moves the focus within the list of pools for the arrow keys, Home and End. Returns false if the key was not handled. */
 export function moveAmongPools(event: KeyboardEvent): boolean {
   if (event.altKey || event.ctrlKey || event.metaKey || event.shiftKey) return false;
   const pools = [...document.querySelectorAll<HTMLElement>('.pool-rail-list button')];

@@ -39,9 +39,12 @@ import './details.css';
 
 const t = texts('shell', english);
 
-/** Further code is loaded after this time, by which the first screen has what it needs. */
+/** The remaining code is loaded after this delay, by which time the first screen has loaded what it needs. */
 const BACKGROUND_DELAY_MS = 2_000;
-/** A notification may name a pool that this device is about to join. */
+/**
+ * An unknown pool is reported as missing only after this delay, because a notification may name a pool that this device
+ * is about to join.
+ */
 const POOL_AWAITED_MS = 4_000;
 
 export function Home() {
@@ -78,7 +81,7 @@ function Panes() {
   const active = open === 'missing' ? undefined : open;
   const details = useDetails(active?.id);
   const isOnePane = useMediaQuery(ONE_PANE);
-  // Only the list says why the last pool is gone.
+  // If the person's last pool is gone, a narrow screen shows the list of pools, because only the list explains why.
   const isListShown = place.pane === 'pools' || (isOnePane && !open && hasHadPool(view.me));
   const shown = isListShown ? 'pools' : details.isOpen ? 'details' : 'conversation';
   const isConversationShown = shown === 'conversation' || !isOnePane;
@@ -92,7 +95,7 @@ function Panes() {
   useEarlyTexts(listed, { outbox, draftOf });
   useKeyboard({ pools: listed, active, shown, toggleDetails: details.toggle });
 
-  // A new device opens this pool before the others.
+  // A missing pool is reported as active too, so that a new device opens that pool before the others.
   const wantedId = open === 'missing' ? place.poolId : seenId;
   useEffect(() => {
     rockpool.setActivePool(wantedId, [], wantedId === undefined ? [] : [wantedId]);
@@ -108,7 +111,7 @@ function Panes() {
         bars={isOnePane && shown === 'pools' && <PlaceOfBars />}
       />
       <main className="home-main">
-        {/* The panels share their height, so that the conversation keeps some. */}
+        {/* The panels share one limited height, so that space remains for the conversation. */}
         <div className="live-panels">
           {drawAll(slots.panels, {
             pools: listed,
@@ -152,7 +155,10 @@ function Panes() {
   return <SenderContext value={{ outbox, draftOf }}>{panes}</SenderContext>;
 }
 
-/** When the details cover the conversation, they have an address and Back closes them. Beside the conversation they have none. */
+/**
+ * When the details pane covers the conversation, it is part of the URL, so Back closes it. On a wide screen it is
+ * beside the conversation and not in the URL.
+ */
 function useDetails(poolId: Id | undefined) {
   const place = usePlace();
   const isWide = useMediaQuery(WIDE_SCREEN);
@@ -194,8 +200,8 @@ function MissingPool() {
 function Details(props: {
   readonly pool: PoolView;
   /**
-   * On a narrow screen, this pane is the page's main content. The parent decides that: a media query of its own could change one
-   * render earlier, and this pane would take the bars away with it.
+   * True on a narrow screen, where this pane is the page's main content. The parent passes the value, because a media
+   * query in this pane could change one render earlier, and the bars would then disappear with this pane.
    */
   readonly isOnlyPane: boolean;
   /** Scrolls to an entry in the conversation. */

@@ -1,4 +1,4 @@
-// Which pool is open.
+// Determines which pool the page shows, and keeps that pool in the URL.
 
 import type { Id, Me, PoolView } from '@rockpool/client-core';
 import { useEffect, useState } from 'react';
@@ -11,8 +11,8 @@ import { ONE_PANE } from '../ui/use-screen.ts';
 import { poolTraits } from './traits.ts';
 
 /**
- * The pool in the address, or else the one that was open last on this device, or else the first of `pools`. 'missing' if the
- * address names a pool that this page has never had.
+ * Returns the pool named in the URL, or else the pool that was last open on this device, or else the first of `pools`.
+ * Returns 'missing' if the URL names a pool that this page has never had.
  */
 export function useOpenPool(pools: readonly PoolView[]): PoolView | 'missing' | undefined {
   const { ownPool } = useView();
@@ -40,18 +40,22 @@ export function useOpenPool(pools: readonly PoolView[]): PoolView | 'missing' | 
   return isMissing ? 'missing' : open;
 }
 
-/** Whether the person has had a pool, and so needs no invitation to make their first one. */
+/** Returns true if the person has had a pool before, and so needs no prompt to create their first pool. */
 export function hasHadPool(me: Me | undefined): boolean {
   if (me === undefined || me.isReadingPools) return false;
-  // Of a pool that was left, the engine soon knows nothing any more.
+  // The stored id of the last open pool counts too, because the engine soon forgets a pool that the person has left.
   return me.removedFrom !== undefined || !!pageStorage().getItem(OPEN_POOL);
 }
 
-/** Puts the open pool into the address. On a phone, Back then leads to the list of pools before it leaves the app. */
+/**
+ * Puts the open pool into the URL. On a phone, also adds a history entry, so that Back leads to the list of pools
+ * before it leaves the app.
+ */
 function useKeepInAddress(poolId: Id | undefined): void {
   const place = usePlace();
   const { arrival, me } = useView();
-  // While a new device fetches its pools, the one with the newest message is not known yet.
+  // The URL is left alone while a new device fetches its pools, because the pool with the newest message is not known
+  // yet.
   const isSettled = arrival.kind === 'none' && (place.poolId !== undefined || !me?.firstSync);
   useEffect(() => {
     const isStale = place !== places.current() || isSecretLink(location.hash);

@@ -1,4 +1,4 @@
-// What a person may do in a pool. The engine checks it again.
+// Decides what a person may do in a pool. The engine checks these permissions again.
 
 import type {
   ClientView,
@@ -15,16 +15,16 @@ export type Message = TextEntry | FileEntry;
 export type PoolRights = Pick<PoolView, 'role' | 'members'> & {
   readonly rules?: PoolView['rules'] | undefined;
   readonly alarm?: PoolView['alarm'] | undefined;
-  /** For a caller that passes too little of the view for `poolTraits`. */
+  /** Callers set this field if they pass too little of the pool's view for `poolTraits` to work. */
   readonly isPair?: boolean;
 };
 
-/** Who may write may also start a call, broadcast and draw. */
+/** A member who may write may also start a call, broadcast and draw. */
 export function mayWrite(pool: PoolRights): boolean {
   return pool.role === 'owner' || (pool.rules?.writers !== 'owners' && !isSilenced(pool));
 }
 
-/** Whether an owner has silenced this member, or without one this person. */
+/** Returns true if an owner has silenced `member`, which defaults to this device's person. */
 export function isSilenced({ rules, members }: PoolRights, member?: MemberView): boolean {
   if (rules?.silenced === undefined) return false;
   const it = member ?? members.find(({ isMe }) => isMe);
@@ -36,18 +36,24 @@ export function hasAllFeatures(pool: PoolRights): boolean {
   return !poolTraits(pool).isLimited;
 }
 
-/** The members to whom this person may whisper. A private chat has nobody to hide a message from. */
+/**
+ * Returns the members to whom this person may whisper. The list is empty in a private chat, which has nobody to hide a
+ * message from.
+ */
 export function whisperPartners(pool: PoolRights): readonly MemberView[] {
   if (pool.isPair ?? poolTraits(pool).pair) return [];
   return pool.members.filter(({ isMe, role }) => !isMe && (mayWrite(pool) || role === 'owner'));
 }
 
-/** The recipient of a message that is shown as a whisper. Those with which a private chat begins look like its other messages. */
+/**
+ * Returns the recipient if the message is shown as a whisper. The whispers that begin a private chat are shown as
+ * ordinary messages.
+ */
 export function whisperedTo(entry: Message): Message['whisperTo'] {
   return messageTraits(entry).hidesWhisper ? undefined : entry.whisperTo;
 }
 
-/** The other person of a whisper. */
+/** Returns the user id of the other person in a whisper. */
 export function partnerOf(entry: Message): Id | undefined {
   const to = whisperedTo(entry);
   return to && (entry.mine ? to : entry.author).userId;
@@ -58,11 +64,14 @@ export function mayEdit(entry: Message, pool: PoolRights): entry is TextEntry {
   return isOwnText && !entry.isFixed && mayWrite(pool);
 }
 
-/** Whether the others would have no owner without this person. A deleted one is of no use to anybody. */
+/**
+ * Returns true if the other members would have no owner without this person. An owner whose account is deleted does not
+ * count.
+ */
 export function isOnlyOwner({ role, members }: PoolView): boolean {
   const others = members.filter(({ isMe }) => !isMe);
   const living = others.filter(({ isDeleted }) => !isDeleted);
-  // The pool's chain demands an owner even for members who are all deleted.
+  // The pool's chain requires an owner even if all remaining members have deleted accounts.
   const needing = living.length > 0 ? living : others;
   return role === 'owner' && needing.length > 0 && needing.every((it) => it.role === 'member');
 }
@@ -72,12 +81,12 @@ export function maySend({ alarm }: PoolRights): boolean {
   return alarm?.level !== 'stop';
 }
 
-/** Whether this person may pin, mark or delete the message as an owner. */
+/** Returns true if this person, as an owner, may pin the message, mark it as important or delete it. */
 export function mayModerate(entry: Message, pool: PoolRights): boolean {
   return maySend(pool) && entry.whisperTo === undefined && pool.role === 'owner';
 }
 
-/** False on a borrowed computer. */
+/** Returns false on a borrowed computer. */
 export function isFullDevice({ me }: ClientView): boolean {
   return me?.temporaryUntilMs === undefined;
 }

@@ -1,8 +1,8 @@
-// Which key does what.
+// Maps keyboard shortcuts to actions.
 
 import type { Id, PoolView } from '@rockpool/client-core';
 
-/** `key` is that of a keyboard event. `name` is what a keyboard shows, where that differs. */
+/** `key` is the value of `KeyboardEvent.key`. `name` is the symbol printed on the key, where that differs. */
 export const SHORTCUTS = [
   { action: 'nextPool', modifiers: ['alt'], key: 'ArrowDown', name: '↓' },
   { action: 'previousPool', modifiers: ['alt'], key: 'ArrowUp', name: '↑' },
@@ -23,7 +23,7 @@ export type ShortcutAction = (typeof SHORTCUTS)[number]['action'];
 type Keys = Pick<KeyboardEvent, 'key' | 'altKey' | 'ctrlKey' | 'metaKey' | 'shiftKey'>;
 
 export function actionOf(pressed: Keys, allowsSingleKeys: boolean): ShortcutAction | undefined {
-  // Layouts differ in which characters need Shift.
+  // Shift is ignored for characters, because keyboard layouts differ in which characters need Shift.
   const isCharacter = pressed.key.length === 1;
   const held = [
     pressed.ctrlKey || pressed.metaKey ? 'ctrl' : [],
@@ -35,7 +35,7 @@ export function actionOf(pressed: Keys, allowsSingleKeys: boolean): ShortcutActi
   return SHORTCUTS.find((it) => it.key === key && it.modifiers.join() === held.join())?.action;
 }
 
-/** The pool that an action opens. The list has no end: the first pool follows the last. Archived pools are skipped. */
+/** Returns the pool that an action opens. The list wraps around, and archived pools are skipped. */
 export function poolFor(
   action: 'nextPool' | 'previousPool' | 'nextUnread',
   pools: readonly Pick<PoolView, 'id' | 'unread' | 'listPlace'>[],
@@ -49,7 +49,10 @@ export function poolFor(
   return others.at(action === 'nextPool' ? 0 : -1)?.id;
 }
 
-/** In lower case. With a layout such as Cyrillic or Arabic, it is the letter that the key has on an English keyboard. */
+/**
+ * Returns the pressed key in lower case. With a layout such as Cyrillic or Arabic, returns the letter that the key has
+ * on an English keyboard.
+ */
 export function shortcutKeyOf({ key, code = '' }: { key: string; code?: string }): string {
   const isOtherScript = /^[^\p{sc=Latn}\0-~]$/u.test(key) && /^Key/.test(code);
   return (isOtherScript ? code.slice(3) : key).toLowerCase();

@@ -1,4 +1,4 @@
-// Draws what the features have put into the slots.
+// Renders the components that the features have put into the shell's slots.
 
 import { createContext, createElement, Fragment, type FunctionComponent, useContext } from 'react';
 import { ErrorBoundary } from '../ui/error-boundary.tsx';
@@ -10,7 +10,10 @@ export function useSlots(): Slots {
   return useContext(SlotsContext);
 }
 
-/** The parts of a slot never change, so they need no keys. One that fails is left out until its message or pool changes. */
+/**
+ * A slot's components never change, so they need no React keys. A component that throws is omitted until its message or
+ * pool changes.
+ */
 export function drawAll<Props extends object>(
   parts: readonly FunctionComponent<Props>[],
   props: NoInfer<Props>,

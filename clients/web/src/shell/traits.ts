@@ -1,46 +1,55 @@
-// What features say about a pool or a message where the shell must treat it differently. The shell asks here, and reads no
-// field that a feature has added to the view.
+// Defines traits, by which features tell the shell to treat a pool or a message differently. The shell reads these
+// traits instead of the fields that features have added to the view.
 
 import type { FileEntry, Id, PoolView, TextEntry } from '@rockpool/client-core';
 
 export interface PoolTraits {
-  /** It is for two people: nobody is invited or whispered to, and these words replace those about a group. */
+  /**
+   * Set if the pool is for exactly two people. Inviting and whispering are then off, and these texts replace the texts
+   * about a group.
+   */
   readonly pair?: { summary(pool: PoolView): string; empty(pool: PoolView): string };
-  /** The other person of that pair. */
+  /** The user id of the other person in a two-person pool. */
   readonly partnerId?: Id;
-  /** It carries only texts and files for now. */
+  /** True while the pool carries only texts and files. */
   readonly isLimited?: boolean;
-  /** None of its messages notifies. */
+  /** True if no message in the pool causes a notification. */
   readonly isMuted?: boolean;
-  /** The pools whose addresses and drafts now belong to this one. */
+  /** The pools that this pool has replaced. Their URLs and drafts belong to this pool. */
   readonly replaces?: readonly Id[];
-  /** The entries that have rows of their own in the list of pools. */
+  /** The entries that have their own rows in the list of pools. */
   readonly listedApart?: readonly Id[];
-  /** Messages wait on a server, so that people need not be online together. */
+  /** Set if a server keeps messages for later delivery, so that people need not be online at the same time. */
   readonly laterDelivery?: 'works' | 'disturbed';
-  /** Nothing on that server shows that this device has the earlier messages. */
+  /** True if nothing on the server that keeps messages shows that this device has the pool's earlier messages. */
   readonly mayLackEarlier?: boolean;
-  /** Why such messages are not here yet. */
+  /** The reason why messages that a server keeps have not reached this device yet. */
   readonly awaits?: 'fetching' | 'key';
-  /** Whether a file of the person is on its way to that server, and what its mark says about that. */
+  /**
+   * `isUploading` returns true while one of the person's files is being uploaded to the server. `uploadInWords`
+   * describes the upload for the file's delivery status.
+   */
   isUploading?(entryId: Id): boolean;
   uploadInWords?(entry: FileEntry): string | undefined;
 }
 
 export interface MessageTraits {
-  /** Replaces its text wherever it is quoted or announced. */
+  /** These words replace the message's text wherever the message is quoted or announced. */
   readonly words?: string;
-  /** Replaces its whole line in the list of pools. */
+  /** This text replaces the message's whole line in the list of pools. */
   readonly railLine?: string;
-  /** It travels as a whisper, but looks like any other message. */
+  /** True if the message is sent as a whisper but is shown like any other message. */
   readonly hidesWhisper?: boolean;
-  /** It is a poll whose closing means something else, for which its feature has an action. */
+  /**
+   * True if the message is a poll for which closing has a special meaning, so that its feature provides its own closing
+   * action.
+   */
   readonly hasOwnClosing?: boolean;
-  /** It stands out, and has its own heading. */
+  /** True if the message is highlighted and has its own heading. */
   readonly isImportant?: boolean;
 }
 
-/** Some callers have only a part of the view. */
+/** All fields are optional, because some callers have only part of the pool's view. */
 type SomePool = {
   readonly [Name in Exclude<keyof PoolView, 'entries'>]?: PoolView[Name] | undefined;
 };
@@ -57,7 +66,7 @@ interface Sources {
 
 let sources: Sources = { poolTraits: [], messageTraits: [] };
 
-/** Unlike the other slots, these are in no context, because plain functions need them too. */
+/** Unlike the other slots, the trait sources are not in a React context, because plain functions need them too. */
 export function setTraitSources(slots: Sources): void {
   sources = slots;
 }

@@ -1,4 +1,4 @@
-// The shortcuts of the page after sign-in, and the focus when its panes change.
+// Handles the keyboard shortcuts of the signed-in page, and moves the focus when the visible pane changes.
 
 import type { Id, PoolView } from '@rockpool/client-core';
 import { useEffect, useEffectEvent, useRef } from 'react';
@@ -103,12 +103,12 @@ function useFocusInPane(shown: Pane, poolId: Id | undefined): void {
     const hasClosed = isSamePool && shown === 'conversation' && before.shown === 'details';
     if (hasOpened && !isTyping()) focusPane('details');
     if (hasClosed && isFocusLost()) focusFirstOf('.conversation-head [aria-expanded]');
-    // Details beside the conversation come last.
+    // The conversation is tried first, because the details pane may be shown beside it.
     for (const pane of shown === 'pools' ? [shown] : (['conversation', shown] as const)) {
       if (isFocusLost()) focusPane(pane);
     }
   }, [shown, poolId, dialog]);
 }
 
-/** Speech input types letters by accident, so shortcuts of one key can be turned off (WCAG 2.1.4). */
+/** Speech input can type letters by accident, so single-key shortcuts can be turned off (WCAG 2.1.4). */
 export const singleKeysOff = pageFlag('rockpool-single-keys-off');

@@ -1,3 +1,5 @@
+// Updates the page when the servers use another protocol version.
+
 import { useEffect, useState } from 'react';
 import { isOtherBuildServed } from '../platform/adapters/page-build.ts';
 import { installWorker, isCachedPage, watchBuild } from '../platform/adapters/service-worker.ts';
@@ -5,13 +7,14 @@ import { logged } from '../platform/log.ts';
 import { useServices, useView } from '../platform/services.ts';
 import { isLeaveGuarded, releaseLeaveGuards } from '../ui/use-leave-guard.ts';
 
-/** The proxy may ask a node that has not been upgraded yet, so one try is not enough. */
+/** The update is retried, because the reverse proxy may pick a node that has not been upgraded yet. */
 const UPDATE_RETRY_MS = 15_000;
 const RELOAD_RETRY_MS = 1_000;
 
 /**
- * While the servers speak another version, fetches their build of the page, and reloads as soon as that loses nothing. A locked
- * browser is not reloaded, because it would ask for the passkey. Returns whether a reload shows the servers' build.
+ * While the servers use another protocol version, fetches their build of the page, and reloads as soon as a reload
+ * would lose nothing. A locked browser is not reloaded, because it would ask for the passkey. Returns true if a reload
+ * would show the servers' build.
  */
 export function useSelfUpdate(): boolean {
   const { lock, isBorrowed, askAgent } = useServices();
@@ -38,7 +41,8 @@ export function useSelfUpdate(): boolean {
   useEffect(() => {
     if (!isRefused || !hasOtherBuild || lock !== undefined) return;
     const timer = setInterval(() => {
-      // Calls, recordings and attached files have a guard. A dialog may hold a form.
+      // The reload waits for calls, recordings and attached files, which set a leave guard, and for open dialogs, which
+      // may contain a form.
       if (isLeaveGuarded() || document.querySelector('dialog[open]') !== null) return;
       clearInterval(timer);
       releaseLeaveGuards();

@@ -1,20 +1,26 @@
-// What a finger does on an item of a list: a tap, a long press, or a swipe in the direction of reading.
+// Recognises touch gestures on a list item: a tap, a long press, or a swipe in the reading direction.
 
 import { type MouseEvent, type PointerEvent, useEffect, useRef } from 'react';
 import { claimDrag } from '../ui/touch.ts';
 
 const LONG_PRESS_MS = 450;
-/** A finger that has moved further neither taps nor presses. */
+/** A touch that moves further than this is neither a tap nor a long press. */
 const STILL_PX = 10;
-/** A swipe counts if it ends beyond this distance. The item does not follow any further. */
+/** A swipe counts if it ends beyond this distance. The item stops following the finger at this distance. */
 const SWIPE_PX = 64;
-/** These elements use a long press or a swipe themselves. The bar of a message lies over other messages. */
+/**
+ * Touches on these elements are ignored, because they handle a long press or a swipe themselves. A message's action bar
+ * is ignored because it overlaps other messages.
+ */
 const OWN_GESTURES = 'a, input, audio, video, .entry-bar';
 
 export interface Gestures {
   onLongPress(pressed: Element): void;
   onTap?(tapped: Element): void;
-  /** The item needs `touch-action: pan-y`. While it is swiped, it has `data-swipe` and the distance in `--swipe`. */
+  /**
+   * A swipeable item needs `touch-action: pan-y`. During a swipe, the item has the attribute `data-swipe`, and
+   * `--swipe` holds the distance.
+   */
   onSwipe?(): void;
   canSwipe?(): boolean;
 }
@@ -41,7 +47,7 @@ export function useTouch() {
       end();
       const { currentTarget: item, clientX: x, clientY: y } = event;
       const target = event.target as Element;
-      // React also passes on the events of dialogs that the item has opened.
+      // The `contains` check is needed, because React also bubbles events from dialogs that the item has opened.
       if (event.pointerType === 'mouse' || !item.contains(target) || target.closest(OWN_GESTURES))
         return;
       const timer = setTimeout(() => {
@@ -60,7 +66,7 @@ export function useTouch() {
       const px = canSwipe?.() ? Math.min(sign * (clientX - it.x), SWIPE_PX) : 0;
       it.state = px === SWIPE_PX ? 'swiped' : 'moving';
       if (px <= 0) return it.item.removeAttribute('data-swipe');
-      // Only a mostly horizontal drag is claimed, so that vertical ones still scroll the list.
+      // Only a mostly horizontal drag is claimed, so that vertical drags still scroll the list.
       if (px > Math.abs(clientY - it.y)) claimDrag(event);
       it.item.setAttribute('data-swipe', it.state);
       it.item.style.setProperty('--swipe', `${sign * px}px`);

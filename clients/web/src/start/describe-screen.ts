@@ -1,5 +1,6 @@
-// Says what `StoredScreen` draws of a pool. The list is aligned at its end, so the rows go back only as far as their heights are
-// certain. What lies above an event or a file's card appears with the engine, and moves nothing.
+// Builds the snapshot of a pool that `StoredScreen` draws. The list is aligned at the bottom, so the snapshot includes
+// rows from the newest backwards only while their heights are certain. Rows above an event or a file card appear once
+// the engine runs, and shift nothing.
 
 import { type Entry, isUnread, type PoolView } from '@rockpool/client-core';
 import { describeAlbum } from '../features/files/albums/album.tsx';
@@ -30,12 +31,12 @@ import { poolName } from '../ui/pool-name.ts';
 import { dayInWords, timeInWords } from '../ui/words.ts';
 import type { Screen, ScreenMessage, ScreenRow } from './stored-screen.tsx';
 
-/** Each start reads the summaries of all pools, so a screen has limits. */
+/** A stored screen's size is limited, because each start reads the summaries of all pools. */
 const ROWS_MAX = 24;
 const CHARACTERS_MAX = 5_000;
-/** Further ones may take another line, or are folded. */
+/** A message with more reactions has no certain height, because they may wrap to another line or be collapsed. */
 const REACTIONS_MAX = 4;
-/** Only the pool that opens next stores previews, the newest first. */
+/** Picture previews are stored up to this total size, newest first, and only for the pool that will open at the next start. */
 const PREVIEW_BYTES_MAX = 64 * 1024;
 
 const NO_TEXT = { text: '', mentions: undefined, poll: undefined };
@@ -43,7 +44,7 @@ const NO_TEXT = { text: '', mentions: undefined, poll: undefined };
 type Body = Pick<ScreenMessage, 'blocks' | 'album' | 'poll'>;
 
 export function describeScreen(pool: PoolView, slots: Slots): Screen | undefined {
-  // The field would have another height.
+  // No screen is stored in these cases, because the message field would have a different height.
   if (!mayWrite(pool) || pool.alarm) return undefined;
   const entries = withAlbums(pool.entries);
   let spareBytes = pool.id === firstPoolId() ? PREVIEW_BYTES_MAX : 0;
@@ -60,7 +61,8 @@ export function describeScreen(pool: PoolView, slots: Slots): Screen | undefined
   const stop = entries.findLastIndex(withinLimits(isCertain));
   const unreadId = pool.entries.find(({ id }) => pool.unread > 0 && isUnread(pool, id))?.id;
   const firstUnread = pool.unread > 0 ? entries.findIndex((it) => hasPart(it, unreadId)) : Infinity;
-  // The pool opens at its first unread message, so other rows would be replaced.
+  // No rows are stored unless they include the first unread message, because the pool opens at that message and would
+  // replace any other rows.
   const from = firstUnread > stop && isWritten(pool) ? stop + 1 : entries.length;
   const facts = rowFacts(pool);
   const rows = entries.slice(from).map((entry, offset): ScreenRow => {
@@ -94,12 +96,15 @@ export function describeScreen(pool: PoolView, slots: Slots): Screen | undefined
 
 const isOwnText = ({ mine, kind }: Entry) => mine && kind === 'text';
 
-/** Without any message, the pool shows an invitation instead of the list. */
+/** Returns true if the pool has a message. A pool without messages shows an invitation instead of the list. */
 function isWritten({ entries }: PoolView): boolean {
   return entries.some(({ kind }) => kind === 'text' || kind === 'file');
 }
 
-/** Returns a test that is true for the first entry which is left out, when they are tested from the newest on. */
+/**
+ * Returns a predicate to apply to entries from the newest backwards. The predicate is true for the first entry that
+ * must be omitted.
+ */
 function withinLimits(isDrawn: (entry: Entry) => boolean): (entry: Entry) => boolean {
   let [rows, characters] = [0, 0];
   return (entry) => {
@@ -108,9 +113,10 @@ function withinLimits(isDrawn: (entry: Entry) => boolean): (entry: Entry) => boo
   };
 }
 
-/** Whether all that lies around the message's body is drawn here too. */
+/** Returns true if the stored screen can draw everything that surrounds the message's body, such as its quote and reactions. */
 function isPlain(entry: Message, { entries, ignored }: PoolView, slots: Slots): boolean {
-  // A whisper may be stored in another pool, and deleting it there would not remove this screen.
+  // Whispers are excluded, because a whisper may be stored in another pool, and deleting it there would not remove this
+  // stored screen.
   const isOpen = (it: Message) => !it.whisperTo && ignored[it.author.userId]?.how !== 'blocked';
   const { replyTo, reactions = [] } = entry;
   const quoted = replyTo && entries.findLast(({ id }) => id === replyTo.entryId);
@@ -123,7 +129,7 @@ function isPlain(entry: Message, { entries, ignored }: PoolView, slots: Slots): 
   );
 }
 
-/** Undefined if the body's height is not certain. */
+/** Returns undefined if the body's height is not certain. */
 function bodyOf(
   entry: Message,
   { members }: PoolView,

@@ -1,3 +1,5 @@
+// Assembles the signed-in page from the shell and all features.
+
 import { FEATURES } from '../features.ts';
 import { setScreenSource } from '../platform/first-screen.ts';
 import { collectSlots } from '../shell/feature.ts';
@@ -10,7 +12,6 @@ export const slots = collectSlots(FEATURES);
 setTraitSources(slots);
 setScreenSource((pool) => describeScreen(pool, slots));
 
-/** The shell with all features in it. */
 export function SignedIn() {
   return (
     <SlotsContext value={slots}>

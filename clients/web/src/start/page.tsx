@@ -1,4 +1,4 @@
-// Shows the app, or why it does not run in this tab.
+// Renders the app, or a screen that explains why the app does not run in this tab.
 
 import type { Capabilities, ClientView } from '@rockpool/client-core';
 import { type FunctionComponent, type ReactNode, useEffect, useState } from 'react';
@@ -88,14 +88,14 @@ export type PageState =
 const panes = new LoadedOnUse<FunctionComponent>(async () => (await import('./home.tsx')).SignedIn);
 
 /**
- * Loads the panes and their font while the engine still reads its store. Only a browser in which somebody has signed in has the service worker,
- * so a first visit does not pay for this.
+ * Loads the code and font of the signed-in panes while the engine is still reading its store. A first visit skips this,
+ * because only a browser in which somebody has signed in has the service worker.
  */
 export function loadPanesEarly(): void {
   if (!navigator.serviceWorker?.controller) return;
-  // A failure has been logged, and the panes are tried again when they are shown.
+  // A failure to load has already been logged, and loading is retried when the panes are shown.
   panes.load().catch(() => {});
-  // A font that arrives later changes the height of all rows, which are then measured again.
+  // The font is loaded early, because a late font changes the height of all rows, which must then be measured again.
   document.fonts.load('1em Inter').catch(logged('The font was not loaded.'));
 }
 
@@ -164,7 +164,7 @@ function Incomplete({ retry }: { readonly retry?: () => void }) {
 
 const LONG_MS = 8_000;
 
-/** Shown while the app starts: the mark from `tokens.css` at first, and after LONG_MS a hint. */
+/** Is shown while the app starts. At first only the logo from `tokens.css` is visible, and after LONG_MS a hint appears. */
 function Opening() {
   const [long, setLong] = useState(false);
 

@@ -1,4 +1,4 @@
-// Shows the stored screen of the pool at which the page opens, until the panes take its place.
+// Shows a stored snapshot of the pool at which the page opens, until the app's real panes replace it.
 
 import { type Id, screenInSummary } from '@rockpool/client-core';
 import { flushSync } from 'react-dom';
@@ -18,14 +18,17 @@ import { isTouchScreen } from '../ui/touch.ts';
 import { plainDraft } from './plain-draft.ts';
 import { type Screen, StoredScreen } from './stored-screen.tsx';
 
-/** The engine waits no longer than this for the screen. A hidden page paints nothing. */
+/**
+ * The engine's start waits at most this long for the stored screen to be painted. The limit is needed because a hidden
+ * page never paints.
+ */
 const PAINT_WAIT_MAX_MS = 300;
-/** The screen covers the panes for at most this long, while their list is not yet as it was stored. */
+/** The stored screen keeps covering the real panes for at most this long, while their message list does not yet match it. */
 const SETTLE_MAX_MS = 1_000;
-/** All that the page shows, apart from its words that it is opening. */
+/** Selects everything that the app has rendered, except the hidden "opening" text and the notices. */
 const PAGE_CONTENT = '#root > :not(.visually-hidden, .notices)';
 
-/** Resolves when the screen is painted, or there is none. */
+/** Resolves when the stored screen has been painted, or if there is no screen to show. */
 export function showStoredScreen(): Promise<unknown> {
   // Without the service worker, the styles and the font might come from the network.
   if (!navigator.serviceWorker?.controller || isSecretLink(location.hash)) return Promise.resolve();
@@ -44,9 +47,11 @@ async function paint(): Promise<void> {
   const [screen] = await Promise.all([readScreen(poolId), hasDraft && loadDraftKey()]);
   if (!screen || screen.language !== language().tag || screen.zone !== zoneKey()) return;
   const draft = hasDraft ? plainDraft(erasableStorage, poolId, screen) : '';
-  // The draft of another device is copied to this one only by the panes.
+  // The stored screen is skipped if the draft is from another device, because only the real panes copy such a draft to
+  // this device.
   if (draft === undefined || (draft === '' && screen.hasDraft)) return;
-  // In a closed tree, nothing that looks for the panes' elements finds these.
+  // A closed shadow root keeps code that queries for the real panes' elements from finding the stored screen's
+  // elements.
   const host = document.body.appendChild(document.createElement('div'));
   const tree = host.attachShadow({ mode: 'closed' });
   const sheets = [...document.querySelectorAll('link[rel=stylesheet]')].map(
@@ -63,7 +68,7 @@ async function paint(): Promise<void> {
     places.replace({ pane: 'pools' });
     host.remove();
   };
-  // The browser's Back, or a notification of another pool.
+  // The stored screen is removed if the browser's Back button or a notification for another pool navigates away.
   addEventListener('popstate', () => {
     if (places.current().pane || firstPoolId() !== poolId) host.remove();
   });
@@ -95,13 +100,14 @@ async function readScreen(poolId: Id): Promise<Screen | undefined> {
 function showEnd(cover: HTMLElement): void {
   const list = cover.querySelector('.entry-list');
   if (list === null) return;
-  // The panes' list gives each row a whole number of pixels.
+  // Row heights are rounded to whole pixels, as they are in the real message list.
   const rows = [...list.querySelectorAll<HTMLElement>('.entry-list-item')];
   const heights = rows.map(({ offsetHeight }) => offsetHeight);
   for (const [at, { style }] of rows.entries()) style.height = `${heights[at]}px`;
   list.scrollTop = list.scrollHeight;
   const unread = list.querySelector('.entry-unread');
-  // The panes will scroll to that line, and its place then depends on the notes above the list.
+  // If the unread divider is above the visible area, the list is left empty. The real list will scroll to the divider,
+  // whose position then depends on the banners above the list.
   if (unread && unread.getBoundingClientRect().top < list.getBoundingClientRect().top)
     list.replaceChildren();
 }
@@ -112,20 +118,24 @@ interface Drawn {
   readonly field: HTMLTextAreaElement;
 }
 
-/** An observer runs before the next frame and the next key, so the person sees no gap and loses no letter. */
+/**
+ * Replaces the stored screen once the real panes are rendered. A MutationObserver runs before the next frame and the
+ * next key press, so the person sees no gap and loses no keystroke.
+ */
 function handOver(poolId: Id, { host, cover, field }: Drawn): void {
   const find = (selector: string) => document.querySelector(`[data-pool="${poolId}"] ${selector}`);
   const hasUnread = cover.querySelector('.entry-unread') !== null;
   const hasPicture = cover.querySelector('img') !== null;
   const observer = new MutationObserver(() => {
     if (!document.querySelector(PAGE_CONTENT)) return;
-    // The hint that the start takes long must not take the field from somebody who uses it.
+    // The "start is taking long" hint must not replace the message field while somebody is using the field.
     if (document.querySelector('#root [data-opening]') && earlyTexts.get().length > 0) return;
     const real = find(MESSAGE_FIELD);
     moveTyping(field, real instanceof HTMLTextAreaElement ? real : undefined);
     if (!cover.inert) setTimeout(() => host.remove(), SETTLE_MAX_MS);
     cover.inert = true;
-    // In a second tab the pool may still sleep, and the line of unread messages comes a moment after the rows.
+    // The stored screen stays until the real list is complete. In a second tab the pool may still be asleep, and the
+    // unread divider appears a moment after the rows.
     const lacksLine = hasUnread && real && !find('.entry-unread');
     const lacksPicture = hasPicture && real && !find('.tile img');
     if (host.isConnected && (lacksLine || lacksPicture || find('.entry-list-frame[aria-busy]')))
@@ -136,15 +146,19 @@ function handOver(poolId: Id, { host, cover, field }: Drawn): void {
   observer.observe(document.body, { childList: true, subtree: true });
 }
 
-/** The panes put the text into the pool's draft, also if the person has gone to another pool. */
+/**
+ * Moves the focus and the selection to the real message field. The real panes put the typed text into the pool's draft,
+ * even if the person has switched to another pool.
+ */
 function moveTyping(from: HTMLTextAreaElement, to: HTMLTextAreaElement | undefined): void {
   if (earlyTarget.get() === undefined) return;
-  // On a phone, the keyboard stays open if the focus goes from one field to another.
+  // On a phone, the keyboard stays open if the focus moves directly from one field to another.
   if (from.matches(':focus') && !document.querySelector('dialog[open]')) to?.focus();
   const { value, selectionStart, selectionEnd } = from;
   flushSync(() => earlyTarget.set(undefined));
   if (value === '' || to === undefined) return;
-  // A draft may have come from another tab meanwhile, and the text follows it.
+  // The selection is shifted, because a draft may have arrived from another tab in the meantime, and the typed text is
+  // appended to that draft.
   const offset = to.value.length - value.length;
   to.setSelectionRange(offset + selectionStart, offset + selectionEnd);
 }

@@ -1,4 +1,4 @@
-// The composition root: creates the engine with the browser's adapters.
+// Creates the engine with the browser's adapters. This file is the composition root.
 
 import {
   createDeviceKeys,
@@ -45,11 +45,11 @@ export interface StoredEngine {
   readonly storage: BrowserStorage;
   readonly lock: OpenedLock | undefined;
   stop(): Promise<void>;
-  /** Deletes all that the browser stores. The engine must have stopped before. */
+  /** Deletes everything that the browser stores for this site. The engine must already have stopped. */
   deleteAll(isAccountClosed?: boolean): Promise<'reloading' | 'offline'>;
 }
 
-/** A locked browser first calls `show` with the screen that asks for the passkey. */
+/** If this browser's data is locked, first calls `show` with the screen that asks for the passkey. */
 export async function startStored(
   storageWarnings: StorageWarnings,
   show: (screen: ReactNode) => void,
@@ -97,7 +97,7 @@ export async function startStored(
   if (isTouchScreen()) ends.push(watchUnsent(rockpool, unlocked !== undefined));
   const stop = () => {
     for (const end of ends) end();
-    // Other tabs cannot open the worker's files until it ends.
+    // `blobs.close` ends the file worker, because other tabs cannot open the worker's files while it runs.
     return rockpool.stop().finally(() => blobs.close());
   };
   return { rockpool, blobs: files, storage, lock: unlocked?.lock, stop, deleteAll };

@@ -1,4 +1,5 @@
-// Starts the engine of a borrowed computer. Everything ends with the page, so whatever ends the sign-in reloads it.
+// Starts the engine on a borrowed computer. No data outlives the page, so the page is reloaded whenever the sign-in
+// ends.
 
 import {
   createDeviceKeys,
@@ -25,7 +26,7 @@ export async function startBorrowed(
     const { signInEndedMs, server } = rockpool.view();
     if (signInEndedMs !== undefined || server.isDeviceUnknown) location.reload();
   });
-  // Browsers may keep a page that was left, and show it again with "Back".
+  // Browsers may keep a page in the back/forward cache and show it again on "Back", so a restored page is reloaded.
   addEventListener('pageshow', ({ persisted }) => {
     if (persisted) location.reload();
   });

@@ -1,4 +1,4 @@
-// Starts the page as the window of a first start, where no engine runs yet.
+// Starts the page as the window for the agent's first start, when no engine is running yet.
 
 import type { EngineClient } from '@rockpool/client-core/remote';
 import type { FirstStartStep } from '@rockpool/client-core/window';
@@ -7,7 +7,7 @@ import { FirstStart } from '../features/window/first-start.tsx';
 import { logged } from '../platform/log.ts';
 import type { PageState } from './page.tsx';
 
-/** Resolves to true if the page goes on to the agent's window, and to false if `rockpool open` has ended before. */
+/** Resolves to true if the page continues to the agent's window, and to false if `rockpool open` exits first. */
 export function startFirst(
   { client, closed }: { readonly client: EngineClient; readonly closed: Promise<unknown> },
   show: (state: PageState) => void,

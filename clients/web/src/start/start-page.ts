@@ -1,4 +1,4 @@
-// Starts what this page shows: its own engine, that of another tab, or that of the agent.
+// Starts the page with its own engine, with another tab's engine, or with the agent's engine.
 
 import english from '../../messages/en/page.json' with { type: 'json' };
 import { isAgentWindow } from '../platform/adapters/agent-window.ts';
@@ -41,7 +41,7 @@ export async function startPage(show: (state: PageState) => void): Promise<void>
   holdPageBuild();
   if (showsPanes) loadPanesEarly();
   if (!isBorrowedComputer) return startTab(show);
-  // That page shares nothing with other tabs.
+  // A page on a borrowed computer shares nothing with other tabs.
   const { startBorrowed } = await import('./start-borrowed.ts');
   show({ kind: 'ready', services: await startBorrowed(pagePlatform()) });
 }
@@ -64,12 +64,13 @@ async function startTab(show: (state: PageState) => void): Promise<void> {
     failure: () => ({ ok: false, error: ownError(t, 'interrupted') }),
     start: (stayAlone) =>
       startStored(page.storageWarnings, (screen) => {
-        // Only the tab in which the person has unlocked may show anything.
+        // This tab does not share its engine, because only the tab in which the person has unlocked the data may show
+        // it.
         stayAlone();
         show({ kind: 'opening', screen });
       }),
     onState(state) {
-      // Another tab may have signed out meanwhile, which deletes the key.
+      // The draft key is loaded again, because another tab may have signed out in the meantime, which deletes the key.
       if (state.kind === 'ready') void loadKey();
       if (state.kind === 'elsewhere') show({ ...state, takeOver });
       else if (state.kind !== 'ready') show(state);
@@ -103,7 +104,7 @@ function servicesOf(tab: Tab<StoredEngine>, engine: StoredEngine | undefined) {
 }
 
 function followLinks(): void {
-  // A link that is pasted into this tab only changes the fragment.
+  // Pasting a link into this tab only changes the fragment, so the page must reload itself to act on the link.
   addEventListener('hashchange', ({ oldURL }) => {
     const isOtherPage = [new URL(oldURL).hash, location.hash].some(isAppRequest);
     if (isOtherPage || isSecretLink(location.hash)) location.reload();

@@ -1,5 +1,5 @@
-// The engine as the service worker runs it, to hand over what a page has left unsent. It is a script of its own, so that a worker
-// that only opens the page or shows a push does not load it.
+// Runs the engine in the service worker, to send what a page has not sent. This is a separate script, so that a worker
+// that only opens the page or shows a push notification does not load the engine.
 
 import {
   createDeviceKeys,
@@ -30,14 +30,15 @@ const POLL_MS = 100;
   const database = await openDatabase();
   try {
     if (await database.run((open) => open.get('rows', LOCK_ROW))) return 'impossible';
-    // A frozen page keeps the lock. Like a tab, it cannot write any more once the store has a new owner.
+    // The lock is stolen, because a frozen page would never release it. Like any tab, that page can no longer write
+    // once the store has a new owner.
     return await navigator.locks.request(ENGINE_LOCK, { steal: true }, async () => {
       const rockpool = createRockpool(await senderPlatform(database));
       return untilSent(rockpool, signal).finally(() => rockpool.stop());
     });
   } catch (cause) {
     logged('The worker has stopped sending.')(cause);
-    // A page has taken the lock back.
+    // An AbortError means that a page has stolen the lock back.
     const isStolen = cause instanceof DOMException && cause.name === 'AbortError';
     return isStolen || signal.aborted ? 'interrupted' : 'impossible';
   } finally {
@@ -49,7 +50,7 @@ async function untilSent(rockpool: Rockpool, signal: AbortSignal): Promise<Sende
   while (!signal.aborted) {
     const { stage } = rockpool.view();
     if (stage === 'signedOut' || stage === 'blocked') return 'impossible';
-    // The call may be in the mailbox, which only an open pool reads.
+    // The pool is kept open, because the call may be in the mailbox, which only an open pool reads.
     const calledIn = (await changeState((state) => state))?.answered?.poolId;
     if (calledIn !== undefined) rockpool.keepAwake(calledIn);
     const isSent = stage === 'signedIn' && rockpool.hasUnsent() === false;
@@ -59,7 +60,7 @@ async function untilSent(rockpool: Rockpool, signal: AbortSignal): Promise<Sende
   return 'interrupted';
 }
 
-/** Writes what the person has pressed in the notification of a call. False if there is nothing to write. */
+/** Declines a call if the person has pressed Decline in the call's notification. Returns false if there is no call to decline. */
 async function decline(rockpool: Rockpool): Promise<boolean> {
   const { entryId = '', answer } = (await changeState((state) => state))?.answered ?? {};
   const pool = rockpool.view().pools.find(({ entries }) => entries.some((it) => it.id === entryId));
@@ -93,7 +94,8 @@ async function senderPlatform(database: Database): Promise<Platform> {
       authenticate: needsPage,
     },
     deviceKind: 'browser',
-    // The limits for files depend on the kind, which a worker cannot tell. With this, none is fetched or dropped by them.
+    // File limits depend on the device kind, which a worker cannot determine. With this option, no file is downloaded
+    // or deleted because of those limits.
     fetchesOnRequest: true,
     deviceName: browserName(navigator.userAgent),
     arrivalFragment: '',

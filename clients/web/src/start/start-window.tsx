@@ -24,10 +24,10 @@ import type { PageState } from './page.tsx';
 
 const t = texts('window', english);
 
-/** A socket can break while the agent runs, as when the computer sleeps. */
+/** The window reconnects, because the socket can break while the agent still runs, for example when the computer sleeps. */
 const RECONNECTS_MAX = 3;
 const RECONNECT_DELAY_MS = 500;
-/** Set in localStorage once this origin has got the language from the agent. */
+/** This key is set in localStorage once this origin has received the language from the agent. */
 const HAS_LANGUAGE = 'rockpool-window-language';
 
 export async function startWindow(show: (state: PageState) => void): Promise<void> {
@@ -63,7 +63,7 @@ export async function startWindow(show: (state: PageState) => void): Promise<voi
   setPageStorage(storage);
   setPublicOrigin(welcome.origin);
   await keepLanguage(storage);
-  // The agent sends its view before it answers anything.
+  // The view is already available here, because the agent sends its view before any answer.
   update();
   followLinks(api, welcome);
   let isSignedOut = false;
@@ -100,7 +100,10 @@ function servicesOf({ rockpool }: WindowRockpool): Omit<AppServices, 'startAnew'
   };
 }
 
-/** The page reads its language from localStorage, which is empty after each start of the agent. */
+/**
+ * Syncs the chosen language with the agent's storage. The page reads its language from localStorage, which is empty
+ * after each start of the agent.
+ */
 async function keepLanguage(storage: PageStorage): Promise<void> {
   if (localStorage.getItem(HAS_LANGUAGE) !== null) {
     return storage.setItem(LANGUAGE_CHOICE, chosenLanguage());
@@ -110,7 +113,10 @@ async function keepLanguage(storage: PageStorage): Promise<void> {
   if (kept && chooseLanguage(kept)) await loadLanguage();
 }
 
-/** Shows the link of `rockpool open`. Links in messages to invites and places of these servers stay in the window too. */
+/**
+ * Opens the link that was given to `rockpool open`. Links in messages also open in this window if they lead to an
+ * invite or a place on these servers.
+ */
 function followLinks(api: WindowRockpool, { fragment }: Welcome): void {
   if (fragment?.startsWith('/')) places.replace(placeOf(`#${fragment}`));
   else if (fragment !== undefined) api.arrive(fragment);

@@ -1,5 +1,6 @@
-// Draws a pool from stored data, with the classes of the panes. Each text is where the panes will put it. Only the message field,
-// links and the way back work, so other controls are empty spaces, which invite no press.
+// Draws a pool from stored data with the CSS classes of the real panes, so that each text appears where the panes will
+// put it. Only the message field, links and the back button work. Other controls are drawn as empty space, so that
+// nobody tries to press them.
 
 import type { Id } from '@rockpool/client-core';
 import { ArrowLeft } from 'lucide-react';
@@ -14,23 +15,26 @@ import { IconButton } from '../ui/button.tsx';
 import { WIDE_SCREEN } from '../ui/use-screen.ts';
 import './stored-screen.css';
 
-/** It has words instead of times and ids of texts, because formatting them would take longer than drawing them. */
+/**
+ * A stored screen contains finished text instead of timestamps and text ids, because formatting would take longer than
+ * drawing.
+ */
 export interface Screen {
   readonly userId: Id;
   readonly language: string;
-  /** The `zoneKey` in which its times are true. Screens of 0.5.0 have none. */
+  /** The `zoneKey` of the time zone in which the times were formatted. Screens stored by 0.5.0 lack this field. */
   readonly zone?: string;
-  /** The day on which "Today" was true. */
+  /** The date on which the screen was stored. Labels such as "Today" are valid only on that date. */
   readonly date: string;
   readonly name: string;
   readonly hue: number;
   readonly isPair: boolean;
   readonly labels: EarlyLabels & { readonly back: string };
-  /** The person's devices share a draft for this pool. */
+  /** True if the person's devices share a draft for this pool. */
   readonly hasDraft?: boolean;
-  /** The time of the person's newest text, or 0. Screens of 0.5.0 have none. */
+  /** The time of the person's newest text message, or 0 if there is none. Screens stored by 0.5.0 lack this field. */
   readonly lastSentMs?: number;
-  /** The list has further rows above these. */
+  /** True if the message list has further rows above `rows`. */
   readonly hasMore: boolean;
   readonly rows: readonly ScreenRow[];
 }
@@ -53,7 +57,7 @@ export interface ScreenMessage {
   readonly device?: string;
   readonly quote?: readonly [author: string, text: string];
   readonly edited?: string;
-  /** It has a mark of delivery, with these words below it, or none. */
+  /** Set if the message shows a delivery status. The value is the text below the message, and may be empty. */
   readonly mark?: string;
   readonly reactions?: readonly (readonly [emoji: string, count: number])[];
 }

@@ -1,3 +1,6 @@
+// Chooses the page for a visitor without an account: a file link's page, or the page that takes a code from a nearby
+// device.
+
 import { createDeviceKeys, MemoryKeys, type Platform } from '@rockpool/client-core';
 import { VisitorPage } from '../features/file-links/visitor-page.tsx';
 import { TakeOverPage } from '../features/hand-over/take-over-page.tsx';

@@ -1,10 +1,11 @@
+// Renders a collapsed section for the settings that few people need.
+
 import { type ReactNode, useState } from 'react';
 import { t } from './texts.ts';
 import './advanced.css';
 
-/** Folds the settings that few people need. */
 export function Advanced(props: {
-  /** One of them is in force, and may have something to say. */
+  /** Set this if one of the settings is in effect and may have something to report. */
   readonly startsOpen?: boolean;
   readonly children: ReactNode;
 }) {

@@ -1,26 +1,31 @@
+// Renders the avatars of people and pools.
+
 import type { PersonView } from '@rockpool/client-core';
 import { type ReactNode, useState } from 'react';
 import './avatar.css';
 
-/** Rockpool makes smaller pictures. Another program's may state so many pixels that they would fill the memory. */
+/**
+ * Larger pictures are not shown. Rockpool makes smaller ones, but a picture from another program may declare enough
+ * pixels to exhaust the memory.
+ */
 const SIDE_PIXELS_MAX = 2_048;
 
 /**
- * The picture of a person or pool, or their initials on their colour. Decorative, because the name is shown
- * beside it.
+ * Shows the picture of a person or pool, or their initials on their colour. The avatar is hidden from screen readers,
+ * because the name is shown beside it.
  */
 export function Avatar(props: {
   readonly name: string;
   readonly hue: number;
   readonly picture?: string | undefined;
-  /** Shown instead of the initials. */
+  /** This icon is shown instead of the initials. */
   readonly icon?: ReactNode;
   readonly online?: boolean | undefined;
   readonly square?: boolean;
 }) {
   const { picture } = props;
   const [broken, setBroken] = useState<string>();
-  // A browser decodes an image only when it is visible.
+  // The image stays hidden until its size has been checked, because a browser decodes an image only when it is visible.
   const showIfSmall = (image: HTMLImageElement | null) => {
     if (!image?.complete) return;
     if (Math.max(image.naturalWidth, image.naturalHeight) > SIDE_PIXELS_MAX) setBroken(picture);

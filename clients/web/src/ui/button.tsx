@@ -1,10 +1,12 @@
+// Renders text buttons and icon buttons.
+
 import type { ButtonHTMLAttributes, ReactNode } from 'react';
 import './button.css';
 
 interface ButtonProps extends ButtonHTMLAttributes<HTMLButtonElement> {
   readonly variant?: 'primary' | 'plain' | 'quiet' | 'danger' | undefined;
   readonly icon?: ReactNode;
-  /** The action is running. The button does nothing, but unlike a disabled one it keeps the focus. */
+  /** True while the button's action is running. A busy button ignores clicks, but unlike a disabled button it keeps the focus. */
   readonly busy?: boolean | undefined;
 }
 

@@ -1,8 +1,9 @@
+// Renders a warning that the person should read before continuing.
+
 import { ShieldAlert } from 'lucide-react';
 import type { ReactNode } from 'react';
 import './caution.css';
 
-/** A warning to read before continuing. */
 export function Caution({ children }: { readonly children: ReactNode }) {
   return (
     <div className="caution">

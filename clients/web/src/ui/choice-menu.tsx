@@ -1,3 +1,5 @@
+// Renders a button that opens a small menu of choices.
+
 import { Ellipsis, type LucideIcon } from 'lucide-react';
 import { useEffect, useState } from 'react';
 import { flushSync } from 'react-dom';
@@ -9,13 +11,13 @@ import { t } from './texts.ts';
 export interface Choice {
   readonly text: string;
   readonly Icon: LucideIcon;
-  /** It is seldom needed, so the menu has it behind "More". */
+  /** True if the choice is seldom needed. The menu then puts it behind "More". */
   readonly isRare?: boolean;
-  /** `beside` is the place of the menu's button. */
+  /** `beside` is the bounding rectangle of the menu's button. */
   choose(beside: DOMRect): void;
 }
 
-/** A button that opens a few choices. Without any, there is no button. */
+/** Renders nothing if there are no choices. */
 export function ChoiceMenu(props: {
   readonly label: string;
   readonly Icon: LucideIcon;

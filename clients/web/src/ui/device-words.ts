@@ -1,4 +1,4 @@
-// The names of devices.
+// Formats the names of devices for display.
 
 import {
   type DeviceView,
@@ -11,7 +11,10 @@ import { AppWindow, type LucideIcon, Monitor, Server, Smartphone } from 'lucide-
 import { shownName } from './distinct-name.ts';
 import { t } from './texts.ts';
 
-/** `Calm Otter (Laptop)`, or `your phone`. With `members`, people of the same name are told apart. */
+/**
+ * Returns text such as `Calm Otter (Laptop)` or `your phone`. If `members` is given, people with the same name are
+ * distinguished.
+ */
 export function deviceInWords(
   device: MemberDevice | undefined,
   members: readonly MemberView[] = [],
@@ -24,7 +27,10 @@ export function deviceInWords(
   return t('device.of', { name: person, device: name });
 }
 
-/** A person's devices are often in one network. A trouble that they share is explained once, below the last of them. */
+/**
+ * Returns the device's error only if no later device in the list has the same error. A person's devices are often in
+ * one network, so a shared error is explained only once.
+ */
 export function errorToExplain(device: DeviceView, devices: readonly DeviceView[]) {
   const last = devices.findLast(({ error }) => error?.code === device.error?.code);
   return last === device ? device.error : undefined;
@@ -62,8 +68,8 @@ export function nameInSentence(name: string): string {
 }
 
 /**
- * The name of a device, and `idEnd`, the last digits of its id, if another device has the same name. `full` joins both for
- * use in a sentence, with a long name shortened.
+ * Returns the device's name and, if another device has the same name, the last digits of its id as `idEnd`. `full`
+ * joins both for use in a sentence, and shortens a long name.
  */
 export function ownDeviceName(device: OwnDeviceView, devices: readonly OwnDeviceView[]) {
   const nameOf = ({ name, kind }: OwnDeviceView) => name ?? DEVICE_KINDS[kind].name;

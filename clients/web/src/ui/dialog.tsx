@@ -1,3 +1,5 @@
+// Renders a modal dialog with a title and buttons to go back and to close.
+
 import { ArrowLeft, X } from 'lucide-react';
 import {
   createContext,
@@ -15,17 +17,17 @@ import { t } from './texts.ts';
 import { isTouchScreen } from './touch.ts';
 import './dialog.css';
 
-/** Returns to Settings, in a dialog that was chosen there. */
+/** Provides the function that returns to Settings, for a dialog that was opened from Settings. */
 export const DialogBack = createContext<(() => void) | undefined>(undefined);
 
 /**
- * A modal dialog with the native dialog element, which keeps the focus inside and closes with Escape. It is not inside
- * the pane that opens it: a narrow window hides panes, and a modal dialog that is hidden would freeze the page.
+ * Uses the native dialog element, which traps the focus and closes on Escape. The dialog is rendered outside the pane
+ * that opens it, because a narrow window hides panes, and a hidden modal dialog would freeze the page.
  */
 export function Dialog(props: {
   readonly title: string;
   readonly onClose: () => void;
-  /** Leads from an inner screen of the dialog to the one before. */
+  /** Adds a button that leads from an inner screen of the dialog back to the previous screen. */
   readonly back?: { readonly label: string; readonly go: () => void } | undefined;
   readonly children: ReactNode;
 }) {
@@ -37,11 +39,13 @@ export function Dialog(props: {
     const dialog = element.current;
     if (dialog === null || dialog.open) return;
     dialog.showModal();
-    // Without a main element the title keeps the focus, rather than Close.
+    // The title is focused first, so that the title rather than Close has the focus if `focusFirst` finds no main
+    // element.
     dialog.querySelector('h2')?.focus();
     focusFirst(dialog);
   }, []);
-  // The browser returns the focus only if a dialog is closed before it is removed, as it is by Back.
+  // The browser restores the focus only if a dialog is closed before it is removed. Going back removes the dialog
+  // without closing it, so it is closed here.
   useLayoutEffect(() => {
     const dialog = element.current;
     return () => dialog?.close();
@@ -51,9 +55,9 @@ export function Dialog(props: {
       ref={element}
       className="dialog"
       aria-labelledby={titleId}
-      // A tap above a sheet closes it.
+      // On a touch screen the dialog is a bottom sheet, and a tap above the sheet closes it.
       closedby={isTouchScreen() ? 'any' : undefined}
-      // React passes on the event of a dialog that was opened from this one.
+      // The target is checked, because React also bubbles the close event of a nested dialog up to this handler.
       onClose={({ target, currentTarget }) => target === currentTarget && props.onClose()}
     >
       <header className="dialog-header">

@@ -1,3 +1,5 @@
+// Contains rendering errors, so that one broken component does not blank the whole page.
+
 import { Component, type ReactNode } from 'react';
 import { log } from '../platform/log.ts';
 

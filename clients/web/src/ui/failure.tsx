@@ -1,4 +1,4 @@
-// Errors as a person sees them, and the report that helps somebody to diagnose them.
+// Shows errors to the person, and offers a report that helps somebody to diagnose them.
 
 import type { ActionError } from '@rockpool/client-core';
 import { ClipboardCopy, TriangleAlert } from 'lucide-react';
@@ -15,7 +15,7 @@ import { isUnexplained } from './own-error.ts';
 import { t } from './texts.ts';
 import './failure.css';
 
-/** An error and what to do, announced by screen readers at once. */
+/** Shows an error and its remedy. Screen readers announce both at once. */
 export function Failure({ error }: { readonly error: Omit<ActionError, 'code'> }) {
   return (
     <>
@@ -31,7 +31,10 @@ export function Failure({ error }: { readonly error: Omit<ActionError, 'code'> }
   );
 }
 
-/** Copies the last failures of the page and the engine. If the browser refuses, it shows them to be copied by hand. */
+/**
+ * Renders a button that copies the latest failures of the page and the engine. If the browser refuses to copy, the
+ * report is shown so that the person can copy it by hand.
+ */
 export function CopyReport() {
   const rockpool = useContext(ServicesContext)?.rockpool;
   const [made, setMade] = useState<{ readonly report: string; readonly isCopied: boolean }>();

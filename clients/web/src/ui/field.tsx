@@ -1,3 +1,5 @@
+// Renders a labelled text input with an optional hint and length limit.
+
 import { type InputHTMLAttributes, useId } from 'react';
 import { tooLongInWords } from './too-long.ts';
 import './field.css';

@@ -1,3 +1,5 @@
+// Builds the sentence that says who has invited the person to which pool.
+
 import type { Arrival } from '@rockpool/client-core';
 import { t } from './texts.ts';
 

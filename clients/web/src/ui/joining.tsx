@@ -1,16 +1,16 @@
-// Parts of the first screen, for people with and without an account.
+// Provides components of the first screen that are shown to people both with and without an account.
 
 import { DISPLAY_NAME_BYTES_MAX } from '@rockpool/protocol';
 import { TextField } from './field.tsx';
 import type { InviteNames } from './invitation.ts';
 import { t } from './texts.ts';
 
-/** Anybody can write any name into a link. */
+/** Warns that the names in an invite are unverified, because anybody can write any name into a link. */
 export function UncheckedNames({ names }: { readonly names: InviteNames }) {
   return names && <p className="soft small">{t('invited.unchecked')}</p>;
 }
 
-/** Without a name, the others would see a generated one. */
+/** The name is required, because other members would otherwise see a generated name. */
 export function NameField(props: {
   readonly name: string;
   readonly onChange: (name: string) => void;

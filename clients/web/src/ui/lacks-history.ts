@@ -1,9 +1,11 @@
+// Estimates whether this device lacks part of a pool's history.
+
 import type { Me, PoolView } from '@rockpool/client-core';
 import { MAILBOX_ITEM_LIFE_MAX_MS } from '@rockpool/protocol/limits';
 
 /**
- * Whether the pool's history has probably not arrived yet: there is no name and nothing from anybody else,
- * although the pool has other devices.
+ * Returns true if the pool's history has probably not arrived yet: the pool has other devices, but no name and no
+ * message from anybody else.
  */
 export function lacksHistory({ entries, members, hasInventedName, rules }: PoolView): boolean {
   // Under this rule a newcomer never gets the earlier history, so nothing is missing.
@@ -15,7 +17,10 @@ export function lacksHistory({ entries, members, hasInventedName, rules }: PoolV
   return !hasMessagesOfOthers && others && hasInventedName === true;
 }
 
-/** Whether the pool is older than any mail that this device can have fetched, and no message of that time is here. */
+/**
+ * Returns true if the pool is older than any mail that this device could have downloaded, and this device has no
+ * message from that earlier period.
+ */
 export function lacksEarlier(pool: PoolView, me: Me | undefined): boolean {
   const addedMs = me?.devices.find(({ deviceId }) => deviceId === me.deviceId)?.addedMs ?? 0;
   const mailSinceMs = addedMs - MAILBOX_ITEM_LIFE_MAX_MS;

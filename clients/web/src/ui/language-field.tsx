@@ -1,3 +1,5 @@
+// Renders the field in which the person chooses the language.
+
 import { languageNames } from 'virtual:translations';
 import { useState } from 'react';
 import { chooseLanguage, chosenLanguage } from '../platform/language/choice.ts';

@@ -1,26 +1,37 @@
+// Filters and renders the engine's short notices.
+
 import type { Notice } from '@rockpool/client-core';
 import { isOnLocalhost } from '../platform/address-kind.ts';
 import { fromEngine } from '../platform/language/language.ts';
 import { t } from './texts.ts';
 import './notices.css';
 
-/** Members need not know of nodes. If too few are left, the line about the servers tells them. */
+/**
+ * Only administrators see these notices, because members need not know about nodes. If too few nodes remain, members
+ * learn that from the server status line.
+ */
 const FOR_ADMINS = ['nodeStopped', 'nodeBack', 'tooFewNodes'];
 
-/** What to say instead of blaming the servers, if this device has no network. A server on the same computer needs none. */
+/**
+ * Returns the text to show instead of blaming the servers if this device has no network. Returns undefined on
+ * localhost, because a local server needs no network.
+ */
 export function offlineInWords(): string | undefined {
   return navigator.onLine || isOnLocalhost() ? undefined : t('offline');
 }
 
 const idOf = ({ wording }: Notice) => wording?.text?.[0]?.id ?? '';
 
-/** The page of a signed-in person names the connection's state elsewhere, for as long as it lasts. */
+/**
+ * Returns the notices to show to a signed-in person. `serversUnreachable` is omitted, because the page shows the
+ * connection state elsewhere for as long as that state lasts.
+ */
 export function noticesFor(notices: readonly Notice[], isAdmin = false): readonly Notice[] {
   const untold = ['serversUnreachable', ...(isAdmin ? [] : FOR_ADMINS)];
   return notices.filter((notice) => !untold.includes(idOf(notice)));
 }
 
-/** Short notices. Screen readers announce them without interrupting. */
+/** Shows short notices, which screen readers announce without interrupting. */
 export function Notices(props: { readonly notices: readonly Notice[] }) {
   const notices = props.notices.filter((notice) => !FOR_ADMINS.includes(idOf(notice)));
   return (

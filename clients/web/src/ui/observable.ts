@@ -1,6 +1,8 @@
+// Provides an observable value and a hook that subscribes to it.
+
 import { useSyncExternalStore } from 'react';
 
-/** A value that lives outside of React, such as the state of something that runs. */
+/** Holds a value outside React, such as the state of a running task, and notifies listeners of changes. */
 export class Observable<T> {
   #value: T;
   readonly #listeners = new Set<() => void>();

@@ -1,5 +1,5 @@
-// Screens whose code is loaded when they are first shown. `React.lazy` is not used, because it remembers a
-// failure for good, and shows its fallback for at least 300 ms.
+// Loads a screen's code when the screen is first shown. `React.lazy` is not used, because it caches a failure
+// permanently and shows its fallback for at least 300 ms.
 
 import { type FunctionComponent, useEffect, useState, useSyncExternalStore } from 'react';
 import { LoadedOnUse, loadedSoon } from '../platform/loaded-on-use.ts';
@@ -11,13 +11,13 @@ import { t } from './texts.ts';
 
 const NOT_LOADED = ownError(t, 'notLoaded');
 
-/** What a placeholder knows about the part that it stands for. */
+/** The loading state that is passed to a placeholder component. */
 export interface Loading {
   readonly hasFailed: boolean;
   readonly retry: () => void;
 }
 
-/** Shows `Placeholder` until the part is there. A failure is tried again on request, and when the network returns. */
+/** Shows `Placeholder` until the component has loaded. A failed load is retried on request, and when the network returns. */
 export function onUse<Props extends object>(
   part: LoadedOnUse<FunctionComponent<Props>>,
   Placeholder: FunctionComponent<NoInfer<Props> & Loading>,
@@ -38,14 +38,20 @@ export function onUse<Props extends object>(
   };
 }
 
-/** A dialog that is loaded when it is opened, or a little after the start, so that it also opens without servers. */
+/**
+ * Loads a dialog when it is opened, or shortly after the page starts, so that the dialog can also be opened while the
+ * servers are unreachable.
+ */
 export function dialogOnUse<Props extends { readonly onClose: () => void }>(
   load: () => Promise<FunctionComponent<Props>>,
 ): FunctionComponent<Props> {
   return onUse(loadedSoon(load), DialogPlaceholder);
 }
 
-/** The content of a dialog that is too large to load for those who never open it. */
+/**
+ * Loads a dialog's content only when it is shown. Use this for content that is too large to load for people who never
+ * open the dialog.
+ */
 export function contentOnUse<Props extends object>(
   load: () => Promise<FunctionComponent<Props>>,
 ): FunctionComponent<Props> {

@@ -1,4 +1,4 @@
-// What whoever runs the servers says about themselves.
+// Shows the contact details and the privacy notice that the servers' operator has published.
 
 import { useContext } from 'react';
 import { isAgentWindow } from '../platform/adapters/agent-window.ts';
@@ -6,9 +6,12 @@ import { ServicesContext, useView } from '../platform/services.ts';
 import { t } from './texts.ts';
 import './operator.css';
 
-/** Follows a sentence that sends people to the operator. With `after`, it is shown only if that English text does so. */
+/**
+ * Shows the operator's contact after a sentence that refers people to the operator. If `after` is given, the contact is
+ * shown only if that English text mentions whoever runs the servers.
+ */
 export function OperatorContact({ after }: { readonly after?: string }) {
-  // A failure at the start is shown before there is an engine.
+  // There may be no engine yet, because a failure during start-up is shown before the engine exists.
   const hasEngine = useContext(ServicesContext) !== undefined;
   return hasEngine && (after === undefined || /runs the(se)? server/.test(after)) && <Contact />;
 }

@@ -1,3 +1,5 @@
+// Creates the errors whose texts come from the web client rather than from the engine.
+
 import type { ActionError, ActionResult } from '@rockpool/client-core';
 import type { Texts } from '../platform/language/texts.ts';
 import { log } from '../platform/log.ts';
@@ -6,8 +8,8 @@ import { t } from './texts.ts';
 const explained = new WeakSet<object>();
 
 /**
- * An error that the web client words itself, with the messages `NAME.message` and `NAME.remedy`. They are read when it
- * is shown, so it may be a constant.
+ * Creates an error from the texts `NAME.message` and `NAME.remedy`. The texts are looked up only when the error is
+ * shown, so the error can be a module-level constant.
  */
 export function ownError<Name extends string>(
   textOf: Texts<NoInfer<`${Name}.message` | `${Name}.remedy`>>,
@@ -27,16 +29,16 @@ export function ownError<Name extends string>(
   return error;
 }
 
-/** Shown for an exception that nobody has expected. */
+/** This error is shown for an unexpected exception. */
 export const DEVICE_FAILURE = ownError(t, 'unexpected');
 
-/** For `catch`: logs the exception, and gives the result that tells the person. */
+/** Logs an exception and returns a failed result to show to the person. Pass this function to `catch`. */
 export function failedUnexpectedly(cause: unknown): ActionResult<never> {
   log.error('An action has thrown.', cause);
   return { ok: false, error: DEVICE_FAILURE };
 }
 
-/** Whether the words of an error say nothing about its cause, so that only the log does. */
+/** Returns true if the error's text says nothing about the cause, so that only the log can explain it. */
 export function isUnexplained(error: object): boolean {
   const hasNoCause = 'code' in error && error.code === 'DEVICE_FAILED';
   return error === DEVICE_FAILURE || (hasNoCause && !explained.has(error));

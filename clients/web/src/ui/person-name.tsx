@@ -1,12 +1,14 @@
+// Renders a person's name.
+
 import { fingerprint, type PersonView } from '@rockpool/client-core';
 import { shownName } from './distinct-name.ts';
 import { t } from './texts.ts';
 import './person-name.css';
 
-/** A person's name. Marks generated names, and adds part of the id if two people have the same name. */
+/** Marks a generated name, and adds part of the person's id if two people have the same name. */
 export function PersonName(props: {
   readonly person: PersonView;
-  /** Also without a namesake. */
+  /** If true, the id is shown even if nobody else has the same name. */
   readonly showsId?: boolean;
 }) {
   const { person } = props;

@@ -1,8 +1,10 @@
+// Renders a pool's avatar.
+
 import type { PoolView } from '@rockpool/client-core';
 import { MonitorSmartphone } from 'lucide-react';
 import { Avatar } from './avatar.tsx';
 
-/** The hue of the accent colour. */
+/** "My devices" uses the hue of the accent colour. */
 const OWN_POOL_HUE = 177;
 
 export function PoolAvatar(props: {

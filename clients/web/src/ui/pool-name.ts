@@ -1,10 +1,12 @@
+// Chooses the name under which a pool is shown.
+
 import type { PoolView } from '@rockpool/client-core';
 import { fromEngine } from '../platform/language/language.ts';
 import { shownName } from './distinct-name.ts';
 import { lacksHistory } from './lacks-history.ts';
 import { t } from './texts.ts';
 
-/** "My devices", whose id is its person's, is named by the engine; other pools by people. */
+/** The engine names "My devices", which is the pool whose id equals its member's user id. People name all other pools. */
 export function poolName(pool: PoolView): string {
   if (pool.members[0]?.userId === pool.id) return fromEngine(pool, 'name');
   if (pool.chat !== undefined) return shownName(pool.chat.partner);

@@ -1,3 +1,5 @@
+// Renders a popup that opens from a button.
+
 import { type KeyboardEvent, type ReactNode, useLayoutEffect, useRef } from 'react';
 import { createPortal } from 'react-dom';
 import { Dialog } from './dialog.tsx';
@@ -8,13 +10,13 @@ const GAP_PX = 6;
 
 interface PopupProps {
   readonly title: string;
-  /** The place of the button that opened it. */
+  /** The bounding rectangle of the button that opened the popup. */
   readonly beside: DOMRect | undefined;
   readonly onClose: () => void;
   readonly children: ReactNode;
 }
 
-/** A few choices beside a button; on a touch screen, a sheet where the thumb is. */
+/** Shows a few choices beside a button. On a touch screen, shows them in a bottom sheet within reach of the thumb. */
 export function Popup(props: PopupProps) {
   if (!isTouchScreen() && props.beside) return <Beside {...props} beside={props.beside} />;
   return (
@@ -35,11 +37,11 @@ function Beside({ title, beside, onClose, children }: PopupProps & { readonly be
     const fitsBelow = beside.bottom + height + 2 * GAP_PX <= innerHeight;
     const top = fitsBelow ? beside.bottom + GAP_PX : beside.top - GAP_PX - height;
     const afterButton = document.dir === 'rtl' ? beside.left : innerWidth - beside.right;
-    // It opens towards the middle of the window.
+    // The popup opens towards the middle of the window.
     const end = afterButton > innerWidth / 2 ? afterButton + beside.width - width : afterButton;
     dialog.style.insetBlockStart = `${within(top, innerHeight - height)}px`;
     dialog.style.insetInlineEnd = `${within(end, innerWidth - width)}px`;
-    // The browser returns the focus only if a dialog is closed before it is removed.
+    // The browser restores the focus only if a dialog is closed before it is removed.
     return () => dialog.close();
   }, [beside]);
   return createPortal(
@@ -58,7 +60,7 @@ function Beside({ title, beside, onClose, children }: PopupProps & { readonly be
   );
 }
 
-/** Left and right lead to the next button, up and down to the nearest one in the next row. */
+/** The left and right arrow keys focus the adjacent button. The up and down keys focus the nearest button in the adjacent row. */
 function moveFocus(event: KeyboardEvent<HTMLElement>): void {
   const buttons = [...event.currentTarget.querySelectorAll('button')];
   const at = buttons.indexOf(event.target as HTMLButtonElement);

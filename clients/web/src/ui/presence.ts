@@ -1,3 +1,5 @@
+// Determines whether members are online, away or offline.
+
 import type { Me, MemberView } from '@rockpool/client-core';
 
 /** A person is away if only their always-on device is online. */
@@ -11,12 +13,12 @@ export function onlineFirst(members: readonly MemberView[]): readonly MemberView
   return members.toSorted((a, b) => rank(a) - rank(b));
 }
 
-/** An always-on device does not show that its person is there. */
+/** Always-on devices are ignored, because they are online even when their person is not there. */
 export function isPresent({ devices }: Pick<MemberView, 'devices'>): boolean {
   return devices.some(({ kind, path }) => kind !== 'anchor' && path !== 'offline');
 }
 
-/** Whether notes and settings have not arrived yet. */
+/** Returns true while this device still waits for the person's notes and settings from another of their devices. */
 export function awaitsOwnDevice(me: Me | undefined): boolean {
   return (me?.firstSync?.deviceIds.length ?? 0) > 0;
 }

@@ -1,3 +1,5 @@
+// Renders a labelled progress bar.
+
 import './progress-bar.css';
 
 export function ProgressBar(props: {

@@ -1,7 +1,9 @@
+// Renders a QR code.
+
 import { encode } from 'uqr';
 import './qr-code.css';
 
-/** A QR code as one SVG path; no canvas, no image request. */
+/** The code is drawn as one SVG path, so it needs no canvas and no image request. */
 export function QrCode({ text, label }: { readonly text: string; readonly label: string }) {
   const { data, size } = encode(text, { ecc: 'L', border: 2 });
   let path = '';

@@ -1,10 +1,12 @@
+// Renders the countdown to an expiry time.
+
 import { useEffect, useState } from 'react';
 import { t } from './texts.ts';
 import { countdownInWords, countdownMilestone } from './words.ts';
 
 const SECOND_MS = 1000;
 
-/** A countdown that is updated every second, but announced by screen readers only occasionally. */
+/** The countdown is updated every second, but screen readers announce it only occasionally. */
 export function RemainingTime({ expiryMs }: { readonly expiryMs: number }) {
   const [nowMs, setNowMs] = useState(() => Date.now());
   useEffect(() => {

@@ -1,5 +1,5 @@
-// The first tap of a double tap often puts another control under the finger, such as Cancel in place of Import. The second tap
-// must not press that one.
+// Ignores the second tap of a double tap if it lands on a different control. The first tap often puts another control
+// under the finger, such as Cancel in place of Import.
 
 /** Android and iOS count taps as double within 300 ms, and some people are slower. */
 export const DOUBLE_TAP_MS = 400;
@@ -7,14 +7,14 @@ const DOUBLE_TAP_PIXELS = 24;
 const CONTROLS = 'button, a, input, label, summary';
 
 export interface Tap {
-  /** Undefined beside all controls. */
+  /** The control is undefined if the tap hit no control. */
   readonly control: object | undefined;
-  /** React may give an element another job, and then another name. */
+  /** The control's label and text. React may reuse an element for another purpose, which shows as a changed name. */
   readonly name: string;
   readonly x: number;
   readonly y: number;
   readonly timeMs: number;
-  /** How often a mouse has clicked in a row. Undefined for a finger, because not all browsers count its taps. */
+  /** The number of consecutive mouse clicks. It is undefined for a finger, because not all browsers count taps. */
   readonly clicks: number | undefined;
 }
 
@@ -29,7 +29,7 @@ export function isStraySecondTap(first: Tap, second: Tap): boolean {
 export function ignoreStraySecondTaps(): void {
   let last: Tap | undefined;
   let isMouse = true;
-  // Safari says in a click that each pointer is a mouse.
+  // The pointer type is read from `pointerdown`, because Safari's click events report every pointer as a mouse.
   addEventListener(
     'pointerdown',
     (event) => {
@@ -38,10 +38,10 @@ export function ignoreStraySecondTaps(): void {
     true,
   );
   const onClick = (event: MouseEvent) => {
-    // Keys and scripts click without a pointer.
+    // Clicks from the keyboard or a script involve no pointer, so they are never blocked.
     if (!event.isTrusted || event.detail === 0) return;
     const found = event.target instanceof Element ? event.target.closest(CONTROLS) : null;
-    // A click on a label is followed by one on its input.
+    // A label counts as its input, because a click on a label is followed by a click on the input.
     const control = (found instanceof HTMLLabelElement ? found.control : found) ?? undefined;
     const name = `${control?.ariaLabel} ${control?.textContent}`;
     const { clientX: x, clientY: y, timeStamp: timeMs, detail } = event;

@@ -1,13 +1,17 @@
+// Renders a labelled drop-down list for choosing one of a few values.
+
 import { useId, useState } from 'react';
 import './field.css';
 
-/** Chooses one of a few values. */
 export function SelectField<T extends string | number>(props: {
   readonly label: string;
   readonly hint?: string;
   readonly value: T;
   readonly options: readonly { readonly value: T; readonly text: string; readonly lang?: string }[];
-  /** If it returns a promise, the choice is shown until that settles, so that the next arrow key goes on from it. */
+  /**
+   * If this callback returns a promise, the chosen value is shown until the promise settles, so that the next arrow key
+   * continues from that value.
+   */
   readonly onChoose: (value: T) => unknown;
 }) {
   const id = useId();

@@ -1,8 +1,8 @@
-// Which images are decoded. A small file can state so many pixels that they would fill the memory.
+// Decides which images are safe to decode. A small file can declare enough pixels to exhaust the memory.
 
 import { useEffect, useState } from 'react';
 
-/** Formats that cannot contain scripts, unlike SVG. */
+/** These formats cannot contain scripts, unlike SVG. */
 const SAFE_IMAGES = new Set([
   'image/png',
   'image/jpeg',
@@ -12,14 +12,17 @@ const SAFE_IMAGES = new Set([
   'image/heic',
 ]);
 const PREVIEW_BYTES_MAX = 10 * 1024 * 1024;
-/** Enough for the photos and panoramas of phones. */
+/** This limit is large enough for photos and panoramas from phones. */
 export const IMAGE_PIXELS_MAX = 65_000_000;
 const SIDE_PIXELS_MAX = 30_000;
 
-/** Browsers report sizes that are far too large as unreadable. */
+/** An image with extremely large dimensions counts as `unreadable`, because browsers report it that way. */
 export type ImageFault = 'tooManyPixels' | 'unreadable';
 
-/** Undefined if the image is unreadable. A browser reads only the header of an image that is not drawn. */
+/**
+ * Returns the image's dimensions, or undefined if the image is unreadable. A browser reads only the header of an image
+ * that is not drawn.
+ */
 export async function imageSize(blob: Blob) {
   const image = new Image();
   const isRead = await new Promise((resolve) => {
@@ -39,7 +42,7 @@ export async function imageFault(blob: Blob): Promise<ImageFault | undefined> {
   return fits ? undefined : 'tooManyPixels';
 }
 
-/** The URL of an image once it is known to be safe, or why it is not shown. */
+/** Returns the image's URL once the image is known to be safe, or the reason why it is not shown. */
 export function useShownImage(blob: Blob | undefined, bytesMax = PREVIEW_BYTES_MAX) {
   const [shown, setShown] = useState<{ readonly url?: string; readonly fault?: ImageFault }>({});
   useEffect(() => {

@@ -1,10 +1,12 @@
+// Renders one of several screens that replace each other.
+
 import { type ReactNode, useEffect, useRef } from 'react';
 import { focusFirst } from './focus-first.ts';
 import './step.css';
 
 /**
- * One of several screens that replace each other. A new one takes the focus, at its `data-first` element if
- * it has one, so that screen readers continue there and a key press for the previous screen has no effect.
+ * A new step takes the focus, on its `data-first` element if it has one. Screen readers then continue there, and a key
+ * press meant for the previous step has no effect.
  */
 export function Step({ children }: { readonly children: ReactNode }) {
   const element = useRef<HTMLDivElement>(null);

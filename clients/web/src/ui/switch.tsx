@@ -1,7 +1,9 @@
+// Renders an on/off switch for a setting that takes effect at once.
+
 import { type ReactNode, useId } from 'react';
 import './switch.css';
 
-/** A setting that takes effect at once. The children explain it. */
+/** The children are shown below the switch as its explanation. */
 export function Switch(props: {
   readonly label: string;
   readonly isOn: boolean;

@@ -1,3 +1,5 @@
+// Renders a rating, such as good or bad, as a coloured icon with a text for screen readers.
+
 import type { Tone } from '@rockpool/client-core';
 import { CircleCheck, CircleHelp, CircleX, type LucideIcon, TriangleAlert } from 'lucide-react';
 import { t } from './texts.ts';
@@ -9,7 +11,6 @@ const ICONS: Readonly<Record<Tone, LucideIcon>> = {
   unknown: CircleHelp,
 };
 
-/** An icon with a colour, and a text for screen readers. */
 export function ToneMark({ tone }: { readonly tone: Tone }) {
   const Icon = ICONS[tone];
   return (

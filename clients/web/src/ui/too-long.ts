@@ -1,8 +1,10 @@
+// Tells the person that a typed name is too long.
+
 import { t } from './texts.ts';
 
 /**
- * Says by how much a name is too long; undefined if it fits. Names are limited in bytes, but people count
- * letters.
+ * Returns a message that says how many letters would fit, or undefined if the name fits. Names are limited in bytes,
+ * but people count letters.
  */
 export function tooLongInWords(name: string, bytesMax: number): string | undefined {
   const letters = Array.from(name.trim());

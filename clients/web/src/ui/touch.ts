@@ -1,11 +1,14 @@
-/** Whether the person mainly uses a finger, and so types on a keyboard that covers a part of the screen. */
+// Provides helpers for touch screens.
+
+/** Returns true if the person mainly uses a finger, and so types on a keyboard that covers part of the screen. */
 export function isTouchScreen(): boolean {
   return matchMedia('(pointer: coarse)').matches;
 }
 
 /**
- * Tells the browser that the page handles the drag of this finger, until the last one is lifted. `touch-action` is not enough:
- * after a fast drag, Chromium still runs an invisible fling for over a second, and drops the tap that stops it.
+ * Tells the browser that the page handles this touch drag, until the last finger is lifted. `touch-action` is not
+ * enough: after a fast drag, Chromium still runs an invisible fling for over a second, and drops the tap that stops the
+ * fling.
  */
 export function claimDrag({ pointerType }: { readonly pointerType: string }): void {
   if (pointerType !== 'touch') return;

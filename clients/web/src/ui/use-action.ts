@@ -1,8 +1,9 @@
+// Provides a hook that runs an action and tracks whether it is running and why it failed.
+
 import type { ActionError, ActionResult } from '@rockpool/client-core';
 import { useState } from 'react';
 import { failedUnexpectedly } from './own-error.ts';
 
-/** Runs an action and tracks whether it is running and why it failed. */
 export function useAction() {
   const [busy, setBusy] = useState(false);
   const [error, setError] = useState<ActionError>();

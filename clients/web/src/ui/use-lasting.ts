@@ -1,9 +1,14 @@
+// Provides a hook that keeps a count of unread messages from flickering.
+
 import { useEffect, useState } from 'react';
 
-/** Longer than a message must be on the screen to count as read. */
+/** This delay is longer than the time that a message must be on the screen to count as read. */
 const LASTING_MS = 700;
 
-/** A count of unread messages without those that are read as they arrive, so that it does not flicker. */
+/**
+ * Returns the unread count, but delays an increase while `mayBeRead` is true, so that messages that are read on arrival
+ * do not make the count flicker.
+ */
 export function useLasting(count: number, mayBeRead: boolean): number {
   const [lasted, setLasted] = useState(count);
   if (count !== lasted && (count < lasted || !mayBeRead)) setLasted(count);

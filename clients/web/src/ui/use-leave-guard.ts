@@ -1,9 +1,14 @@
+// Makes the browser ask for confirmation before the person leaves a page with unfinished work.
+
 import { useEffect } from 'react';
 
 let guards = 0;
 let isReleased = false;
 
-/** While `active`, the browser asks for confirmation before the page is closed or reloaded. `leaving` says what that would do. */
+/**
+ * While `active`, the browser asks for confirmation before the page is closed or reloaded. `leaving` says whether
+ * leaving would lose the work or only delay it.
+ */
 export function useLeaveGuard(active: boolean, leaving: 'loses' | 'delays' = 'loses'): void {
   useEffect(() => {
     if (!active) return;
@@ -20,7 +25,7 @@ export function useLeaveGuard(active: boolean, leaving: 'loses' | 'delays' = 'lo
   }, [active, leaving]);
 }
 
-/** Whether closing the page now would lose something. */
+/** Returns true if closing the page at this moment would lose something. */
 export function isLeaveGuarded(): boolean {
   return guards > 0;
 }

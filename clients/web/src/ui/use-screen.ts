@@ -1,7 +1,9 @@
+// Provides hooks for the screen size, the page's visibility and focus, and the time zone.
+
 import { useCallback, useMemo, useSyncExternalStore } from 'react';
 import { zoneKey } from '../platform/language/formatter.ts';
 
-/** Screens that show one pane at a time, as in home.css. */
+/** Matches screens that show one pane at a time. home.css uses the same breakpoint. */
 export const ONE_PANE = '(max-width: 767px)';
 
 export function useMediaQuery(query: string): boolean {
@@ -16,12 +18,12 @@ export function useMediaQuery(query: string): boolean {
   return useSyncExternalStore(subscribe, () => list.matches);
 }
 
-/** False while another tab or program covers the page. */
+/** Returns false while another tab or program covers the page. */
 export function usePageVisible(): boolean {
   return useSyncExternalStore(subscribeToVisibility, () => document.visibilityState === 'visible');
 }
 
-/** Browsers have no event for a new time zone, so it is read at each render and when the page is shown again. */
+/** Browsers have no event for a change of time zone, so the zone is read at each render and when the page is shown again. */
 export function useZone(): string {
   return useSyncExternalStore(subscribeToVisibility, zoneKey, zoneKey);
 }
@@ -31,7 +33,7 @@ function subscribeToVisibility(notify: () => void): () => void {
   return () => document.removeEventListener('visibilitychange', notify);
 }
 
-/** False also while the page is visible beside the window in which the person works. */
+/** Returns true only if the page is visible and has the focus, so not while the person works in a window beside it. */
 export function usePageInUse(): boolean {
   const hasFocus = useSyncExternalStore(subscribeToFocus, () => document.hasFocus());
   return usePageVisible() && hasFocus;
@@ -44,5 +46,5 @@ function subscribeToFocus(notify: () => void): () => void {
   };
 }
 
-/** Screens on which the details fit beside the conversation instead of covering it. */
+/** Matches screens on which the details fit beside the conversation instead of covering it. */
 export const WIDE_SCREEN = '(min-width: 1024px)';

@@ -1,9 +1,14 @@
+// Provides a hook that ignores short-lived changes of a value.
+
 import { useEffect, useState } from 'react';
 
-/** Long enough for online devices to finish what they do automatically. */
+/** This delay is long enough for online devices to finish their automatic work. */
 const SETTLED_MS = 2_000;
 
-/** The last value that lasted for a while, so that a passing state is neither shown nor read out. */
+/**
+ * Returns the last value that stayed unchanged for SETTLED_MS, so that a transient state is neither shown nor announced
+ * by screen readers.
+ */
 export function useSettled<T>(value: T, first: T): T {
   const [settled, setSettled] = useState(first);
   useEffect(() => {

@@ -1,8 +1,10 @@
+// Keeps the layout within the part of the page that the on-screen keyboard leaves visible.
+
 import { useEffect } from 'react';
 
 /**
- * Tells the styles which part of the page the keyboard leaves visible. Safari ignores `interactive-widget`: it keeps the
- * page's height, and pushes its top out of the screen.
+ * Sets CSS variables for the area that the keyboard leaves visible. They are needed because Safari ignores
+ * `interactive-widget`: it keeps the page's height and pushes the page's top off the screen.
  */
 export function useVisibleArea(): void {
   useEffect(() => {

@@ -1,3 +1,5 @@
+// Provides a hook that holds a screen wake lock.
+
 import { useEffect } from 'react';
 
 /** While `active`, keeps a phone's screen on, because locking it would interrupt transfers. */
@@ -8,12 +10,12 @@ export function useWakeLock(active: boolean): void {
     let ended = false;
     const ask = async () => {
       if (document.visibilityState !== 'visible') return;
-      // The browser refuses when the battery is low; the screen then locks as usual.
+      // The browser refuses the wake lock when the battery is low. The screen then locks as usual.
       lock = await navigator.wakeLock.request('screen').catch(() => undefined);
       if (ended) void lock?.release();
     };
     void ask();
-    // The browser releases the lock when the page is hidden.
+    // The wake lock must be requested again, because the browser releases it when the page is hidden.
     document.addEventListener('visibilitychange', ask);
     return () => {
       ended = true;

@@ -1,3 +1,5 @@
+// Renders the card, with the logo and a title, that frames the welcome screens.
+
 import type { ReactNode } from 'react';
 import './welcome-frame.css';
 

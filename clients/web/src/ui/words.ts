@@ -16,7 +16,7 @@ export function numberInWords(value: number, digits = 0): string {
   return numberFormat(digits).format(value);
 }
 
-/** Decimal units, as file managers and browsers show them. */
+/** Uses decimal units, as file managers and browsers do. */
 export function bytesInWords(bytes: number): string {
   let value = bytes;
   let unit = 0;
@@ -37,7 +37,7 @@ export function secondsInWords(seconds: number): string {
     : t('hoursLeft', { count: Math.round(minutes / 60) });
 }
 
-/** Minutes and seconds: `1:05`, and from an hour on `1:02:05`. */
+/** Formats the remaining time as `1:05`, or as `1:02:05` from one hour upwards. */
 export function countdownInWords(leftMs: number): string {
   const seconds = Math.max(0, Math.ceil(leftMs / 1000));
   const padded = (value: number) => String(value % 60).padStart(2, '0');
@@ -45,7 +45,7 @@ export function countdownInWords(leftMs: number): string {
   return `${minutes < 60 ? minutes : `${Math.floor(minutes / 60)}:${padded(minutes)}`}:${padded(seconds)}`;
 }
 
-/** The countdown for screen readers: silent at first, then a few announcements. */
+/** Returns the countdown's text for screen readers. The text is empty at first and changes only a few times near the end. */
 export function countdownMilestone(leftMs: number): string {
   if (leftMs <= 0) return t('timeOver');
   if (leftMs <= 20_000) return t('under20Seconds');
@@ -72,7 +72,7 @@ const dateAndYearFormat = formatter(
   (locale, style: DateStyle) =>
     new Intl.DateTimeFormat(locale, { ...DATE_STYLES[style], year: 'numeric' }),
 );
-/** A day without its year is taken for the nearest one. */
+/** Dates further away than this show their year, because readers assume that a date without a year is the nearest such date. */
 const WITHOUT_YEAR_MS = 182 * 24 * 3600 * 1000;
 
 export function dateInWords(timeMs: number, style: DateStyle, nowMs = Date.now()): string {
@@ -89,7 +89,7 @@ export function timeInWords(timeMs: number): string {
   return dateInWords(timeMs, 'time');
 }
 
-/** The time for today, the weekday for the last days, and the date before that. */
+/** Returns the time of day for today, the weekday for the last six days, and the date for anything older. */
 export function shortTimeInWords(timeMs: number, nowMs: number): string {
   const days = daysBetween(timeMs, nowMs);
   if (days === 0) return timeInWords(timeMs);
@@ -103,7 +103,7 @@ export function dayInWords(timeMs: number, nowMs: number): string {
   return dateInWords(timeMs, 'weekdayAndDay', nowMs);
 }
 
-/** `last seen today, 14:05`; only the date for earlier days than yesterday. */
+/** Returns text such as `last seen today, 14:05`. Days before yesterday show only the date. */
 export function lastSeenInWords(timeMs: number, nowMs: number): string {
   const days = daysBetween(timeMs, nowMs);
   if (days > 1) return t('lastSeenOn', { date: dateInWords(timeMs, 'shortDay', nowMs) });
@@ -115,7 +115,7 @@ export function listInWords(
   type: Intl.ListFormatType = 'conjunction',
 ): string {
   const { tag, locale } = language();
-  // The English texts are British: no comma before "and".
+  // The English texts are British, so a list has no comma before "and".
   return new Intl.ListFormat(tag === ENGLISH ? 'en-GB' : locale, { type }).format(
     names.map(isolated),
   );

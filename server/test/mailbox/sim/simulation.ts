@@ -1,9 +1,10 @@
 // Three machines go through rounds of faults while devices write. It throws if
 // - an answer is given for one copy although no node says so, or by a mailbox that has been replaced,
-// - a mailbox takes over without an acknowledged change, unless all that have it have been away for a minute, or for ten
+// - a mailbox takes over without an acknowledged change, unless all that have it have been away for a minute, or for
+// ten
 //   seconds after a power cut,
-// - a mailbox without room goes on serving although a standby has room, or
-// - after a round the machines differ from the ledger, or do not get in step.
+// - a mailbox without free space goes on serving although a standby has space, or
+// - after a round the machines differ from the ledger, or do not get in sync.
 
 import { Random } from '@rockpool/cluster/testing';
 import { agrees, type Entry, Ledger } from './ledger.ts';
@@ -148,7 +149,7 @@ export class Simulation implements World {
     await time.pass(Math.max(awayMs, 20_000) + 1);
   }
 
-  /** Bytes flip on up to two machines, or the active one runs out of room. */
+  /** Bytes flip on up to two machines, or the active one runs out of space. */
   async #ail(): Promise<void> {
     const { random, time } = this;
     const active = this.#active!;

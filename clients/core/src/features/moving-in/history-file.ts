@@ -1,5 +1,5 @@
-// Writes and reads the file in which a pool keeps an imported chat (docs/internals/protocol/files.md, "Imported
-// chats").
+// Writes and reads the file in which a pool keeps an imported chat
+// (docs/internals/protocol/files.md, "Imported chats").
 
 import { concatBytes, utf8 } from '@rockpool/protocol';
 import type { FileSource } from '../../blocks/files/file-source.ts';

@@ -78,9 +78,10 @@ async function write(path: string, file: ReceivedFile, options: FileOptions): Pr
     if (isCopied) await handle.chmod(mode & ~process.umask()).catch(() => {});
     else await writeSlices(file, handle, options);
     await markAsDownloaded([path]);
-    // A failure is ignored, because some file systems store no times.
-    if (attributes)
+    if (attributes) {
+      // A failure is ignored, because some file systems store no times.
       await handle.utimes(new Date(), secondsOf(attributes.modifiedMs)).catch(() => {});
+    }
     await handle.sync();
   } finally {
     await handle.close();

@@ -115,7 +115,6 @@ function Offer({ file }: { readonly file: LinkedFile }) {
   );
 }
 
-
 /** A file larger than this is buffered in the browser's storage instead of in memory. */
 const IN_MEMORY_BYTES_MAX = 200_000_000;
 /** The temporary file is kept for this long, by which time the browser has copied it into the download. */

@@ -1,14 +1,18 @@
-// Files that the person has chosen in the system's dialog. The agent reads large ones in place, so they never pass through the browser.
+// Lets the person choose files in the system's dialog. The agent reads large files in place, so they never pass through
+// the browser.
 
 import type { AskAgent, ChosenFile } from '@rockpool/client-core/window';
 import { log, logged } from '../log.ts';
 
-/** The agent keeps a copy of a smaller file in any case, which stays when the original is moved. */
+/** The agent always keeps a copy of a file below this size, and the copy stays when the original is moved. */
 const IN_PLACE_BYTES_MIN = 4 * 1024 * 1024;
 /** The page needs the whole of a photo or video, to make it smaller and to remove its location. */
 const PHOTO_BYTES_MAX = 200_000_000;
 
-/** Only its size and `arrayBuffer()` of its slices are real, which is enough to look for a location in it. */
+/**
+ * A File whose content only the agent has. Only `size` and `slice().arrayBuffer()` work, which is enough to search the
+ * file for location metadata.
+ */
 class AgentFile extends File {
   readonly chosen: ChosenFile;
 
@@ -28,7 +32,7 @@ class AgentFile extends File {
   }
 }
 
-/** Undefined if the system has no dialog, so that the browser must ask. */
+/** Returns undefined if the system has no file dialog, in which case the browser's dialog must be used. */
 export async function chooseThroughAgent(
   askAgent: AskAgent,
   title: string,
@@ -41,7 +45,7 @@ export async function chooseThroughAgent(
     const isRead =
       size < (/^(image|video)\//.test(mediaType) ? PHOTO_BYTES_MAX : IN_PLACE_BYTES_MIN);
     const read = async () => (await fetched(chosen)).blob();
-    // If this fails, the agent says why when the file is sent.
+    // If the read fails, the agent reports the reason when the file is sent.
     const content = isRead ? await read().catch(logged('A chosen file was not read.')) : undefined;
     const options = { type: mediaType, lastModified: modifiedMs };
     files.push(content ? new File([content], name, options) : new AgentFile(chosen));

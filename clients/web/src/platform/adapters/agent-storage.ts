@@ -7,7 +7,10 @@ import type { BrowserBlobs } from './blobs.ts';
 import type { PageStorage } from './borrowed-computer.ts';
 
 export function agentBlobs(): Pick<BrowserBlobs, 'asFile' | 'write'> {
-  /** A ZIP file that is written in order, to be downloaded. Browsers move large blobs to the disk. */
+  /**
+   * The ZIP file that is being written sequentially for a download. Its parts are blobs, because browsers move large
+   * blobs to the disk.
+   */
   let written: { readonly name: string; readonly parts: Blob[] } | undefined;
   return {
     async write(name, _offset, data) {
@@ -27,10 +30,10 @@ export function agentBlobs(): Pick<BrowserBlobs, 'asFile' | 'write'> {
 }
 
 type Values = Readonly<Record<string, string>>;
-/** Without a value, the key is removed. */
+/** A change without a value removes the key. */
 type Change = readonly [key: string, value?: string | undefined];
 
-/** All windows of an agent have the same values, as tabs have the same localStorage. */
+/** Page storage that all windows of an agent share, as tabs share localStorage. */
 export class AgentValues implements PageStorage {
   readonly #values: Map<string, string>;
   readonly #onChangedElsewhere: () => void;
@@ -46,7 +49,7 @@ export class AgentValues implements PageStorage {
     this.#onChangedElsewhere = onChangedElsewhere;
   }
 
-  /** Call this with each new connection to the agent. */
+  /** Watches the agent's values and resends unconfirmed changes. Must be called for each new connection to the agent. */
   connect(agent: Pick<EngineClient, 'call'>): void {
     this.#agent = agent;
     const onAll = (all: Values) => {
@@ -75,7 +78,7 @@ export class AgentValues implements PageStorage {
     this.#change([key]);
   }
 
-  /** Returns false if the key had this value already. */
+  /** Returns false if the key already had this value. */
   #apply(key: string, value?: string): boolean {
     if (this.#values.get(key) === value) return false;
     if (value === undefined) this.#values.delete(key);

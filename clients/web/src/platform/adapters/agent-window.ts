@@ -1,13 +1,17 @@
-// The page that `rockpool open` shows. The agent on this computer serves it and runs the engine (ADR 0045).
+// Supports the agent's window, the page that `rockpool open` shows. The local agent serves the page and runs the engine
+// (ADR 0045).
 
-/** Undefined in tests without a page. */
+/** `document` is undefined in tests that run without a page. */
 const { document } = globalThis as { readonly document?: Document };
 
 export const isAgentWindow = document?.documentElement.dataset['window'] !== undefined;
 
 let agentsServer: string | undefined;
 
-/** The address at which people open this Rockpool. Links for others must name it, because a window has another one. */
+/**
+ * Returns the origin at which people open this Rockpool. Links for other people must use this origin, because an
+ * agent's window has a different one.
+ */
 export function publicOrigin(): string {
   return agentsServer ?? location.origin;
 }

@@ -1,5 +1,5 @@
-// Safari's audio session (https://w3c.github.io/audio-session/). Only the type "playback" lets Web Audio sound while an
-// iPhone's silent switch is on, but that type refuses the microphone, and ends one that is open.
+// Sets the type of Safari's audio session (https://w3c.github.io/audio-session/). Only the type "playback" lets Web
+// Audio play while an iPhone's silent switch is on, but that type blocks the microphone, even if it is already open.
 
 const microphones = new Set<MediaStreamTrack>();
 
@@ -8,7 +8,7 @@ function setType(type: 'auto' | 'playback'): void {
   if (audioSession !== undefined) audioSession.type = type;
 }
 
-/** Returns a function that ends it. An open microphone overrides the switch too. */
+/** Returns a function that ends the override. While a microphone is open, the silent switch is already overridden. */
 export function overrideSilentSwitch(): () => void {
   if (![...microphones].some(({ readyState }) => readyState === 'live')) setType('playback');
   return () => setType('auto');

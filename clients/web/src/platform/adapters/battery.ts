@@ -1,4 +1,4 @@
-// The Battery Status API, which only Chromium has.
+// Detects a low battery through the Battery Status API, which only Chromium has.
 
 const LOW_LEVEL = 0.2;
 
@@ -8,7 +8,10 @@ interface Battery {
   readonly level: number;
 }
 
-/** Returns whether the battery is low. That is false until the browser has answered, and if it refuses. */
+/**
+ * Returns a function that tells whether the battery is low. The function returns false until the browser has answered,
+ * and if the browser refuses.
+ */
 export function watchBattery(browser: object): () => boolean {
   let battery: Battery | undefined;
   (browser as { getBattery?(): Promise<Battery> }).getBattery?.().then(

@@ -1,7 +1,9 @@
+// Gives access to the directory of blobs in the origin private file system (OPFS).
+
 import { BLOB_FOLDER } from './blob-messages.ts';
 import { RESERVE_NAME } from './reserve.ts';
 
-/** Requested each time, because the handle expires with the browser's connection to the files. */
+/** The directory handle is requested on every call, because it expires when the browser loses its connection to the files. */
 export async function folder(): Promise<FileSystemDirectoryHandle> {
   const root = await navigator.storage.getDirectory();
   return root.getDirectoryHandle(BLOB_FOLDER, { create: true });

@@ -1,5 +1,5 @@
-// Random-access files in the origin private file system (OPFS). Synchronous access handles exist only in
-// workers. They write in place, while a stream on the main thread would copy the whole file on each close.
+// A worker that provides random-access files in the origin private file system (OPFS). Synchronous access handles exist
+// only in workers. They write in place, while a stream on the main thread would copy the whole file on each close.
 
 import { freeBuffer } from '@rockpool/client-core/free-buffer';
 import { folder, ignoreMissing } from './blob-folder.ts';
@@ -12,8 +12,8 @@ const LOCKED_TRIES_MAX = 20;
 const LOCKED_RETRY_MS = 100;
 
 /**
- * Errors for a file that another tab has open, and for handles that the browser closed. WebKit uses one name
- * for both, and UnknownError after it lost its connection to the files.
+ * These errors mean that another tab has the file open, or that the browser closed the handle. WebKit uses one name for
+ * both cases, and UnknownError after it has lost its connection to the files.
  */
 const RETRYABLE_ERRORS = ['NoModificationAllowedError', 'InvalidStateError', 'UnknownError'];
 
@@ -96,13 +96,13 @@ async function read(name: string, offset: number, length: number): Promise<Uint8
   }
 }
 
-/** A file that another tab has locked can still be read. Throws `cause` if the file is not locked. */
+/** Returns a file that another tab has locked as a File, which can still be read. Throws `cause` if the file is not locked. */
 async function fileIfLocked(name: string, cause: unknown): Promise<File> {
   if (!lockedElsewhere.has(name)) throw cause;
   return (await (await folder()).getFileHandle(name)).getFile();
 }
 
-/** Undefined if there is no such file. If the browser has closed the handle, `use` runs again with a new one. */
+/** Returns undefined if the file does not exist. If the browser has closed the handle, `use` runs again with a new handle. */
 async function withHandle<T>(
   name: string,
   create: boolean,
@@ -138,7 +138,7 @@ async function open(
   return handle;
 }
 
-/** Opens a file, and waits for the previous tab to release it. A suspended tab may never do so. */
+/** Opens a file, and waits a limited time for the previous tab to release it, because a suspended tab may never do so. */
 async function openWithRetries(
   name: string,
   create: boolean,

@@ -1,3 +1,5 @@
+// Implements the engine's blob storage in a browser by sending requests to the blob worker.
+
 import type { BlobPort } from '@rockpool/client-core';
 import { blobNames } from './blob-folder.ts';
 import { BLOB_FOLDER, type BlobAnswer, type BlobRequest } from './blob-messages.ts';
@@ -5,13 +7,16 @@ import workerUrl from './blob-worker.ts?worker&url';
 import { trustedWorkerUrl } from './trusted-types.ts';
 
 export interface BrowserBlobs extends BlobPort {
-  /** The content as a File that the browser reads from disk; undefined if there is none. */
+  /** Returns the blob as a File that the browser reads from disk, or undefined if the blob does not exist. */
   asFile(name: string): Promise<File | undefined>;
   /** Ends the worker, which releases its open files for another tab. Pending requests are rejected. */
   close(): void;
 }
 
-/** The causes that the engine tells apart: a full disk or quota, and a browser that opens files but cannot write them. */
+/**
+ * Maps the browser's error names to the two that the engine distinguishes: a full disk or quota, and a browser that
+ * opens files but cannot write them.
+ */
 const ERROR_NAMES: Readonly<Record<string, string>> = {
   QuotaExceededError: 'QuotaExceededError',
   NotSupportedError: 'NoFilesError',
@@ -61,7 +66,7 @@ export function browserBlobs(): BrowserBlobs {
 
   return {
     async write(name, offset, data) {
-      // Cloning would copy the bytes twice, and all of the buffer that they are a part of.
+      // A copy is transferred, because structured cloning would copy the whole underlying buffer, and do so twice.
       const copy = new Uint8Array(data);
       await ask({ op: 'write', name, offset, data: copy }, [copy.buffer]);
     },

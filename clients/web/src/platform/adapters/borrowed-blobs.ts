@@ -1,3 +1,5 @@
+// Keeps blobs in memory, for the page that is used on borrowed computers.
+
 import { MemoryBlobs } from '@rockpool/client-core';
 import type { BrowserBlobs } from './blobs.ts';
 

@@ -4,7 +4,7 @@
 import { log } from '../log.ts';
 import { BORROWED_PAGE } from '../place/place.ts';
 
-/** Undefined in tests without a page. */
+/** `location` is undefined in tests that run without a page. */
 const { location } = globalThis as { readonly location?: Location };
 
 export const isBorrowedComputer = location?.pathname === BORROWED_PAGE;
@@ -13,7 +13,7 @@ export type PageStorage = Pick<Storage, 'getItem' | 'setItem' | 'removeItem'> & 
   keys?(): Iterable<string>;
 };
 
-/** localStorage has no `keys`, but has its keys as properties. */
+/** Lists the keys of any page storage. localStorage has no `keys` method, but exposes its keys as properties. */
 export function keysIn(storage: PageStorage): readonly string[] {
   return [...(storage.keys?.() ?? Object.keys(storage))];
 }
@@ -25,7 +25,10 @@ export function pageStorage(): PageStorage {
 
 let lockedStorage: PageStorage | undefined;
 
-/** Replaces localStorage: a browser encrypts drafts, a locked one also settings, and an agent's window stores them in the agent. */
+/**
+ * Replaces localStorage as the page's storage. An ordinary browser encrypts drafts, a locked browser also encrypts
+ * settings, and an agent's window stores both in the agent.
+ */
 export function setPageStorage(storage: PageStorage): void {
   lockedStorage = storage;
 }
@@ -38,7 +41,10 @@ const memoryStorage = {
   removeItem: (key: string) => void values.delete(key),
 };
 
-/** For a value without which the page still works, such as the pool that was open last. A full disk only loses it. */
+/**
+ * Stores a value that the page can work without, such as the pool that was open last. If the disk is full, the value is
+ * lost and nothing is thrown.
+ */
 export function keepIfPossible(key: string, value: string): void {
   try {
     pageStorage().setItem(key, value);

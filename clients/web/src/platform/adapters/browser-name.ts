@@ -1,4 +1,4 @@
-// What a person calls this browser until they name it, such as `Firefox on Windows`.
+// Builds the default device name of this browser, such as `Firefox on Windows`.
 
 import { toCleanLine } from '@rockpool/protocol';
 import english from '../../../messages/en/adapters.json' with { type: 'json' };
@@ -33,6 +33,7 @@ export function browserName(userAgent: string): string {
   const system = systemName(userAgent);
   const browser = BROWSERS.find(([, pattern]) => pattern.test(userAgent))?.[0] ?? t('browser');
   const name = system === undefined ? browser : t('browserOnSystem', { browser, system });
-  // A right-to-left language isolates the arguments, but a name in a record must not have such characters.
+  // Right-to-left translations put bidi isolation characters around the arguments, but a name in a record must not
+  // contain such characters.
   return toCleanLine(name);
 }

@@ -1,9 +1,11 @@
+// Types for the storage that the page opens in a browser, with or without the lock.
+
 import type { StorePort } from '@rockpool/client-core';
 import type { BrowserBlobs } from './blobs.ts';
 import type { Database } from './database.ts';
 import type { Lock } from './lock/convert.ts';
 
-/** Where this page stores data, without encryption. */
+/** The page's underlying storage, which does no encryption itself. */
 export interface BrowserStorage {
   readonly database: Database;
   readonly store: StorePort;
@@ -13,6 +15,9 @@ export interface BrowserStorage {
 export interface OpenedLock extends Lock {
   /** Number of files that are not encrypted, because the disk is full. */
   readonly openFiles: number;
-  /** The keys from before the lock can be read until a server has accepted new ones. */
+  /**
+   * Resolves to true while the device still has its keys from before the lock. Those keys stay readable until a server
+   * has accepted new ones.
+   */
   hasExposedKeys(): Promise<boolean>;
 }

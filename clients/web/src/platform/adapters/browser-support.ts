@@ -1,5 +1,5 @@
-// Checks that the browser has the required features. This runs before they are used, because their own errors
-// would not help a person.
+// Checks that the browser has the required features. The check runs before the features are used, because the browser's
+// own errors would not help a person.
 
 import type { Capabilities } from '@rockpool/client-core';
 import english from '../../../messages/en/adapters.json' with { type: 'json' };
@@ -7,7 +7,7 @@ import { texts } from '../language/texts.ts';
 
 const t = texts('adapters', english);
 
-/** The first missing feature, with what to do; undefined if all are available. */
+/** Returns the first missing feature with a remedy, or undefined if all features are available. */
 export async function findMissingFeature(): Promise<Capabilities['blockedBy']> {
   if (!window.isSecureContext) {
     return {
@@ -33,7 +33,7 @@ export async function findMissingFeature(): Promise<Capabilities['blockedBy']> {
 async function storageWorks(): Promise<boolean> {
   try {
     await navigator.storage.getDirectory();
-    // Each of these throws if the browser blocks site data.
+    // `getDirectory`, `locks.query` and reading `indexedDB` all throw if the browser blocks site data.
     await navigator.locks.query();
     return window.indexedDB !== undefined;
   } catch {

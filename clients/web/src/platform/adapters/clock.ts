@@ -1,3 +1,5 @@
+// Implements the engine's clock and source of random bytes in a browser.
+
 import type { Clock, Random } from '@rockpool/client-core';
 
 /** The longest delay that setTimeout accepts without an overflow. */

@@ -1,13 +1,16 @@
-// The IndexedDB of this origin: rows of the engine's store, and this device's keys as CryptoKey objects with
-// non-extractable private keys.
+// Opens this origin's IndexedDB, which stores the engine's rows and this device's keys. The keys are CryptoKey objects,
+// and the private ones are not extractable.
 
 import type { DBSchema, IDBPDatabase } from 'idb';
 import { openIndexedDb } from '../indexed-db.ts';
 
 export const DATABASE = 'rockpool';
-/** Holds the encrypted rows of a locked browser. */
+/** This database stores the encrypted rows of a locked browser. */
 export const LOCKED_DATABASE = 'rockpool-locked';
-/** Key of the row that says how a locked browser opens. The engine's keys start with a lower-case letter. */
+/**
+ * The row with this key says how to unlock a locked browser. The key cannot collide with the engine's row keys, which
+ * start with a lower-case letter.
+ */
 export const LOCK_ROW = 'LOCK';
 
 interface Schema extends DBSchema {
@@ -77,7 +80,8 @@ function connect(name: string): Promise<DatabaseConnection> {
       database.createObjectStore('rows');
       database.createObjectStore('keys');
     },
-    // Close the connection if another tab upgrades the database, which would otherwise wait forever.
+    // This connection is closed when another tab upgrades the database, because the upgrade would otherwise wait
+    // forever.
     blocking(_current, _blocked, event) {
       (event.target as IDBDatabase).close();
     },

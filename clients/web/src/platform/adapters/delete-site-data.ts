@@ -1,3 +1,5 @@
+// Deletes the data that this site has stored in the browser.
+
 import { deleteDB } from 'idb';
 import { isSecretLink } from '../place/place.ts';
 import { DATABASE, LOCKED_DATABASE } from './database.ts';
@@ -6,10 +8,13 @@ import { forgetOriginals } from './stored-originals.ts';
 
 /** Nodes answer this path with `Clear-Site-Data`. */
 const CLEARED_PAGE = '/signed-out';
-/** Tells that page why it was opened. */
+/** This query string tells the signed-out page that the account was closed. */
 const CLOSED = '?closed';
 
-/** The worker has just ended, and the browser may take a moment to release its files. */
+/**
+ * Deleting a file is retried, because the browser may take a moment to release the files of the blob worker that has
+ * just ended.
+ */
 const TRIES_MAX = 50;
 const RETRY_MS = 100;
 
@@ -22,11 +27,14 @@ export async function deleteSiteData(): Promise<void> {
   for await (const name of root.keys()) await removeEntry(root, name);
 }
 
-/** Opens the page that makes the browser clear its own copies. That needs a server. */
+/**
+ * Opens the signed-out page, whose `Clear-Site-Data` header makes the browser clear its own copies. Returns 'offline'
+ * if no server delivers the page.
+ */
 export async function openClearedPage(isAccountClosed: boolean): Promise<'reloading' | 'offline'> {
   // The person is told if no server answers.
   const answer = await fetch(CLEARED_PAGE, { method: 'HEAD' }).catch(() => undefined);
-  // Keep a secret link, such as an invite, which is still of use. Drop the address of a pool.
+  // A secret link, such as an invite link, is kept because it is still usable. The URL of a pool is dropped.
   const link = isSecretLink(location.hash) ? location.hash : '';
   history.replaceState(null, '', location.pathname + link);
   if (answer?.ok !== true) return 'offline';
@@ -34,7 +42,10 @@ export async function openClearedPage(isAccountClosed: boolean): Promise<'reload
   return 'reloading';
 }
 
-/** Says why this page was opened, and changes its address, so that a reload does not clear everything again. */
+/**
+ * Returns why the page was opened. On the signed-out page, also changes the URL, so that a reload does not clear the
+ * site's data again.
+ */
 export function leaveClearedPage() {
   const isStartedAnew = location.pathname === CLEARED_PAGE;
   const isAccountClosed = isStartedAnew && location.search === CLOSED;

@@ -1,5 +1,6 @@
-// Chromium keeps the localStorage of all sites in one log, where a value stays readable long after it was removed, also after
-// Clear-Site-Data. So drafts and invites are stored there encrypted. Their key is in a database, whose files signing out deletes.
+// Encrypts drafts and invites in localStorage, with a key in a database whose files are deleted on sign-out. Chromium
+// keeps the localStorage of all sites in one log, where a removed value stays readable for a long time, even after
+// Clear-Site-Data.
 
 import { xchacha20poly1305 } from '@noble/ciphers/chacha.js';
 import { managedNonce } from '@noble/ciphers/utils.js';
@@ -10,14 +11,14 @@ export const DRAFT_KEY_DATABASE = 'rockpool-draft-key';
 const KEY_ROW = 'KEY';
 const KEY_BYTES = 32;
 /**
- * An encrypted value has another name, which tells it from the plain ones that releases up to 0.4.0 stored. The number is the
- * version of its form.
+ * This prefix distinguishes the names of encrypted values from those of the plain values that releases up to 0.4.0
+ * stored. The number is the format version.
  */
 const ENCRYPTED_PREFIX = 'sealed-1:';
 
 let key: Uint8Array | undefined;
 
-/** Makes the key if there is none. All tabs get the same. */
+/** Loads the key that encrypts drafts, and creates it if there is none. All tabs get the same key. */
 export async function loadDraftKey(): Promise<void> {
   const database = await openDatabase(DRAFT_KEY_DATABASE);
   const loading = database.run(async (open) => {
@@ -41,12 +42,13 @@ export const erasableStorage = {
     );
     return [...names].filter((name) => this.getItem(name) !== null);
   },
-  // Releases up to 0.4.0 stored plain values. Such a one is the newer, because `setItem` removes it.
+  // Releases up to 0.4.0 stored plain values. If both forms exist, the plain value is newer, because `setItem` removes
+  // it.
   getItem: (name: string) =>
     localStorage.getItem(name) ?? decrypt(localStorage.getItem(ENCRYPTED_PREFIX + name)),
   setItem(name: string, value: string): void {
     if (name.includes('/')) {
-      // JSON keeps half of a surrogate pair, which UTF-8 would replace.
+      // JSON encoding preserves a lone surrogate, which UTF-8 encoding would replace.
       const encrypted = cipher().encrypt(utf8(JSON.stringify(value)));
       localStorage.setItem(ENCRYPTED_PREFIX + name, toBase64url(encrypted));
       localStorage.removeItem(name);
@@ -57,7 +59,7 @@ export const erasableStorage = {
   },
 };
 
-/** WebCrypto is asynchronous, and a page may end before it has answered. */
+/** A synchronous cipher is used, because the page may be closed before an asynchronous WebCrypto call has finished. */
 function cipher() {
   if (key === undefined) throw new Error('the key for drafts is not loaded');
   return managedNonce(xchacha20poly1305)(key);
@@ -68,7 +70,7 @@ function decrypt(stored: string | null): string | null {
   try {
     return encrypted ? JSON.parse(new TextDecoder().decode(cipher().decrypt(encrypted))) : null;
   } catch {
-    // Its key was deleted, and so is the value.
+    // The key that encrypted the value was deleted, so the value counts as deleted too.
     return null;
   }
 }

@@ -1,4 +1,5 @@
-// Chromium gives a handle for a picked or dropped file, with which it can be read in place after a reload.
+// Keeps the handles that Chromium gives for picked or dropped files. A handle lets the page read the file in place
+// after a reload.
 
 interface OpenPicker {
   showOpenFilePicker?(options: { readonly multiple: true }): Promise<FileSystemFileHandle[]>;
@@ -10,7 +11,7 @@ interface HandleItem {
 
 const handles = new WeakMap<File, Promise<FileSystemHandle | null | undefined>>();
 
-/** Must be called during the event. */
+/** Must be called while the event that delivered `item` is being handled. */
 export function keepHandle(file: File, item: DataTransferItem): void {
   // Without a handle the file is copied, as in browsers that give none.
   const handle = (item as HandleItem).getAsFileSystemHandle?.().catch(() => undefined);
@@ -26,7 +27,7 @@ export function canPickHandles(): boolean {
   return (window as OpenPicker).showOpenFilePicker !== undefined;
 }
 
-/** Undefined if the browser cannot ask this way now. */
+/** Returns undefined if the browser cannot show its file picker at the moment, and an empty list if the person cancels. */
 export async function pickFiles(): Promise<readonly File[] | undefined> {
   try {
     const picked = (await (window as OpenPicker).showOpenFilePicker?.({ multiple: true })) ?? [];

@@ -1,16 +1,21 @@
+// Reads the browser's File objects for the engine, and a pool's files for the page.
+
 import type { FileEntry, FileSource, Id, Rockpool } from '@rockpool/client-core';
 import { freeBuffer } from '@rockpool/client-core/free-buffer';
 import type { ChosenFile } from '@rockpool/client-core/window';
 
-/** Chromium needs a third of the CPU time for slices of this size that it needs for those of 1 MiB. */
+/** With slices of this size, Chromium needs a third of the CPU time that it needs with slices of 1 MiB. */
 const READ_AHEAD_BYTES = 8 * 1024 * 1024;
 
-/** The key of a file. It is the same if the file is chosen twice. */
+/** Returns a key that stays the same when the same file is chosen again. */
 export function fileKey({ name, size, lastModified }: File): string {
   return `${name}/${size}/${lastModified}`;
 }
 
-/** Set for a file whose content only the agent has; see agent-files.ts. */
+/**
+ * Returns the agent's description of a file whose content only the agent has (see agent-files.ts), or undefined for any
+ * other file.
+ */
 export function chosenOf(file: Blob): ChosenFile | undefined {
   return (file as { readonly chosen?: ChosenFile }).chosen;
 }
@@ -30,7 +35,7 @@ export function fileSource(file: File): FileSource {
   };
 }
 
-/** For a caller that reads the file from its start to its end, one slice after another. */
+/** Adds a read-ahead buffer, for a caller that reads the file sequentially from start to end. */
 export function readingAhead(source: FileSource): FileSource {
   let [start, ahead]: [number, Uint8Array] = [0, new Uint8Array(0)];
   return {
@@ -60,7 +65,10 @@ export async function readWhole(
   return new Blob([content], { type: mediaType });
 }
 
-/** Browsers refuse to read a file that has changed since it was chosen. What was made of it before must not be sent either. */
+/**
+ * Detects a change with a read, because browsers refuse to read a file that has changed since it was chosen. Data that
+ * was derived from the file before the change must not be sent either.
+ */
 export function isUnchanged(file: File): Promise<boolean> {
   const reading = file.slice(0, 1).arrayBuffer();
   return reading.then(Boolean, () => false);

@@ -1,23 +1,29 @@
+// Implements the engine's HTTP requests with `fetch`.
+
 import type { HttpPort, HttpRequest } from '@rockpool/client-core';
 
-/** One death is often reported twice, and must not lead back to the dead connection. */
+/**
+ * A dead connection is often reported twice. The second report is ignored for this long, because it would switch back
+ * to the dead connection.
+ */
 const RENEWAL_PAUSE_MS = 20_000;
 
 /**
- * A page cannot close its connections, and Chromium needs 20 seconds or more to give up a dead one of HTTP/2. But requests with and
- * without credentials never share a connection (https://fetch.spec.whatwg.org/#connections), and Rockpool uses no cookies.
+ * Toggling this flag moves requests to another connection, because requests with and without credentials never share
+ * one (https://fetch.spec.whatwg.org/#connections), and Rockpool uses no cookies. A page cannot close its connections,
+ * and Chromium needs 20 seconds or more to give up a dead HTTP/2 connection.
  */
 let omitsCredentials = false;
 let renewedMs = -Infinity;
 
-/** Requests to the page's own origin. */
+/** Sends requests to the page's own origin. */
 export const browserHttp: HttpPort = {
   send(request) {
     const ending = new AbortController();
     const cancel = () => ending.abort();
     const timer = setTimeout(cancel, request.timeoutMs);
     const answer = exchange(request, ending.signal)
-      // No answer is usual while the device is offline, and the engine asks again.
+      // A failed request is normal while the device is offline, and the engine retries.
       .catch(() => undefined)
       .finally(() => clearTimeout(timer));
     return { answer, cancel };

@@ -1,4 +1,5 @@
-// Soon after a page has loaded, Chromium fires one event with which the page can later prompt the person to install it.
+// Keeps the `beforeinstallprompt` event, which Chromium fires once soon after loading. With this event, the page can
+// later prompt the person to install it as an app.
 
 import { logged } from '../log.ts';
 
@@ -10,7 +11,7 @@ let offer: InstallOffer | undefined;
 
 export function keepInstallOffer(): void {
   addEventListener('beforeinstallprompt', (event) => {
-    // Otherwise phones cover the first page with a bar of their own.
+    // Without this call, phones cover the first page with their own install bar.
     event.preventDefault();
     offer = event as InstallOffer;
   });
@@ -31,7 +32,7 @@ export function canInstall(): boolean {
   return offer !== undefined;
 }
 
-/** Resolves to whether the person agreed. If not, the browser makes a new offer. */
+/** Resolves to true if the person agreed to install the app. If the person declined, the browser makes a new offer. */
 export async function install(): Promise<boolean> {
   const asked = offer?.prompt();
   offer = undefined;
@@ -48,12 +49,12 @@ export function isInstalled(): boolean {
   );
 }
 
-/** Safari, and every browser on an iPhone or iPad. */
+/** Returns true in Safari, and in every browser on an iPhone or iPad. */
 export function isWebKit(): boolean {
   return navigator.vendor.startsWith('Apple');
 }
 
-/** An iPhone or iPad, outside the installed app. */
+/** Returns true on an iPhone or iPad, unless the page runs as the installed app. */
 export function isAppleTab(): boolean {
   return isWebKit() && navigator.maxTouchPoints > 0 && !isInstalled();
 }

@@ -1,8 +1,10 @@
+// Stores this device's key pairs in IndexedDB.
+
 import type { Database } from './database.ts';
 
 /** Stores CryptoKey pairs. Private keys are not extractable, so their bytes are never available here. */
 export function browserKeyStore(database: Database) {
-  /** Reading a pair costs more than signing with it, and a broadcast signs 25 times a second. */
+  /** Key pairs are cached, because reading a pair costs more than signing with it, and a broadcast signs 25 times a second. */
   const found = new Map<string, CryptoKeyPair>();
   return {
     async get(name: string) {

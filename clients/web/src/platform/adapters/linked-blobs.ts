@@ -1,18 +1,18 @@
-// Reads a large file where it is if a copy does not fit into the browser's storage. With a handle, a later page can read the file
-// too, as far as the browser permits. Without one, only this page can.
+// Reads a large file in place if a copy does not fit into the browser's storage. With a file handle, the file stays
+// readable after a reload, as far as the browser permits. Without a handle, only the current page can read it.
 
 import type { FileSource } from '@rockpool/client-core';
 import type { BrowserBlobs } from './blobs.ts';
 
-/** Smaller files are always copied, and fail if there is no room. */
+/** Files below this size are always copied, and fail if there is not enough free space. */
 export const LINKED_BYTES_MIN = 200_000_000;
 
 /** The `original` of a FileSource in a browser. It can be passed to another tab. */
 export interface Original {
-  /** A file, or the archive of a folder. */
+  /** The content is a file, or the archive of a folder. */
   readonly content: File | Pick<FileSource, 'size' | 'read'>;
   readonly handle?: FileSystemFileHandle | undefined;
-  /** Copying the file has failed. That can happen because browsers report more free space than there is. */
+  /** True if an attempt to copy the file has failed, which can happen because browsers report more free space than there is. */
   readonly doesNotFit?: boolean;
 }
 
@@ -22,7 +22,7 @@ export interface StoredOriginal {
   readonly lastModified: number;
 }
 
-/** The keys are the names of the blobs. */
+/** Stores the handles of original files, keyed by blob name. */
 export interface StoredOriginals {
   all(): Promise<ReadonlyMap<string, StoredOriginal>>;
   put(name: string, original: StoredOriginal): Promise<void>;
@@ -30,10 +30,13 @@ export interface StoredOriginals {
 }
 
 type Content = Original['content'];
-/** Resolves to undefined while the original cannot be read. With `isFresh`, it looks at the disk again. */
+/**
+ * Resolves to the original's content, or to undefined while it cannot be read. With `isFresh`, the file on the disk is
+ * checked again.
+ */
 type Link = (isFresh?: boolean) => Promise<Content | undefined>;
 
-/** Without `stored`, nothing about an original outlasts the page. */
+/** Without `stored`, originals are forgotten when the page is closed or reloaded. */
 export async function linkedBlobs(
   blobs: BrowserBlobs,
   stored?: StoredOriginals,
@@ -90,13 +93,13 @@ export async function linkedBlobs(
 function linkTo({ handle, size, lastModified }: StoredOriginal): Link {
   let file: File | undefined;
   return async (isFresh) => {
-    // The person may have moved or deleted the original, which its card then says.
+    // The person may have moved or deleted the original. The file's card then says so.
     if (isFresh || !file) file = await handle.getFile().catch(() => undefined);
     return file?.size === size && file.lastModified === lastModified ? file : undefined;
   };
 }
 
-/** Only a read shows that one of a folder's files has changed, so a failure is remembered. */
+/** Only a failed read shows that one of a folder's files has changed, so the failure is remembered. */
 function linkWhileUnchanged(content: Content): Link {
   if (content instanceof File) return async () => content;
   let isChanged = false;

@@ -10,11 +10,11 @@ import {
   type ServerMeasurement,
 } from '@rockpool/client-core';
 
-/** Less than the ten seconds that browsers wait: a STUN server that slow is of no use. */
+/** The timeout is shorter than the ten seconds that browsers wait, because a STUN server that slow is of no use. */
 const GATHER_TIMEOUT_MS = 4_000;
 const IPV6_URL = /^stuns?:\[/;
 
-/** Shorter absences do not trigger a search for new paths. */
+/** A page that was hidden for less than this time does not search for new network paths. */
 const HIDDEN_MIN_MS = 10_000;
 
 /** Calls `onReturn` when the page becomes visible after it was hidden for at least HIDDEN_MIN_MS. */
@@ -36,13 +36,16 @@ export function watchReturn(
   return () => page.removeEventListener('visibilitychange', onVisibilityChange);
 }
 
-/** Of the Network Information API, which only Chromium has. */
+/** The members that are used of the Network Information API, which only Chromium has. */
 interface Connection extends EventTarget {
   readonly type?: string;
   readonly saveData?: boolean;
 }
 
-/** Chromium also fires `change` whenever its estimate of the speed moves, which is no reason to reconnect. */
+/**
+ * Calls `changed` only when the connection type changes. Chromium also fires `change` for every new speed estimate,
+ * which is no reason to reconnect.
+ */
 export function watchType(connection: Connection, changed: () => void): () => void {
   let { type } = connection;
   const onChange = () => {
@@ -66,7 +69,8 @@ export const browserNetwork: NetworkPort = {
   watch(changed) {
     const connection = networkConnection();
     window.addEventListener('online', changed);
-    // Other browsers report nothing, and may have changed networks while the page was hidden.
+    // Browsers without the Network Information API report no changes, so the network is assumed to have changed while
+    // the page was hidden.
     const unwatch = connection ? watchType(connection, changed) : watchReturn(document, changed);
     return () => {
       window.removeEventListener('online', changed);
@@ -97,7 +101,7 @@ interface Gathered {
   readonly lines: readonly string[];
   /** Time until a server returned an address; undefined if none did. */
   readonly firstAnswerMs: number | undefined;
-  /** The browser finished gathering. */
+  /** True if the browser finished gathering before the timeout. */
   readonly complete: boolean;
   readonly failed: boolean;
 }

@@ -14,12 +14,15 @@ import {
   withNotifications,
 } from '../service-worker/notifications.ts';
 
-/** A browser may wait for its push service. */
+/** Ending notifications has a time limit, because unsubscribing may wait for the browser's push service. */
 const END_TIMEOUT_MS = 3_000;
 /** A page that appears later than this after the tap on a notification was opened for another reason. */
 const OPENING_MAX_MS = 20_000;
 
-/** Undefined without the permission to notify. Android shows notifications only through a service worker. */
+/**
+ * Returns the service worker's registration, or undefined without the permission to notify. Android shows notifications
+ * only through a service worker.
+ */
 export async function notifyingWorker(): Promise<ServiceWorkerRegistration | undefined> {
   const isGranted = 'Notification' in window && Notification.permission === 'granted';
   return isGranted ? navigator.serviceWorker?.getRegistration() : undefined;
@@ -37,7 +40,7 @@ export async function closeNotifications(
   });
 }
 
-/** What the person has pressed in the notification of this call, if anything. It is returned once. */
+/** Returns the answer that the person chose in this call's notification, if any, and removes it from storage. */
 export async function takeCallAnswer(entryId: string): Promise<CallAnswer | undefined> {
   if ((await notifyingWorker()) === undefined) return undefined;
   let answer: CallAnswer | undefined;
@@ -49,7 +52,7 @@ export async function takeCallAnswer(entryId: string): Promise<CallAnswer | unde
   return answer;
 }
 
-/** The path of the notification that the person has just chosen, if any. It is returned once. */
+/** Returns the path of the notification that the person has just tapped, if any, and removes it from storage. */
 export async function takeOpenedPath(): Promise<string | undefined> {
   let path: string | undefined;
   await changeRow<OpenedPlace>(OPENED_ROW, (opened) => {
@@ -74,11 +77,15 @@ async function endSubscription(): Promise<void> {
   await (await worker?.pushManager.getSubscription())?.unsubscribe();
 }
 
-/** After a sign-out nothing wakes this browser, and nothing is left in its system. Never rejects. */
+/**
+ * Ends the push subscription and removes all notifications and their data, so that nothing wakes this browser after a
+ * sign-out. Never rejects.
+ */
 export async function endNotifications(): Promise<void> {
   hasEnded = true;
   const ended = Promise.allSettled([
-    // A change that has begun may never end, or may still subscribe. So this is done both now and after it.
+    // A pending change of the subscription may never finish, or may still subscribe. So the subscription is ended both
+    // immediately and after that change.
     endSubscription(),
     changing.then(endSubscription),
     closeNotifications(),

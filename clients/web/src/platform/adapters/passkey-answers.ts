@@ -6,7 +6,7 @@ import { coseKeyFromAttestation, fromBase64url } from '@rockpool/protocol';
 
 const SECRET_BYTES = 32;
 
-/** Undefined if a required field is missing. */
+/** Returns undefined if a required field is missing. */
 export function readRegistration(answer: unknown): PasskeyRegistration | undefined {
   const response = field(answer, 'response');
   const credential = credentialId(answer);
@@ -18,8 +18,8 @@ export function readRegistration(answer: unknown): PasskeyRegistration | undefin
 }
 
 /**
- * Undefined if a required field is missing. A passkey that the prompt has listed need not name its user, and gets an empty
- * handle then (https://www.w3.org/TR/webauthn-3/#sctn-verifying-assertion, step 6).
+ * Returns undefined if a required field is missing. A passkey that was listed in `allowCredentials` may omit its user
+ * handle, and then gets an empty one (https://www.w3.org/TR/webauthn-3/#sctn-verifying-assertion, step 6).
  */
 export function readAssertion(answer: unknown, isListed = false): PasskeyAssertion | undefined {
   const response = field(answer, 'response');
@@ -33,7 +33,7 @@ export function readAssertion(answer: unknown, isListed = false): PasskeyAsserti
   return { credential, authData, clientData, sig, userHandle };
 }
 
-/** Undefined unless the result of the extension `prf` has the length that WebAuthn gives it. */
+/** Returns undefined unless the result of the `prf` extension has the length that WebAuthn specifies. */
 export function readSecret(result: unknown): Uint8Array | undefined {
   const secret = Array.isArray(result) ? Uint8Array.from(result) : toBytes(result);
   return secret?.length === SECRET_BYTES ? secret : undefined;
@@ -54,7 +54,7 @@ function toBytes(value: unknown): Uint8Array | undefined {
   if (ArrayBuffer.isView(value)) {
     return new Uint8Array(value.buffer, value.byteOffset, value.byteLength).slice();
   }
-  // Buffers of extensions come from another JavaScript realm, so `instanceof ArrayBuffer` is false.
+  // Buffers from browser extensions belong to another JavaScript realm, so `instanceof ArrayBuffer` is false for them.
   const isBuffer = Object.prototype.toString.call(value) === '[object ArrayBuffer]';
   return isBuffer ? new Uint8Array(value as ArrayBuffer) : undefined;
 }

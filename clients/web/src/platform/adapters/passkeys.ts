@@ -1,23 +1,23 @@
-// WebAuthn ceremonies. No option comes from a server, because a challenge chosen by a server could be the
-// hash of a statement that the server made.
+// Runs WebAuthn ceremonies. No option comes from a server, because a challenge chosen by a server could be the hash of
+// a statement that the server made.
 
 import type { Capabilities, PasskeyFailure, PasskeyPort } from '@rockpool/client-core';
 import { findMissingFeature } from './browser-support.ts';
 import { readAssertion, readRegistration, readSecret } from './passkey-answers.ts';
 
 const CEREMONY_TIMEOUT_MS = 120_000;
-/** No person closes a prompt so soon. */
+/** A refusal within this time comes from the browser, because no person closes a prompt so quickly. */
 const AT_ONCE_MS = 1_000;
 /** ES256, EdDSA and RS256, the algorithms that every client can verify. */
 const ALGORITHMS = [-7, -8, -257] as const;
-/** Windows Hello refuses the extension without an input when Firefox asks (https://github.com/mozilla/fxa/pull/20786). */
+/** In Firefox, Windows Hello refuses the `prf` extension unless it has an input (https://github.com/mozilla/fxa/pull/20786). */
 const UNUSED_PRF_INPUT = new Uint8Array(32);
 
 export const browserPasskeys: PasskeyPort = {
   capabilities,
 
   async register({ rpId, challenge, userHandle, userName, exclude = [], prf }) {
-    // Some passkeys give a secret later only if that was asked for when they were made.
+    // Some passkeys can derive a secret later only if `prf` was requested when they were created.
     const create = askingForSecret(prf ?? UNUSED_PRF_INPUT, (extensions) =>
       navigator.credentials.create({
         publicKey: {
@@ -53,7 +53,10 @@ export const browserPasskeys: PasskeyPort = {
   },
 };
 
-/** Windows Hello without PRF refuses the whole request, and is then asked without it (https://github.com/mozilla/fxa/pull/20767). */
+/**
+ * Requests a `prf` secret, and retries without the extension if that fails, because Windows Hello without PRF refuses
+ * the whole request (https://github.com/mozilla/fxa/pull/20767).
+ */
 function askingForSecret(
   input: Uint8Array | undefined,
   ask: (fields: {
@@ -107,7 +110,7 @@ async function capabilities(): Promise<Capabilities> {
   }
   if (typeof PublicKeyCredential === 'undefined')
     return { usable: true, thisDevice: false, phone: false, securityKey: false };
-  // Extensions that replace the browser's passkeys may lack either function.
+  // Browser extensions that replace the built-in passkey support may lack either of the two functions below.
   const clientCapabilities = await optionalResult(() =>
     PublicKeyCredential.getClientCapabilities(),
   );
@@ -117,8 +120,8 @@ async function capabilities(): Promise<Capabilities> {
   return {
     usable: true,
     thisDevice: thisDevice ?? false,
-    // Older browsers do not report this. If they support passkeys, the system offers phones and security
-    // keys.
+    // Older browsers do not report `hybridTransport`. If such a browser supports passkeys, the system offers phones and
+    // security keys.
     phone: clientCapabilities?.['hybridTransport'] ?? true,
     securityKey: true,
   };
@@ -132,7 +135,10 @@ async function optionalResult<T>(question: () => Promise<T>): Promise<T | undefi
   }
 }
 
-/** The DOM types require views over an unshared ArrayBuffer, which ours always are. */
+/**
+ * Casts the bytes for the DOM types, which require a view over an unshared ArrayBuffer. The project's byte arrays
+ * always are such views.
+ */
 function withArrayBuffer(bytes: Uint8Array): Uint8Array<ArrayBuffer> {
   return bytes as Uint8Array<ArrayBuffer>;
 }

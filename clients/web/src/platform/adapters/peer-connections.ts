@@ -77,9 +77,9 @@ export function adaptConnection(
 }
 
 /**
- * Chromium (seen in 153) gathers forever without a result if an offer is rolled back before its first
- * candidate. Resolves after that candidate, which takes milliseconds, or, if only a slow relay is available,
- * shortly after gathering has started.
+ * Resolves after the first ICE candidate, which takes milliseconds, or shortly after gathering has started if only a
+ * slow relay is available. Chromium (seen in 153) gathers forever without a result if an offer is rolled back before
+ * its first candidate.
  */
 function firstCandidate(connection: RTCPeerConnection): Promise<void> {
   return new Promise((resolve) => {
@@ -94,9 +94,10 @@ function firstCandidate(connection: RTCPeerConnection): Promise<void> {
 }
 
 /**
- * Chromium (seen in 156) announces a channel of the other side as open just before it can send, and silently drops
- * what is sent in between. Both steps are one task of its signaling thread (libwebrtc's
- * DataChannelController::OnDataChannelOpenMessage). This getter waits for that thread, and so for the second step.
+ * Chromium (seen in 156) reports a remote peer's channel as open just before the channel can send, and silently drops
+ * data that is sent in between. Both steps are one task on the signaling thread (libwebrtc's
+ * DataChannelController::OnDataChannelOpenMessage). Reading `canTrickleIceCandidates` waits for that thread, and so for
+ * the second step.
  */
 function waitUntilSendable(connection: RTCPeerConnection): void {
   void connection.canTrickleIceCandidates;
@@ -149,14 +150,14 @@ function wrapChannel(connection: RTCPeerConnection, channel: RTCDataChannel): Ch
         channel.send(frame as Uint8Array<ArrayBuffer>);
         return true;
       } catch {
-        return false; // the browser's own buffer is full
+        return false; // The browser's send buffer is full.
       }
     },
     close: () => channel.close(),
   };
 }
 
-/** SHA-256 of the certificate that the DTLS peer used; empty while there is none. */
+/** Returns the SHA-256 hash of the DTLS peer's certificate, or an empty array while there is no certificate. */
 function liveFingerprint(connection: RTCPeerConnection): Uint8Array | 'unavailable' {
   const transport = connection.sctp?.transport;
   if (transport === undefined || !('getRemoteCertificates' in transport)) return 'unavailable';
@@ -167,7 +168,8 @@ function liveFingerprint(connection: RTCPeerConnection): Uint8Array | 'unavailab
 async function selectedPairStats(connection: RTCPeerConnection): Promise<PathMeasurement> {
   const report = await connection.getStats();
   const all = [...report.values()];
-  // After an ICE restart, several pairs are nominated. Firefox marks the selected one, and has no stats of the transport.
+  // After an ICE restart, several pairs are nominated, so the selected pair is looked up. Firefox has no transport
+  // stats, and sets `selected` on the pair instead.
   const selectedId = all.find(({ type }) => type === 'transport')?.selectedCandidatePairId;
   const pair: RTCIceCandidatePairStats | undefined =
     report.get(selectedId) ?? all.find((it) => it.type === 'candidate-pair' && it.selected);

@@ -1,5 +1,5 @@
-// Asks the browser not to delete this site's data when the disk runs low, because messages and keys exist
-// only on people's devices. Asks after sign-in, because some browsers show a prompt.
+// Asks the browser not to delete this site's data when the disk runs low, because messages and keys exist only on
+// people's devices. The request waits until sign-in, because some browsers show a prompt.
 
 import type { Rockpool } from '@rockpool/client-core';
 import { isInstalled, isWebKit } from './install-offer.ts';

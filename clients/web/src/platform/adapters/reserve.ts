@@ -10,7 +10,7 @@ const CHUNK_BYTES = 64 * 1024;
 
 type Blobs = Pick<BlobPort, 'size' | 'write' | 'flush' | 'remove'>;
 
-/** False if the disk is too full for the whole reserve. */
+/** Returns false if the disk is too full for the whole reserve. */
 export async function fillReserve(blobs: Blobs): Promise<boolean> {
   try {
     for (let at = (await blobs.size(RESERVE_NAME)) ?? 0; at < RESERVE_BYTES; at += CHUNK_BYTES) {

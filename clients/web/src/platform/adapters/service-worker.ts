@@ -10,23 +10,23 @@ const SCRIPT = '/sw.js';
 /** Some private windows have no service workers. */
 const workers = () => navigator.serviceWorker as ServiceWorkerContainer | undefined;
 
-/** Installs the worker, or the one of a newer build. */
+/** Installs the service worker, or updates it if a newer build exists. */
 export async function installWorker(): Promise<void> {
   nameLanguage();
   try {
     const registration = await workers()?.register(trustedWorkerUrl(SCRIPT));
     await registration?.update();
   } catch {
-    // Without a network the present worker stays, and the next connection asks again.
+    // Without a network, the current service worker stays. The update is tried again on the next connection.
   }
 }
 
-/** Whether the page comes from a worker's cache, and not from the servers. */
+/** Returns true if the page comes from the service worker's cache instead of the servers. */
 export function isCachedPage(): boolean {
   return Boolean(workers()?.controller);
 }
 
-/** Calls `onOtherBuild` when a reload would show another build. Returns a function that ends this. */
+/** Calls `onOtherBuild` when a reload would show another build. Returns a function that stops watching. */
 export function watchBuild(onOtherBuild: () => void): () => void {
   const compare = async () => {
     nameLanguage();
@@ -38,13 +38,16 @@ export function watchBuild(onOtherBuild: () => void): () => void {
   return () => workers()?.removeEventListener('controllerchange', compare);
 }
 
-/** Names the wanted language and not the shown one, which is English if the translation could not be loaded. */
+/**
+ * Tells the service worker the wanted language. The displayed language may differ, because the page falls back to
+ * English if the translation could not be loaded.
+ */
 function nameLanguage(): void {
   const message: LanguageInUse = { type: 'language', tag: wantedLanguage() };
   workers()?.controller?.postMessage(message);
 }
 
-/** What another app has shared a moment ago. Only the first call gets it. */
+/** Returns the content that another app has just shared. Only the first call receives the content. */
 export function takeShared(): Promise<Shared | undefined> {
   return ask({ type: 'shared' });
 }

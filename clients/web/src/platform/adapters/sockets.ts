@@ -1,9 +1,11 @@
+// Implements the engine's connections to the nodes with the browser's WebSockets.
+
 import type { SocketPort } from '@rockpool/client-core';
 import { browserHttp } from './http.ts';
 
 const REQUEST_LIMITS = { timeoutMs: 5_000, answerBytesMax: 4096 };
 
-/** WebSockets to the page's own origin, where the reverse proxy forwards them to the nodes. */
+/** Opens WebSockets to the page's own origin, where the reverse proxy forwards them to the nodes. */
 export const browserSockets: SocketPort = {
   origin: location.origin,
   async request(path, body) {

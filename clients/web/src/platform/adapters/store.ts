@@ -1,14 +1,20 @@
+// Implements the engine's key-value store on IndexedDB, and lets only one tab write at a time.
+
 import { type StorePort, SUMMARY_ROWS } from '@rockpool/client-core';
 import { type Database, type DatabaseConnection, LOCK_ROW } from './database.ts';
 
-/** Sorts after every key with the same prefix, because keys are ASCII. */
+/** Appended to a prefix, this character sorts after every key with that prefix, because keys are ASCII. */
 const KEY_RANGE_END = '\uffff';
-/** Key of the row that names the tab that may write. The engine's keys start with a lower-case letter. */
+/**
+ * The row with this key names the tab that may write. The key cannot collide with the engine's row keys, which start
+ * with a lower-case letter.
+ */
 const OWNER = 'OWNER';
 
 /**
- * The byte after an owner's id. Releases up to 0.3.0 have none, and change pools without changing their summaries. 0.4.0 has
- * a 1, and keeps the screen in a summary when the person blocks somebody or is removed.
+ * This version byte follows the owning tab's id, and shows whether the stored pool summaries can be trusted. Releases
+ * up to 0.3.0 write no such byte, and change pools without updating their summaries. Release 0.4.0 writes 1, and keeps
+ * the stored screen in a summary when the person blocks somebody or is removed.
  */
 const OWNER_FORM = 2;
 const OWNER_ID_BYTES = 16;
@@ -31,8 +37,9 @@ export async function openStoreAsOwner(database: Database, id: Uint8Array): Prom
 }
 
 /**
- * Opens the store on a disk that has no room even for the owner's id. This tab becomes the owner with its first batch that fits,
- * unless another tab has taken the store over by then. Undefined if the summaries would have to be deleted first.
+ * Opens the store on a disk that has no space even for the owner's id. This tab becomes the owner with its first batch
+ * that fits, unless another tab has taken the store over by then. Returns undefined if outdated pool summaries would
+ * have to be deleted first.
  */
 export async function openFullStore(
   database: Database,
@@ -46,14 +53,17 @@ export async function openFullStore(
 type ReadingRows = ReturnType<typeof beginTransaction<'readonly'>>['store'];
 
 function storeOf(database: Database, owner: Uint8Array, former?: Uint8Array): StorePort {
-  /** Beginning a transaction costs more than a read, so reads share one while it accepts requests and no batch has begun. */
+  /**
+   * Beginning a transaction costs more than a read, so reads share a transaction for as long as it accepts requests and
+   * no write has begun.
+   */
   let reading: ReadingRows | undefined;
   const read = <T>(ask: (rows: ReadingRows) => Promise<T>) =>
     database.run((open) => {
       try {
         if (reading !== undefined) return ask(reading);
       } catch {
-        // A transaction has no property that says whether it accepts requests. Any other failure occurs again below.
+        // The shared transaction has ended, which only a failed request can show. Any other failure occurs again below.
       }
       reading = beginTransaction(open, 'readonly').store;
       const begun = reading;
@@ -84,7 +94,8 @@ function storeOf(database: Database, owner: Uint8Array, former?: Uint8Array): St
       database.run(async (open) => {
         const { store } = beginTransaction(open, 'readonly');
         const rows: (readonly [string, Uint8Array])[] = [];
-        // Each group gets a new cursor, because Chromium moves a backward cursor to a key by visiting every row on the way.
+        // A group is the keys that are equal up to their last slash. Each group gets a new cursor, because Chromium
+        // advances a backward cursor by visiting every row on the way.
         for (let end = prefix + KEY_RANGE_END; end > prefix; ) {
           const cursor = await store.openCursor(
             IDBKeyRange.bound(prefix, end, false, true),
@@ -93,7 +104,7 @@ function storeOf(database: Database, owner: Uint8Array, former?: Uint8Array): St
           if (cursor === null) break;
           const { key, value } = cursor;
           rows.unshift([key, value]);
-          // The other keys of the same group all sort after their common prefix.
+          // This bound skips the rest of the group, whose keys all sort after their common prefix.
           end = key.slice(0, key.lastIndexOf('/') + 1);
         }
         return rows;
@@ -105,7 +116,10 @@ function isEarlierOwner(owner: Uint8Array | undefined): boolean {
   return owner !== undefined && (owner.length === OWNER_ID_BYTES || owner.at(-1) !== OWNER_FORM);
 }
 
-/** Reads a pool's summary without owning the store. A browser that is being locked may still have its unencrypted rows. */
+/**
+ * Reads a pool's summary without owning the store. Returns undefined if the lock is on, because a browser that is being
+ * locked may still have its unencrypted rows.
+ */
 export function readSummary(database: Database, poolId: string): Promise<Uint8Array | undefined> {
   return database.run(async (open) => {
     const { store } = beginTransaction(open, 'readonly');
@@ -129,7 +143,7 @@ async function writeAs(
     throw new Error('this tab cannot write to the store, because another tab has taken it over');
   }
   for (const [key, value] of takesOver ? [...rows, [OWNER, owner] as const] : rows) {
-    // A failure also rejects `done`, which is awaited below.
+    // A failed `delete` also rejects `done`, which is awaited below.
     if (value === undefined) transaction.store.delete(key).catch(() => {});
     // A failed `put` also rejects `done`.
     else transaction.store.put(value, key).catch(() => {});

@@ -1,5 +1,5 @@
-// Handles of the files that are read in place. Only IndexedDB can store them, and they cannot be encrypted, so a locked browser
-// has none. They have a database of their own.
+// Stores the handles of files that are read in place, in a separate database. Only IndexedDB can store handles, and
+// they cannot be encrypted, so a locked browser has none.
 
 import { deleteDB, type IDBPDatabase } from 'idb';
 import { openIndexedDb } from '../indexed-db.ts';
@@ -28,7 +28,8 @@ export const storedOriginals: StoredOriginals = {
       const [names, values] = await Promise.all([store.getAllKeys(), store.getAll()]);
       return new Map<string, StoredOriginal>(names.map((name, at) => [String(name), values[at]]));
     };
-    // Other browsers give no handles. The page starts even if they cannot be read.
+    // Browsers without `showOpenFilePicker` give no file handles. The page must start even if the stored handles cannot
+    // be read.
     const mayHaveSome = 'showOpenFilePicker' in self || 'ServiceWorkerGlobalScope' in self;
     return mayHaveSome ? withDatabase(read).catch(() => new Map()) : new Map();
   },

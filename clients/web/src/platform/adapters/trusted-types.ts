@@ -1,5 +1,5 @@
-// The page's Content-Security-Policy requires Trusted Types and allows only this policy. It accepts only
-// worker scripts of this build; no HTML and no other script can be created from text.
+// Defines the only Trusted Types policy that the page's Content-Security-Policy allows. The policy accepts only worker
+// scripts of this build, so no HTML and no other script can be created from text.
 
 interface TrustedScriptUrl {
   toString(): string;
@@ -11,7 +11,7 @@ interface TrustedTypes {
   ): { createScriptURL(url: string): TrustedScriptUrl };
 }
 
-/** Named in the server's Content-Security-Policy (`trusted-types rockpool-worker`). */
+/** This name must match the server's Content-Security-Policy (`trusted-types rockpool-worker`). */
 const POLICY = 'rockpool-worker';
 
 const types = (globalThis as { trustedTypes?: TrustedTypes }).trustedTypes;

@@ -7,9 +7,12 @@ import { showUnsent } from '../service-worker/notifications.ts';
 import { isIos } from './is-phone.ts';
 import { closeNotifications, notifyingWorker } from './notifications.ts';
 
-/** Long enough to hand a text over, and short enough that a hidden page still runs. */
+/** The delay is long enough to send a text message, and short enough that a hidden page is still running. */
 const REMINDER_DELAY_MS = 1_500;
-/** WebKit cannot close a young notification (its bug 309940), so a text that is on its way gets this many further delays. */
+/**
+ * On iOS, the reminder is delayed up to this many more times while a text message is being sent, because WebKit cannot
+ * close a notification soon after showing it (WebKit bug 309940).
+ */
 const IOS_DELAYS_MAX = 4;
 
 interface SyncingRegistration extends ServiceWorkerRegistration {
@@ -26,12 +29,15 @@ export const pageVisibility: NonNullable<Platform['visibility']> = {
 
 let isPreparing = false;
 
-/** Whether the composer has files that the person has sent, and that the engine does not have yet. */
+/** Records whether the composer has files that the person has sent but the engine has not received yet. */
 export function notePreparing(hasFiles: boolean): void {
   isPreparing = hasFiles;
 }
 
-/** Tells the worker that this page runs the engine. Returns a function that ends this. */
+/**
+ * Answers the service worker's questions about unsent messages, which tells the worker that this page runs the engine.
+ * Returns a function that stops answering.
+ */
 export function answerWorker(rockpool: Rockpool): () => void {
   const channel = new BroadcastChannel(UNSENT);
   channel.onmessage = ({ data }) => {
@@ -43,8 +49,9 @@ export function answerWorker(rockpool: Rockpool): () => void {
 }
 
 /**
- * A page that is hidden with something unsent asks for Background Sync, or else reminds the person. The worker cannot open a locked
- * browser's data. Returns a function that ends this.
+ * Requests Background Sync when the page is hidden with unsent messages. Reminds the person instead if Background Sync
+ * is unavailable, or if the browser is locked, because the service worker cannot decrypt its data. Returns a function
+ * that stops watching.
  */
 export function watchUnsent(rockpool: Rockpool, isLocked: boolean): () => void {
   const isDue = () => pageVisibility.isHidden() && (isPreparing || rockpool.hasUnsent() === true);
@@ -82,7 +89,7 @@ export function watchUnsent(rockpool: Rockpool, isLocked: boolean): () => void {
   };
 }
 
-/** False if the browser has no Background Sync, or the person has turned it off. */
+/** Returns false if the browser has no Background Sync, or the person has turned it off. */
 async function registerSync(): Promise<boolean> {
   const worker: SyncingRegistration | undefined = await navigator.serviceWorker?.getRegistration();
   const registered = worker?.sync?.register(UNSENT).then(() => true);

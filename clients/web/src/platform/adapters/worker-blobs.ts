@@ -1,4 +1,5 @@
-// The stored files as the service worker has them. It has no access handles, so it can read and delete, but not write.
+// Gives the service worker access to the stored files. A service worker has no synchronous access handles, so it can
+// read and delete files, but not write them.
 
 import { blobNames, folder, ignoreMissing } from './blob-folder.ts';
 import type { BrowserBlobs } from './blobs.ts';

@@ -1,18 +1,18 @@
-// The language that the person chose. It is never encrypted, because the page that asks to unlock needs it.
+// Stores the person's choice of language. The choice is never encrypted, because the unlock page needs it.
 
 export const LANGUAGE_CHOICE = 'rockpool-language';
 
-/** Empty if the browser decides. */
+/** Returns the chosen language tag, or an empty string if the browser's languages decide. */
 export function chosenLanguage(): string {
   try {
     return localStorage.getItem(LANGUAGE_CHOICE) ?? '';
   } catch {
-    // The browser forbids storage; a later screen says so.
+    // The browser blocks storage, which a later screen reports.
     return '';
   }
 }
 
-/** Takes effect when the page is loaded next. False if it could not be stored. */
+/** Stores the choice, which takes effect at the next page load. Returns false if the choice could not be stored. */
 export function chooseLanguage(tag: string): boolean {
   try {
     if (tag === '') localStorage.removeItem(LANGUAGE_CHOICE);

@@ -1,17 +1,18 @@
-// Translates what the engine and the nodes say, with the areas `engine-*`. It is loaded with a translation only.
-// A text of the engine is found by its id. Nodes send none, so their English is matched instead.
+// Translates the texts of the engine and the nodes, using the message areas `engine-*`. This module is loaded only
+// together with a translation. An engine text is found by its id. Nodes send no ids, so their English text is matched
+// against patterns.
 
 import type { Text } from '@rockpool/client-core';
 import { texts, type Values } from './texts.ts';
 
 /** Arguments with these names are numbers, which a translation may format and use for plurals. */
 const NUMBERS = ['count', 'total', 'ms'];
-/** Arguments with these names are texts of a node themselves. */
+/** Arguments with these names are themselves texts from a node, and are translated too. */
 const NESTED = ['finding', 'nodes'];
-/** Arguments with these names have no blank. */
+/** Arguments with these names contain no whitespace. */
 const WORDS = ['url', 'day', 'host', 'node'];
 const ARGUMENT = /\{(\w+)\}/;
-/** Longer texts stay English, which bounds the time of matching. */
+/** Longer texts are not translated, which bounds the time spent on matching. */
 const TEXT_LENGTH_MAX = 1_000;
 
 interface Pattern {
@@ -23,7 +24,7 @@ interface Pattern {
   say(values: Values): string;
 }
 
-/** `english`: the areas as they are written. A text that they lack is returned as it is. */
+/** `english` has the English source messages by area. The returned function leaves a text unchanged if no message matches it. */
 export function engineTranslator(
   english: Readonly<Record<string, Readonly<Record<string, string>>>>,
 ): (text: Text) => string {
@@ -45,8 +46,8 @@ export function engineTranslator(
 }
 
 /**
- * Undefined unless the ids stand for this English text. Another version may use an id differently, and the page gives its own
- * errors the engine's codes.
+ * Translates a text by its ids. Returns undefined unless the ids reproduce the English text, because another version
+ * may use an id differently, and the page reuses the engine's codes for its own errors.
  */
 function identified(byId: ReadonlyMap<string, Pattern>, text: Text): string | undefined {
   const parts = text.wording.flatMap(({ id, values = {} }) => {
@@ -77,7 +78,10 @@ function patternOfArgument(argument: string): string {
   return WORDS.includes(argument) ? '\\S+' : '.+?';
 }
 
-/** The engine joins texts, such as an error and its remedy. Undefined unless every part is known. */
+/**
+ * Translates a text that the engine has joined from several sentences, such as an error and its remedy. Returns
+ * undefined unless every sentence is known.
+ */
 function sentences(patterns: readonly Pattern[], text: string): string | undefined {
   const whole = oneText(patterns, text);
   if (whole !== undefined) return whole;

@@ -1,8 +1,13 @@
+// Caches `Intl` formatters.
+
 import { language } from './language.ts';
 
 const HALF_YEAR_MS = 183 * 24 * 3600 * 1000;
 
-/** Changes with the device's time zone. The zone's name would cost a new formatter, so this has its offsets in both seasons. */
+/**
+ * Returns a key that changes with the device's time zone. The key consists of the UTC offsets in both seasons, because
+ * getting the zone's name would need a new formatter.
+ */
 export function zoneKey(): string {
   return [0, HALF_YEAR_MS].map((agoMs) => new Date(Date.now() - agoMs).getTimezoneOffset()).join();
 }

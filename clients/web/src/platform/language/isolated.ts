@@ -1,4 +1,4 @@
-// What `<bdi>` does, for names and titles in plain text.
+// Isolates the writing direction of names and titles in plain text, as `<bdi>` does in HTML.
 
 import { directionOf, language } from './language.ts';
 
@@ -14,7 +14,8 @@ export function hasRightToLeft(text: string): boolean {
 export function isolated(text: string): string {
   if (directionOf(language().tag) === 'ltr')
     return hasRightToLeft(text) ? `\u2068${text}\u2069` : text;
-  // A list or date of isolated parts has no letter outside them, and would run from left to right.
+  // A list or date made of isolated parts has no letter outside them, so it would default to left-to-right. Such a text
+  // gets a right-to-left isolate (U+2067).
   return `${text.startsWith('\u2068') ? '\u2067' : '\u2068'}${text}\u2069`;
 }
 

@@ -1,4 +1,4 @@
-// The language in use. Needs neither DOM nor React, so that workers and tests can use it.
+// Keeps the language in use. This module needs neither DOM nor React, so that workers and tests can use it.
 
 import { type Text, textIn, type WithText } from '@rockpool/client-core';
 import type { IntlMessageFormat } from 'intl-messageformat';
@@ -10,13 +10,13 @@ export type Message = ConstructorParameters<typeof IntlMessageFormat>[0];
 export type Catalog = Readonly<Record<string, Message>>;
 
 export interface Language {
-  /** The name of its folder in `messages/`. */
+  /** The tag is also the name of the language's folder in `messages/`. */
   readonly tag: string;
-  /** For dates, numbers and plurals; may name a region. Undefined: that of the system. */
+  /** The locale formats dates, numbers and plurals, and may name a region. If it is undefined, the system's locale is used. */
   readonly locale: string | undefined;
   /** The catalogs by area. A message that they lack is shown in English. */
   readonly catalogs: Readonly<Record<string, Catalog>>;
-  /** Made by `engineTranslator`. English needs none. */
+  /** Translates the engine's texts. The function comes from `engineTranslator`, and is absent for English. */
   readonly translate?: (text: Text) => string;
 }
 
@@ -28,7 +28,7 @@ export function language(): Language {
   return current;
 }
 
-/** Call this before any text is made, because existing texts do not change. */
+/** Must be called before any text is formatted, because existing texts do not change. */
 export function setLanguage(next: Language): void {
   current = next;
 }
@@ -43,7 +43,7 @@ export function asEnglish(parts: unknown[]): unknown[] {
   return directionOf(current.tag) === 'rtl' ? ['\u2066', ...parts, '\u2069'] : parts;
 }
 
-/** The text in a field of an error, a notice, an alarm or a finding of the engine. */
+/** Translates the text in a field of one of the engine's errors, notices, alarms or findings. */
 export function fromEngine<Field extends string>(
   holder: WithText<NoInfer<Field>>,
   field: Field,
@@ -51,22 +51,22 @@ export function fromEngine<Field extends string>(
   return translated(textIn(holder, field));
 }
 
-/** What a node says to administrators. Its frames have no ids. */
+/** Translates a text that a node sends to administrators. A node's frames carry no message ids. */
 export function fromNode(english: string): string {
   return translated({ english, wording: [] });
 }
 
 const withoutRegion = (tag: string) => tag.split('-')[0];
 
-/** The first wanted language that is available: `de-AT` is served by `de`. */
+/** Returns the first wanted language that is available. A regional tag such as `de-AT` falls back to `de`. */
 export function bestLanguage(wanted: readonly string[], available: readonly string[]): string {
   const candidates = wanted.flatMap((tag) => [tag, withoutRegion(tag) ?? tag]);
   return candidates.find((tag) => available.includes(tag)) ?? ENGLISH;
 }
 
 /**
- * Keeps the person's region, because `en-US` and `en-GB` write dates differently, but not another script: `zh-TW` would put
- * traditional dates into simplified texts.
+ * Returns a locale with the person's region, because `en-US` and `en-GB` write dates differently. A region with another
+ * script is ignored, because `zh-TW` would put dates in Traditional Chinese into texts in Simplified Chinese.
  */
 export function bestLocale(tag: string, wanted: readonly string[]): string {
   const regional = wanted.find(
@@ -75,11 +75,15 @@ export function bestLocale(tag: string, wanted: readonly string[]): string {
   // English defaults to en-GB: people who read it as a fallback rarely expect "PM" and dates with the month first.
   const locale = regional ?? (tag === ENGLISH ? 'en-GB' : tag);
   if (directionOf(tag) === 'ltr') return locale;
-  // Codes, counters and date fields have these digits and this calendar, and a screen should not mix two kinds.
+  // Codes, counters and date fields always use Latin digits and the Gregorian calendar, and a screen should not mix two
+  // systems.
   return String(new Intl.Locale(locale, { numberingSystem: 'latn', calendar: 'gregory' }));
 }
 
-/** Empty for tags such as `en-US@posix`, which some systems report and for which every formatter throws. */
+/**
+ * Returns an empty string for invalid tags such as `en-US@posix`, which some systems report and for which every
+ * formatter throws.
+ */
 function scriptOf(tag: string): string {
   try {
     return new Intl.Locale(tag).maximize().script ?? '';
@@ -90,7 +94,7 @@ function scriptOf(tag: string): string {
 
 const RIGHT_TO_LEFT_SCRIPTS = ['Adlm', 'Arab', 'Hebr', 'Nkoo', 'Rohg', 'Syrc', 'Thaa'];
 
-/** Firefox lacks `Intl.Locale.getTextInfo`. */
+/** Derives the direction from the script, because Firefox lacks `Intl.Locale.getTextInfo`. */
 export function directionOf(tag: string): 'ltr' | 'rtl' {
   return RIGHT_TO_LEFT_SCRIPTS.includes(scriptOf(tag)) ? 'rtl' : 'ltr';
 }

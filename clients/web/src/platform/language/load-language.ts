@@ -9,7 +9,7 @@ export function wantedLanguage(choice = chosenLanguage(), available = translatio
   return bestLanguage([choice, ...navigator.languages], [ENGLISH, ...Object.keys(available)]);
 }
 
-/** Comes before the first render. A language that cannot be loaded leaves the page in English. */
+/** Must be called before the first render. If the language cannot be loaded, the page stays in English. */
 export async function loadLanguage(
   choice = chosenLanguage(),
   available = translations,

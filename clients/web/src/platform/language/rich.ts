@@ -1,20 +1,25 @@
+// Formats translated messages that contain React elements.
+
 import { createElement, Fragment, type ReactNode } from 'react';
 import type { Texts } from './texts.ts';
 
 type Tag = (content: ReactNode) => ReactNode;
 
-// Separate children need no keys, unlike an array of them.
+// The parts are passed as separate children, because React would require keys for an array.
 const together = (parts: readonly unknown[]) =>
   createElement(Fragment, null, ...(parts as ReactNode[]));
 
-/** Any message may use these. */
+/** Any message may use these tags. */
 const TAGS: Readonly<Record<string, Tag>> = {
   strong: (content) => createElement('strong', null, content),
   code: (content) => createElement('code', null, content),
   bdi: (content) => createElement('bdi', null, content),
 };
 
-/** A text with elements in it: `{name}` takes an element, and `<link>…</link>` a function that makes one. */
+/**
+ * Formats a message that contains elements. The value for `{name}` may be an element, and the value for
+ * `<link>…</link>` is a function that creates an element.
+ */
 export function rich<Key extends string>(
   t: Texts<Key>,
   key: NoInfer<Key>,

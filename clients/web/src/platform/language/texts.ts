@@ -9,11 +9,11 @@ export type Values = Readonly<Record<string, string | number | boolean>>;
 
 export interface Texts<Key extends string> {
   (key: Key, values?: Values): string;
-  /** For values that are not text; `rich` uses it. */
+  /** Returns the message in pieces, so that `rich` can pass values that are not text. */
   parts(key: Key, values: Readonly<Record<string, unknown>>): unknown[];
 }
 
-/** Bounded by the number of messages. */
+/** The size of this cache is bounded by the number of messages. */
 const formats = new WeakMap<Language, Map<Message, IntlMessageFormat>>();
 
 /** `area` is the name of the file from which `english` was imported. */
@@ -26,7 +26,8 @@ export function texts<Key extends string>(
     const message = catalogs[area]?.[key];
     if (message !== undefined || tag === ENGLISH)
       return format(message ?? english[key], locale, values);
-    // The plural rules of Chinese would make "1 files".
+    // The English fallback uses English plural rules, because the rules of Chinese, for example, would produce "1
+    // files".
     return asEnglish(format(english[key], ENGLISH, values));
   }
   return Object.assign((key: Key, values?: Values) => parts(key, values).join(''), { parts });

@@ -1,12 +1,12 @@
-// Made by clients/web/plugins/messages.ts from the folders in `messages/`.
+// Declares the modules that clients/web/plugins/messages.ts generates from the folders in `messages/`.
 
 declare module 'virtual:translations' {
   type Translation = Pick<import('./language.ts').Language, 'catalogs' | 'translate'>;
 
-  /** Loads each language but English, by its tag. */
+  /** Maps the tag of every language except English to a function that loads its translation. */
   export const translations: Readonly<Record<string, () => Promise<Translation>>>;
 
-  /** Every language with its name in itself, which also says if a model translated it. */
+  /** Lists every language with its native name. The name also says if a model made the translation. */
   export const languageNames: readonly (readonly [tag: string, name: string])[];
 }
 

@@ -1,14 +1,14 @@
-// Keeps the current place and the browser's history in step. The place changes at once. `history.back()` is
+// Keeps the current place and the browser's history in sync. The place changes immediately. `history.back()` is
 // asynchronous, so later changes of the history are queued until it has finished.
 
 import type { Id } from '@rockpool/client-core';
 import { hashOf, isSecretLink, type Place, placeOf } from './place.ts';
 
-/** What is stored with an entry of the history. It lasts over a reload. */
+/** The state that is stored with a history entry. The state survives a reload. */
 interface EntryState {
   /** The fragment of the previous history entry, if this page has made both entries. */
   readonly from?: string | undefined;
-  /** The message at the top of the screen, or a mark for the end of the conversation. */
+  /** The id of the message at the top of the screen, or `THE_END` at the end of the conversation. */
   readonly topEntry?: Id | undefined;
 }
 
@@ -18,14 +18,17 @@ export interface BrowserWindow {
   addEventListener(type: 'popstate', listener: () => void): void;
 }
 
-/** Browsers drop old entries, and then going back ends without an event. */
+/** Waiting for `history.back()` needs a timeout, because the call fires no event if the browser has dropped the old entry. */
 const BACK_TIMEOUT_MS = 2_000;
 
 export class PlaceHistory {
   readonly #window: BrowserWindow;
   readonly #listeners = new Set<() => void>();
   #place: Place;
-  /** The changes of the history that wait for this page's own step back. Undefined if it makes none. */
+  /**
+   * These history changes wait until this page's own `history.back()` has finished. The field is undefined while no
+   * such call is pending.
+   */
   #delayed: (() => void)[] | undefined;
   #backTimer: ReturnType<typeof setTimeout> | undefined;
 
@@ -38,7 +41,7 @@ export class PlaceHistory {
     });
   }
 
-  /** A new object after each step, also to the same address. */
+  /** Returns the current place, which is a new object after every navigation, even to the same URL. */
   readonly current = (): Place => this.#place;
 
   readonly subscribe = (listener: () => void): (() => void) => {
@@ -46,12 +49,12 @@ export class PlaceHistory {
     return () => this.#listeners.delete(listener);
   };
 
-  /** Back would leave the app from here, or lead to a place that the app does not know. */
+  /** True if Back would leave the app, or lead to a place that the app does not know. */
   get isFirstEntry(): boolean {
     return this.#delayed === undefined && this.#state.from === undefined;
   }
 
-  /** The message that was at the top when the person last read at this entry of the history. */
+  /** Returns the message that was at the top of the screen when the person last viewed this history entry. */
   topEntryIn(poolId: Id): Id | undefined {
     return placeOf(this.#window.location.hash).poolId === poolId ? this.#state.topEntry : undefined;
   }
@@ -87,7 +90,7 @@ export class PlaceHistory {
     });
   }
 
-  /** Gives the current entry another address. */
+  /** Replaces the URL of the current history entry. */
   replace(place: Place): void {
     this.#change(place, (hash) => this.#replace(hash, this.#state));
   }

@@ -1,39 +1,46 @@
-// The addresses of pools, messages and dialogs: `#/pools/POOL/messages/ENTRY?dialog=NAME`. They are in the fragment, so that
-// no server learns what somebody reads. Fragments that do not begin with `/` are links with a secret, such as invites.
+// Parses and builds the URLs of pools, messages and dialogs: `#/pools/POOL/messages/ENTRY?dialog=NAME`. The place is in
+// the fragment, so that no server learns what somebody reads. Fragments that do not begin with `/` are links with a
+// secret, such as invites.
 
 import type { Id } from '@rockpool/client-core';
 
 /** A place with no field set stands for the pool that was open last. */
 export interface Place {
   readonly poolId?: Id | undefined;
-  /** A message of that pool. */
+  /** The id of a message in the pool `poolId`. */
   readonly entryId?: Id | undefined;
   /** The pane that covers the conversation on a narrow screen. */
   readonly pane?: 'pools' | 'details' | undefined;
   readonly dialog?: string | undefined;
 }
 
-/** The page that stores nothing. It has the same places. */
+/** The page at this path is for borrowed computers and stores nothing. It uses the same fragments as the normal page. */
 export const BORROWED_PAGE = '/borrowed';
 
-/** The fragment of the page on which somebody enters the code of a member nearby. `=` and the code may follow. */
+/** This fragment opens the page for entering the code of a member nearby. The fragment may continue with `=` and the code. */
 export const NEARBY_PAGE = '#nearby';
 
-/** Stands for the id of "My devices" where that is not known, as in the shortcuts of the manifest. */
+/**
+ * This placeholder replaces the pool id of "My devices" where the id is not known, as in the shortcuts of the web app
+ * manifest.
+ */
 export const OWN_POOL = 'own';
 
-/** Stored instead of an entry id when the reader is at the end, because the address may still name an earlier message. */
+/**
+ * This value is stored instead of an entry id when the reader is at the end of the conversation, because the URL may
+ * still name an earlier message.
+ */
 export const THE_END = 'end';
 
 const ADDRESS =
   /^#\/(?:(pools)(?:\/(\w{1,64})(?:\/messages\/([\w-]{1,200}))?(\/details)?)?)?\/?(?:\?dialog=([\w/-]{1,220}))?/;
 
-/** [APP-3] Whether a fragment, with its `#`, is the request of an app for a pass. */
+/** [APP-3] Returns true if a fragment, including its `#`, is an app's request for a pass. */
 export function isAppRequest(hash: string): boolean {
   return hash.startsWith('#app=');
 }
 
-/** Whether a fragment, with its `#`, is a link for the engine. */
+/** Returns true if a fragment, including its `#`, is a link with a secret, which the engine handles. */
 export function isSecretLink(hash: string): boolean {
   return hash.length > 1 && !hash.startsWith('#/') && !isAppRequest(hash);
 }

@@ -1,3 +1,5 @@
+// Hooks and functions for navigating between pools, messages and dialogs.
+
 import type { Id } from '@rockpool/client-core';
 import { useEffect, useSyncExternalStore } from 'react';
 import { flushSync } from 'react-dom';
@@ -14,19 +16,22 @@ export function goTo(place: Place): void {
   places.goTo(place);
 }
 
-/** Replaces the start page in the history, because going back to it would open this pool again. */
+/** Opens a pool. The start page's history entry is replaced, because going back to the start page would open this pool again. */
 export function openPool(poolId: Id): void {
   const { poolId: before, pane } = places.current();
   if (before === undefined && pane === undefined) places.replace({ poolId });
   else places.goTo({ poolId });
 }
 
-/** A pool appears before the action that makes or joins it has ended, so the person may have opened something in it. */
+/**
+ * Opens a pool unless it is already open. A pool appears before the action that creates or joins it has ended, so the
+ * person may already have opened something in it.
+ */
 export function openNewPool(poolId: Id): void {
   if (places.current().poolId !== poolId) openPool(poolId);
 }
 
-/** Scrolls to a message, also if the address names it already. */
+/** Scrolls to a message, even if the URL already names that message. */
 export function openEntry(poolId: Id, entryId: Id): void {
   const { entryId: before, dialog } = places.current();
   // Navigate twice: the list treats the first step as only closing the dialog, and does not scroll for it.
@@ -42,8 +47,8 @@ export function openDialog(dialog: string): void {
 }
 
 /**
- * A dialog with an address: Back closes it, and a reload opens it again. While it is not allowed, it leaves the address, or
- * it would open by itself later.
+ * Ties a dialog to the URL, so that Back closes the dialog and a reload opens it again. A dialog that is not allowed is
+ * removed from the URL, because it would otherwise open by itself later.
  */
 export function useDialog(name: string, isAllowed: boolean) {
   const isNamed = usePlace().dialog === name;
@@ -57,7 +62,7 @@ export function useDialog(name: string, isAllowed: boolean) {
   };
 }
 
-/** Does nothing if the person has gone elsewhere meanwhile. */
+/** Does nothing if the person has already navigated away from the dialog. */
 export function closeDialog(name: string): void {
   const place = places.current();
   if (place.dialog === name) places.returnTo({ ...place, dialog: undefined });

@@ -1,4 +1,5 @@
-// Hands over what a stopped page has left unsent (ADR 0054). While a page runs the engine, the worker only waits for it.
+// Sends the messages that a stopped page has not sent (ADR 0054). While a page runs the engine, the service worker only
+// waits for that page.
 
 import { trustedWorkerUrl } from '../adapters/trusted-types.ts';
 import { ENGINE_LOCK, TAB_CHANNEL } from '../tabs/messages.ts';
@@ -16,15 +17,18 @@ declare const self: ServiceWorkerGlobalScope & SenderScope;
 /** Chromium ends a sync event after three minutes. */
 const SENDING_MAX_MS = 150_000;
 const ASK_MS = 1_000;
-/** A hidden page that has missed this many questions is frozen. */
+/** A hidden page that has not answered this many questions in a row is considered frozen. */
 const UNANSWERED_MAX = 5;
 
-/** A worker can load only the scripts that it has loaded while it was installed. Other browsers are spared the download. */
+/**
+ * Imports the sender script, but only in browsers with Background Sync, which spares the others the download. A service
+ * worker can import only scripts that it first imported during its installation.
+ */
 export function loadSender({ sender }: Build): void {
   if ('sync' in self.registration && !self.sendUnsent) importScripts(trustedWorkerUrl(sender));
 }
 
-/** If this rejects, the browser tries again twice, some minutes later. */
+/** Handles a sync event. If the promise rejects, the browser retries twice, some minutes later. */
 export async function onSync(build: Build): Promise<void> {
   const result = await sendUnsent(build);
   const mayNotify = Notification.permission === 'granted';
@@ -40,7 +44,7 @@ async function closeReminder(): Promise<void> {
 
 export function sendUnsent(build: Build): Promise<SenderResult> {
   const deadline = AbortSignal.timeout(SENDING_MAX_MS);
-  // Two events at once would take the engine from each other.
+  // The Web Lock serialises sync events, because two concurrent events would take over the engine from each other.
   const sent = navigator.locks.request(UNSENT, async (): Promise<SenderResult> => {
     let lastAnswer: UnsentAnswer | undefined;
     for (let unanswered = 0; !deadline.aborted; ) {
@@ -55,7 +59,7 @@ export function sendUnsent(build: Build): Promise<SenderResult> {
     }
     return 'interrupted';
   });
-  // A frozen page may keep the store locked.
+  // The deadline also ends the wait, because a frozen page may keep the store locked.
   const late = new Promise<SenderResult>((end) =>
     deadline.addEventListener('abort', () => end('interrupted')),
   );
@@ -81,7 +85,7 @@ async function mayTakeEngine(unanswered: number): Promise<boolean> {
   return unanswered >= (held.some(({ name }) => name === ENGINE_LOCK) ? UNANSWERED_MAX : 1);
 }
 
-/** A page that opens or wakes up asks for the engine, and gets it at once. */
+/** Runs the engine in the service worker. The run is aborted as soon as a page opens or wakes up and asks for the engine. */
 async function runEngine(build: Build, deadline: AbortSignal) {
   loadSender(build);
   const [tabs, wanted] = [new BroadcastChannel(TAB_CHANNEL), new AbortController()];

@@ -1,66 +1,75 @@
-// What the page, the service worker and the bundler agree on.
+// The types and constants that the page, the service worker and the bundler share.
 
 /** The files of one build of the web client. */
 export interface Build {
   readonly id: string;
-  /** The path of the page's first script, by which a page knows its build. */
+  /** The path of the page's first script. A page identifies its build by this path. */
   readonly entry: string;
-  /** Paths of everything but the page itself and the translations. */
+  /** The paths of all files except the HTML page and the translations. */
   readonly files: readonly string[];
-  /** The path of the script that makes a worker a `SenderScope`. */
+  /** The path of the script that adds `sendUnsent` (see `SenderScope`) to the service worker. */
   readonly sender: string;
-  /** The path of each translation by its language. */
+  /** Maps each language tag to the path of its translation. */
   readonly translations: Readonly<Record<string, string>>;
 }
 
-/** This prefix and `Build.entry` name a Web Lock that each open page holds. The files of its build are kept while it is held. */
+/**
+ * Each open page holds a Web Lock whose name is this prefix followed by `Build.entry`. A build's files are kept while
+ * its lock is held.
+ */
 export const BUILD_LOCK = 'rockpool-build:';
 
-/** From the page. It passes a port for the answer. */
+/** A question from the page to the service worker, sent with a port for the answer. */
 export type WorkerQuestion = { readonly type: 'entry' } | { readonly type: 'shared' };
 
-/** From the page, without an answer: the translation to keep. */
+/** The page sends this message to tell the service worker which translation to keep. There is no answer. */
 export interface LanguageInUse {
   readonly type: 'language';
   readonly tag: string;
 }
 
-/** To the page: the person has chosen a notification. */
+/** The service worker sends this message to the page when the person has clicked a notification. */
 export interface OpenPlace {
   readonly type: 'open';
   readonly path: string;
 }
 
-/** The type of a message to the page: the browser has ended or replaced its subscription to Web Push. */
+/** A message of this type tells the page that the browser has ended or replaced its Web Push subscription. */
 export const SUBSCRIPTION_CHANGED = 'subscriptionChanged';
 
-/** The type of a message to the page: the worker has shown the test notification. */
+/** A message of this type tells the page that the service worker has shown the test notification. */
 export const TEST_PUSHED = 'testPushed';
 
-/** The type of a message to the page: the person has accepted or declined a call in its notification. */
+/** A message of this type tells the page that the person has accepted or declined a call in its notification. */
 export const CALL_ANSWERED = 'callAnswered';
 
-/** The type of a message to the page: the worker has shown a push, and kept its records. */
+/** A message of this type tells the page that the service worker has shown a push message and stored its records. */
 export const RECORDS_PUSHED = 'recordsPushed';
 
-/** The tag for Background Sync. It also names the channel on which the worker asks the page that runs the engine, and that question. */
+/**
+ * This string is the Background Sync tag. It is also the name of the channel on which the service worker asks the
+ * engine's tab about unsent messages, and the content of that question.
+ */
 export const UNSENT = 'rockpool-unsent';
 
-/** `preparing`: files wait in the composer, which only a page can send. */
+/** `preparing` means that files are waiting in the composer, and only a page can send them. */
 export type UnsentAnswer = 'sent' | 'sending' | 'preparing';
 
-/** `impossible`: it needs a page, as when this browser is locked or signed out. */
+/** `impossible` means that sending needs a page, for example because this browser is locked or signed out. */
 export type SenderResult = 'sent' | 'interrupted' | 'impossible';
 
 export interface SenderScope {
-  /** Takes the engine over, and runs it until nothing is unsent. */
+  /** Takes over the engine, and runs it until everything has been sent. */
   sendUnsent?(interrupt: AbortSignal): Promise<SenderResult>;
 }
 
-/** The address of a file that a page plays is this prefix and a random name. */
+/** The URL of a media file that a page plays is this prefix followed by a random name. */
 export const MEDIA_PATH = '/media/';
 
-/** To the page, with a port for the answer: a MediaPart, or undefined if the page cannot read it. */
+/**
+ * The service worker sends this question to the page, with a port for the answer. The answer is a MediaPart, or
+ * undefined if the page cannot read the file.
+ */
 export interface MediaQuestion {
   readonly type: 'media';
   readonly url: string;
@@ -75,7 +84,7 @@ export interface MediaPart {
   readonly mediaType: string;
 }
 
-/** What another app has shared with Rockpool. */
+/** The content that another app has shared with Rockpool. */
 export interface Shared {
   readonly text: string;
   readonly files: readonly File[];

@@ -1,4 +1,4 @@
-// Keeps the files of the web client, in one cache for each build. It never stores anything else.
+// Caches the files of the web client, in one cache for each build. Nothing else is ever cached.
 
 import { BORROWED_PAGE } from '../place/place.ts';
 import { BUILD_LOCK, type Build } from './build.ts';
@@ -6,15 +6,18 @@ import { BUILD_LOCK, type Build } from './build.ts';
 const CACHE = 'rockpool-build-';
 const PAGE = '/';
 
-/** Rejects unless all files are of this build. During an upgrade they may not be, and the browser tries again later. */
+/**
+ * Caches a build. Rejects unless all fetched files belong to this build, which may not be so during an upgrade. The
+ * browser then tries again later.
+ */
 export async function cacheBuild({ id, entry, files, translations }: Build): Promise<void> {
   const page = await fetch(PAGE, { cache: 'no-cache' });
   if (!page.ok || page.redirected || !(await page.clone().text()).includes(entry)) {
     throw new Error('the server has answered with the page of another build');
   }
-  // Fetch the translation that the former build has cached, because the next start may be offline.
+  // The translation that the previous build cached is fetched too, because the next start may be offline.
   const kept = await keptUrls();
-  // `plugins/messages.ts` names the files so.
+  // The pattern `language-TAG-` matches the file names that `plugins/messages.ts` generates.
   const inUse = Object.entries(translations).flatMap(([tag, path]) =>
     kept.some((url) => url.includes(`language-${tag}-`)) ? path : [],
   );
@@ -29,16 +32,20 @@ async function keptUrls(): Promise<string[]> {
   return requests.flat().map(({ url }) => url);
 }
 
-/** Deletes the other translations only once this one is there, so that a person can go back to theirs without a network. */
+/**
+ * Caches the translation for `tag`. The other translations are deleted only after that has succeeded, so that a person
+ * can switch back to their previous language while offline.
+ */
 export async function keepTranslation({ id, translations }: Build, tag: string): Promise<void> {
   const path = translations[tag];
-  // The page is also in English when a translation could not be loaded.
+  // English has no translation file. Nothing is deleted in that case, because the page also shows English when a
+  // translation could not be loaded.
   if (path === undefined) return;
   const cache = await caches.open(CACHE + id);
   try {
     if (!(await find(path, CACHE + id))) await cache.add(path);
   } catch {
-    // The page asks again when it next connects to a node.
+    // The download failed. The page requests the translation again when it next connects to a node.
     return;
   }
   const others = Object.values(translations).filter((it) => it !== path);
@@ -57,7 +64,7 @@ export async function deleteUnusedBuilds({ id }: Build): Promise<void> {
   }
 }
 
-/** Undefined if the request is for the servers. */
+/** Answers a request from the cache. Returns undefined if the request must go to the servers. */
 export function cachedAnswer(
   { id, files }: Build,
   request: Request,
@@ -65,14 +72,17 @@ export function cachedAnswer(
 ): Promise<Response> | undefined {
   const orFetch = async (cached: Promise<Response | undefined>) => (await cached) ?? fetch(request);
   if (path === PAGE || path === BORROWED_PAGE) return orFetch(find(PAGE, CACHE + id));
-  // These names are hashes, so the cache of any build will do.
+  // The names of assets contain a hash, so a match in the cache of any build is the right file.
   if (path.startsWith('/assets/')) return orFetch(find(path));
   return files.includes(path) ? orFetch(find(path, CACHE + id)) : undefined;
 }
 
-/** If the browser has lost or damaged the cache, the page still opens from the servers. */
+/**
+ * Looks up a cached file, and never rejects, so that the page still opens from the servers if the browser has lost or
+ * damaged the cache.
+ */
 function find(path: string, cacheName?: string): Promise<Response | undefined> {
   const where = cacheName === undefined ? {} : { cacheName };
-  // The file is then fetched, like one that is not cached.
+  // If the lookup fails, the file is fetched as if it were not cached.
   return caches.match(path, { ...where, ignoreVary: true }).catch(() => undefined);
 }

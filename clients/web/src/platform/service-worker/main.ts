@@ -1,5 +1,5 @@
-// The service worker: opens the page without a network, receives what other apps share, shows pushed messages, sends
-// what a stopped page has left, and passes files to players.
+// The service worker's entry point. The worker serves the page offline, receives what other apps share, shows push
+// messages, sends what a stopped page has not sent, and streams files to media players.
 
 import { loadSender, onSync, sendUnsent } from './background-sync.ts';
 import { type Build, type LanguageInUse, MEDIA_PATH, type WorkerQuestion } from './build.ts';
@@ -9,10 +9,11 @@ import { handlePush } from './push.ts';
 import { receiveShare, SHARE_PATH, takeShared } from './share-target.ts';
 
 declare const self: ServiceWorkerGlobalScope;
-/** Set by plugins/service-worker.ts. */
+/** plugins/service-worker.ts defines this constant at build time. */
 declare const BUILD: Build;
 
-// Open pages are not reloaded, and keep the files of their own build. So the new one need not wait for them.
+// A new service worker need not wait for open pages to close, because they are not reloaded and keep the files of their
+// own build.
 self.addEventListener('install', (event) => {
   const loaded = cacheBuild(BUILD).then(() => loadSender(BUILD));
   event.waitUntil(loaded.then(() => self.skipWaiting()));

@@ -1,11 +1,14 @@
-// Answers the requests of a player with parts of a file that its page reads, so that it plays before the file is complete. The
-// worker keeps nothing, because the browser may end it at any time.
+// Answers a media player's range requests with data that the player's page reads, so that a file plays before it is
+// complete. The service worker keeps no state, because the browser may end it at any time.
 
 import type { MediaPart, MediaQuestion } from './build.ts';
 
 declare const self: ServiceWorkerGlobalScope;
 
-/** A player asks for the rest of the file, and asks again after a shorter answer. */
+/**
+ * Responses can be limited to this size, because a player that asks for the rest of the file asks again after a shorter
+ * response.
+ */
 const PART_BYTES_MAX = 2 * 1024 * 1024;
 const RANGE = /^bytes=(\d+)-(\d*)$/;
 
@@ -13,7 +16,8 @@ export async function mediaAnswer({ request, clientId }: FetchEvent): Promise<Re
   const [, first = '0', last = ''] = RANGE.exec(request.headers.get('range') ?? '') ?? [];
   const offset = Number(first);
   const length = Math.min(PART_BYTES_MAX, last === '' ? Infinity : Number(last) + 1 - offset);
-  // The content is somebody else's, so no page and no script may be loaded from it.
+  // Only media players are served, because the content comes from other people and must never be loaded as a page or a
+  // script.
   const isPlayer = request.destination === 'video' || request.destination === 'audio';
   const page = isPlayer ? await self.clients.get(clientId) : undefined;
   const part = page && (await ask(page, { type: 'media', url: request.url, offset, length }));

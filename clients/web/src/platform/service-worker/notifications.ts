@@ -1,4 +1,5 @@
-// Shows notifications, for pages and for the worker, and keeps what the worker must know while no page is open.
+// Shows notifications for pages and for the service worker, and stores the state that the worker needs while no page is
+// open.
 
 import type { Id } from '@rockpool/client-core';
 import { type LineWords, lineInWords } from '@rockpool/client-core/events';
@@ -7,20 +8,23 @@ import type { PushedCall, PushPayload, PushSubject } from '@rockpool/protocol/pu
 import { openIndexedDb } from '../indexed-db.ts';
 import type { PushedRings } from './pushed-call.ts';
 
-/** The database with what the worker needs for a push while no page is open. A Web Lock has the same name. */
+/** This database stores what the service worker needs to handle a push while no page is open. A Web Lock has the same name. */
 export const NOTIFICATIONS_DATABASE = 'rockpool-notifications';
 const NOTIFICATIONS_LOCK_WAIT_MS = 2_000;
 const STORE = 'state';
-/** One push adds at most this much to the number on the icon. */
+/** One push adds at most this number to the badge on the app's icon. */
 const COUNT_MAX = 99;
-/** Half a megabyte. The oldest go first; their messages still come from other devices. */
+/**
+ * This many stored pushes take about half a megabyte. The oldest pushes are dropped first, and their messages still
+ * arrive from other devices.
+ */
 const KEPT_PUSHES_MAX = 256;
 const APP_NAME = 'Rockpool';
 /** A text is cut to this length, which is more than any system shows. */
 const TEXT_CHARACTERS_MAX = 500;
 /** These characters change the direction of the text around them, which could disguise a name or a file extension. */
 const DIRECTION_CONTROLS = /[\u202a-\u202e\u2066-\u2069]/g;
-/** The secret of an invite or a link to a file, which a locked screen must not show. */
+/** Matches the secret of an invite link or a file link, which must not appear on a lock screen. */
 const LINK_SECRET = /(?<=https?:\/\/[^\s#]{1,300})#[\w-]{80,}…?/g;
 const DAY_MS = 24 * 3600 * 1000;
 const REMINDED_BEFORE_EXPIRY_MS = 14 * DAY_MS;
@@ -29,7 +33,7 @@ const REMINDED_BEFORE_EXPIRY_MS = 14 * DAY_MS;
 export interface About {
   readonly poolId?: Id;
   readonly entryId?: Id;
-  /** The time of the entry. A push does not tell it, and gets the time at which it came. */
+  /** The time of the entry. A push does not carry that time, so the push's arrival time is used instead. */
   readonly timeMs?: number;
   readonly isDownload?: true;
   readonly isUnsent?: true;
@@ -39,30 +43,33 @@ export type NotifiedMessage = Pick<PushPayload, 'kind' | 'poolName' | 'author' |
   readonly call?: PushedCall['state'] | undefined;
   readonly subject?: PushSubject | undefined;
   readonly says?: string | undefined;
-  /** The caller has rung too often, or the person is looking at a page. */
+  /** True if the caller has rung too often, or if the person is looking at a page. */
   readonly isSilenced?: boolean;
 };
 
 export type CallAnswer = 'accept' | 'decline';
 
-/** The optional words may be missing in the state that a page before release 0.5.0 stored. */
+/** The optional fields may be missing from a state that was stored before release 0.5.0. */
 export interface Preferences {
   readonly showsText: boolean;
-  /** Templates in the person's language. Those for a text and a file have the slots `{author}` and `{text}`. */
+  /**
+   * Templates in the person's language. The templates for a text and for a file have the placeholders `{author}` and
+   * `{text}`.
+   */
   readonly words: Readonly<Record<NotifiedMessage['kind'] | 'hidden', string>>;
-  /** What a call is called. */
+  /** The notification text for each state of a call. */
   readonly calls?: Readonly<Record<PushedCall['state'], string>>;
-  /** The buttons of a call that rings. */
+  /** The labels of the buttons in the notification of a ringing call. */
   readonly answers?: Readonly<Record<CallAnswer, string>>;
-  /** What a subject is called, by its count from 1. */
+  /** The labels for each kind of push subject. A label's index is the subject's count minus 1. */
   readonly subjects?: Readonly<Partial<Record<PushSubject['is'], readonly string[]>>>;
-  /** [PUSH-17] The fixed sentences by their names. */
+  /** [PUSH-17] Maps the name in a push's `says` field to a fixed sentence in the person's language. */
   readonly sayings?: Readonly<Record<string, string>>;
-  /** What the lines about events are called. */
+  /** The wording for message lines about events, in the person's language. */
   readonly eventLines?: LineWords;
-  /** Says that pushes have ended. */
+  /** This text tells the person that push notifications have stopped. */
   readonly paused?: string;
-  /** Says that something may not have been sent. */
+  /** This text tells the person that a message may not have been sent. */
   readonly unsent?: string;
 }
 
@@ -70,35 +77,41 @@ export interface State extends Preferences {
   readonly unread: number;
   /** How far this device's clock was ahead of the servers' when a page was last connected. */
   readonly clockAheadMs?: number;
-  /** When the keys of this device expire, unless a page extends its sign-in. */
+  /** The time at which this device's keys expire, unless a page extends the sign-in. */
   readonly expiryMs?: number | undefined;
-  /** When the person was last reminded of that. */
+  /** The time at which the person was last reminded that the keys will expire. */
   readonly remindedMs?: number;
-  /** The button that was pressed in a call's notification. An address must not carry it, because anybody can send a link. */
+  /**
+   * The button that the person pressed in a call's notification. The answer is not passed in a URL, because anybody can
+   * send a link.
+   */
   readonly answered?:
     | { readonly poolId?: Id | undefined; readonly entryId: Id; readonly answer: CallAnswer }
     | undefined;
-  /** The private chats, by the devices of their partners. A locked browser saves none. */
+  /** Maps the device ids of chat partners to the pool ids of the private chats. A locked browser does not store this map. */
   readonly chats?: Readonly<Record<Id, Id>>;
-  /** [PUSH-19] The id of "My devices", and its name in the person's language. A push has the English one. */
+  /** [PUSH-19] The id of "My devices", and its name in the person's language. A push carries only the English name. */
   readonly ownPool?: { readonly id: Id; readonly name: string } | undefined;
   /** The calls that have rung since a page was last open. */
   readonly rings?: PushedRings;
-  /** The pushes whose records no page has taken yet. Undefined if none may be kept, because this browser is locked. */
+  /**
+   * The pushes whose records no page has processed yet. The field is undefined in a locked browser, which must not
+   * store records.
+   */
   readonly pushed?: readonly KeptPush[] | undefined;
 }
 
-/** [PUSH-10] Its records are not verified. */
+/** [PUSH-10] A stored push, whose records have not been verified. */
 export interface KeptPush {
-  /** Random. */
+  /** The id is random. */
   readonly id: string;
   readonly pool: Id;
   readonly records: readonly WireRecord[];
-  /** When it came. It is missing in the pushes that a worker before release 0.5.0 stored. */
+  /** The time at which the push arrived. The field is missing from pushes that were stored before release 0.5.0. */
   readonly timeMs?: number;
 }
 
-/** Counts a push, and keeps its records. */
+/** Returns the state with a push added to the unread count, and with the push's records stored if that is allowed. */
 export function withPush(state: State, count: number, push: KeptPush): State {
   const { unread, pushed } = state;
   const isKept = pushed !== undefined && push.records.length > 0;
@@ -109,10 +122,13 @@ export function withPush(state: State, count: number, push: KeptPush): State {
   };
 }
 
-/** [PUSH-14] A whisper travels in a shared pool, where the answer would go to everybody. So a tap opens the chat with its author, if there is one. */
+/**
+ * [PUSH-14] Returns the pool and entry that a tap on the notification opens. A whisper travels in a shared pool, where
+ * a reply would go to everybody, so a tap opens the private chat with the author, if there is one.
+ */
 export function targetOf({ pool, entry, poolName, author }: PushPayload, state?: State): About {
   const [device = ''] = entry.split('-');
-  // A push that tells of no message has an id of zeros.
+  // A push that is not about a message has an entry id of zeros.
   if (/^0+$/.test(device)) return { poolId: pool };
   return { poolId: (poolName === author && state?.chats?.[device]) || pool, entryId: entry };
 }
@@ -122,7 +138,7 @@ export function titleOf({ pool, poolName }: PushPayload, state?: State): string 
   return pool === state?.ownPool?.id ? state.ownPool.name : poolName;
 }
 
-/** [PUSH-13] Once a day in the last days in which a visit extends the sign-in. */
+/** [PUSH-13] A reminder is due once a day during the last days in which opening the page still extends the sign-in. */
 export function isReminderDue({ expiryMs = 0, remindedMs = 0 }: State, nowMs: number): boolean {
   const leftMs = expiryMs - nowMs;
   return leftMs > 0 && leftMs <= REMINDED_BEFORE_EXPIRY_MS && nowMs - remindedMs >= DAY_MS;
@@ -158,7 +174,7 @@ function bodyOf(
 ) {
   const { kind, poolName, author, subject } = message;
   const said = Object.entries(sayings).find(([name]) => name === message.says)?.[1];
-  // A push carries a new event as its poll, whose first line is the question.
+  // A push carries a new event in the form of the event's poll, whose first line is the question.
   const [line = ''] = message.text.split('\n');
   const own = (said ?? (eventLines && lineInWords(line, eventLines)) ?? message.text)
     .replace(LINK_SECRET, '')
@@ -168,7 +184,7 @@ function bodyOf(
   const hasCaption = kind === 'text' && own !== '' && subject?.is !== 'deleted';
   const text = call ?? (named && hasCaption ? `${named} · ${own}` : (named ?? own));
   const template = named ? 'text' : kind;
-  // The title of a private message names its author already.
+  // The notification's title already names the author of a private message.
   if (template === 'text' && (poolName === author || subject?.is === 'join')) return text;
   return words[template].replace(/\{(author|text)\}/g, (_slot, name) =>
     name === 'author' ? author : text,
@@ -183,13 +199,16 @@ export async function showUnsent(worker: Notifying): Promise<void> {
 interface Shown {
   readonly title?: string;
   readonly body: string;
-  /** It stays on the screen until it is replaced. */
+  /** A ringing notification stays on the screen until it is replaced. */
   readonly isRinging?: boolean;
   readonly isSilent?: boolean;
   readonly answers?: Preferences['answers'];
 }
 
-/** Replaces the notification of the same pool. A message that comes both by push and to a page rings once. */
+/**
+ * Shows a notification in place of the previous one for the same pool. A message that arrives both by push and in a
+ * page sounds only once.
+ */
 export async function showUpdate(
   worker: Notifying,
   data: About,
@@ -197,8 +216,9 @@ export async function showUpdate(
 ): Promise<void> {
   const groupOf = (about?: About) =>
     about?.isDownload ? 'download' : about?.isUnsent ? 'unsent' : (about?.poolId ?? 'unknown');
-  // Without `renotify`, Firefox replaces silently, and Safari not at all (mdn/browser-compat-data#24537). There each message
-  // gets a tag of its own, and the older ones are closed.
+  // Without `renotify`, Firefox replaces a notification silently, and Safari does not replace it at all
+  // (mdn/browser-compat-data#24537). In those browsers each message gets its own tag, and the older notifications are
+  // closed.
   const replaces = 'renotify' in Notification.prototype;
   const tag = replaces ? groupOf(data) : `${groupOf(data)}/${data.entryId}`;
   await withNotifications(async () => {
@@ -206,7 +226,8 @@ export async function showUpdate(
       (it) => groupOf(it.data) === groupOf(data),
     );
     const older = shown.filter((it) => !data.entryId || it.data?.entryId !== data.entryId);
-    // Safari would keep "Incoming call" beside "Missed call", and a text beside its deletion.
+    // Notifications whose text has changed are closed too. Otherwise Safari would keep "Incoming call" beside "Missed
+    // call", and a message beside the notice of its deletion.
     const changed = shown.filter((it) => older.includes(it) || it.body !== body);
     if (!replaces) for (const notification of changed) notification.close();
     const renotify = older.length > 0 && !data.isUnsent;
@@ -229,8 +250,9 @@ export async function showUpdate(
 }
 
 /**
- * Chromium loses track of a notification if somebody lists them while it appears, so pages and worker take turns. They do not
- * wait long, because a phone may have put the holder of the lock to sleep.
+ * Runs `run` under a Web Lock that pages and the service worker share, because Chromium loses track of a notification
+ * that appears while notifications are being listed. The wait for the lock is short, because a phone may have suspended
+ * the lock's holder.
  */
 export async function withNotifications(run: () => Promise<void>): Promise<void> {
   const signal = AbortSignal.timeout(NOTIFICATIONS_LOCK_WAIT_MS);
@@ -251,23 +273,23 @@ export async function saveState(state: State, keepsRecords: boolean): Promise<vo
   }));
 }
 
-/** Returns the new state. There is none until a page has turned notifications on. */
+/** Updates the stored state and returns the new state. No state exists until a page has turned notifications on. */
 export function changeState(
   change: (before: State | undefined) => State | undefined,
 ): Promise<State | undefined> {
   return changeRow(STORE, change);
 }
 
-/** The row with an `OpenedPlace`. */
+/** The row with this key stores an `OpenedPlace`. */
 export const OPENED_ROW = 'opened';
 
-/** The notification that was chosen last, until a page shows its place. */
+/** The target of the notification that was clicked last. The target is stored until a page shows it. */
 export interface OpenedPlace {
   readonly path: string;
   readonly timeMs: number;
 }
 
-/** Returns the new value. */
+/** Updates a row in one transaction, and returns the row's new value. */
 export async function changeRow<Value>(
   key: string,
   change: (before: Value | undefined) => Value | undefined,

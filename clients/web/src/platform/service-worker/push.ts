@@ -1,4 +1,4 @@
-// Shows what Web Push brings, and opens the message of a notification that is clicked.
+// Shows Web Push messages as notifications, and opens the message when its notification is clicked.
 
 import { decodePush } from '@rockpool/protocol/push';
 import { pathOf } from '../place/place.ts';
@@ -18,7 +18,10 @@ import { callNow, withPushedRing } from './pushed-call.ts';
 import { hasRevision, removeSummary } from './pushed-revisions.ts';
 import { openPlace } from './windows.ts';
 
-/** A frozen page may keep the stored state locked for many minutes (WebKit bug 315804). */
+/**
+ * The wait for the stored state is limited, because a frozen page may keep the database locked for many minutes (WebKit
+ * bug 315804).
+ */
 const STATE_WAIT_MS = 5_000;
 
 export function handlePush(
@@ -38,7 +41,10 @@ export function handlePush(
   });
 }
 
-/** The answer to a call is kept for whoever runs the engine. Declining opens no page. */
+/**
+ * Handles a click on a notification. The answer to a call is stored for whichever page or worker runs the engine.
+ * Declining a call opens no page.
+ */
 async function onChosen(
   worker: ServiceWorkerGlobalScope,
   { poolId, entryId }: About,
@@ -52,14 +58,15 @@ async function onChosen(
   await opened;
 }
 
-/** Also shows a push that cannot be read: browsers end a subscription whose pushes show nothing. */
+/** Shows a notification even for a push that cannot be decoded, because browsers end a subscription whose pushes show nothing. */
 async function show(worker: ServiceWorkerGlobalScope, bytes: Uint8Array): Promise<void> {
   const { message, records = [], call, subject, says } = decodePush(bytes) ?? {};
   const push = { id: crypto.randomUUID(), pool: message?.pool ?? '', records, timeMs: Date.now() };
   const counted = changeState((before) => before && withPush(before, message?.count ?? 0, push));
   // Without the stored state, the notification is still shown.
   const state = await inTime(counted);
-  // This comes first, because the notification may be tapped at once. A locked browser keeps neither records nor screens.
+  // The outdated summary is removed before the notification is shown, because the person may tap it immediately. A
+  // locked browser stores neither records nor screens.
   if (state?.pushed && hasRevision(records)) await inTime(removeSummary(push.pool));
   const about = message ? { ...targetOf(message, state), timeMs: Date.now() } : {};
   if (state !== undefined) setBadge(state.unread);
@@ -70,7 +77,8 @@ async function show(worker: ServiceWorkerGlobalScope, bytes: Uint8Array): Promis
   const callState = call && callNow(call, Date.now(), state?.clockAheadMs);
   const hasRungOften =
     callState === 'ringing' && !(await countRing(`${message?.pool}/${message?.author}`));
-  // A page that got the message through other members has not confirmed it to the sender, and is pushed to all the same.
+  // A focused page silences the notification. A page that received the message through other members has not confirmed
+  // it to the sender, and so still gets a push.
   const isSilenced = hasRungOften || (await pagesOf(worker)).some(({ focused }) => focused);
   const told = message && {
     ...message,
@@ -87,7 +95,7 @@ async function show(worker: ServiceWorkerGlobalScope, bytes: Uint8Array): Promis
   await changeState((before) => before && { ...before, remindedMs: Date.now() });
 }
 
-/** Undefined if the database fails or takes long. */
+/** Resolves to undefined if the database operation fails or takes longer than STATE_WAIT_MS. */
 function inTime<T>(change: Promise<T>): Promise<T | undefined> {
   return new Promise((resolve) => {
     setTimeout(resolve, STATE_WAIT_MS, undefined);
@@ -99,7 +107,7 @@ function pagesOf(worker: ServiceWorkerGlobalScope): Promise<readonly WindowClien
   return worker.clients.matchAll({ type: 'window', includeUncontrolled: true });
 }
 
-/** Returns whether the call may ring. */
+/** Counts an incoming call, and returns false if the caller has rung too often. */
 async function countRing(caller: string): Promise<boolean> {
   let mayRing = true;
   const counted = changeState((before) => {
@@ -107,12 +115,12 @@ async function countRing(caller: string): Promise<boolean> {
     mayRing = rings !== undefined;
     return before && rings ? { ...before, rings } : before;
   });
-  // Without the stored count, one ring too many is better than a missed call.
+  // If the stored count is unavailable, the call rings, because one ring too many is better than a missed call.
   await inTime(counted);
   return mayRing;
 }
 
-/** Returns whether a page is open. */
+/** Posts a message to all open pages, and returns false if no page is open. */
 async function tellPages(worker: ServiceWorkerGlobalScope, type: string): Promise<boolean> {
   const pages = await pagesOf(worker);
   for (const page of pages) page.postMessage({ type });
@@ -122,7 +130,7 @@ async function tellPages(worker: ServiceWorkerGlobalScope, type: string): Promis
 /** A new subscription is of no use until the members know it, and only a page can tell them. */
 async function askForSubscription(worker: ServiceWorkerGlobalScope): Promise<void> {
   const hasPage = await tellPages(worker, SUBSCRIPTION_CHANGED);
-  // The event also comes when the person has taken the permission back.
+  // `pushsubscriptionchange` also fires when the person has revoked the permission to notify.
   if (hasPage || Notification.permission !== 'granted') return;
   const body = (await changeState((state) => state))?.paused;
   if (body !== undefined) await showUpdate(worker.registration, {}, { body });

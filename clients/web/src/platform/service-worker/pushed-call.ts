@@ -1,15 +1,23 @@
+// Decides whether a call that arrives by push may ring.
+
 import { recentRings, withRing } from '@rockpool/client-core/ring-count';
 import type { PushedCall } from '@rockpool/protocol/push';
 
 /** The times at which pushes have rung, by pool and caller. */
 export type PushedRings = Readonly<Record<string, readonly number[]>>;
 
-/** [RING-4] A push service keeps a push for a day, so the call may be over when it comes. */
+/**
+ * [RING-4] Returns the call's current state. A push service keeps a push for a day, so the call may be over when the
+ * push arrives.
+ */
 export function callNow({ state, until }: PushedCall, nowMs: number, clockAheadMs = 0) {
   return state === 'ringing' && nowMs - clockAheadMs >= until ? 'missed' : state;
 }
 
-/** [RING-4] Counts a call. Undefined if this caller has rung too often, so that the call must stay silent. */
+/**
+ * [RING-4] Returns `rings` with this call added. Returns undefined if the caller has rung too often, in which case the
+ * call must stay silent.
+ */
 export function withPushedRing(rings: PushedRings, caller: string, nowMs: number) {
   const timesMs = withRing(rings[caller] ?? [], nowMs);
   const recent = Object.entries(rings).filter(([, all]) => recentRings(all, nowMs).length > 0);

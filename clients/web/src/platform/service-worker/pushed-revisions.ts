@@ -1,11 +1,14 @@
-// A push may delete or edit a message that is on its pool's stored screen, which the next start draws before any engine has
-// read the push (docs/internals/sleeping-pools.md#the-first-screen).
+// Removes a pool's stored screen when a push deletes or edits a message. The screen may show that message, and the next
+// start draws it before any engine has read the push (docs/internals/sleeping-pools.md#the-first-screen).
 
 import { type Id, SUMMARY_ROWS } from '@rockpool/client-core';
 import { decodeAnyRecord, type WireRecord } from '@rockpool/protocol';
 import { openDatabase } from '../adapters/database.ts';
 
-/** The records are not verified, so a false one costs the next start its screen, and no more. */
+/**
+ * Returns true if a record deletes or edits a message. The records are not verified, because a forged record only makes
+ * the next start go without the stored screen.
+ */
 export function hasRevision(records: readonly WireRecord[]): boolean {
   return records.some(({ record }) => {
     const decoded = decodeAnyRecord(record);
@@ -13,7 +16,7 @@ export function hasRevision(records: readonly WireRecord[]): boolean {
   });
 }
 
-/** This needs no ownership of the store, because a summary that is missing is made again. */
+/** Deleting a summary needs no ownership of the store, because a missing summary is rebuilt. */
 export async function removeSummary(poolId: Id): Promise<void> {
   const database = await openDatabase();
   await database

@@ -1,5 +1,5 @@
-// Receives files, text and links from the system's share sheet (`share_target` in the manifest). They stay in memory until
-// the page takes them, so that no server sees them and a locked browser stores nothing unencrypted.
+// Receives files, text and links from the system's share sheet (`share_target` in the manifest). The content stays in
+// memory until the page fetches it, so that no server sees it and a locked browser stores nothing unencrypted.
 
 import { pathOf } from '../place/place.ts';
 import { SHARE_DIALOG, type Shared } from './build.ts';
@@ -7,7 +7,10 @@ import { sharedText } from './shared-text.ts';
 
 export const SHARE_PATH = '/share';
 
-/** Enough to unlock the page or to sign in. Browsers end a worker after five minutes. */
+/**
+ * Shared content is kept long enough for the person to unlock the page or to sign in. Browsers end a service worker
+ * after five minutes.
+ */
 const KEEP_MS = 4 * 60_000;
 
 let waiting: { readonly shared: Shared; readonly release: () => void } | undefined;
@@ -25,13 +28,16 @@ export function takeShared(): Shared | undefined {
   return shared;
 }
 
-/** Resolves when the content is taken, replaced or too old. */
+/**
+ * Keeps the shared content in memory. Resolves when the page has fetched the content, or when the content is replaced
+ * or has expired.
+ */
 function keep(form: FormData): Promise<void> {
   const textOf = (name: string) => form.getAll(name).find((it) => typeof it === 'string') ?? '';
   const files = form.getAll('files').filter((it) => it instanceof File);
   const shared = {
     text: sharedText(textOf('title'), textOf('text'), textOf('url')),
-    // A form without a file sends one without a name.
+    // A form in which no file was chosen contains one file with an empty name.
     files: files.filter(({ name }) => name !== ''),
   };
   waiting?.release();

@@ -1,4 +1,9 @@
-/** One text of the three parts of a share. Apps often repeat the title or the link in the text. */
+// Builds the message text for content that another app has shared.
+
+/**
+ * Joins the title, text and URL of a share. The title or URL is omitted if the text contains it, because apps often
+ * repeat them there.
+ */
 export function sharedText(title: string, text: string, url: string): string {
   const parts = [text.includes(title) ? '' : title, text, text.includes(url) ? '' : url];
   return parts

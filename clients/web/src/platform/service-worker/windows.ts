@@ -1,16 +1,19 @@
+// Focuses or opens a window when a notification is clicked.
+
 import type { OpenPlace } from './build.ts';
 import { changeRow, OPENED_ROW, type OpenedPlace } from './notifications.ts';
 
 /** Shows a place (see `pathOf`) in the window that was used last, or in a new one. Call it for a click on a notification. */
 export async function openPlace(worker: ServiceWorkerGlobalScope, path: string): Promise<void> {
-  // iOS may lose the message to a page that it has ended, and ignore the path of a new window (WebKit bugs 268797 and 259212).
+  // The path is also stored, because iOS may lose the message to a page that it has ended, and ignore the path of a new
+  // window (WebKit bugs 268797 and 259212).
   const kept = changeRow<OpenedPlace>(OPENED_ROW, () => ({ path, timeMs: Date.now() }));
   await showWindow(worker, path).finally(() => kept);
 }
 
 async function showWindow(worker: ServiceWorkerGlobalScope, path: string): Promise<void> {
   const windows = await worker.clients.matchAll({ type: 'window', includeUncontrolled: true });
-  // The page for borrowed computers belongs to somebody else.
+  // The page for borrowed computers is skipped, because somebody else is signed in there.
   const window = windows.find(({ url }) => new URL(url).pathname === '/');
   if (window === undefined) return void (await worker.clients.openWindow(path));
   window.postMessage({ type: 'open', path } satisfies OpenPlace);

@@ -11,13 +11,13 @@ import {
 } from '@rockpool/client-core/window';
 import { logged } from '../log.ts';
 
-/** In sessionStorage, which belongs to one tab and one port, and lasts through a reload. */
+/** The admission is stored under this key in sessionStorage, which belongs to one tab and one port, and survives a reload. */
 const ADMISSION = 'rockpool-window';
 const TOKEN = /^[0-9a-f]{64}$/;
 
 export interface Admission {
   readonly key: string;
-  /** Undefined as long as `key` is the token. */
+  /** The proof is undefined while `key` is still the initial token from the URL. */
   readonly proof?: string;
 }
 
@@ -28,7 +28,10 @@ export interface AgentConnection {
   readonly closed: Promise<number>;
 }
 
-/** Takes the token out of the address. Undefined if the page has neither a token nor a key. */
+/**
+ * Returns the token from the URL, and removes it there, or else returns the stored key. Returns undefined if the page
+ * has neither.
+ */
 export function firstAdmission(): Admission | undefined {
   if (location.hash.startsWith(TOKEN_FRAGMENT)) {
     const key = location.hash.slice(TOKEN_FRAGMENT.length);
@@ -38,7 +41,7 @@ export function firstAdmission(): Admission | undefined {
   return JSON.parse(sessionStorage.getItem(ADMISSION) ?? 'null') ?? undefined;
 }
 
-/** Resolves to undefined if the agent does not answer or refuses. Browsers do not say which. */
+/** Resolves to undefined if the agent does not answer or refuses the connection. Browsers do not distinguish these two cases. */
 export async function connectToAgent(
   { key, proof }: Admission,
   onChange: () => void,
@@ -70,7 +73,7 @@ export async function connectToAgent(
 function channelOf(socket: WebSocket): Channel {
   return {
     post(packet) {
-      // The `close` event, which follows, fails the calls that wait.
+      // The packet can be dropped, because the `close` event that follows rejects all pending calls.
       if (socket.readyState !== WebSocket.OPEN) return;
       socket.send(encodePacket(packet) as Uint8Array<ArrayBuffer>);
     },

@@ -1,24 +1,30 @@
-// What tabs say to each other. The host is the tab that runs the engine, and the others are its guests (ADR 0013).
+// The messages that tabs exchange. One tab runs the engine, and the other tabs are its clients (ADR 0013).
 
-/** The host holds this Web Lock. Pages of all releases use this name, so that only one opens the store. */
+/** The engine's tab holds this Web Lock. Pages of all releases use the same name, so that only one page opens the store. */
 export const ENGINE_LOCK = 'rockpool-engine';
 export const TAB_CHANNEL = 'rockpool-tabs';
 
-/** The host sends this when its state changes, and after each `ask`. Every version keeps these fields. */
+/** The engine's tab sends an announcement when its state changes, and after each `ask`. Every version must keep these fields. */
 export interface Announcement {
   readonly type: 'host';
   readonly protocol: number;
-  /** Random, and new each time that a tab takes the lock. */
+  /** A random id that is new each time a tab acquires the lock. */
   readonly term: string;
   readonly build: string;
-  /** When the page was loaded. Of two builds, the one that was loaded later is what the servers have now. */
+  /**
+   * The time at which the page was loaded. Of two builds, the one that was loaded later is the one that the servers
+   * currently deliver.
+   */
   readonly loadedMs: number;
-  /** `alone`: it takes no guests, because the browser is locked or its data is being changed. */
+  /** `alone` means that the tab accepts no clients, because the browser is locked or its data is being changed. */
   readonly state: 'starting' | 'open' | 'alone';
 }
 
 export type TabMessage =
   | Announcement
   | { readonly type: 'ask' }
-  /** The guest has opened the link of this name, and holds a Web Lock of the same name while it uses it. */
+  /**
+   * The client tab has opened a broadcast channel with the name `link`, and holds a Web Lock of the same name while it
+   * uses the channel.
+   */
   | { readonly type: 'join'; readonly term: string; readonly link: string };

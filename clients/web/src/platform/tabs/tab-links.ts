@@ -1,4 +1,5 @@
-// The host and its guests as tabs. Each link is a broadcast channel of its own, and a Web Lock shows that its guest exists.
+// Connects the engine's tab with its client tabs. Each connection is a separate broadcast channel, and a Web Lock shows
+// that the client tab still exists.
 
 import type { Rockpool } from '@rockpool/client-core';
 import { type Channel, EngineClient, EngineServer } from '@rockpool/client-core/remote';
@@ -20,21 +21,24 @@ export class EngineTab extends EngineServer {
 
   admitTab(name: string, locks: Locks): void {
     const dismiss = this.admit(channelNamed(name), { asFile: this.asFile, ping: () => {} });
-    // The lock is granted when the guest has gone, however its tab ended.
+    // The lock is granted once the client tab has gone, no matter how that tab ended.
     void locks.request(name, dismiss);
   }
 }
 
 export interface ClientOptions {
-  /** This is the id from the host's announcement. */
+  /** The term id from the announcement of the engine's tab. */
   readonly term: string;
   readonly locks: Locks;
-  /** Tells the host the name of the link. */
+  /** Tells the engine's tab the name of the connection's channel. */
   join(link: string): void;
   onChange(): void;
 }
 
-/** The link counts as broken after this many checks without a view, because the request to join or the first view may be lost. */
+/**
+ * The connection counts as broken after this many checks without a view, because the request to join or the first view
+ * may be lost.
+ */
 const CHECKS_WITHOUT_VIEW_MAX = 8;
 
 export class ClientTab extends EngineClient {
@@ -52,10 +56,13 @@ export class ClientTab extends EngineClient {
     });
   }
 
-  /** Pings the host, and returns false if a message was lost. The answer reveals a loss even if nothing else is being sent. */
+  /**
+   * Pings the engine's tab, and returns false if a message was lost. The answer reveals a loss even if nothing else is
+   * being sent.
+   */
   check(): boolean {
     if (this.view() === undefined) return ++this.#checksWithoutView <= CHECKS_WITHOUT_VIEW_MAX;
-    // The call only tests the link, which closes itself if the other tab has gone.
+    // A failed ping is ignored, because the connection closes itself if the other tab has gone.
     this.rpc.call('ping').catch(() => {});
     return !this.rpc.isClosed;
   }
@@ -70,7 +77,7 @@ export class ClientTab extends EngineClient {
   }
 }
 
-/** Exactly two tabs open a channel of one name. */
+/** Exactly two tabs open the channel with a given name, so the broadcast channel is a point-to-point connection. */
 function channelNamed(name: string): Channel {
   const channel = new BroadcastChannel(name);
   return {

@@ -1,5 +1,5 @@
-// The engine's API for the components of one tab. It stays the same object when the engine moves to another tab, and keeps
-// the last view meanwhile, so that nothing on the screen is built again.
+// Provides the engine's API to the components of one tab. The API stays the same object when the engine moves to
+// another tab, and keeps the last view meanwhile, so that nothing on the screen is rebuilt.
 
 import type { ActionResult, ClientView, Id, Rockpool, SendOptions } from '@rockpool/client-core';
 import { ACTION_NAMES, ACTIONS, type ActionName, type Backend } from '@rockpool/client-core/remote';
@@ -9,7 +9,7 @@ export interface TabRockpoolOptions {
   /** Resolves when this tab runs the engine. */
   takeOver(): Promise<unknown>;
   stop(): Promise<void>;
-  /** The result of an action whose host has gone before it answered. */
+  /** Returns the result for an action that was not answered because the engine's tab has gone. */
   failure(): ActionResult<never>;
 }
 
@@ -17,7 +17,7 @@ export class TabRockpool<Used extends Backend> {
   readonly rockpool: Rockpool;
   readonly #options: TabRockpoolOptions;
   readonly #listeners = new Set<() => void>();
-  /** Undefined while the engine moves. */
+  /** The backend is undefined while the engine moves to another tab. */
   #backend: Used | undefined;
   #view: ClientView | undefined;
   #activePool: readonly [poolId: Id | undefined, isScrolled: boolean] = [undefined, false];
@@ -41,7 +41,7 @@ export class TabRockpool<Used extends Backend> {
     };
   }
 
-  /** To be called whenever the backend or its view has changed. It is used from its first view on. */
+  /** Must be called whenever the backend or its view has changed. A backend is used only once it has a view. */
   update(backend: Used | undefined): void {
     const view = backend?.view();
     const isNew = backend !== this.#backend;
@@ -68,7 +68,10 @@ export class TabRockpool<Used extends Backend> {
     }
   }
 
-  /** Repeats the action if the engine moves before it has answered. A message with a `sendId` or `once` is still stored once. */
+  /**
+   * Repeats the action if the engine moves to another tab before answering. A message with a `sendId` or `once` is
+   * still stored only once.
+   */
   async #send(name: ActionName, args: readonly unknown[]): Promise<unknown> {
     const backend = await this.ready();
     const sent = (await this.#call(name, args).catch(
@@ -77,13 +80,16 @@ export class TabRockpool<Used extends Backend> {
     return sent.ok || backend === this.#backend ? sent : this.#send(name, args);
   }
 
-  /** Waits while the engine moves. */
+  /** Resolves to the backend, and waits for it if the engine is moving to another tab. */
   async ready(): Promise<Used> {
     while (this.#backend === undefined) await this.#nextView();
     return this.#backend;
   }
 
-  /** Also waits until the new engine has tried to connect. Before that, it would answer that no server can be reached. */
+  /**
+   * Takes over the engine, and waits until it has tried to connect. Before that attempt, the engine would answer that
+   * no server can be reached.
+   */
   async #takeOver(): Promise<void> {
     const before = this.#backend;
     await this.#options.takeOver();
@@ -94,7 +100,7 @@ export class TabRockpool<Used extends Backend> {
   }
 
   #sendActivePool(): void {
-    // If the host has gone, the next one is told.
+    // A failure is ignored, because if the engine's tab has gone, the active pool is sent again to the next engine.
     Promise.resolve(this.#backend?.call('setActivePool', this.#activePool)).catch(() => {});
   }
 

@@ -1,5 +1,6 @@
-// Decides whether this tab runs the engine or uses that of another one. Only one may run it, because two would write to the
-// same device log. That one holds a Web Lock, which another tab can steal at any time, even while this one is starting.
+// Decides whether this tab runs the engine or uses another tab's engine. Only one tab may run it, because two engines
+// would write to the same device log. The engine's tab holds a Web Lock, which another tab can steal at any time, even
+// while the engine is starting.
 
 import type { ActionResult, Id, Rockpool } from '@rockpool/client-core';
 import { TAB_PROTOCOL } from '@rockpool/client-core/remote';
@@ -8,16 +9,22 @@ import { type Announcement, ENGINE_LOCK, TAB_CHANNEL, type TabMessage } from './
 import { ClientTab, EngineTab, type SharedEngine } from './tab-links.ts';
 import { TabRockpool } from './tab-rockpool.ts';
 
-/** A visible guest asks this often whether the host still answers. */
+/** A visible client tab checks at this interval whether the engine's tab still answers. */
 const ASK_MS = 250;
-/** Unanswered questions are counted, not the time, so that a guest that was busy itself does not blame the host. */
+/**
+ * A client tab takes over the engine after this many unanswered questions. Questions are counted instead of time, so
+ * that a client that was itself busy does not blame the engine's tab.
+ */
 const UNANSWERED_MAX = 4;
 /**
- * Each time a tab loses the engine, it doubles its limit of unanswered questions, up to this. Otherwise two busy tabs would keep
- * taking the engine from each other.
+ * Each time a tab loses the engine, it doubles its limit of unanswered questions, up to this maximum. Otherwise two
+ * busy tabs would keep taking the engine from each other.
  */
 const UNANSWERED_MAX_AT_MOST = 64;
-/** A locked tab that reloads misses fewer questions than this, and should get its engine back. */
+/**
+ * In a locked browser, a tab that reloads misses fewer questions than this. The other tabs wait that long, so that the
+ * reloading tab gets the engine back.
+ */
 const UNANSWERED_IN_RELOAD = 12;
 
 export interface TabEngine extends SharedEngine {
@@ -26,11 +33,11 @@ export interface TabEngine extends SharedEngine {
 
 export type TabState<Engine> =
   | { readonly kind: 'opening' }
-  /** `engine` is undefined in a guest. */
+  /** `engine` is undefined in a client tab. */
   | { readonly kind: 'ready'; readonly engine: Engine | undefined }
-  /** The host takes no guests. */
+  /** Another tab runs the engine and accepts no clients. */
   | { readonly kind: 'elsewhere' }
-  /** The host is of a newer build, whose view or data this page may not understand. */
+  /** The engine's tab has a newer build, whose view or data this page may not understand. */
   | { readonly kind: 'outdated' }
   | { readonly kind: 'failed'; readonly cause: unknown };
 
@@ -38,16 +45,16 @@ export interface TabOptions<Engine> {
   readonly locks: Pick<LockManager, 'request'>;
   readonly build: string;
   readonly loadedMs: number;
-  /** This tab runs the engine even if another one does. */
+  /** If true, this tab takes over the engine even if another tab is running it. */
   readonly takesOver: boolean;
   isVisible(): boolean;
-  /** Calls `stayAlone` if this engine must take no guests. */
+  /** Starts the engine, and calls `stayAlone` if the engine must accept no clients. */
   start(stayAlone: () => void): Promise<Engine>;
   failure(): ActionResult<never>;
   onState(state: TabState<Engine>): void;
 }
 
-/** The time in which this tab holds the lock. */
+/** One period during which this tab holds the engine's Web Lock. */
 interface Term<Engine> {
   readonly id: string;
   state: Announcement['state'];
@@ -60,12 +67,12 @@ export class Tab<Engine extends TabEngine> {
   readonly #options: TabOptions<Engine>;
   readonly #channel = new BroadcastChannel(TAB_CHANNEL);
   readonly #api: TabRockpool<EngineTab | ClientTab>;
-  /** Runs unless this tab is the host. */
+  /** This timer polls the engine's tab, and is stopped while this tab runs the engine. */
   #timer: ReturnType<typeof setInterval> | undefined;
   #state: TabState<Engine> = { kind: 'opening' };
   #backend: EngineTab | ClientTab | undefined;
   #term: Term<Engine> | undefined;
-  /** Set while this tab waits in line for the lock. */
+  /** This controller is set while this tab is queued for the lock, and cancels the request. */
   #waiting: AbortController | undefined;
   #unanswered = 0;
   #unansweredMax = UNANSWERED_MAX;
@@ -95,7 +102,7 @@ export class Tab<Engine extends TabEngine> {
     return (await this.#api.ready()).asFile(name);
   }
 
-  /** The pools that visible tabs show. Only the host knows them. */
+  /** Returns the pools that visible tabs show. Only the engine's tab knows these pools, so a client tab returns none. */
   seenPools(): readonly Id[] {
     return this.#backend instanceof EngineTab ? this.#backend.seenPools() : [];
   }
@@ -109,14 +116,14 @@ export class Tab<Engine extends TabEngine> {
     return term.started.promise;
   }
 
-  /** Takes over, and sends the guests away, so that the engine can be stopped and its data changed. */
+  /** Takes over the engine and disconnects the client tabs, so that the engine can be stopped and its data changed. */
   async takeAlone(): Promise<Engine> {
     const engine = await this.takeOver();
     this.#announce('alone');
     return engine;
   }
 
-  /** Ends this tab's part, as the browser does by itself when the page ends. */
+  /** Releases the lock, the channel and the engine, as the browser does by itself when the page is closed. */
   close(): void {
     this.#isClosed = true;
     clearInterval(this.#timer);
@@ -160,7 +167,7 @@ export class Tab<Engine extends TabEngine> {
       void this.#run(term);
       await term.ended.promise;
     };
-    // It rejects when this tab leaves the line, and when the lock is stolen.
+    // The request rejects when this tab stops waiting for the lock, and when another tab steals the lock.
     this.#options.locks.request(ENGINE_LOCK, how, hold).catch(() => {
       if (term === undefined || term !== this.#term) return;
       this.#unansweredMax = Math.min(2 * this.#unansweredMax, UNANSWERED_MAX_AT_MOST);
@@ -193,7 +200,7 @@ export class Tab<Engine extends TabEngine> {
     this.#use(undefined);
     term?.started.reject(new Error('this tab does not run the engine any more'));
     term?.ended.resolve();
-    // The store may belong to another tab by now, and refuse further writes.
+    // A failure to stop is ignored, because another tab may already own the store, which then refuses further writes.
     term?.engine?.stop().catch(() => {});
   }
 
@@ -229,7 +236,8 @@ export class Tab<Engine extends TabEngine> {
       return;
     }
     this.#hasMetNewerBuild ||= engineTab.build !== build;
-    // Taking over would only end this page, with its attached files, and a new build is slow to start.
+    // An outdated tab waits as long as possible, because a new build is slow to start, and taking over would only end
+    // this page and lose its attached files.
     if (this.#hasMetNewerBuild) this.#unansweredMax = UNANSWERED_MAX_AT_MOST;
     if (engineTab.protocol !== TAB_PROTOCOL) return void this.#end({ kind: 'outdated' });
     const client = this.#backend;
@@ -244,7 +252,7 @@ export class Tab<Engine extends TabEngine> {
     this.#timer = setInterval(() => this.#watchEngineTab(), ASK_MS);
   }
 
-  /** Checks that the host still answers, because phones suspend hidden tabs, which then keep the lock. */
+  /** Checks that the engine's tab still answers, because phones suspend hidden tabs, which then keep the lock. */
   #watchEngineTab(): void {
     if (!this.#options.isVisible()) {
       this.#unanswered = 0;

@@ -1,5 +1,5 @@
-// The engine's API for a window. Unlike a tab, a window cannot take over the engine, so it keeps an invite itself until
-// the person has answered, and refuses the actions that need the engine in the page.
+// Provides the engine's API to an agent's window. Unlike a tab, a window cannot take over the engine. So the window
+// keeps an invite itself until the person has answered, and refuses the actions that need the engine in the page.
 
 import type { ActionResult, Arrival, ClientView, Rockpool } from '@rockpool/client-core';
 import { ACTION_NAMES, ACTIONS, type Backend } from '@rockpool/client-core/remote';
@@ -7,7 +7,7 @@ import { type AskAgent, arrivalView, readArrival } from '@rockpool/client-core/w
 import { TabRockpool } from './tab-rockpool.ts';
 
 export interface WindowFailures {
-  /** The connection ended before the agent answered. */
+  /** An action returns this result if the connection ended before the agent answered. */
   readonly interrupted: ActionResult<never>;
   readonly notHere: ActionResult<never>;
 }
@@ -35,23 +35,24 @@ export class WindowRockpool {
         return joined;
       },
       offerFile: (poolId, file, options = {}) => {
-        // The agent cannot read a browser's file in place, so it copies it.
+        // The agent cannot read a browser's file in place, so `original` is dropped and the file is copied.
         if (!('chosenId' in file))
           return remote.offerFile(poolId, { ...file, original: undefined } as typeof file, options);
-        // An empty read shows the progress as any read does, and throws if the person has cancelled.
+        // A read of zero bytes updates the progress display like any other read, and throws if the person has
+        // cancelled.
         const onProgress = (bytes: number) => file.read(bytes, 0);
         return askAgent('offerChosen', { poolId, id: String(file.chosenId), options, onProgress });
       },
     };
   }
 
-  /** To be called whenever the backend or its view has changed. */
+  /** Must be called whenever the backend or its view has changed. */
   update(backend: Backend | undefined): void {
     this.#backend = backend;
     this.#api.update(backend);
   }
 
-  /** Lets the page ask whether to join. False if the fragment is no invite. */
+  /** Puts an invite into the view, so that the page asks whether to join. Returns false if the fragment is not an invite. */
   arrive(fragment: string): boolean {
     const arrival = arrivalView(readArrival(fragment));
     if (arrival.kind === 'invite') this.#setInvite({ fragment, arrival });
@@ -64,7 +65,10 @@ export class WindowRockpool {
     this.#api.update(this.#backend);
   }
 
-  /** React needs the same object as long as nothing has changed. */
+  /**
+   * Adds the pending invite to the view. The result is cached, because React needs the same object as long as nothing
+   * has changed.
+   */
   #withInvite(view: ClientView): ClientView {
     const invited = this.#invite?.arrival;
     if (invited?.kind !== 'invite') return view;

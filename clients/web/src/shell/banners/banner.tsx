@@ -1,3 +1,5 @@
+// Shows only the highest-ranking of the banners that components render.
+
 import {
   type ReactNode,
   useEffect,
@@ -11,12 +13,12 @@ import { Observable } from '../../ui/observable.ts';
 import { ONE_PANE, useMediaQuery } from '../../ui/use-screen.ts';
 import { BANNER_PANES, type BannerTopic, firstBanner } from './ranked-banners.ts';
 
-/** The notes in the panes that are on the screen. */
+/** The mounted banners whose pane is on the screen. */
 const due = new Observable<readonly { readonly topic: BannerTopic }[]>([]);
 
 /**
- * Shows its children while no other note ranks higher. Render a note's dialog outside of it, because the dialog would otherwise
- * close when the note is hidden.
+ * Shows its children while no other banner ranks higher. Render a banner's dialog outside the banner, because the
+ * dialog would otherwise close when the banner is hidden.
  */
 export function Banner(props: {
   readonly topic: BannerTopic;
@@ -43,7 +45,7 @@ function useIsOnScreen(pane: (typeof BANNER_PANES)[BannerTopic]): boolean {
   const isOnePane = useMediaQuery(ONE_PANE);
   const shown = usePlace().pane;
   if (pane === 'page') return true;
-  // Of two panes, the details take the place of the list.
+  // In the two-pane layout, the details pane replaces the list of pools.
   if (pane === 'list') return isOnePane ? shown === 'pools' : shown !== 'details';
   return !isOnePane || (shown !== 'pools' && shown !== 'details');
 }

@@ -1,4 +1,4 @@
-// The notes about this device that belong to no feature.
+// Shows the banners about this device that belong to no particular feature.
 
 import { useSyncExternalStore } from 'react';
 import english from '../../../messages/en/shell.json' with { type: 'json' };

@@ -1,12 +1,15 @@
-// The order of all notes, banners and offers. The page shows only the first, because several would outweigh what people have said.
+// Ranks all banners. The page shows only the highest-ranking banner, because several would distract from the messages.
 
 import type { ReactNode } from 'react';
 
-/** Each topic with the pane in which it stands. `page` is whichever pane is shown. */
+/**
+ * Maps each topic to the pane that shows its banner, from the highest rank to the lowest. `page` means whichever pane
+ * is on the screen.
+ */
 export const BANNER_PANES = {
-  // It is gone after some seconds.
+  // A notice ranks first, because it disappears after a few seconds.
   notice: 'page',
-  // Security: somebody may be locked out, or a stranger may be reading.
+  // These banners concern security: somebody may be locked out, or a stranger may be reading.
   refused: 'page',
   paperKeyUsed: 'page',
   alarm: 'conversation',
@@ -14,7 +17,7 @@ export const BANNER_PANES = {
   copied: 'page',
   chatOpened: 'conversation',
   unconfirmed: 'conversation',
-  // Something might not arrive.
+  // These banners warn that a message or file might not arrive.
   deviceFull: 'page',
   folderQuestion: 'page',
   filesMove: 'conversation',
@@ -25,7 +28,7 @@ export const BANNER_PANES = {
   onlyHereInList: 'list',
   storageFull: 'list',
   folderChanges: 'conversation',
-  // What the person can do.
+  // These banners suggest an action to the person.
   servers: 'page',
   borrowed: 'page',
   update: 'page',
@@ -40,14 +43,14 @@ export const BANNER_PANES = {
   notifications: 'conversation',
   forgetful: 'page',
   newFolder: 'conversation',
-  // What only explains.
+  // These banners only explain something.
   waitsForKey: 'conversation',
   backup: 'conversation',
   historyMissing: 'conversation',
   entriesMissing: 'conversation',
   namesake: 'conversation',
   unheard: 'conversation',
-  // What Settings has too.
+  // These banners offer something that is also available in Settings.
   restoreOffer: 'list',
   lostDevice: 'list',
   notificationsInList: 'list',

@@ -1,10 +1,12 @@
+// Shows a banner when this device and the servers have incompatible versions.
+
 import type { ReactNode } from 'react';
 import { fromEngine } from '../../platform/language/language.ts';
 import { useView } from '../../platform/services.ts';
 import { OperatorContact } from '../../ui/operator.tsx';
 import { Banner } from './banner.tsx';
 
-/** Stays while the servers speak another version. `children`: the button that updates this device. */
+/** The banner stays as long as the versions are incompatible. `children` is the button that updates this device. */
 export function VersionBanner({ children }: { readonly children: ReactNode }) {
   const error = useView().server.versionError;
   if (error === undefined) return null;

@@ -1,4 +1,4 @@
-// The "+" beside the message field, and the camera's button.
+// Renders the "+" menu beside the message field, and the camera button.
 
 import type { PoolView } from '@rockpool/client-core';
 import { Camera, Ear, FolderPlus, Image, Paperclip, Plus } from 'lucide-react';
@@ -24,7 +24,7 @@ type OnChosen = (chosen: Transferred) => void;
 export function AddMenu(props: {
   readonly pool: PoolView;
   readonly draft: Draft;
-  /** Undefined while nothing can be attached. */
+  /** The callback is undefined while nothing can be attached. */
   readonly onChosen: OnChosen | undefined;
 }) {
   const { pool, draft, onChosen } = props;
@@ -36,7 +36,8 @@ export function AddMenu(props: {
   const photos = useRef<HTMLInputElement>(null);
   const [whisperBeside, setWhisperBeside] = useState<DOMRect>();
   const chooseFolder = useFolderPicker((folder) => onChosen?.({ files: [], folders: [folder] }));
-  // These ways read a file in place, and an input is the fallback.
+  // The agent's dialog and the browser's file picker are preferred, because they allow reading a file in place. If
+  // `pick` returns undefined, a file input is used instead.
   const pick = async () => {
     if (isTouchScreen()) return undefined;
     if (askAgent === undefined) return canPickHandles() ? pickFiles() : undefined;

@@ -1,4 +1,5 @@
-// A folder that the person has chosen in the system's dialog. The agent lists and reads it, so it never passes through the browser.
+// Lets the person choose a folder in the system's dialog. The agent lists and reads the folder, so its content never
+// passes through the browser.
 
 import type { ActionResult, FileSource } from '@rockpool/client-core';
 import type { AskAgent, Chosen } from '@rockpool/client-core/window';
@@ -19,7 +20,7 @@ class AgentFolder extends ChosenFolder {
     });
     this.#source = measuring.then((measured) => {
       if (!measured.ok) return measured;
-      // The page makes only empty reads, by which it shows the agent's progress.
+      // `read` returns no data, because the page only makes empty reads, which display the agent's progress.
       const read = async () => new Uint8Array(0);
       const size = measured.value.offeredSize;
       return { ok: true, value: { chosenId: id, name, size, mediaType: '', read } };
@@ -31,7 +32,7 @@ class AgentFolder extends ChosenFolder {
   }
 }
 
-/** False if the system has no dialog, so that the browser must ask. */
+/** Returns false if the system has no folder dialog, in which case the browser's dialog must be used. */
 export async function chooseFolderThroughAgent(
   askAgent: AskAgent,
   onChosen: (folder: ChosenFolder) => void,

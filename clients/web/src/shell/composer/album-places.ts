@@ -1,10 +1,12 @@
+// Groups attached photos and videos into albums.
+
 import type { AlbumPlace } from '@rockpool/client-core';
 import { toHex } from '@rockpool/protocol';
 import { ALBUM_FILES_MAX, ALBUM_ID_BYTES } from '@rockpool/protocol/conversation';
 import { described, isPicture } from '../pictures/preview-kind.ts';
 import type { Attachment } from './offer-attachment.ts';
 
-/** The files in the order in which they are sent: first the photos and videos as albums, then the others. */
+/** Returns the files in sending order: first the photos and videos as albums, then the other files. */
 export function albumPlaces(
   files: readonly Attachment[],
 ): readonly { readonly file: Attachment; readonly album?: AlbumPlace }[] {

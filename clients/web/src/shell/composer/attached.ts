@@ -1,4 +1,4 @@
-// Changes of what is attached to a draft.
+// Adds, removes and groups the attachments of a draft.
 
 import { ALBUM_FILES_MAX } from '@rockpool/protocol/conversation';
 import { fileKey } from '../../platform/adapters/file-source.ts';
@@ -7,7 +7,10 @@ import { ChosenFolder, looseFolder } from './chosen-folder.ts';
 import type { Attachment } from './offer-attachment.ts';
 import type { Transferred } from './transferred-files.ts';
 
-/** If more files than this are added at once, they become one folder, unless the person wants a message for each. */
+/**
+ * If more files than this are added at once, they are grouped into one folder, unless the person chooses to send each
+ * file as its own message.
+ */
 const LOOSE_FILES_MAX = 30;
 
 export function withAdded(attached: Transferred, added: Transferred): Transferred {

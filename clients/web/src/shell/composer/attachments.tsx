@@ -1,3 +1,5 @@
+// Shows the files and folders that are attached to the next message, with the options for sending them.
+
 import { Ellipsis, File as FileIcon, Folder, X } from 'lucide-react';
 import { fileKey } from '../../platform/adapters/file-source.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
@@ -18,7 +20,6 @@ import './attachments.css';
 
 const GROUPED_FILES_MIN = 3;
 
-/** Files and folders attached to the next message. */
 export function Attachments({
   draft,
 }: {

@@ -1,13 +1,18 @@
+// Describes who receives a message, and converts that description to the engine's send options.
+
 import type { Id, SendOptions } from '@rockpool/client-core';
 
 export interface Audience {
   readonly poolId: Id;
-  /** The only member who gets it. Undefined stands for everybody, and cannot be left out by mistake. */
+  /**
+   * The only member who receives the message, or undefined for everybody. The field is required so that it cannot be
+   * omitted by mistake.
+   */
   readonly whisperTo: Id | undefined;
   readonly replyTo?: Id | undefined;
 }
 
-/** The engine's form of an audience, which has no undefined fields. */
+/** Converts an audience to the engine's send options, which must have no undefined fields. */
 export function optionsOf({ whisperTo, replyTo }: Audience): SendOptions {
   return {
     ...(whisperTo !== undefined && { whisperTo }),

@@ -1,4 +1,5 @@
-// Decides who gets what the person sends. Every way of sending asks here, and the outbox takes nothing without the answer.
+// Decides who receives what the person sends. Every way of sending goes through this module, because the outbox accepts
+// nothing without an audience.
 
 import type { Id, MemberView, PoolView } from '@rockpool/client-core';
 import { Observable } from '../../ui/observable.ts';
@@ -8,8 +9,8 @@ import type { Draft } from './draft.ts';
 import { unansweredWhisper } from './unanswered-whisper.ts';
 
 /**
- * A `field` message is the reply that the field is set to. An `apart` one is made elsewhere, such as a forward. A `public` one
- * cannot be whispered, such as a poll.
+ * Says how a message is created. A `field` message comes from the message field, and uses the field's reply target. An
+ * `apart` message is created elsewhere, such as a forward. A `public` message cannot be whispered, such as a poll.
  */
 export type Way = 'field' | 'apart' | 'public';
 
@@ -26,7 +27,7 @@ export type AudienceQuestion = { cancel(): void; readonly pool: PoolView } & (
       readonly author: MemberView;
       readonly way: Way;
       sendToAll(): void;
-      /** Sends nothing, so that the person sees the new audience first. */
+      /** Switches to whispering to the author. Nothing is sent, so that the person sees the new audience first. */
       readonly whisperBack: (() => void) | undefined;
     }
 );
@@ -39,9 +40,9 @@ export function settleWhisper({ id }: OpenWhisper): void {
   settledWhispers.set([...settledWhispers.get(), id]);
 }
 
-/** The whisper that a message would answer in public. */
+/** Returns the recent unanswered whisper that the next message might answer in front of everybody, if there is one. */
 export function openWhisper(pool: PoolView, draft: Draft, way: Way): OpenWhisper | undefined {
-  // Whoever replies to a message of the pool has chosen the audience.
+  // A person who is whispering, or replying to a message of the pool, has already chosen the audience.
   if (draft.whisperTo !== undefined || (way === 'field' && draft.replyTo)) return undefined;
   const whisper = unansweredWhisper(pool);
   if (whisper === undefined || settledWhispers.get().includes(whisper.id)) return undefined;
@@ -60,21 +61,27 @@ function audienceOf({ pool, draft, way }: Sending): Audience {
   return { poolId: pool.id, whisperTo: draft.whisperTo, replyTo };
 }
 
-/** Changes the audience for what is sent apart from the field. All drafts stay as they are, and so does an unfinished edit. */
+/**
+ * Changes the audience for a message that does not come from the message field. All drafts stay as they are, and so
+ * does an unfinished edit.
+ */
 function switchTo(draft: Draft, whisperTo: Id | undefined): void {
   const { edit, open, setEdit } = draft.to(whisperTo);
   open();
   setEdit(edit);
 }
 
-/** Undefined if the person must be asked. */
+/** Returns the audience, or undefined if the person must be asked first. */
 export function audienceWithoutQuestion(sending: Sending): Audience | undefined {
   const { pool, draft, way } = sending;
   const isRefused = way === 'public' && draft.whisperTo !== undefined;
   return isRefused || openWhisper(pool, draft, way) ? undefined : audienceOf(sending);
 }
 
-/** Calls `send` at once, or after the person has answered a question. Otherwise it calls `onCancel`. */
+/**
+ * Calls `send` immediately if the audience is clear, or after the person has confirmed it. Calls `onCancel` if the
+ * person cancels or changes the audience instead.
+ */
 export function withAudience(sending: Sending, send: (to: Audience) => void, onCancel = () => {}) {
   const to = audienceWithoutQuestion(sending);
   if (to !== undefined) return send(to);
@@ -98,7 +105,7 @@ export function withAudience(sending: Sending, send: (to: Audience) => void, onC
     return audienceQuestion.set({ kind: 'refused', pool, cancel, stopWhispering });
   }
   const { author } = whisper;
-  // What the field holds belongs only to a message of the field.
+  // The content of the message field moves into the whisper only if the message being sent comes from that field.
   const whisperBack = () =>
     way === 'field' ? draft.to(undefined).whisper(author.userId) : switchTo(draft, author.userId);
   audienceQuestion.set({

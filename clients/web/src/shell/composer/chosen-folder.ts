@@ -1,4 +1,5 @@
-// A folder that the person has dropped or picked. It is listed at once, which takes seconds if it is large.
+// Lists and packs a folder that the person has dropped or picked. The listing starts at once, and takes seconds for a
+// large folder.
 
 import {
   type ActionResult,
@@ -11,13 +12,13 @@ import { toCleanLine, utf8 } from '@rockpool/protocol';
 import { fileToSend } from '../location/photo-location.ts';
 import { t } from './texts.ts';
 
-/** A file, or without `file` a folder. `path` is relative to the chosen folder. */
+/** A file, or a folder if `file` is missing. `path` is relative to the chosen folder. */
 export interface Found {
   readonly path: string;
   readonly file?: File;
 }
 
-/** Thrown by a listing for what it cannot read. */
+/** A listing throws this error for a file or folder that cannot be read. */
 class Unreadable extends Error {
   readonly path: string;
 
@@ -27,7 +28,7 @@ class Unreadable extends Error {
   }
 }
 
-/** `add` throws if the listing is to end. */
+/** Lists a folder by calling `add` for each entry. `add` throws to stop the listing. */
 export type List = (add: (found: Found) => void) => Promise<void>;
 
 const TELL_MS = 100;
@@ -35,15 +36,15 @@ const TELL_MS = 100;
 export class ChosenFolder {
   readonly key = crypto.randomUUID();
   readonly name: string;
-  /** If the folder was made of files that were chosen one by one, these are those files. */
+  /** If the folder was made of individually chosen files, this field contains those files. */
   readonly loose: readonly File[] | undefined;
   /** The numbers of files and bytes grow while the folder is listed. */
   files = 0;
   size = 0;
   isListed = false;
-  /** How often the subscribers were called. */
+  /** Counts how often the subscribers have been notified. */
   changes = 0;
-  /** The path of something that could not be listed or read. */
+  /** The path of a file or folder that could not be listed or read. */
   unreadable: string | undefined;
   readonly #found: Found[] = [];
   readonly #listed: Promise<void>;
@@ -56,7 +57,7 @@ export class ChosenFolder {
     this.loose = loose;
     this.#listed = list((found) => this.#add(found))
       .catch((cause) => {
-        // Too many entries are refused when they are packed.
+        // A folder with too many entries is not unreadable: `packFolder` refuses it later.
         if (this.#found.length > FOLDER_ENTRIES_MAX) return;
         this.unreadable = cause instanceof Unreadable ? cause.path : name;
       })
@@ -75,7 +76,10 @@ export class ChosenFolder {
     this.#isCancelled = true;
   }
 
-  /** Waits for the listing. A folder is never sent with a part missing. */
+  /**
+   * Waits for the listing and returns the archive. Fails if anything was unreadable, so that an incomplete folder is
+   * never sent.
+   */
   async source(): Promise<ActionResult<FileSource>> {
     await this.#listed;
     const failure = this.failure();
@@ -97,7 +101,7 @@ export class ChosenFolder {
     return { ok: false, error: { code: 'FILE_CHANGED', message, remedy: t('chooseFolderAgain') } };
   }
 
-  /** Browsers tell neither the time of a folder nor whether a file is executable. */
+  /** Browsers report neither a folder's modification time nor whether a file is executable. */
   #memberOf({ path, file }: Found, folderMs: number): FolderMember {
     const content = file ?? new Blob();
     return {
@@ -135,7 +139,10 @@ export class ChosenFolder {
   }
 }
 
-/** The time of the newest file in or below each folder. So a changed file leaves the headers of other folders as they were. */
+/**
+ * Returns the time of the newest file in or below each folder, by path. A changed file therefore does not change the
+ * archive headers of unrelated folders.
+ */
 function folderTimes(found: readonly Found[]): ReadonlyMap<string, number> {
   const times = new Map<string, number>();
   for (const { path, file } of found) {
@@ -148,11 +155,11 @@ function folderTimes(found: readonly Found[]): ReadonlyMap<string, number> {
   return times;
 }
 
-// The ways in which browsers give a folder.
+// The functions below cover the different APIs through which browsers provide a folder.
 
 type Add = (found: Found) => void;
 
-/** This many files are opened at once. */
+/** The number of files that are opened concurrently. */
 const BATCH_FILES = 100;
 
 export function droppedFolder(entry: FileSystemDirectoryEntry): ChosenFolder {
@@ -163,7 +170,10 @@ export function pickedFolder(handle: FileSystemDirectoryHandle): ChosenFolder {
   return new ChosenFolder(handle.name, (add) => listHandles(handle, '', add));
 }
 
-/** From an input with `webkitdirectory`, which leaves out empty folders. Undefined without a file. */
+/**
+ * Builds a folder from the files of a `webkitdirectory` input, which omits empty folders. Returns undefined if there
+ * are no files.
+ */
 export function inputFolder(files: readonly File[]): ChosenFolder | undefined {
   const name = files[0]?.webkitRelativePath.split('/')[0];
   if (name === undefined) return undefined;
@@ -172,7 +182,10 @@ export function inputFolder(files: readonly File[]): ChosenFolder | undefined {
   });
 }
 
-/** Equal names are numbered when the folder is saved. Photos lose their location, as they would one by one. */
+/**
+ * Builds a folder from individual files. Duplicate names are numbered when the folder is saved. Photos lose their
+ * location, as they do when sent individually.
+ */
 export function looseFolder(files: readonly File[]): ChosenFolder {
   const name = toCleanLine(t('looseName', { date: new Date().toISOString().slice(0, 10) }));
   const list = async (add: Add) => {
@@ -183,7 +196,7 @@ export function looseFolder(files: readonly File[]): ChosenFolder {
 
 async function listEntries(folder: FileSystemDirectoryEntry, prefix: string, add: Add) {
   const reader = folder.createReader();
-  // Each call returns a part of the entries, and none at the end.
+  // `readEntries` returns one batch of entries per call, and an empty batch at the end.
   for (;;) {
     const batch = await new Promise<FileSystemEntry[]>((resolve, reject) =>
       reader.readEntries(resolve, () => reject(new Unreadable(prefix || folder.name))),

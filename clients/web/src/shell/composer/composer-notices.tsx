@@ -23,7 +23,7 @@ interface NoteProps {
   readonly draft: Draft;
 }
 
-/** The button that is pressed goes away, so the field takes the focus. */
+/** Applies `change` and then focuses the message field, because the change removes the button that was pressed. */
 export function thenWrite(change: () => void): void {
   flushSync(change);
   focusFirstOf(MESSAGE_FIELD, '.composer-closed button', '.composer fieldset button:last-child');
@@ -56,7 +56,7 @@ export function EditNotice({ draft }: { readonly draft: Draft }) {
   );
 }
 
-/** `original` is undefined if it is older than the view. */
+/** `original` is undefined if the quoted message is older than the entries in the view. */
 export function ReplyNotice(props: {
   readonly draft: Draft;
   readonly original: Entry | undefined;
@@ -79,7 +79,7 @@ export function ReplyNotice(props: {
   );
 }
 
-/** Only its button ends whispering: neither sending nor Escape does. */
+/** Only this notice's button ends whispering: neither sending nor Escape does. */
 export function WhisperNotice({ pool, draft }: NoteProps) {
   const member = whisperPartners(pool).find(({ userId }) => userId === draft.whisperTo);
   return (

@@ -1,3 +1,5 @@
+// The composer: the message field with its buttons, attachments and unsent messages.
+
 import type { PoolView } from '@rockpool/client-core';
 import { Check, SendHorizontal, Smile } from 'lucide-react';
 import {
@@ -96,7 +98,7 @@ export function Composer(props: FieldProps & { readonly outbox: Outbox }) {
   );
 }
 
-/** The field, with its buttons and the notes about what it will send. */
+/** Renders the message field, its buttons and the notices about what will be sent. */
 function Box(props: FieldProps & { readonly sending: Sending; readonly outbox: Outbox }) {
   const { pool, draft, sending, outbox } = props;
   const field = useRef<HTMLTextAreaElement>(null);
@@ -121,7 +123,7 @@ function Box(props: FieldProps & { readonly sending: Sending; readonly outbox: O
         {isTouchScreen() && (
           <CameraButton hidden={sending.text !== ''} {...{ disabled }} onChosen={attach} />
         )}
-        {/* The keyboard of a touch screen has all emoji. */}
+        {/* Touch screens need no emoji button, because their keyboard has all emoji. */}
         {!isTouchScreen() && (
           <EmojiButton field={field} disabled={sending.isPaused} onWrite={sending.write} />
         )}
@@ -144,7 +146,10 @@ function Box(props: FieldProps & { readonly sending: Sending; readonly outbox: O
   );
 }
 
-/** Attaches to the draft as it is now, because it may have changed while the system's file dialog was open. */
+/**
+ * Returns a function that attaches files to the latest draft, because the draft may have changed while the system's
+ * file dialog was open.
+ */
 function useAttach(draft: Draft, field: RefObject<HTMLTextAreaElement | null>) {
   return (chosen: Transferred) => {
     draft.to(draft.whisperTo).attach(chosen);
@@ -165,7 +170,7 @@ function Field(
   const tags = useTagList({
     field,
     text,
-    // Whispers and edits notify nobody by a tag.
+    // Tags in whispers and edits notify nobody, so no members are suggested.
     members: isPlain ? props.pool.members : [],
     onChoose(newText, userId) {
       draft.write(newText);
@@ -217,7 +222,7 @@ function Field(
         aria-label={t('message')}
         aria-describedby={props.describedBy}
         placeholder={isPaused ? t('paused') : draft.edit ? undefined : placeholder}
-        // An empty field would run from left to right, and its placeholder with it.
+        // With `dir="auto"`, an empty field and its placeholder would always run from left to right.
         dir={text === '' ? undefined : 'auto'}
         rows={1}
         value={text}

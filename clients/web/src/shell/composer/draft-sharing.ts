@@ -1,12 +1,13 @@
-// Keeps the text in a pool's message field in step with the draft that the person's devices share. The draft on which
-// both agreed last is stored. It tells which side has changed since, also after a reload. If both have, this side counts.
+// Keeps the text in a pool's message field in sync with the draft that the engine shares between the person's devices.
+// The last text on which field and engine agreed is stored, and shows which side has changed since, even after a
+// reload. If both have changed, the field wins.
 
 import { type Clock, cleanLines, type Id } from '@rockpool/client-core';
 import type { PageStorage } from '../../platform/adapters/borrowed-computer.ts';
 
-/** A text is shared after a pause of this length. */
+/** The text is shared once the person has stopped typing for this long. */
 export const SHARE_DELAY_MS = 600;
-/** For this long after that, the person counts as typing, and nothing replaces the text. */
+/** For this long after the text was shared, the person still counts as typing, so the text is not replaced. */
 export const TYPING_MS = 4_000;
 
 export interface DraftSharingDeps {
@@ -20,13 +21,13 @@ export interface DraftSharingDeps {
 }
 
 interface PoolState {
-  /** The engine's draft. */
+  /** The draft as the engine last reported it. */
   shared: string;
-  /** `shared` has been compared with the text. */
+  /** True if `shared` has been compared with the text in the field. */
   isCompared: boolean;
   edits: number;
   sharedEdits: number;
-  /** Set while the person types. */
+  /** This timer runs while the person counts as typing. */
   wait?: { readonly cancel: () => void; readonly thenShares: boolean } | undefined;
 }
 
@@ -38,7 +39,7 @@ export class DraftSharing {
     this.#deps = deps;
   }
 
-  /** The person has changed, sent or deleted the text. */
+  /** Call this when the person has changed, sent or deleted the text. */
   onEdited(poolId: Id): void {
     const state = this.#stateOf(poolId);
     state.edits += 1;
@@ -46,13 +47,16 @@ export class DraftSharing {
     else this.#wait(poolId, SHARE_DELAY_MS, true);
   }
 
-  /** The text was out of date and has been emptied. That is no edit, so the engine's draft takes its place. */
+  /**
+   * Call this when the field was emptied because its text was out of date. Emptying does not count as an edit, so the
+   * engine's draft fills the field.
+   */
   onDropped(poolId: Id): void {
     this.#agree(poolId, '');
     this.#stateOf(poolId).isCompared = false;
   }
 
-  /** To be called with the engine's draft at the start, and whenever it may have changed. */
+  /** Call this with the engine's draft at the start, and whenever the draft may have changed. */
   onShared(poolId: Id, shared: string): void {
     const state = this.#stateOf(poolId);
     if (shared !== state.shared) state.isCompared = false;
@@ -60,7 +64,7 @@ export class DraftSharing {
     this.#compare(poolId);
   }
 
-  /** The person has left the message field. */
+  /** Ends all delays at once. Call this when the person leaves the message field. */
   flush(): void {
     for (const [poolId, state] of this.#pools) {
       const { wait } = state;

@@ -1,6 +1,6 @@
-// Unsent texts and attached files. Texts and edits are stored on this device; files only last as long as the page.
-// A pool has one draft for everybody, and one for each member to whom the person whispers. Nothing moves out of a
-// whisper's draft, so it cannot become a message to everybody.
+// Manages unsent texts and attached files. Texts and edits are stored on this device; files only last as long as the
+// page. A pool has one draft for everybody, and one for each member to whom the person whispers. Nothing moves out of a
+// whisper's draft, so a whisper cannot become a message to everybody.
 
 import { cleanLines, type Entry, type Id } from '@rockpool/client-core';
 import { keysIn, type PageStorage } from '../../platform/adapters/borrowed-computer.ts';
@@ -11,7 +11,7 @@ import type { Attachment } from './offer-attachment.ts';
 import { lastSentMs, sentSince } from './sent-since.ts';
 import type { Transferred } from './transferred-files.ts';
 
-/** A new text for a message. It covers the draft in the field. */
+/** An unfinished edit of a sent message. The field shows the edit instead of the draft. */
 export interface Edit {
   readonly entryId: Id;
   readonly text: string;
@@ -33,10 +33,16 @@ export interface Draft extends Transferred {
   readonly text: string;
   readonly whisperTo: Id | undefined;
   readonly replyTo: Id | undefined;
-  /** The members who were chosen for a tag, because several may have the same name. */
+  /**
+   * The ids of the members whom the person chose to tag. The text is not enough, because several members may have the
+   * same name.
+   */
   readonly tagged: readonly Id[];
   readonly edit: Edit | undefined;
-  /** The time of the person's last message before the text was written. Drafts that earlier releases stored have none. */
+  /**
+   * The time of the last message that the person sent before writing this text. Drafts stored by earlier releases lack
+   * this time.
+   */
   readonly afterMs: number | undefined;
   setRecording(recording: Recording | undefined): void;
   write(text: string): void;
@@ -52,15 +58,15 @@ export interface Draft extends Transferred {
   tag(userId: Id): void;
   setEdit(edit: Edit | undefined): void;
   clear(): void;
-  /** The draft of this pool for one member, or for everybody. */
+  /** Returns this pool's draft for whispers to one member, or the draft for everybody if `whisperTo` is undefined. */
   to(whisperTo: Id | undefined): Draft;
   /** Puts this draft into the field. */
   open(): void;
-  /** Opens the draft for this member. What was meant for everybody moves there. */
+  /** Opens the whisper draft for this member. If the current draft is for everybody, its content moves into the whisper draft. */
   whisper(userId: Id): void;
 }
 
-/** Only the text for everybody, and what it answers, is shared with the person's other devices. */
+/** Only the draft for everybody (its text and the message that it replies to) is shared with the person's other devices. */
 type OnChange = (isSharedTextChanged: boolean) => void;
 
 const NOTHING: Transferred = { files: [], folders: [] };
@@ -71,9 +77,12 @@ export class Drafts {
   readonly #unstored = new Map<string, string>();
   readonly #attached = new Map<string, Transferred>();
   readonly #recordings = new Map<string, Recording>();
-  /** To whom this tab whispers, by pool. It is kept in memory, so that another tab cannot change it while the person types. */
+  /**
+   * Maps a pool's key to the member to whom this tab whispers. The map is in memory, so that another tab cannot change
+   * the recipient while the person types.
+   */
   readonly #partners = new Map<string, Id>();
-  /** The texts that earlier pages have left, by key. */
+  /** The draft texts that were already stored when this page loaded, by storage key. */
   readonly #left = new Map<string, string>();
   readonly #entriesOf: (poolId: Id) => readonly Entry[];
 
@@ -86,7 +95,10 @@ export class Drafts {
     }
   }
 
-  /** Empties the drafts that earlier pages have sent. Call it when entries have changed, because whispers are read late. */
+  /**
+   * Empties the stored drafts whose text an earlier page has already sent. Call this whenever entries change, because
+   * whispers are loaded late.
+   */
   dropSent(userId: Id, onDropped: (poolId: Id, whisperTo: Id | undefined) => void): void {
     for (const [key, left] of this.#left) {
       const [, user, poolId = '', , whisperTo] = key.split('/');
@@ -113,7 +125,10 @@ export class Drafts {
     return hasFiles || this.#unstored.size > 0;
   }
 
-  /** The draft that is in the field. It belongs to an account, because several people may use this device. */
+  /**
+   * Returns the draft that the pool's message field shows. Drafts are kept per account, because several people may use
+   * this device.
+   */
   of(userId: Id, poolId: Id, onChange: OnChange): Draft {
     const poolKey = `rockpool-draft/${userId}/${poolId}`;
     const partner = this.#partners.get(poolKey) ?? (this.#read(`${poolKey}/open`) || undefined);
@@ -219,7 +234,8 @@ export class Drafts {
   #store(key: string, value: string): void {
     this.#unstored.delete(key);
     try {
-      // One write, because a locked browser stores each by itself, and the page may end between two.
+      // Use a single write: a browser with a lock persists each write separately, and the page may close between two
+      // writes.
       if (value === '') this.#storage.removeItem(key);
       else if (value !== this.#storage.getItem(key)) this.#storage.setItem(key, value);
     } catch {
@@ -229,7 +245,7 @@ export class Drafts {
   }
 }
 
-/** `target` is asked again after each change, because a draft is a snapshot. */
+/** `target` is called again after each change, because a draft is a snapshot. */
 export function moveDraft(from: Draft, target: () => Draft): void {
   const to = target();
   to.write([to.text, from.text].filter(Boolean).join('\n'));

@@ -1,3 +1,5 @@
+// Lets the person attach files by dragging them into the window.
+
 import type { Id, PoolView } from '@rockpool/client-core';
 import { useEffect, useRef, useState } from 'react';
 import { shownName } from '../../ui/distinct-name.ts';
@@ -19,7 +21,8 @@ export function DropTarget(props: {
   const onDrop = useRef(props.onDrop);
   onDrop.current = props.onDrop;
   useEffect(() => {
-    // Every element fires `dragleave`; only the last one ends the drag.
+    // Every element that the drag crosses fires `dragenter` and `dragleave`, so the drag has left the window only when
+    // the depth is 0.
     let depth = 0;
     const move = (step: number) => (event: DragEvent) => {
       if (!holdsFiles(event)) return;

@@ -1,4 +1,4 @@
-// The message field of a conversation that is not there yet.
+// The message field that is shown before its conversation is available.
 
 import { SendHorizontal } from 'lucide-react';
 import { IconButton } from '../../ui/button.tsx';

@@ -1,4 +1,5 @@
-// Tells when another page of this browser has ended, so that exactly one page takes over what it has not sent.
+// Detects that another page of this browser has closed, so that exactly one page takes over the closed page's unsent
+// messages.
 
 import { logged } from '../../platform/log.ts';
 
@@ -6,7 +7,10 @@ export const PAGE_ID = crypto.randomUUID();
 
 const taken = new Map<string, Promise<void>>();
 
-/** Resolves once that page has ended, and no other one has taken its place. This page keeps the place until it ends itself. */
+/**
+ * Resolves once this page has the Web Lock of page `pageId`, which means that the other page has closed and no third
+ * page has taken over. This page keeps the lock until it closes.
+ */
 export function takePlaceOf(pageId: string): Promise<void> {
   const held =
     taken.get(pageId) ??
@@ -20,7 +24,7 @@ export function takePlaceOf(pageId: string): Promise<void> {
   return held;
 }
 
-/** Calls `takeOver` now, and whenever another tab notes something that it has yet to send. Returns the function that ends this. */
+/** Calls `takeOver` at once, and whenever another tab stores an unsent message. Returns a function that stops watching. */
 export function watchOtherPages(takeOver: () => void): () => void {
   const onStorage = ({ key, newValue }: StorageEvent) => {
     if (newValue !== null && /rockpool-(unsent|early)/.test(key ?? '')) takeOver();

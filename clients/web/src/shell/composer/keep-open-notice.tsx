@@ -1,10 +1,12 @@
+// The notice that asks people on touch screens to keep the page open for a file transfer.
+
 import type { FileEntry } from '@rockpool/client-core';
 import { Sun } from 'lucide-react';
 import { isTouchScreen } from '../../ui/touch.ts';
 import { t } from './texts.ts';
 import './composer.css';
 
-/** Phones put a page to sleep as soon as it is not on the screen. */
+/** The notice is needed because phones suspend a page as soon as it leaves the screen. */
 export function KeepOpenNotice({
   reason,
 }: {

@@ -1,4 +1,5 @@
-// Stores the files of a message from the moment they are attached, so that the next page can send or name them.
+// Stores a message's files from the moment they are attached, so that after a reload the page can send the files or at
+// least list their names.
 
 import type { AlbumPlace, Id, Rockpool, SendOptions } from '@rockpool/client-core';
 import { isUnchanged } from '../../platform/adapters/file-source.ts';
@@ -9,7 +10,10 @@ import { type Audience, optionsOf } from './audience.ts';
 import { keepsSize } from './photo-size.ts';
 import { PageList } from './unsent-texts.ts';
 
-/** A copy is held in memory for a moment. Larger files are only named, as are those beyond the limit of their message. */
+/**
+ * Copying loads the whole file into memory, so the size is limited. Only the name is stored for a file that exceeds the
+ * limit per file or per message.
+ */
 const KEPT_FILE_BYTES_MAX = 32 * 1024 * 1024;
 const KEPT_MESSAGE_BYTES_MAX = 512 * 1024 * 1024;
 
@@ -27,25 +31,25 @@ export interface KeptFile {
   readonly poolId: Id;
   readonly key: string;
   readonly sentMs: number;
-  /** Among the files that were sent together. */
+  /** The file's position among the files that were sent together. */
   readonly index?: number | undefined;
-  /** Of a folder, only the name is kept. */
+  /** For a folder, only the name is stored. */
   readonly file: File | { readonly name: string };
   readonly options?: SendOptions | undefined;
   readonly album?: AlbumPlace | undefined;
   readonly isSmaller?: boolean | undefined;
-  /** A recording for which the person has not pressed Send. */
+  /** True for a recording for which the person has not pressed Send. */
   readonly isDraft?: boolean | undefined;
-  /** It is still in the composer, so the next page erases it. */
+  /** True if the file is still in the composer. The next page erases such a file instead of sending it. */
   readonly isAttached?: boolean | undefined;
 }
 
-/** The stored form, as JSON. */
+/** A file's metadata, which is stored as JSON. */
 interface Note extends Omit<KeptFile, 'poolId' | 'key' | 'file'> {
   readonly v: 1;
   readonly pageId: string;
   readonly name: string;
-  /** Omitted for a folder. */
+  /** The MIME type, which is omitted for a folder. */
   readonly type?: string;
   readonly isVoice?: boolean;
   readonly keepsLocation?: boolean;
@@ -60,7 +64,7 @@ interface Row {
 
 export interface OrphanedFile extends KeptFile {
   readonly file: File;
-  /** `file` is empty and has only the name, because the page ended before it had a copy. */
+  /** If set, the page closed before the content was copied, so `file` is empty and has only its name. */
   readonly lost?: 'file' | 'folder';
 }
 
@@ -68,26 +72,35 @@ export interface OrphanedFile extends KeptFile {
 export interface KeptRecording {
   add(slice: Blob): void;
   address(to: Audience): void;
-  /** Sending this file then takes over the copy, so that the next page finds the recording exactly once. */
+  /**
+   * Associates the finished file with the stored copy. Sending the file then reuses the copy, so that the next page
+   * finds the recording exactly once.
+   */
   finish(file: File): void;
   forget(): void;
 }
 
 let keyCount = 0;
 
-/** The engine logs its failures. A file that is not kept is still sent, as long as the page runs. */
+/**
+ * Storage failures are not reported here, because the engine logs them. A file that could not be stored is still sent,
+ * as long as the page stays open.
+ */
 export class KeptFiles {
   readonly #engine: FileKeeper;
   readonly #pageId: string;
   /** The keys of the files that this page is sending. */
   readonly #open = new Set<string>();
-  /** The keys that this page has taken over from others. */
+  /** The keys of the files that this page has taken over from closed pages. */
   readonly #taken = new Set<string>();
   /** The results of `#copy`, by key. */
   readonly #copies = new Map<string, Promise<boolean>>();
   readonly #recordingKeys = new WeakMap<object, string>();
   #attached: readonly KeptFile[] = [];
-  /** The notes that the engine has not stored, by key. The page's storage has them at once, because a page may end right after Send. */
+  /**
+   * The metadata that the engine has not stored yet, by key. The metadata is written to the page's storage at once,
+   * because a page may close right after Send.
+   */
   readonly #pending = new Map<string, Row>();
   readonly #pendingNotes: PageList<Row>;
 
@@ -103,7 +116,7 @@ export class KeptFiles {
     return key;
   }
 
-  /** `named` is empty, and has the name and type of the recording. */
+  /** `named` is an empty file that has the name and type of the recording. */
   keepRecording(first: Audience, named: File): KeptRecording {
     const [{ poolId }, sentMs] = [first, Date.now()];
     const draft = { poolId, key: this.newKey(sentMs), sentMs, file: named, isDraft: true };
@@ -133,7 +146,7 @@ export class KeptFiles {
     };
   }
 
-  /** Keeps the files that are in the composer now, and erases those that have left it without being sent. */
+  /** Stores the files that are in the composer, and erases the files that were removed from it without being sent. */
   keepAttached(poolId: Id, files: readonly File[]): Promise<void> {
     const sentMs = Date.now();
     const attached = files.map((file) => {
@@ -144,20 +157,23 @@ export class KeptFiles {
     return this.keep(attached);
   }
 
-  /** Takes over the key of an attached file or a recording, and with it the copy. Any other file gets a new key. */
+  /**
+   * Returns the existing key of an attached file or a recording, so that its stored copy is reused. Any other file gets
+   * a new key.
+   */
   takeKey(poolId: Id, file: KeptFile['file'], sentMs: number): string {
     const taken = this.#attached.find((it) => it.poolId === poolId && it.file === file);
     this.#attached = this.#attached.filter((it) => it !== taken);
     return taken?.key ?? this.#recordingKeys.get(file) ?? this.newKey(sentMs);
   }
 
-  /** Stores all names first, which is quick, and then the contents that have no copy yet. `onFile` follows each file. */
+  /** Stores all names first, which is quick, and then the contents that have no copy yet. `onFile` is called after each file. */
   async keep(
     files: readonly KeptFile[],
     caption?: Promise<Id | undefined>,
     onFile?: () => void,
   ): Promise<void> {
-    // A copy is out of date if its file has changed before Send. What happens to the file after that does not matter.
+    // A copy is out of date if its file has changed before Send. Changes after Send do not matter.
     const areCurrent = files.map(
       ({ file, isAttached }) => isAttached || (file instanceof File && isUnchanged(file)),
     );
@@ -181,9 +197,12 @@ export class KeptFiles {
     }
   }
 
-  /** False if the store has refused the copy. The other copies must then not take the room that sending needs. */
+  /**
+   * Returns false if the store has refused the copy. The caller then drops the other copies, to free the space that
+   * sending needs.
+   */
   async #copy({ poolId, key }: KeptFile, file: File): Promise<boolean> {
-    // A file that cannot be read fails again when it is sent, and the person is told so.
+    // A read error is ignored here, because it occurs again when the file is sent, and is then shown to the person.
     const content = await file.arrayBuffer().catch(() => undefined);
     if (content === undefined || !this.#open.has(key)) return true;
     const kept = await this.#engine.keepOutgoingContent(poolId, key, new Uint8Array(content));
@@ -191,7 +210,7 @@ export class KeptFiles {
     return kept.ok;
   }
 
-  /** The file as it was at Send, if it has a copy. */
+  /** Returns the file as it was when the person pressed Send, or undefined if no copy is stored. */
   async copyOf(poolId: Id, key: string): Promise<File | undefined> {
     const row = (await this.#list()).find((it) => it.poolId === poolId && it.key === key);
     const orphaned = row && (await this.#read(row));
@@ -205,21 +224,22 @@ export class KeptFiles {
     void this.#engine.forgetOutgoing(poolId, key);
   }
 
-  /** The other pages that have files left to send, the oldest first. They may still run. */
+  /** Returns the ids of the other pages that have unsent files, the oldest first. Those pages may still be open. */
   async otherPages(): Promise<readonly string[]> {
-    // A note moves from the page's storage to the engine, so only this order finds it for sure.
+    // Metadata moves from the page's storage to the engine, so the page's storage must be read first, or a file could
+    // be missed.
     const pending = this.#pendingNotes.otherPages();
     const pages = new Set([...(await this.#list()).map(({ note }) => note.pageId), ...pending]);
     return [...pages].filter((pageId) => pageId !== this.#pageId);
   }
 
-  /** Takes over what a page has left, in the order of sending. That page must have ended. */
+  /** Takes over the unsent files of a page, and returns them in the order of sending. That page must have closed. */
   async orphanedBy(pageId: string): Promise<readonly OrphanedFile[]> {
     const pending = this.#pendingNotes.of(pageId);
     await Promise.all(pending.map((row) => this.#store(row)));
     this.#pendingNotes.forget(pageId);
     const orphaned: OrphanedFile[] = [];
-    // A full store may have refused the pending notes.
+    // Include the pending metadata, because a full store may have refused it.
     const rows = new Map([...(await this.#list()), ...pending].map((it) => [it.key, it]));
     for (const row of rows.values()) {
       if (row.note.pageId !== pageId || this.#taken.has(row.key)) continue;

@@ -1,4 +1,4 @@
-// What all fields for a message have in common.
+// Keyboard handling and attributes that all message fields share.
 
 import type { KeyboardEvent } from 'react';
 import { isTouchScreen } from '../../ui/touch.ts';

@@ -1,4 +1,4 @@
-// Offers an attached file or folder in a pool.
+// Prepares an attached file or folder and offers it in a pool.
 
 import type { ActionResult, FileOffer, FilePreview, FileSource } from '@rockpool/client-core';
 import { handleOf } from '../../platform/adapters/file-handles.ts';
@@ -31,18 +31,24 @@ const preparations = new WeakMap<File, { readonly shrinks: boolean; readonly rea
 
 const thumbnails = new WeakMap<File, Observable<Blob | undefined>>();
 
-/** The preview, once the file is prepared. Showing twenty originals would stall the page, and their copying, for seconds. */
+/**
+ * The observable gives the file's preview once the file is prepared. Showing twenty originals instead would stall the
+ * page, and the copying of the files, for seconds.
+ */
 export function thumbnailOf(file: File): Observable<Blob | undefined> {
   const observable = thumbnails.get(file) ?? new Observable<Blob | undefined>(undefined);
   thumbnails.set(file, observable);
   return observable;
 }
 
-/** Uses an earlier result if it can. Never rejects: a file that cannot be drawn is sent as it is, without a preview. */
+/**
+ * Shrinks a photo if requested and creates the preview, reusing an earlier result if possible. Never rejects: a file
+ * that cannot be rendered is sent unchanged, without a preview.
+ */
 export async function prepared(chosen: Attachment, isSmaller = false): Prepared {
   if (!(chosen instanceof File) || !(isPicture(described(chosen)) || recordedVoices.has(chosen)))
     return { file: chosen };
-  // A smaller photo has no location.
+  // Shrinking removes a photo's location, so a photo that must keep its location is not shrunk.
   const shrinks = isSmaller && !keepsLocation.has(chosen) && !keepsSize.has(chosen);
   const earlier = preparations.get(chosen);
   if (earlier?.shrinks === shrinks && (await earlier.ready).preview && (await isUnchanged(chosen)))
@@ -50,7 +56,7 @@ export async function prepared(chosen: Attachment, isSmaller = false): Prepared 
   const prepare = async () => {
     const file = shrinks ? await smallerPhoto(chosen) : chosen;
     const preview = await previewOf(file);
-    // Browsers tell WebP from JPEG by the content.
+    // The image may also be a JPEG, but browsers detect the format from the content.
     if (preview?.image)
       thumbnailOf(chosen).set(new Blob([preview.image.slice()], { type: 'image/webp' }));
     return { file, preview };
@@ -62,7 +68,7 @@ export async function prepared(chosen: Attachment, isSmaller = false): Prepared 
   return ready;
 }
 
-/** The page does not have the content of a file that an agent reads in place. */
+/** A video that an agent reads in place cannot be shrunk, because the page does not have its content. */
 export function isShrinkableVideo(file: Attachment): file is File {
   const isVideo = file instanceof File && previewKind(described(file)) === 'video';
   if (!isVideo || keepsSize.has(file) || keepsLocation.has(file)) return false;
@@ -93,7 +99,8 @@ export async function offerAttachment(
   const read: FileSource['read'] = async (offset, length) => {
     if (isCancelled()) throw new Error('the person cancelled this file');
     const content = await source.read(offset, length);
-    // Each report renders the page, which costs more than reading and hashing the piece.
+    // Progress reports are throttled, because each report renders the page, which costs more than reading and hashing a
+    // piece.
     if (performance.now() - shownMs >= PROGRESS_MS) {
       shownMs = performance.now();
       onRead(offset + content.length, source.size);

@@ -1,5 +1,5 @@
-// Messages and files that were sent from this page but are not in their pool yet. They stay when another pool is opened,
-// and the next page takes over what this one leaves.
+// Queues the messages and files that were sent from this page but are not in their pool yet. The items stay when
+// another pool is opened. If this page closes, the next page takes over the remaining items.
 
 import {
   type ActionError,
@@ -30,7 +30,7 @@ import { sentSince } from './sent-since.ts';
 import { t } from './texts.ts';
 import type { PageList, TextContent, UnsentText } from './unsent-texts.ts';
 
-/** With `FILE_CHANGED`, the list offers to choose the file again. */
+/** The code `FILE_CHANGED` makes `OutgoingList` offer to choose the file again. */
 const LOST = {
   file: ownError(t, 'interrupted', 'FILE_CHANGED'),
   folder: Object.assign(ownError(t, 'interrupted'), { isFinal: true } as const),
@@ -54,30 +54,30 @@ export interface OutgoingText extends OutgoingItem, TextContent {
 export interface OutgoingFile extends OutgoingItem {
   readonly kind: 'file';
   readonly file: Attachment;
-  /** From 0 to 1. */
+  /** The fraction of the file that has been read, from 0 to 1. */
   readonly shareRead: number;
-  /** From 0 to 1, while a video is made smaller. */
+  /** The progress of shrinking a video, from 0 to 1. The field is set only during shrinking. */
   readonly shareShrunk?: number | undefined;
   readonly batch: Batch;
-  /** It names the caption once that is stored. */
+  /** The file's place in its album. `captionId` is added once the caption is stored. */
   readonly album?: AlbumPlace | undefined;
-  /** Its key among the kept files, and the `sendId` of its offer. */
+  /** The file's key in `KeptFiles`, which is also the `sendId` of its offer. */
   readonly key?: string;
   readonly sentMs?: number;
-  /** It is prepared only after this, because copying is more urgent. */
+  /** Resolves once the file's copy is stored. The file is prepared only afterwards, because copying is more urgent. */
   readonly kept?: Promise<void> | undefined;
-  /** It has yet to be made smaller. */
+  /** True if the file has yet to be shrunk. */
   readonly isSmaller?: boolean | undefined;
 }
 
 interface BatchOptions {
-  /** The entry of the text that goes with the files. */
+  /** Resolves to the entry id of the text that accompanies the files. */
   readonly caption?: Promise<Id | undefined> | undefined;
-  /** Photos and videos are sent smaller. */
+  /** If true, photos and videos are shrunk before they are sent. */
   readonly isSmaller?: boolean | undefined;
 }
 
-/** What the files that were sent together share. */
+/** The data common to all files that were sent together. */
 export interface Batch extends BatchOptions {
   readonly count: number;
 }
@@ -88,15 +88,15 @@ type SentText = ActionResult<{ readonly entryId?: Id }> & { readonly item: Outgo
 
 export interface Outbox {
   readonly items: readonly Outgoing[];
-  /** If it fails, it stays listed. */
+  /** A text that cannot be sent stays in `items`. */
   sendText(
     to: Audience,
     content: TextContent,
     more?: Pick<SendOptions, 'mentions' | 'sendId'>,
   ): Promise<SentText>;
-  /** Stores a recording while it grows. Undefined where nothing is stored. */
+  /** Stores a recording while it grows. Returns undefined if this outbox does not store files. */
   keepRecording(to: Audience, file: File): KeptRecording | undefined;
-  /** Copies and prepares the files that are in the composer now, in place of those of the last call. Sends nothing. */
+  /** Copies and prepares the files that are in the composer, replacing the files of the previous call. Sends nothing. */
   setAttached(poolId: Id, files: readonly File[], isSmaller?: boolean): void;
   sendFiles(to: Audience, files: readonly Attachment[], batch?: BatchOptions): void;
   /** Retries a failed item. */
@@ -117,7 +117,7 @@ export function isLost(item: Outgoing): boolean {
   return item.error === LOST.file;
 }
 
-/** Whether the next page lists the item again as it is. */
+/** Returns true if the item has failed and will be listed again unchanged after a reload. */
 export function isLasting({ kind, error }: Outgoing): boolean {
   return (
     error !== undefined &&
@@ -132,7 +132,10 @@ type Engine = Pick<
 
 let lastId = 0;
 
-/** The ids of the albums, and of their captions, of which a file has not been sent yet. Lost files will never join them. */
+/**
+ * The ids of the albums that still have an unsent file, and the ids of their captions. Lost files are ignored, because
+ * they will never join their album.
+ */
 export const unfinishedAlbums = new Observable<readonly Id[]>([]);
 
 export class SendQueue {
@@ -141,10 +144,10 @@ export class SendQueue {
   readonly #texts: PageList<UnsentText> | undefined;
   readonly #kept: KeptFiles | undefined;
   readonly #dropped = new Set<number>();
-  /** Files are read one after another, so that the first ones are available early. They also wait for earlier texts. */
+  /** Files are read one after another, so that the first files are available early. A file also waits for earlier texts. */
   #lastFile: Promise<unknown> = Promise.resolve();
   #lastText: Promise<unknown> | undefined;
-  /** A photo is drawn while the one before it is offered. Drawing further ahead would delay those that are ready. */
+  /** A photo is prepared while the previous photo is offered. Preparing further ahead would delay the photos that are ready. */
   readonly #lastTwoFiles: (Promise<unknown> | undefined)[] = [undefined, undefined];
   #lastOrphaned = Promise.resolve();
   #attachedChanges = 0;
@@ -190,14 +193,14 @@ export class SendQueue {
         const all = this.#kept?.keep(placed, batchOptions?.caption, first.resolve);
         const batch = { ...batchOptions, count: files.length };
         for (const file of placed) {
-          // The first offer tells the recipients of the whole album, so it waits only for its own copy.
+          // The first offer tells the recipients about the whole album, so the first file waits only for its own copy.
           const kept = file.index === 0 ? Promise.race([first.promise, all]) : all;
           void this.#send({ ...file, id: ++lastId, kind: 'file', shareRead: 0, batch, kept });
         }
       },
       retry: ({ error, ...item }) => {
         if (item.kind === 'text') return void this.#queueText(item);
-        // The next page must know that the recording is sent now, and to whom.
+        // Store the recording's metadata again, so that the next page knows that Send was pressed, and for whom.
         const kept =
           error === ORPHANED_RECORDING
             ? this.#kept?.keep([{ key: '', sentMs: 0, ...item }])
@@ -217,12 +220,12 @@ export class SendQueue {
     const kept = this.#kept?.keepAttached(poolId, files);
     for (const { file } of albumPlaces(files)) {
       if (change !== this.#attachedChanges) return;
-      // Only the first is drawn while the copies are made.
+      // Only the first file is prepared during the copying; the other files wait for the copies.
       await Promise.all([prepared(file, isSmaller), kept]);
     }
   };
 
-  /** Sends what other pages have left, or names it. `ended` resolves once such a page has ended. */
+  /** Sends the unsent items of closed pages, or lists them as failed. `ended` resolves once the given page has closed. */
   async resume(ended: (pageId: string) => Promise<void>): Promise<void> {
     await Promise.all([
       this.#texts?.takeOver(ended, (orphaned) => this.#sendOrphanedTexts(orphaned)),
@@ -235,7 +238,7 @@ export class SendQueue {
       if (afterMs !== undefined && this.#isSentSince(afterMs, text)) continue;
       const options = { sendId: crypto.randomUUID(), ...text.options };
       const item = { ...text, id: ++lastId, kind: 'text', options } as const;
-      // The person has seen "Not sent", and may not want it any more.
+      // A failed text is not sent again, because the person has seen "Not sent" and may no longer want to send it.
       if (item.error) this.#list(item);
       else void this.#queueText(item);
     }
@@ -291,7 +294,7 @@ export class SendQueue {
       (captionId) => album && captionId && this.#update(id, { album: { ...album, captionId } }),
     );
     if (isRecorded(item)) {
-      // A voice message is part of the talk, so it does not wait for other files.
+      // A voice message is part of the conversation, so it does not wait for other files.
       await Promise.all([this.#lastText, item.kept]);
       await this.#sendFile(item, prepared(item.file));
     } else {
@@ -325,7 +328,7 @@ export class SendQueue {
     return done.ok ? { ...done, value: {} } : done;
   }
 
-  /** Resolves with the same video if it cannot be made smaller. */
+  /** Resolves to the original video if it cannot be shrunk. */
   async #shrink(id: number, video: File): Promise<File> {
     const shrink = async () =>
       (await import('./smaller-video.ts')).smallerVideo(video, {

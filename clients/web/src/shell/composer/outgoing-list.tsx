@@ -1,3 +1,5 @@
+// The list above the message field that shows unsent messages and files.
+
 import type { ActionError, MemberView } from '@rockpool/client-core';
 import { ERRORS, isErrorCode } from '@rockpool/protocol';
 import { Ear, X } from 'lucide-react';
@@ -25,12 +27,12 @@ import { t } from './texts.ts';
 import { useFolderWords } from './use-folder.ts';
 import './outgoing-list.css';
 
-/** Items that are still being sent, and those that failed. */
+/** Lists the items that are still being sent, and the items that failed. */
 export function OutgoingList(props: {
   readonly items: readonly Outgoing[];
   readonly outbox: Outbox;
   readonly members: readonly MemberView[];
-  /** Sends a recording that an ended page has left. */
+  /** Sends a recording that was recovered from a closed page. */
   readonly onSendNow: (item: Outgoing) => void;
 }) {
   return (
@@ -40,7 +42,8 @@ export function OutgoingList(props: {
         if (together.length <= (isLost(item) ? 1 : 0))
           return <OutgoingItem key={item.id} item={item} {...props} />;
         const Row = isLost(item) ? LostFiles : OutgoingBatch;
-        // The last file stays longest, so the row and its focused button stay too.
+        // The row is keyed by the batch's last file, which stays longest, so that the row and its focused button stay
+        // mounted.
         return (
           item === together.at(-1) && <Row key={item.id} items={together} outbox={props.outbox} />
         );
@@ -49,14 +52,14 @@ export function OutgoingList(props: {
   );
 }
 
-/** A file that has failed gets a row of its own, but the lost files of one sending share one. */
+/** Returns true if both items share a row. A failed file gets its own row, but the lost files of one batch share a row. */
 function isSentWith(item: Outgoing, other: Outgoing): other is OutgoingFile {
   if (item.kind !== 'file' || other.kind !== 'file') return false;
   if ((item.error || other.error) && !(isLost(item) && isLost(other))) return false;
   return item.batch === other.batch && item.batch.count > 1;
 }
 
-/** One progress for the files that were sent together. `items` are those that are left. */
+/** Shows one progress bar for files that were sent together. `items` are the files that remain to be sent. */
 function OutgoingBatch(props: {
   readonly items: readonly OutgoingFile[];
   readonly outbox: Outbox;
@@ -188,7 +191,7 @@ function ChooseAgain(props: { readonly items: readonly OutgoingFile[]; readonly 
   const send = (files: readonly File[]) => {
     const [first] = items;
     if (first === undefined || files.length === 0) return;
-    // If only some are chosen, the others stay listed.
+    // If the person chooses only some of the files again, the other files stay listed.
     const isChosen = ({ file }: OutgoingFile) => files.some(({ name }) => name === file.name);
     (files.length < items.length ? items.filter(isChosen) : items).forEach(outbox.drop);
     const { whisperTo, replyTo } = first.options ?? {};

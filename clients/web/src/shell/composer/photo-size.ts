@@ -1,3 +1,5 @@
+// Remembers whether the person sends photos smaller or in their original size.
+
 import { keepIfPossible, pageStorage } from '../../platform/adapters/borrowed-computer.ts';
 import { isPhone } from '../../platform/adapters/is-phone.ts';
 import { Observable, useObservable } from '../../ui/observable.ts';
@@ -9,10 +11,10 @@ type PhotoSize = 'original' | 'smaller';
 /** The files that were chosen under "Attach files", which is how people send originals. */
 export const keepsSize = new WeakSet<object>();
 
-/** It counts even if it could not be stored. */
+/** The choice made in this page, which applies even if it could not be stored. */
 const chosenHere = new Observable<PhotoSize | undefined>(undefined);
 
-/** The person's last choice. Before that, phones send smaller photos, because they have little space and data. */
+/** Returns the person's last choice. By default, phones send smaller photos, because they have little storage and mobile data. */
 export function usePhotoSize(): PhotoSize {
   const chosen = useObservable(chosenHere) ?? pageStorage().getItem(KEY);
   if (chosen === 'original' || chosen === 'smaller') return chosen;

@@ -1,3 +1,5 @@
+// Wraps the browser's folder picker, `showDirectoryPicker`.
+
 interface FolderPicker {
   showDirectoryPicker?(options: {
     readonly mode: 'read' | 'readwrite';
@@ -8,7 +10,7 @@ export function canPickFolders(): boolean {
   return (window as FolderPicker).showDirectoryPicker !== undefined;
 }
 
-/** Undefined if the browser has no folder picker, or cannot show it now. */
+/** Resolves to undefined if the browser has no folder picker, or cannot show it at the moment. */
 export async function pickFolder(
   mode: 'read' | 'readwrite',
 ): Promise<FileSystemDirectoryHandle | 'cancelled' | undefined> {

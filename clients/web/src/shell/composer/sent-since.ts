@@ -1,15 +1,16 @@
-// Browsers write localStorage seconds late, so after a kill it may hold a text that has been sent. Each stored text therefore
-// names the person's last message before it, and the later ones tell whether it was sent.
+// Detects stored texts that have already been sent. Browsers write localStorage seconds late, so a killed browser may
+// still have such a text. Each text is therefore stored with the time of the person's previous message, and is compared
+// with the messages after that time.
 
 import type { Entry, Id } from '@rockpool/client-core';
 
-/** This is the time of an entry and not of the clock, because entries may be ahead of that. */
+/** Returns an entry's time instead of the clock's, because entry times may be ahead of the clock. */
 export function lastSentMs(entries: readonly Entry[]): number {
   const last = entries.findLast(({ mine, kind }) => mine && kind === 'text');
   return (last ?? entries[0])?.timeMs ?? 0;
 }
 
-/** The texts that the person has sent to that member, or to everybody, as they were before any edit. */
+/** Returns the texts that the person has sent after `afterMs` to `whisperTo` (or to everybody), as they were before any edit. */
 export function sentSince(
   entries: readonly Entry[],
   afterMs: number,

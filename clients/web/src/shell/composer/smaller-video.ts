@@ -1,4 +1,5 @@
-// Encodes a video again as H.264 and AAC in MP4, which every phone plays. The result has no metadata, such as a location.
+// Shrinks a video by re-encoding it as H.264 and AAC in MP4, which every phone plays. The result has no metadata, such
+// as a location.
 
 import {
   BlobSource,
@@ -17,22 +18,25 @@ const PIXELS_MAX = 1280 * 720;
 const FRAMES_PER_SECOND_MAX = 30;
 const MEASURED_FRAMES = 100;
 const BITS_PER_SECOND = 2_000_000;
-/** A smaller gain is not worth the wait and the loss of quality. */
+/** A result above this fraction of the original size is not worth the wait and the loss of quality. */
 const SHARE_OF_SIZE_MAX = 0.7;
-/** Some browsers hold all of a blob in memory. */
+/** The result's size is limited, because some browsers keep a whole blob in memory. */
 const RESULT_BYTES_MAX = 250_000_000;
 const TICK_MS = 250;
-/** Ticks are counted instead of time, because a frozen page has none. */
+/** The timeout counts timer ticks instead of elapsed time, so that it does not expire while the page is frozen. */
 const IDLE_TICKS_MAX = 240;
 const ATTEMPTS_MAX = 3;
 
 interface Shrinking {
   isCancelled(): boolean;
-  /** From 0 to 1. */
+  /** `share` runs from 0 to 1. */
   onProgress(share: number): void;
 }
 
-/** Undefined if it is cancelled, would not get clearly smaller, or would lose its picture or sound in this browser. */
+/**
+ * Resolves to undefined if shrinking is cancelled, or if the video would not get clearly smaller or would lose its
+ * picture or sound in this browser.
+ */
 export async function smallerVideo(file: File, shrinking: Shrinking): Promise<File | undefined> {
   for (let attempt = 1; ; attempt++) {
     const input = new Input({ source: new BlobSource(file), formats: [MP4, QTFF, WEBM] });
@@ -46,7 +50,7 @@ export async function smallerVideo(file: File, shrinking: Shrinking): Promise<Fi
       const name = `${file.name.replace(/\.\w+$/, '')}.mp4`;
       return mp4 && new File([mp4], name, { type: 'video/mp4', lastModified: file.lastModified });
     } catch (cause) {
-      // Phones take the codecs away from a hidden page, which is no reason to send the original.
+      // Phones reclaim the codecs of a hidden page, so retry in that case instead of sending the original.
       if (!wasHidden || attempt === ATTEMPTS_MAX) throw cause;
     } finally {
       document.removeEventListener('visibilitychange', onHidden);
@@ -89,7 +93,7 @@ async function convert(
   run().then(resolve, reject);
   return promise.finally(() => {
     clearInterval(timer);
-    // It fails if a codec has failed before, which is reported already.
+    // `cancel` rejects if a codec has failed earlier, and that failure is already reported.
     if (conversion?.state === 'executing') conversion.cancel().catch(() => {});
   });
 }
@@ -120,7 +124,8 @@ async function plan(
     tags: {},
     showWarnings: false,
   });
-  // Newer iPhones record the sound a second time, in a spatial format of their own.
+  // Newer iPhones add a second audio track in their own spatial format. Only such an unknown audio track may be
+  // discarded.
   const hasSound = conversion.utilizedTracks.some((it) => it.isAudioTrack());
   const isWhole = conversion.discardedTracks.every(
     (it) => hasSound && it.track.isAudioTrack() && it.reason === 'unknown_source_codec',
@@ -129,8 +134,9 @@ async function plan(
 }
 
 /**
- * The record names the profile twice: in its head, and in its first parameter set (ISO/IEC 14496-15). Firefox doubles the
- * first byte of that set, so a player that relies on the record cannot decode the video.
+ * An AVC configuration record names the profile twice: in its header, and in its first parameter set (ISO/IEC
+ * 14496-15). Firefox duplicates the first byte of that set, so a player that relies on the record cannot decode the
+ * video.
  */
 export function isValidAvcRecord(record: Uint8Array): boolean {
   return record.length > 9 && record[1] === record[9];

@@ -1,20 +1,20 @@
-// Whom the message field offers after an `@`.
+// Finds the members that the message field suggests after an `@`.
 
 import { foldText, type MemberView } from '@rockpool/client-core';
 import { EVERYBODY } from '../message/tags.ts';
 
 const OFFERS_MAX = 6;
-/** An `@` that begins a word, and what was typed after it on the same line. */
+/** Matches an `@` that begins a word, and captures what was typed after it on the same line. */
 const BEGUN_TAG = /(?<![\p{Script=Latin}\d/])@((?:[^@\s][^@\n]*)?)$/u;
 const TYPED_CHARACTERS_MAX = 64;
 
 export interface TagOffer {
   readonly name: string;
-  /** Omitted in the offer that tags everybody. */
+  /** The member is omitted in the suggestion that tags everybody. */
   readonly member?: MemberView;
 }
 
-/** `start` is the place of the `@`. */
+/** Returns the suggestions, and as `start` the index of the `@`. */
 export function tagOffers(beforeCaret: string, members: readonly MemberView[]) {
   const typed = BEGUN_TAG.exec(beforeCaret.slice(-TYPED_CHARACTERS_MAX))?.[1];
   const others = members.filter(({ isMe }) => !isMe);

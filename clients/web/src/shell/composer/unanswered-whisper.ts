@@ -1,9 +1,14 @@
+// Finds a recent whisper that the person has not answered yet.
+
 import type { Entry, PoolView } from '@rockpool/client-core';
 
 /** After this many further messages, the conversation has moved on. */
 const LATER_MESSAGES_MAX = 4;
 
-/** A recent whisper to the person, after which they have written nothing. What they write next may be its answer. */
+/**
+ * Returns a recent whisper to the person, if they have written nothing since. Their next message may be meant as a
+ * reply to that whisper.
+ */
 export function unansweredWhisper({
   entries,
   ignored,

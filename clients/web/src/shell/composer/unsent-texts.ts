@@ -1,11 +1,14 @@
-// Notes the texts that are not in their pool yet, so that the next page sends them. They are noted at once, because phones end a
-// page without an event.
+// Stores the texts that are not in their pool yet, so that they are sent after a reload. The texts are stored at once,
+// because phones close a page without firing an event.
 
 import type { ActionError, EventPlan, Id, NewPoll, SendOptions } from '@rockpool/client-core';
 import { keepIfPossible, keysIn, pageStorage } from '../../platform/adapters/borrowed-computer.ts';
 import { logged } from '../../platform/log.ts';
 
-/** `text` is what the list of outgoing items shows. It is sent unless one of the other fields is set. */
+/**
+ * The list of outgoing items shows `text`. If one of the other fields is set, that field is sent instead of a plain
+ * text message.
+ */
 export interface TextContent {
   readonly text: string;
   readonly newPoll?: NewPoll;
@@ -13,11 +16,11 @@ export interface TextContent {
   /** The event that `newEvent` posts again. */
   readonly copyOf?: Id;
   readonly forward?: { readonly poolId: Id; readonly entryIds: readonly Id[] };
-  /** The entry whose text it replaces. */
+  /** The id of the entry whose text is replaced by `text`. */
   readonly edits?: Id;
 }
 
-/** The stored form, as JSON. */
+/** This type is stored as JSON. */
 export interface UnsentText extends TextContent {
   readonly poolId: Id;
   readonly options?: SendOptions | undefined;
@@ -26,7 +29,10 @@ export interface UnsentText extends TextContent {
   readonly afterMs?: number;
 }
 
-/** A list that each page of one person keeps in the page's storage, and that another page takes over. */
+/**
+ * A list in the page's storage. Each of a person's open pages has its own list, which another page takes over when the
+ * first one closes.
+ */
 export class PageList<Note> {
   readonly #prefix: string;
   readonly #pageId: string;
@@ -58,7 +64,10 @@ export class PageList<Note> {
     pageStorage().removeItem(this.#prefix + pageId);
   }
 
-  /** Calls `take` with the notes of each other page once it has ended. They are removed only after that, so none is lost. */
+  /**
+   * Calls `take` with the list of each other page once that page has closed. The list is removed only after the call,
+   * so that nothing is lost.
+   */
   async takeOver(
     ended: (pageId: string) => Promise<void>,
     take: (notes: readonly Note[]) => void,

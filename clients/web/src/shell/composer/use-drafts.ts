@@ -1,3 +1,5 @@
+// React hooks that give components the drafts and keep the drafts in sync with the engine.
+
 import type { Id, PoolView, Rockpool } from '@rockpool/client-core';
 import { useEffect, useMemo, useReducer, useState } from 'react';
 import { pageStorage } from '../../platform/adapters/borrowed-computer.ts';
@@ -10,12 +12,15 @@ import { poolTraits } from '../traits.ts';
 import { type Draft, Drafts, moveDraft } from './draft.ts';
 import { DraftSharing } from './draft-sharing.ts';
 
-/** Kept outside React, so that attached files survive while another tab has exclusive use of the app. */
+/** The drafts are kept outside React, so that attached files survive while another tab has exclusive use of the app. */
 let draftsOfTab: Drafts | undefined;
 
 const changes = new Observable(0);
 
-/** The draft as it is now. While the person types, only the caller is drawn again, so all others may hold an earlier text. */
+/**
+ * Returns the latest state of the draft. Typing re-renders only the caller of this hook, so other components may have
+ * an older text.
+ */
 export function useTyped(draft: Draft): Draft {
   useObservable(changes);
   return draft.to(draft.whisperTo);
@@ -26,7 +31,10 @@ function poolOf(rockpool: Rockpool, poolId: Id): PoolView | undefined {
   return [ownPool, ...pools].find((pool) => pool?.id === poolId);
 }
 
-/** The drafts of all pools, in step with the person's other devices. `seenId`: the pool that the person sees. */
+/**
+ * Provides the drafts of all pools, in sync with the person's other devices. `seenId` is the pool that the person is
+ * looking at.
+ */
 export function useDrafts(
   pools: readonly PoolView[],
   seenId: Id | undefined,
@@ -62,7 +70,8 @@ export function useDrafts(
       }),
     [rockpool, drafts, userId],
   );
-  // Tabs have the same stored drafts. A hidden one may see the engine late, and must not put an older text back.
+  // Only a visible tab applies the engine's drafts. All tabs share the stored drafts, and a hidden tab may get the
+  // engine's updates late and would restore an older text.
   const isVisible = usePageVisible();
   useEffect(() => {
     drafts.dropSent(userId, (poolId, whisperTo) => {
@@ -71,7 +80,8 @@ export function useDrafts(
     });
     if (isVisible) for (const { id, draft = '' } of pools) sharing.onShared(id, draft);
   }, [drafts, userId, sharing, pools, isVisible]);
-  // If both people have started a private chat, one's pool is replaced, perhaps while they write in it.
+  // If both people have started the same private chat, one of the two pools is replaced, perhaps while its creator is
+  // typing. The draft then moves to the remaining pool.
   useEffect(() => {
     for (const pool of pools) {
       const replaced = poolTraits(pool).replaces?.map((it) => drafts.of(userId, it, redraw)) ?? [];
@@ -79,7 +89,7 @@ export function useDrafts(
         moveDraft(from, () => drafts.of(userId, pool.id, redraw));
     }
   }, [drafts, userId, pools]);
-  // After the effect above, because the pool that a chat replaces is left.
+  // This effect must run after the one above, because the person leaves a replaced pool, which erases its draft.
   useEffect(() => {
     if (leftPoolIds !== undefined) drafts.erase(userId, leftPoolIds);
   }, [drafts, userId, leftPoolIds]);
@@ -89,7 +99,10 @@ export function useDrafts(
   }, []);
   useEffect(() => (seenId === undefined ? undefined : () => sharing.flush()), [sharing, seenId]);
 
-  /** What the page shows of drafts outside of the composer. Typing redraws the page only if this changes. */
+  /**
+   * `outline` summarises the draft state that is used outside the composer. Typing re-renders the page only if this
+   * summary changes.
+   */
   const outline = () =>
     `${drafts.hasUnsavedContent} ${seenId && drafts.of(userId, seenId, redraw).whisperTo}`;
   const drawn = outline();
@@ -97,7 +110,7 @@ export function useDrafts(
     drafts.of(userId, poolId, (isSharedTextChanged) => {
       if (isSharedTextChanged) {
         sharing.onEdited(poolId);
-        // A whisper has a draft of its own, whose changes never come here.
+        // Typing a whisper sends no typing indicator, because changes to a whisper's draft never reach this branch.
         rockpool.setTyping(poolId, drafts.of(userId, poolId, redraw).to(undefined).text !== '');
       }
       changes.set(changes.get() + 1);

@@ -1,4 +1,4 @@
-// Passes what was typed before its conversation was there on to the drafts and the outbox.
+// Moves texts that were typed before their conversation was available into the drafts and the outbox.
 
 import type { Id, PoolView } from '@rockpool/client-core';
 import { useEffect, useLayoutEffect } from 'react';
@@ -20,7 +20,7 @@ export function useEarlyTexts(pools: readonly PoolView[], sender: Sender): void 
       earlyTexts.set([...orphaned, ...earlyTexts.get()]);
     return watchOtherPages(() => void storeEarlyTexts().takeOver(takePlaceOf, add));
   }, []);
-  // This runs before the next key, which the conversation's own field gets.
+  // A layout effect runs before the next keystroke, which goes to the conversation's own field.
   useLayoutEffect(() => passOnEarlyTexts(userId, pools, sender));
 }
 
@@ -38,7 +38,8 @@ export function passOnEarlyTexts(
     // Another tab may have changed the draft since the early field showed it, and then both texts are kept.
     if (stored === early.draft) draftOf(pool.id).write(sendId ? '' : text);
     const draft = draftOf(pool.id);
-    // A text that would need a question becomes a draft, where the line at the field warns.
+    // If the person would have to confirm the audience, the text is not sent but becomes a draft, and the notice above
+    // the field warns them.
     const to = sendId && audienceWithoutQuestion({ pool, draft, way: 'apart' });
     if (to) void outbox.sendText(to, { text }, { sendId, ...tagsIn(text, pool, to, tagged) });
     else if (sendId || stored !== early.draft)

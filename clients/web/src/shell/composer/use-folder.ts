@@ -1,3 +1,5 @@
+// React hooks for picking a folder and describing its contents.
+
 import { useRef, useSyncExternalStore } from 'react';
 import { useServices } from '../../platform/services.ts';
 import { bytesInWords } from '../../ui/words.ts';
@@ -6,7 +8,7 @@ import { type ChosenFolder, inputFolder, pickedFolder } from './chosen-folder.ts
 import { pickFolder } from './pick-folder.ts';
 import { t } from './texts.ts';
 
-/** The function opens the system's choice of a folder. */
+/** Returns a function that opens the system's folder picker. */
 export function useFolderPicker(onChosen: (folder: ChosenFolder) => void) {
   // Keep a reference to the input, because otherwise Safari loses what was chosen in it.
   const input = useRef<HTMLInputElement>(undefined);
@@ -15,7 +17,7 @@ export function useFolderPicker(onChosen: (folder: ChosenFolder) => void) {
     if (askAgent !== undefined) {
       if (await chooseFolderThroughAgent(askAgent, onChosen)) return;
     }
-    // Unlike an input, this way gives empty folders too.
+    // The picker is tried first, because unlike a file input it includes empty folders.
     const picked = await pickFolder('read');
     if (picked === 'cancelled') return;
     if (picked !== undefined) return onChosen(pickedFolder(picked));
@@ -31,7 +33,7 @@ export function useFolderPicker(onChosen: (folder: ChosenFolder) => void) {
   };
 }
 
-/** How much a folder has; while it is listed, how much was found so far. */
+/** Describes a folder's number of files and size. During the listing, the numbers cover what has been found so far. */
 export function useFolderWords(folder: ChosenFolder): string {
   useSyncExternalStore(folder.subscribe, () => folder.changes);
   if (folder.unreadable !== undefined) return t('unreadable', { path: folder.unreadable });

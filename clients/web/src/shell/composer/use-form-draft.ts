@@ -1,9 +1,14 @@
+// Stores the unsent content of a form.
+
 import type { Id } from '@rockpool/client-core';
 import { useState } from 'react';
 import { keepIfPossible, pageStorage } from '../../platform/adapters/borrowed-computer.ts';
 import { useView } from '../../platform/services.ts';
 
-/** The state of a form that outlasts its dialog and the page, until it is cleared. `Drafts` erases it with the pool's others. */
+/**
+ * Keeps a form's state across closing its dialog and reloading, until `clear` is called. `Drafts` erases the state
+ * together with the pool's other drafts.
+ */
 export function useFormDraft<Form extends object>(poolId: Id, name: string, empty: Form) {
   const key = `rockpool-form-draft/${useView().me?.userId}/${poolId}/${name}`;
   const [form, setForm] = useState<Form>(() => ({

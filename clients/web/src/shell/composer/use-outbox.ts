@@ -1,4 +1,4 @@
-// Gives the page its one queue, and gives every screen the way into it.
+// Creates the page's single `SendQueue`, and gives every screen access to it.
 
 import type { Id, PoolView } from '@rockpool/client-core';
 import { createContext, useContext, useEffect, useState } from 'react';
@@ -14,7 +14,10 @@ import { KeptFiles } from './kept-files.ts';
 import { isBeingPrepared, isLasting, type Outbox, SendQueue } from './outbox.ts';
 import { type TextContent, unsentTexts } from './unsent-texts.ts';
 
-/** By user. Kept outside React, because a queue goes on after another tab has had exclusive use of the app. */
+/**
+ * The map's keys are user ids. The queues are kept outside React, because they continue after another tab has had
+ * exclusive use of the app.
+ */
 const queuesOfTab = new Map<Id | undefined, SendQueue>();
 
 export function useOutbox(): Outbox {
@@ -22,7 +25,8 @@ export function useOutbox(): Outbox {
   const { me, pools } = useView();
   const [queue] = useState(() => {
     const userId = me?.userId;
-    // A borrowed computer stores nothing, and in a window only the agent has the contents.
+    // No file copies are kept on a borrowed computer, which stores nothing, or in the desktop window, where only the
+    // agent has the contents.
     const kept = isBorrowed || askAgent ? undefined : new KeptFiles(rockpool, PAGE_ID, userId);
     const held =
       queuesOfTab.get(userId) ?? new SendQueue(rockpool, kept, unsentTexts(userId, PAGE_ID));
@@ -34,7 +38,7 @@ export function useOutbox(): Outbox {
     return watchOtherPages(() => void queue.resume(takePlaceOf));
   }, [queue]);
   const items = useObservable(queue.items);
-  // The failed texts of a pool that is gone would be listed nowhere.
+  // Failed texts of a pool that is gone would be listed nowhere, so retry them in the replacing pool or drop them.
   useEffect(() => {
     for (const item of items) {
       if (item.kind !== 'text' || item.error === undefined) continue;
@@ -61,7 +65,7 @@ export function useSender(): Sender {
   return sender;
 }
 
-/** Returns the function with which a form sends. It calls `onSent` once the outbox has the message. */
+/** Returns the function that a form uses to send. That function calls `onSent` once the outbox has the message. */
 export function useSendApart(pool: PoolView, way: 'apart' | 'public') {
   const { outbox, draftOf } = useSender();
   return (content: TextContent, onSent: () => void) =>

@@ -1,4 +1,4 @@
-// What the message field holds, and what sending it does: a message, a whisper, or an edit.
+// Derives the state of the message field, and sends its content as a message, a whisper or an edit.
 
 import type { Entry, Id, PoolView } from '@rockpool/client-core';
 import { MESSAGE_TEXT_BYTES_MAX } from '@rockpool/protocol';
@@ -14,7 +14,7 @@ import { usePhotoSize } from './photo-size.ts';
 
 const VISIBLE = /[^\s\p{Cc}\p{Default_Ignorable_Code_Point}]/u;
 
-/** What the field shows, and whether that can be sent. */
+/** Returns the text that the field shows, and whether it can be sent. */
 export function fieldState(pool: PoolRights, { edit, whisperTo, ...draft }: Draft) {
   const text = edit?.text ?? draft.text;
   const hasText = VISIBLE.test(text);
@@ -35,7 +35,7 @@ export function fieldState(pool: PoolRights, { edit, whisperTo, ...draft }: Draf
   };
 }
 
-/** The option that notifies the members whom a text tags. A whisper notifies nobody else. */
+/** Returns the send option that notifies the members tagged in a text. Tags in a whisper notify nobody. */
 export function tagsIn(text: string, pool: PoolRights, to: Audience, chosen: readonly Id[]) {
   return to.whisperTo ? {} : { mentions: taggedIn(text, pool.members, chosen) };
 }
@@ -58,7 +58,10 @@ function sendDraft(
   draft.clear();
 }
 
-/** A recording that an ended page has left stays the whisper that it was. Any other is sent as a new one would be. */
+/**
+ * Sends a recording that was recovered from a closed page. A whisper keeps its recipient; any other recording gets its
+ * audience like a new message.
+ */
 export function sendOrphanedRecording(
   item: Outgoing,
   { pool, draft, outbox }: Omit<ComposerProps, 'disabled'>,
@@ -108,7 +111,7 @@ export function useSending(pool: PoolView, draft: Draft, outbox: Outbox) {
           sendDraft(pool, to, draft, outbox, isSmaller),
         );
     },
-    /** False if this person has written nothing that can be edited. */
+    /** Starts editing the person's last editable text. Returns false if there is none. */
     editLast(): boolean {
       const last = pool.entries.findLast((it) => it.kind === 'text' && mayEdit(it, pool));
       if (last?.kind === 'text')

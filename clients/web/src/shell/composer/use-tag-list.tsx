@@ -18,7 +18,7 @@ export function useTagList(deps: {
 }) {
   const { field, text, members } = deps;
   const id = useId();
-  /** Undefined while the list is closed: it opens by typing only. */
+  /** The caret is undefined while the list is closed. Only typing opens the list. */
   const [caret, setCaret] = useState<number>();
   const [moves, setMoves] = useState(0);
   const { start, offers } = tagOffers(text.slice(0, caret ?? 0), members);
@@ -34,7 +34,7 @@ export function useTagList(deps: {
     });
     field.current?.setSelectionRange(before.length, before.length);
   };
-  /** True if the key was for the list. */
+  /** Returns true if the list has handled the key. */
   const takesKey = (event: KeyboardEvent): boolean => {
     const offer = offers[active];
     const { key, altKey, ctrlKey, metaKey, shiftKey } = event;
@@ -52,7 +52,8 @@ export function useTagList(deps: {
       setCaret(selectionStart);
       setMoves(0);
     },
-    // HTML allows no role `combobox` on a textarea, but a text box may have the same relations to its list.
+    // HTML does not allow the role `combobox` on a textarea, but a text box may have the same ARIA attributes that link
+    // it to its list.
     fieldProps: {
       'aria-autocomplete': 'list',
       'aria-controls': isOpen ? id : undefined,
@@ -82,7 +83,7 @@ function TagList(props: {
           role="option"
           tabIndex={-1}
           aria-selected={index === props.active}
-          // The field keeps the focus.
+          // Preventing the default keeps the focus in the message field.
           onMouseDown={(event) => event.preventDefault()}
           onClick={() => props.onChoose(member ? { name, member } : { name })}
         >

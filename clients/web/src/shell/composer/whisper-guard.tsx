@@ -1,4 +1,4 @@
-// Shows what keeps the answer to a whisper from going to everybody by mistake: a line at the field, and the questions.
+// The notice and the dialogs that stop a reply to a whisper from going to everybody by mistake.
 
 import type { PoolView } from '@rockpool/client-core';
 import { Users, X } from 'lucide-react';
@@ -47,7 +47,7 @@ export function WhisperGuardNotice({
 
 export function AudienceDialog() {
   const question = useObservable(audienceQuestion);
-  // Back closes the form or the pool that the question is about.
+  // Navigation cancels the question, because Back closes the form or the pool that the question is about.
   useEffect(() => question && places.subscribe(question.cancel), [question]);
   if (question === undefined) return null;
   if (question.kind === 'refused') {

@@ -1,3 +1,5 @@
+// Describes timeline entries other than messages, such as changes of membership or settings.
+
 import type {
   Entry,
   FileEntry,

@@ -1,3 +1,5 @@
+// The conversation pane of a pool: its header, banners, entry list and composer.
+
 import type { Alarm, MemberView, OwnDeviceView, PoolView } from '@rockpool/client-core';
 import { ArrowLeft, Info, OctagonAlert, RefreshCw, UserPlus } from 'lucide-react';
 import { type ReactNode, useMemo } from 'react';
@@ -30,7 +32,10 @@ import { t } from './texts.ts';
 import './conversation.css';
 import './alarm-banner.css';
 
-/** Here the header has room for a few words only, and with the buttons of a touch screen so has the message field. */
+/**
+ * At this width the header fits only a few words. The same holds for the message field if it has the extra buttons of a
+ * touch screen.
+ */
 const NARROW = '(max-width: 480px)';
 const NARROW_PHONE = `${NARROW} and (pointer: coarse)`;
 
@@ -38,7 +43,7 @@ export function Conversation(props: {
   readonly pool: PoolView;
   readonly draft: Draft;
   readonly outbox: Outbox;
-  /** The person is at this page, and the conversation is not covered. */
+  /** True if the person is looking at this page and the conversation is not covered. */
   readonly isSeen: boolean;
   readonly bars: ReactNode;
   readonly detailsOpen: boolean;
@@ -148,7 +153,8 @@ function Subtitle({ pool }: { readonly pool: PoolView }) {
     ? devicesSummary(ownDevices, knowsPresence)
     : (pair?.summary(pool) ?? onlineSummary(pool.members, { isShort, knowsPresence, hasMailbox }));
   const isUpdating = awaits === 'fetching' || (hasMailbox && server.status === 'connecting');
-  // Devices that are connected with each other go on without servers.
+  // "No connection" is not shown while another device is connected, because connected devices keep working without
+  // servers.
   const isCutOff =
     server.status === 'offline' &&
     !pool.members.some(({ devices }) =>
@@ -164,7 +170,7 @@ function Subtitle({ pool }: { readonly pool: PoolView }) {
 
 const NAMED_MAX = 2;
 
-/** "Mia and Ben online · 4 members" */
+/** Returns a text such as "Mia and Ben online · 4 members". */
 function onlineSummary(
   members: readonly MemberView[],
   {
@@ -187,7 +193,7 @@ function onlineSummary(
   return t('peopleOnline', { names: listInWords(names), count });
 }
 
-/** "2 of 3 devices online" */
+/** Returns a text such as "2 of 3 devices online". */
 function devicesSummary(devices: readonly OwnDeviceView[], knowsPresence: boolean): string {
   const all = devices.filter(({ isTemporary }) => !isTemporary);
   if (all.length <= 1) return t('noOtherDevice');

@@ -1,3 +1,5 @@
+// The placeholders that a conversation shows while it has no messages.
+
 import type { PoolView } from '@rockpool/client-core';
 import { Forward, Plus, UserPlus } from 'lucide-react';
 import { rich } from '../../platform/language/rich.ts';
@@ -11,7 +13,7 @@ import { poolTraits } from '../traits.ts';
 import { usesMailbox } from './only-here.ts';
 import { t } from './texts.ts';
 
-/** While somebody is online, it would be wrong to ask the person to wait for that. */
+/** Explains when the history will arrive. If a member is already online, the text must not ask the person to wait for one. */
 export function historyInWords({ members }: PoolView): string {
   return t(members.some((it) => it.online && !it.isMe) ? 'connectingToMembers' : 'historyComes');
 }
@@ -25,7 +27,7 @@ export function EmptyConversation(props: {
   const { pair, awaits } = poolTraits(props.pool);
   const takesLong = useSettled(props.awaitsHistory, false);
   if (props.awaitsHistory) {
-    // Whether the pool has a mailbox may not be known yet, so this does not say where messages are kept.
+    // Whether the pool has a mailbox may not be known yet, so the text does not say where messages are kept.
     return (
       <section className="nobody-yet" role="status">
         {takesLong && (

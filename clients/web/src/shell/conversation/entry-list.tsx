@@ -1,6 +1,6 @@
-// The conversation, newest entry last. Only entries near the visible area are rendered, so that long
-// histories scroll quickly. Older entries are loaded when the reader approaches the first one. At the end,
-// the list follows new entries.
+// Renders the conversation, newest entry last. Only entries near the visible area are rendered, so that long histories
+// scroll quickly. Older entries are loaded when the reader approaches the first one. When scrolled to the end, the list
+// follows new entries.
 
 import type { Entry, Id, PoolView } from '@rockpool/client-core';
 import type { Virtualizer } from '@tanstack/react-virtual';
@@ -118,7 +118,7 @@ function Rows(props: {
   const { pointed, handlersOf } = usePointedRow();
   const zone = useZone();
   const rows = virtualizer.getVirtualItems();
-  // While a row has the focus, Tab leads out of the list.
+  // The focused row is the only tab stop, so that Tab leads out of the list.
   const [focused, setFocused] = useState<Id>();
   const lastInView = virtualizer.range?.endIndex ?? 0;
   const tabStop =
@@ -191,12 +191,12 @@ function announcementOf(entry: Entry): string {
     : t('announceFile', { name, file: text });
 }
 
-/** The entries that the list has: those at the place of the last jump, then the newest. */
+/** Returns the entries to list: first the older entries that were loaded for the last jump, then the newest entries. */
 function listedEntries({ earlier, entries }: PoolView): readonly Entry[] {
   return withAlbums(earlier === undefined ? entries : [...earlier.entries, ...entries]);
 }
 
-/** Leads to the line "New messages" if that is below the screen, and otherwise to the end. */
+/** This button scrolls to the "New messages" line if the line is below the screen, and otherwise to the end. */
 function DownButton(props: {
   readonly pool: PoolView;
   readonly scroll: EntryScroll;
@@ -210,7 +210,7 @@ function DownButton(props: {
     const isLineBelow = below > 0 && lineAt > (scroll.virtualizer.range?.endIndex ?? 0);
     if (isLineBelow) scroll.seekUnread(line);
     else scroll.virtualizer.scrollToEnd();
-    // The button disappears.
+    // Move the focus to the list, because the button is about to disappear.
     scroll.scroller.current?.focus({ preventScroll: true });
   };
   return (
@@ -230,8 +230,8 @@ function DownButton(props: {
 const CONTROLS = 'button, label';
 
 /**
- * Which message shows its actions: the one under the mouse, or the one that was tapped last. A long press opens its menu, and a
- * swipe replies to it.
+ * Tracks which message shows its actions: the one under the mouse, or the one that was tapped last. A long press opens
+ * the message's menu, and a swipe replies to the message.
  */
 function usePointedRow() {
   const { run, allowed } = useMessageContext();

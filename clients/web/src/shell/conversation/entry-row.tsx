@@ -1,3 +1,5 @@
+// Renders one row of the conversation.
+
 import type { Entry, Id, RetractedEntry } from '@rockpool/client-core';
 import { memo } from 'react';
 import { Button } from '../../ui/button.tsx';
@@ -19,13 +21,13 @@ const GROUP_MS = 5 * 60 * 1000;
 interface EntryRowProps extends RowState {
   readonly entry: Entry;
   readonly before: Entry | undefined;
-  /** The row before stands for hidden messages. */
+  /** True if the previous row is a placeholder for hidden messages. */
   readonly followsHidden: boolean;
   readonly isFirstUnread: boolean;
-  /** This many messages are hidden here. */
+  /** If set, the row is a placeholder for this many hidden messages. */
   readonly hidden: number | undefined;
   readonly onOpen: (id: Id) => void;
-  /** Times are worded differently in another zone. */
+  /** The time zone is a prop so that the row's times are formatted again when the zone changes. */
   readonly zone: string;
 }
 

@@ -1,4 +1,5 @@
-// Tells the conversation which words led to a message. They are not in the address, which browsers store.
+// Tells the conversation which search words led to a message. The words are kept out of the URL, because browsers store
+// URLs.
 
 import { foldText, type Id } from '@rockpool/client-core';
 
@@ -29,14 +30,17 @@ export function rangeOfFound(element: Element, words: string): Range | undefined
   return undefined;
 }
 
-/** The index in the text at which the first of the words stands, or -1. */
+/** Returns the index of the earliest match of any search word in the text, or -1. */
 export function indexOfFound(text: string, words: string): number {
   const characters = Array.from(text);
   const first = foundCharacters(characters, words).indexOf(true);
   return first === -1 ? -1 : characters.slice(0, first).join('').length;
 }
 
-/** Folding changes the length of a text, so each character is folded by itself. */
+/**
+ * Returns for each character whether it is part of a match. `foldText` can change a text's length, so each character is
+ * folded separately.
+ */
 export function foundCharacters(characters: readonly string[], words: string): boolean[] {
   const isFound = characters.map(() => false);
   const wanted = foldText(words).match(/\S+/g);

@@ -1,14 +1,17 @@
+// Collapses the messages of people who are blocked or were not allowed to write.
+
 import type { Entry, Id, PoolView } from '@rockpool/client-core';
 
 export interface ShownEntries {
   readonly entries: readonly Entry[];
-  /** The number of hidden messages, by the id of the entry that stands for them. */
+  /** Maps the id of each placeholder entry to the number of messages that it hides. */
   readonly hidden: ReadonlyMap<Id, number>;
 }
 
 /**
- * Collapses each run of messages by a person who is blocked or was not allowed to write to its first entry, unless that entry is
- * in `opened`. The entry that the address names begins a new run, so that the list can scroll to it.
+ * If a person is blocked or was not allowed to write, each run of their messages is collapsed to its first entry,
+ * unless that entry is in `opened`. The entry named in the URL (`addressedId`) begins a new run, so that the list can
+ * scroll to it.
  */
 export function hideBlocked(
   { entries, ignored }: Pick<PoolView, 'entries' | 'ignored'>,

@@ -1,10 +1,10 @@
-// The person's messages that would stay behind if the page were closed now.
+// Detects the person's messages that would remain undelivered if the page were closed.
 
 import { type PoolView, statusIfHere, unsentDeletionsIn } from '@rockpool/client-core';
 import type { Message } from '../rights.ts';
 import { poolTraits } from '../traits.ts';
 
-/** By then the person knows that the message waits, and a warning would only be in the way. */
+/** Older messages cause no warning, because by then the person knows that the message is waiting. */
 const WARNED_MS = 10 * 60_000;
 
 /** Whether the mailbox is on and works, so that people need not be online together. */
@@ -12,13 +12,13 @@ export function usesMailbox(pool: PoolView): boolean {
   return poolTraits(pool).laterDelivery === 'works';
 }
 
-/** Whether somebody waits for a recent message or deletion that neither another device nor the mailbox has. */
+/** Returns true if a recent message or deletion has recipients but has reached neither another device nor the mailbox. */
 export function hasOnlyHere(pool: PoolView, nowMs: number): boolean {
   const others = pool.members.flatMap(({ devices }) => devices).filter(({ isThis }) => !isThis);
   const isOwnPool = pool.members.some(({ userId }) => userId === pool.id);
   if (isOwnPool ? others.length === 0 : pool.members.length === 1) return false;
   if (unsentDeletionsIn(pool).some(({ timeMs }) => nowMs - timeMs <= WARNED_MS)) return true;
-  // Every connected device carries a whispered text on, although it is not counted as a copy.
+  // Any connected device forwards a whispered text, although that device is not counted in `copies`.
   const isConnected = others.some(({ path }) => path === 'direct' || path === 'relayed');
   const { isUploading } = poolTraits(pool);
   const isOnlyHere = (entry: Message) => {

@@ -1,4 +1,5 @@
-// The one note of a conversation. It is below the header, where it comes and goes without moving the messages.
+// Shows at most one banner for a conversation. The banner is below the header, where it can appear and disappear
+// without moving the messages.
 
 import type { PoolView } from '@rockpool/client-core';
 import { useView } from '../../platform/services.ts';
@@ -21,7 +22,7 @@ export function BannerOfPool(props: {
   readonly pool: PoolView;
   readonly outbox: Outbox;
   readonly awaitsHistory: boolean;
-  /** Without messages, the empty conversation says itself what it waits for. */
+  /** Without messages, no history banner is needed, because `EmptyConversation` explains the wait. */
   readonly hasMessages: boolean;
 }) {
   const { pool, awaitsHistory } = props;
@@ -40,7 +41,10 @@ export function BannerOfPool(props: {
 
 const useNoBanner: Slots['poolBanners'][number] = () => undefined;
 
-/** Shows the first of `notes` and of those from the features' hooks. Each hook gets a component, because none may run in a loop. */
+/**
+ * Shows the first banner among `banners` and the results of the features' hooks. The component recurses once per hook,
+ * because React hooks may not run in a loop.
+ */
 function FirstBanner(props: {
   readonly pool: PoolView;
   readonly banners: readonly (PoolBanner | undefined)[];
@@ -70,7 +74,7 @@ function useKeepOpenBanner(pool: PoolView, outbox: Outbox): PoolBanner | undefin
 
 function useHistoryBanner(pool: PoolView, lacksAll: boolean): PoolBanner | undefined {
   const { missing } = pool;
-  // On a new device, a bar above all panes says what it waits for.
+  // A new device needs no history banner, because a bar above all panes explains the wait.
   const isNewDevice = useView().me?.firstSync !== undefined;
   const takesLong = useSettled(missing !== undefined, false);
   if (lacksAll && !isNewDevice && !poolTraits(pool).awaits) {
@@ -80,7 +84,7 @@ function useHistoryBanner(pool: PoolView, lacksAll: boolean): PoolBanner | undef
     };
   }
   if (!takesLong || missing === undefined) return undefined;
-  // The number changes all the time, so it is not read out.
+  // The count changes constantly, so screen readers do not announce it.
   const content = (
     <p className="history-missing soft small" aria-live="off">
       {t('entriesMissing', { count: missing })}

@@ -1,3 +1,5 @@
+// Computes what a conversation row shows besides its entry, such as the device name and the delivery status.
+
 import {
   type DeliveryStatus,
   deliveryStatus,
@@ -16,19 +18,19 @@ import { poolTraits } from '../traits.ts';
 import { usesMailbox } from './only-here.ts';
 import { t } from './texts.ts';
 
-/** What a row shows beyond its entry. Plain values, so that an unchanged row is not rendered again. */
+/** The facts are plain values, so that an unchanged row is not rendered again. */
 export interface RowFacts {
   readonly picture: string | undefined;
-  /** In "My devices": the device that wrote the entry. */
+  /** The name of the device that wrote the entry. The name is set only in "My devices". */
   readonly deviceName: string | undefined;
-  /** It is in a pool of two. */
+  /** True if the entry is in a private chat. */
   readonly isInPair: boolean;
-  /** The author's message before it came from another of their devices. */
+  /** True if the author's previous message came from another of their devices. */
   readonly changesDevice: boolean;
-  /** How far the person's own message has come. `withAll`: it is delivered to every recipient. */
+  /** The delivery status of the person's own message. `withAll` means that the message was delivered to every recipient. */
   readonly mark?: DeliveryStatus['state'] | 'withAll';
   readonly statusWords?: string;
-  /** The words are shown, and not only the icon. */
+  /** True if `statusWords` is shown in addition to the icon. */
   readonly isStatusSpelled?: boolean;
 }
 
@@ -60,7 +62,8 @@ export function rowFacts(
     return {
       mark: status.state === 'delivered' && status.isWithAll ? 'withAll' : shownState(status),
       statusWords: statusInWords(entry, status, upload, namesOf),
-      // Words that came and went with each message would move the conversation, so only a wait has them.
+      // The status text is shown only for a waiting message, because text that appeared briefly under every message
+      // would move the conversation.
       isStatusSpelled:
         status.state === 'here' &&
         (upload !== undefined || (waitsLong && hasPart(row, newestOwn?.id))),
@@ -75,10 +78,11 @@ export function rowFacts(
     changesDevice: changes.has(entry),
     ...statusOf(entry),
   });
-  // Each step of scrolling asks for all visible rows again, and an album has a mark for each of its photos.
+  // The facts are cached, because each scroll step asks for all visible rows again, and an album needs the delivery
+  // status of each photo.
   const known = new WeakMap<Entry, RowFacts>();
   return {
-    /** The mark of the person's newest message, for screen readers. */
+    /** The delivery status of the person's newest message is announced to screen readers. */
     newestStatus: statusOf(newestOwn).statusWords,
     namesOf,
     of(entry: Entry): RowFacts {
@@ -89,7 +93,10 @@ export function rowFacts(
   };
 }
 
-/** A device that has renewed its keys has a new id. Its former one is no longer listed, so that counts as no change. */
+/**
+ * Returns the messages whose author has switched devices since their previous message. A device that renews its keys
+ * gets a new id, which does not count as a switch, because the former id is no longer listed.
+ */
 function deviceChanges({ entries, members }: PoolView): ReadonlySet<Entry> {
   const listed = new Set(members.flatMap(({ devices }) => devices.map((it) => it.deviceId)));
   const lastOf = new Map<Id, Id>();
@@ -105,7 +112,7 @@ function deviceChanges({ entries, members }: PoolView): ReadonlySet<Entry> {
 
 const STATES: readonly DeliveryStatus['state'][] = ['here', 'left', 'delivered', 'seen'];
 
-/** People lock their phones as soon as the clock has gone. */
+/** An unpushed message is still shown as waiting, because people lock their phones as soon as the clock icon disappears. */
 function shownState({ state, isUnpushed, isBackedUp }: DeliveryStatus): DeliveryStatus['state'] {
   if (state === 'here' && isBackedUp) return 'left';
   return isUnpushed ? 'here' : state;
@@ -120,7 +127,10 @@ const NOT_SENT: DeliveryStatus = {
   copies: 0,
 };
 
-/** An album has come only as far as the last of its parts. Undefined if none has a mark. */
+/**
+ * Returns the part of a row with the least advanced delivery status, which counts for the whole album. Returns
+ * undefined if no part has a status.
+ */
 export function slowestPart(row: Message, pool: PoolView, unfinished: readonly Id[]) {
   if (row.mine && unfinished.includes(row.album?.id ?? row.id))
     return { entry: row, status: NOT_SENT };

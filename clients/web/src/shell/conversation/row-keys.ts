@@ -1,11 +1,12 @@
-// When older entries arrive, the list keeps the reader's place by the key of the topmost visible row. The first row may be the
-// end of an album or of a run of hidden messages, which then gets another id. Its key must stay, or the list jumps.
+// Keeps row keys stable. When older entries arrive, the list restores the scroll position by the key of the topmost
+// visible row. If the first row is the end of an album or of a run of hidden messages, its id changes then, but its key
+// must stay the same, or the list jumps.
 
 import type { Entry, Id } from '@rockpool/client-core';
 
 export interface KeyedRows {
   readonly rows: readonly Entry[];
-  /** The keys that are not the id of their row. Keys are only ever exchanged, so no two rows have the same. */
+  /** Maps a row's id to its key, where the two differ. Keys are only ever swapped, so no two rows have the same key. */
   readonly keys: ReadonlyMap<Id, Id>;
 }
 

@@ -1,3 +1,5 @@
+// The banner about devices whose messages may be missing on this device.
+
 import type { Id, PoolView } from '@rockpool/client-core';
 import { X } from 'lucide-react';
 import { useMemo, useState } from 'react';
@@ -11,24 +13,25 @@ import type { PoolBanner } from '../banners/ranked-banners.ts';
 import { t } from './texts.ts';
 import './unheard-banner.css';
 
-/** With more devices, their names are folded. */
+/** With more devices than this, the list of names is collapsed. */
 const NAMED_MAX = 2;
 
-/** The pools in which the person has closed the note. It stays closed as long as this page is open. */
+/** The pools in which the person has closed the banner. The banner stays closed as long as this page is open. */
 const closedIn = new Set<Id>();
 
-/** Says which devices may have messages that this one could not get. */
+/** Returns a banner that names the devices that may have messages which this device could not fetch. */
 export function useUnheardBanner(pool: PoolView): PoolBanner | undefined {
   const { server } = useView();
   const [isClosed, setClosed] = useState(closedIn.has(pool.id));
   const { members, unheard } = pool;
-  // A large pool has hundreds of them, and is drawn several times for each message.
+  // The names are memoised, because a large pool has hundreds of devices and is rendered several times for each
+  // message.
   const values = useMemo(() => devicesInWords(members, new Set(unheard)), [members, unheard]);
   const isConnecting =
     server.status === 'connecting' ||
     pool.members.some(({ devices }) => devices.some(({ path }) => path === 'connecting'));
   const isSettled = useSettled(values.count > 0 && !isConnecting, false);
-  // Later connections must not make the note come and go.
+  // Once shown, the banner stays during later connection attempts, so that it does not flicker.
   const [wasSettled, setWasSettled] = useState(false);
   if (isSettled && !wasSettled) setWasSettled(true);
   if (values.count === 0 && wasSettled && !isSettled) setWasSettled(false);

@@ -1,4 +1,4 @@
-// Which entry the address and the browser's history lead to.
+// Determines which entry to scroll to, from the URL and the browser's history.
 
 import type { Id, PoolView } from '@rockpool/client-core';
 import { useEffect, useEffectEvent, useRef } from 'react';
@@ -10,7 +10,7 @@ import { hasPart } from '../message/albums.ts';
 import { poolTraits } from '../traits.ts';
 import { takeFoundWords } from './found-words.ts';
 
-/** Browsers limit how often a page may change its history. */
+/** Saving the position is delayed, because browsers limit how often a page may change its history. */
 const REMEMBER_DELAY_MS = 300;
 /** A page that was opened by a notification gets its message a moment later, from the push or the mailbox. */
 const ARRIVAL_WAIT_MS = { push: 2_000, fetch: 10_000 };
@@ -62,8 +62,8 @@ export function useShowFrom(
 }
 
 /**
- * Calls `go` when the pool opens, and after each step to a message of this pool or away from one. Without a target, it means
- * the end.
+ * Calls `go` when the pool opens, and after each navigation to or from a message of this pool. An undefined target
+ * means the end of the conversation.
  */
 export function useAddressedEntry(
   { id: poolId, unread }: PoolView,
@@ -77,7 +77,8 @@ export function useAddressedEntry(
     // A dialog or a pane opens and closes without moving the list.
     const isCovered = ({ dialog, pane }: Place) => dialog !== undefined || pane !== undefined;
     const isBare = (it?: Place) => it?.poolId === poolId && !isCovered(it) && !it.entryId;
-    // On a narrow screen, the conversation stays behind the list of pools. On a wide one, its row can be pressed again.
+    // The person can choose the pool again without remounting the conversation: on a narrow screen it stays behind the
+    // list of pools, and on a wide screen its row can be pressed again.
     const isChosen = last?.pane === 'pools' || (last !== place && isBare(last) && isBare(place));
     const isReopened = isChosen && place.poolId === poolId && unread > 0;
     const isAgain = place.entryId !== undefined && last !== place && !isCovered(place);
@@ -101,7 +102,8 @@ export function useRememberedTop(poolId: Id, top: Id | undefined, isSeeking: boo
     if (isSeeking) return;
     const { entryId } = placeOf(location.hash);
     const timer = setTimeout(() => {
-      // The page may not have heard yet that a link has led to another message, where this position would replace it.
+      // A link may have changed the URL to another message before the page was notified. Saving the old position would
+      // then override that message.
       if (placeOf(location.hash).entryId === entryId) places.setTopEntry(poolId, top);
     }, REMEMBER_DELAY_MS);
     return () => clearTimeout(timer);

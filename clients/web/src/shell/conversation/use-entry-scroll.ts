@@ -27,18 +27,21 @@ import {
   useShowFrom,
 } from './use-addressed-entry.ts';
 
-/** Browsers round heights and scroll positions, so the end itself can seem to be this far away. */
+/** Browsers round heights and scroll positions, so a list that is scrolled to its end can seem to be this far from the end. */
 const ROUNDING_PX = 2;
 const ROW_ESTIMATE_PX = 64;
 const OVERSCAN_ROWS = 12;
-/** The virtualizer steers towards an index for some frames. Older entries that arrive meanwhile change that index. */
+/**
+ * The virtualizer keeps scrolling towards an index for several frames. Older entries that arrive during those frames
+ * change the target's index.
+ */
 const STEERING_FRAMES = 10;
 
 type Sought = Target | 'oldest' | 'unread';
 
 export type EntryScroll = ReturnType<typeof useEntryScroll>;
 
-/** `onMissing` is called if the address names a message that is not on this device. */
+/** `onMissing` is called if the URL names a message that is not on this device. */
 export function useEntryScroll(pool: PoolView, onMissing: () => void) {
   const { id, entries, earlier } = pool;
   const hasOlder = earlier ? earlier.olderMs !== undefined : pool.hasOlder === true;
@@ -91,9 +94,10 @@ export function useEntryScroll(pool: PoolView, onMissing: () => void) {
   const isMoving = sought !== undefined || atEnd;
   const readsMissing = useMissingEntries(pool, (!isMoving && virtualizer.range) || undefined);
 
-  // Browsers animate these keys, and stop on the way when a row is measured and the list corrects its position.
+  // Home and End are handled here, because the browser's animated scrolling stops midway when a row is measured and the
+  // list corrects its position.
   const onKeyDown = (event: KeyboardEvent) => {
-    // The row with the focus may leave the page.
+    // Move the focus to the list, because scrolling may remove the focused row from the DOM.
     if (/^(Page|Home|End)/.test(event.key)) scroller.current?.focus({ preventScroll: true });
     const isJump = ['Home', 'End'].includes(event.key) && !event.altKey && !event.shiftKey;
     stopSeeking();
@@ -109,7 +113,7 @@ export function useEntryScroll(pool: PoolView, onMissing: () => void) {
     virtualizer,
     handlers: { onScroll: updateAtEnd, onKeyDown, onWheel: stopSeeking, onTouchMove: stopSeeking },
     ...{ atEnd, sought, isSeeking, seekUnread, stopSeeking },
-    /** When the person last scrolled, in the time of `performance.now()`. */
+    /** Returns when the person last scrolled, as a `performance.now()` timestamp. */
     movedAtMs: () => movedAtMs.current,
     readsOlder: readsMissing || (pool.hasOlder === true && sought !== undefined && soughtAt === -1),
   };
@@ -124,25 +128,26 @@ function useRows(scroller: RefObject<HTMLElement | null>, entries: PoolView['ent
     getScrollElement: () => scroller.current,
     estimateSize: () => ROW_ESTIMATE_PX,
     getItemKey: (index) => (entries[index] ? keyOf(keyed, entries[index].id) : index),
-    // The rows outside the screen follow the first frame.
+    // The rows outside the screen are rendered only after the first frame.
     overscan: useDeferredValue(OVERSCAN_ROWS, 0),
     anchorTo: 'end',
-    // Without this, the oldest rows would be drawn first, and be replaced before anybody has seen them.
+    // Start at the end. Otherwise the oldest rows would be rendered first and replaced before anybody sees them.
     initialOffset: () => entries.length * ROW_ESTIMATE_PX,
   });
 }
 
-/** Holds the target to which the list scrolls once older entries are loaded, unless the person does something else first. */
+/** Keeps the target to which the list scrolls once older entries are loaded, unless the person does something else first. */
 function useSought(poolId: Id) {
   const { rockpool } = useServices();
   const [sought, setState] = useState<Sought>();
-  // A ref, because state changes only with the next render: rows that scroll by until then must not count as read.
+  // The target is also kept in a ref, because state changes only with the next render, and rows that scroll by until
+  // then must not count as read.
   const latest = useRef<Sought>(undefined);
   const setSought = useCallback((next: Sought | undefined) => {
     latest.current = next;
     setState(next);
   }, []);
-  // A link may have named the next target in the same frame in which the list has reached this one.
+  // Clear only the target that was reached, because a link may have set a new target in the same frame.
   const onReached = useCallback(
     (target: Sought) => {
       if (latest.current === target) setSought(undefined);
@@ -165,7 +170,7 @@ function useSought(poolId: Id) {
     setSought,
     onReached,
     isSeeking: () => latest.current !== undefined,
-    /** Goes to this unread message, or to the first. */
+    /** Scrolls to the given unread message, or to the first unread message if none is given. */
     seekUnread: (entryId?: Id) => setSought(entryId ? unreadTarget(entryId) : 'unread'),
   };
 }
@@ -174,7 +179,7 @@ function unreadTarget(entryId: Id): Target {
   return { entryId, align: 'start', isUnread: true };
 }
 
-/** Scrolls to the sought entry once the list has it, and then ends the seeking. */
+/** Scrolls to the sought entry once it is in the list, and then calls `onReached`. */
 function useSteering(list: {
   readonly virtualizer: Virtualizer<HTMLElement, Element>;
   readonly updateAtEnd: () => void;
@@ -205,7 +210,10 @@ function useSteering(list: {
   }, [virtualizer, updateAtEnd, sought, soughtAt, onReached]);
 }
 
-/** For a row that is taller than the list: the scroll position that shows the found words, or else its start. */
+/**
+ * For a row that is taller than the list, returns the scroll position that shows the search words, or else the row's
+ * start. Returns undefined for other rows.
+ */
 function offsetInTallRow(
   { scrollElement: list }: Virtualizer<HTMLElement, Element>,
   index: number,
@@ -224,17 +232,19 @@ function useStayAtEnd(
   virtualizer: Virtualizer<HTMLElement, Element>,
 ) {
   const [atEnd, setAtEnd] = useState(true);
-  // A ref, because state changes only with the next render: until then a reader who scrolls up would be pulled back to the end.
+  // The position is also kept in a ref, because state changes only with the next render, and until then a reader who
+  // scrolls up would be pulled back to the end.
   const latest = useRef({ atEnd: true, scrollTop: 0, clientWidth: 0, clientHeight: 0 });
 
   const updateAtEnd = useCallback(() => {
     if (scroller.current === null) return;
     const { scrollTop, clientWidth, clientHeight } = scroller.current;
-    // A row that grows moves the end away, but leaves scrollTop as it is. A reader who scrolls up lowers it, and so may
-    // another width.
+    // A growing row moves the end away but does not change scrollTop. So a lower scrollTop means that the reader has
+    // scrolled up, unless the list's width has changed.
     const before = latest.current;
     const isResized = before.clientWidth !== 0 && clientWidth !== before.clientWidth;
-    // Between two notes the list is taller for a moment, and the browser lowers scrollTop by the height of the first.
+    // When one banner replaces another, the list is briefly taller, and the browser lowers scrollTop by the height of
+    // the first banner.
     const isNudged =
       clientHeight !== before.clientHeight && before.scrollTop - scrollTop < before.clientHeight;
     const stays = before.atEnd && (scrollTop >= before.scrollTop || isResized || isNudged);
@@ -255,10 +265,10 @@ function useStayAtEnd(
     const list = scroller.current;
     if (list === null) return;
     let before = list.getBoundingClientRect();
-    // The window changes its size, and the input field below the list grows while the person types.
+    // The list is resized when the window is, and when the message field grows while the person types.
     const observer = new ResizeObserver(() => {
       const now = list.getBoundingClientRect();
-      // A bar above the list has come or gone, and the messages must stay under the pointer.
+      // If a bar above the list has appeared or disappeared, compensate so that the messages stay under the pointer.
       if (!latest.current.atEnd && Math.abs(now.bottom - before.bottom) < ROUNDING_PX)
         list.scrollTop += now.top - before.top;
       before = now;
@@ -276,10 +286,10 @@ function isAtEnd({ scrollTop, scrollHeight, clientHeight }: HTMLElement): boolea
   return scrollHeight - clientHeight - scrollTop < ROUNDING_PX;
 }
 
-// Asks the engine for the entries that the reader comes near to: those before the list, and those in the gap between the
-// place of a jump and the newest entries.
+// The code below asks the engine for missing entries as the reader approaches them: entries before the list, and
+// entries in the gap between a jump's target and the newest entries.
 
-/** Entries are read when the reader is this many rows from where they are missing. */
+/** Missing entries are loaded when the reader is within this many rows of them. */
 const NEAR_ROWS = 30;
 
 /**
@@ -299,16 +309,16 @@ function useMissingEntries(
   const { startIndex = Infinity, endIndex = -Infinity } = visible ?? {};
   const isNear = (at: number) =>
     at >= 0 && startIndex < at + NEAR_ROWS && at < endIndex + NEAR_ROWS;
-  // The list holds its first visible row in place, so the gap is filled from the side of that row.
+  // The list keeps its first visible row in place, so the gap is filled from the side of that row.
   const isAboveGap = startIndex < gapAt;
   const timeMs = isNear(gapAt) && isAboveGap ? newerMs : isNear(0) ? olderMs : undefined;
   const needsOlder = earlier ? isNear(gapAt) && !isAboveGap : hasOlder && isNear(0);
   useEffect(() => {
-    // If this fails, the reader can scroll away and back to try again.
+    // If loading fails, the reader can scroll away and back to try again.
     if (timeMs !== undefined)
       rockpool.showFrom(id, { timeMs }).catch(logged('Missing messages were not read.'));
   }, [rockpool, id, timeMs]);
-  // The engine ignores the request while it reads, so it is repeated when the list has changed.
+  // The engine ignores `showOlder` while it is loading, so the request is repeated whenever the entries change.
   const askedAt = needsOlder ? entries : undefined;
   useEffect(() => {
     if (askedAt !== undefined) rockpool.showOlder(id);

@@ -1,3 +1,5 @@
+// A React hook that tells whether the person has recent messages that exist only on this device.
+
 import type { PoolView } from '@rockpool/client-core';
 import { useEffect, useReducer } from 'react';
 import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
@@ -5,10 +7,13 @@ import { useView } from '../../platform/services.ts';
 import { useSettled } from '../../ui/use-settled.ts';
 import { hasOnlyHere } from './only-here.ts';
 
-/** A message grows old without a change of the view. */
+/** A timer repeats the check, because a message can become too old for a warning without any change of the view. */
 const RECHECK_MS = 30_000;
 
-/** `isLasting`: it has been so for longer than a delivery usually takes. An agent goes on when its window is closed. */
+/**
+ * `isLasting` is true once messages have been undelivered for longer than a delivery usually takes. Both results are
+ * false in an agent's window, because the agent keeps running when the window is closed.
+ */
 export function useOnlyHere(pools: readonly PoolView[]) {
   const nowMs = Date.now() - (useView().server.clockAheadMs ?? 0);
   const isOnlyHere = !isAgentWindow && pools.some((pool) => hasOnlyHere(pool, nowMs));

@@ -1,4 +1,5 @@
-// Tells the engine which unread messages the person has on the screen or has skipped, and keeps the list from running past the others.
+// Tells the engine which unread messages the person has seen or skipped, and keeps the list from scrolling past the
+// other unread messages.
 
 import { type Entry, type Id, isUnread, type PoolView } from '@rockpool/client-core';
 import { useEffect, useEffectEvent, useMemo, useRef, useState } from 'react';
@@ -6,15 +7,18 @@ import { useServices, useView } from '../../platform/services.ts';
 import { partsOf } from '../message/albums.ts';
 import type { EntryScroll } from './use-entry-scroll.ts';
 
-/** Missed messages arrive in several parts, the newest first. After a pause of this length, all have come. */
+/** Missed messages arrive in several batches, the newest first. After a pause of this length, catching up counts as complete. */
 const CATCHING_UP_MS = 3_000;
-/** An older message was missed, even if it arrives while the person watches. */
+/** A message older than this counts as missed, even if it arrives while the person is watching. */
 const JUST_WRITTEN_MS = 10_000;
-/** A notification leads to the newest message at once. Those before it may follow from the mailbox for this long. */
+/** A notification leads to the newest message at once. Earlier messages may still arrive from the mailbox for this long. */
 const FOLLOWING_MS = 10_000;
 
 export interface Reading {
-  /** The message at which the line "New messages" stands. It stays until the person writes, or others arrive unseen. */
+  /**
+   * The message at which the "New messages" line is shown. The line stays there until the person writes, or further
+   * messages arrive unseen.
+   */
   readonly line: Id | undefined;
   /** The number of unread messages below the screen. */
   readonly below: number;
@@ -25,7 +29,7 @@ export function useReading(pool: PoolView, scroll: EntryScroll, isSeen: boolean)
   const { entries, unreadRuns } = pool;
   const { rockpool } = useServices();
   const { atEnd, sought } = scroll;
-  /** For each row, the ids of its unread entries. An album has several. */
+  /** This array has the ids of each row's unread entries. An album's row can have several. */
   const unreadIds = useMemo(
     () =>
       unreadRuns
@@ -47,7 +51,7 @@ export function useReading(pool: PoolView, scroll: EntryScroll, isSeen: boolean)
   const watch = useWatching(entries, unreadIds);
   const takeArrival = useArrival(pool, scroll);
 
-  /** Returns whether to look again, because a message has not been on the screen long enough. */
+  /** Returns true if the check must be repeated, because a message has not been on the screen long enough. */
   const check = useEffectEvent((): boolean => {
     const list = scroll.scroller.current;
     if (scroll.isSeeking()) hadUnseen.current = true;
@@ -78,7 +82,7 @@ export function useReading(pool: PoolView, scroll: EntryScroll, isSeen: boolean)
     hadUnseen.current = unseen !== undefined;
     return read.length < shown.length;
   });
-  // This runs after every render, once the rows are measured.
+  // This effect runs after every render, and waits one frame so that the rows are measured.
   useEffect(() => {
     let timer: ReturnType<typeof setTimeout> | undefined;
     const frame = requestAnimationFrame(function lookOn() {
@@ -119,8 +123,9 @@ function useArrival({ entries }: PoolView, scroll: EntryScroll) {
 }
 
 /**
- * Returns a function that takes the rows before a person who watches the end, and gives the unread messages that they saw being
- * written. Those count as read at once, because the next message may push them off the screen.
+ * Returns a function that finds the unread messages that arrived live in the given visible rows, while the person was
+ * watching the end of the list. Such messages count as read at once, because the next message may push them off the
+ * screen.
  */
 function useWatching(entries: readonly Entry[], unreadIds: readonly (readonly Id[])[]) {
   const [openedMs] = useState(Date.now);
@@ -128,7 +133,7 @@ function useWatching(entries: readonly Entry[], unreadIds: readonly (readonly Id
   return (rows: readonly number[]) => {
     const sinceMs = Math.max(openedMs, Date.now() - JUST_WRITTEN_MS);
     const isNew = (at: number) => rows.includes(at) && (entries[at]?.timeMs ?? 0) >= sinceMs;
-    // Until the engine has marked one, the list must not go back to it.
+    // A message stays in the set until the engine has marked it as read, so that the list does not scroll back to it.
     watched.current = new Set(
       unreadIds.flatMap((ids, at) => ids.filter((id) => isNew(at) || watched.current.has(id))),
     );
@@ -154,8 +159,9 @@ function useOwnNewest(entries: readonly Entry[]): Id | undefined {
 }
 
 /**
- * Returns a function that says whether the list should go back to an unread message above the screen. It does for messages that
- * continue the conversation where the person left it. It does not for a late one, nor once the person has moved the list.
+ * Returns a function that says whether the list should scroll back to an unread message above the screen. The answer is
+ * yes for messages that continue the conversation where the person left it. The answer is no for a delayed older
+ * message, and once the person has scrolled.
  */
 function useCatchingUp({ entries }: PoolView, scroll: EntryScroll, unread: readonly number[]) {
   const { atEnd, sought } = scroll;
@@ -194,16 +200,16 @@ function useCatchingUp({ entries }: PoolView, scroll: EntryScroll, unread: reado
   };
 }
 
-// Which rows a person really has before them. The virtualizer's range also has rows of which only a margin shows, and those
-// that the list passes on its way somewhere.
+// The code below measures which rows the person can really see. The virtualizer's range is not enough: it includes
+// barely visible rows, and rows that pass by during a jump.
 
-/** A row counts once this share of it is in the list's frame, or so many pixels of a tall one. */
+/** A row counts as visible once this fraction of it is inside the list's frame, or `PIXELS_SHOWN_MIN` pixels of a tall row. */
 const SHARE_SHOWN_MIN = 0.9;
 const PIXELS_SHOWN_MIN = 160;
-/** Nobody reads a row that is on the screen for a shorter time. */
+/** A row must be on the screen for this long to count as read. */
 const SHOWN_MS_MIN = 300;
 
-/** Indexes of rows; `last` is below `first` if there is none. */
+/** A range of row indexes. The range is empty if `last` is less than `first`. */
 interface Rows {
   readonly first: number;
   readonly last: number;
@@ -213,7 +219,7 @@ function useOnScreen() {
   const [rows, setRows] = useState<Rows>();
   const sinceMs = useRef(new Map<Id, number>());
   return {
-    /** These are the rows that were on the screen when it was last measured. */
+    /** The rows that were on the screen at the last call of `measure`. */
     rows,
     measure(list: HTMLElement): Rows {
       const now = rowsIn(list);

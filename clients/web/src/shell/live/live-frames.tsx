@@ -15,16 +15,16 @@ import './live.css';
 
 const t = texts('live', english);
 
-/** Replaces the reason that the engine gives for the end of something in a pool that is gone. */
+/** This error replaces the engine's reason when a live activity ends because its pool is gone. */
 export const POOL_GONE = ownError(t, 'poolGone');
 
-/** A call fills the window, so the messages behind it are not read. */
+/** True while a call fills the window, so that the messages behind the call are not marked as read. */
 export const isConversationCovered = new Observable(false);
 
-/** The elements of `LiveBriefs`. The last one is uppermost. */
+/** The DOM elements of all mounted `LiveBriefs`. The last element is the topmost on the screen. */
 const briefPlaces = new Observable<readonly HTMLElement[]>([]);
 
-/** One line under a pool's header: something runs there, and the person can take part. */
+/** Shows one line under a pool's header about a running activity that the person can join. */
 export function LiveBar(props: {
   readonly icon: ReactNode;
   readonly text: ReactNode;
@@ -49,10 +49,10 @@ function addBriefPlace(place: HTMLDivElement) {
   return () => briefPlaces.set(briefPlaces.get().filter((it) => it !== place));
 }
 
-/** Something in which this page takes part. It stays above the conversation, whichever pool is open. */
+/** Shows an activity in which this page takes part. The panel stays above the conversation, whichever pool is open. */
 export function LivePanel(props: {
   readonly title: string;
-  /** A line under the title, whose changes are not read out. */
+  /** A line under the title. Screen readers do not announce its changes. */
   readonly facts: ReactNode;
   readonly controls: ReactNode;
   /** These few controls are shown in `LiveBriefs` as long as the panel's activity runs. */
@@ -62,7 +62,7 @@ export function LivePanel(props: {
   const { title, brief } = props;
   const panel = useFocusHandedOn();
   const place = useObservable(briefPlaces).at(-1);
-  // The button that has opened it may be gone.
+  // The panel takes the focus if the button that opened the panel has disappeared.
   useEffect(() => {
     if (isFocusLost()) panel.current?.focus();
   }, [panel]);
@@ -90,7 +90,10 @@ function Brief({ title, children }: { readonly title: string; readonly children:
   );
 }
 
-/** If the element goes away with the focus in it, the focus goes to what is on the screen then. */
+/**
+ * Returns a ref for an element. If the element is unmounted while it contains the focus, the focus moves to the open
+ * dialog or a visible pane.
+ */
 export function useFocusHandedOn<Kind extends HTMLElement = HTMLElement>() {
   const element = useRef<Kind>(null);
   useLayoutEffect(() => {
@@ -108,7 +111,10 @@ function focusWhatIsShown(): void {
     if (isFocusLost()) focusPane(pane);
 }
 
-/** The pool of a panel, which need not be the open one. If the person is no longer in it, its last view is returned. */
+/**
+ * Returns a panel's pool, which need not be the open pool. If the person is no longer a member, the pool's last view is
+ * returned.
+ */
 export function usePool(poolId: Id): { pool: PoolView | undefined; isGone: boolean } {
   const { pools, ownPool } = useView();
   const found = [ownPool, ...pools].find((pool) => pool?.id === poolId);

@@ -1,4 +1,4 @@
-// A file with changes that are kept beside it. It is read in pages, so its size does not matter.
+// Records edits to a file without changing the original. The file is read in pages, so its size does not matter.
 
 export type Bytes = Uint8Array<ArrayBuffer>;
 
@@ -46,7 +46,10 @@ export class EditedBlob {
     this.#edits.push({ start, end, bytes });
   }
 
-  /** Where two changes overlap, the one that begins first counts. What is unchanged stays on the disk. */
+  /**
+   * Returns the edited file. Where two edits overlap, the edit with the lower offset wins. Unchanged ranges are not
+   * loaded into memory.
+   */
   result(): Blob {
     const parts: (Blob | Bytes)[] = [];
     let done = 0;

@@ -1,5 +1,6 @@
-// Erases where a photo or video was taken. The content decides which parser reads a file, and a parser changes only what its format
-// defines as a location. So the pixels, the orientation and the colours stay exactly as they are, and so does any other file.
+// Erases the location at which a photo or video was taken. The parser is chosen by the file's content, and changes only
+// what its format defines as a location. Pixels, orientation and colours therefore stay exactly as they are, and other
+// kinds of files are not changed.
 
 import { EditedBlob } from './edited-blob.ts';
 import { eraseInBoxes, isPhotoBrand } from './formats/boxes.ts';
@@ -15,13 +16,13 @@ import { Check, Doubt, type Eraser, Region } from './region.ts';
 export interface Erasure {
   /** `other` is any file that no parser here knows. */
   readonly kind: 'photo' | 'video' | 'other';
-  /** The content without the location. Undefined if none was found. */
+  /** The content without the location, or undefined if no location was found. */
   readonly erased?: Blob | undefined;
-  /** Why a location may remain, for developers. */
+  /** Explains to developers why a location may remain in the file. */
   readonly doubt?: string | undefined;
 }
 
-/** Enough for the list of brands with which a file of boxes begins. */
+/** This many bytes cover the list of brands (`ftyp`) at the start of an ISO base media file. */
 const HEAD_BYTES = 256;
 
 /** No camera writes WebM or Matroska, but a converter copies the position into a tag near the start. */
@@ -31,7 +32,7 @@ const MATROSKA_TAGS_BYTES = 16 * 1024;
 const withoutMetadata: Eraser = async () => {};
 const withoutParser: Eraser = () => Promise.reject(new Doubt('the format has no parser'));
 
-/** Each signature stands at the start of the file, and `?` is any byte. */
+/** Each signature is matched at the start of the file, and `?` matches any byte. */
 const FORMATS: readonly (readonly [signatures: readonly string[], erase: Eraser])[] = [
   [[JPEG_SIGNATURE], withTrailer(eraseInJpeg)],
   [[PNG_SIGNATURE], withTrailer(eraseInPng)],
@@ -41,9 +42,9 @@ const FORMATS: readonly (readonly [signatures: readonly string[], erase: Eraser]
   [['\0\0\0\x0cJXL ', '\0\0\0\x0cjP  '], withTrailer(eraseInBoxes)],
   [['FUJIFILMCCD-RAW'], eraseInRaf],
   [['8BPS\0'], eraseInPsd],
-  // BMP, icons, and JPEG XL without its container.
+  // These signatures are BMP, icons, and JPEG XL without its container.
   [['BM????\0\0\0\0', '\0\0\x01\0', '\xff\x0a'], withoutMetadata],
-  // BigTIFF, and the raw formats of Sigma, Minolta and early Canon cameras.
+  // These signatures are BigTIFF, and the raw formats of Sigma, Minolta and early Canon cameras.
   [['II+\0', 'MM\0+', 'FOVb', '\0MRM', 'II\x1a\0\0\0HEAPCCDR'], withoutParser],
 ];
 
@@ -55,7 +56,7 @@ export async function eraseLocation(file: Blob): Promise<Erasure> {
   const head = await whole.text(0, HEAD_BYTES);
   const hasBoxes = begins(head, '\0\0??ftyp');
   const isVideo = hasBoxes && !isPhotoBrand(head);
-  // The rest of a video that is cut off may be gigabytes, and is not searched.
+  // Data after a video's last complete box is not searched, because in a truncated video that data may be gigabytes.
   const eraseInBoxFile = isVideo ? eraseInBoxes : withTrailer(eraseInBoxes);
   if (begins(head, MATROSKA_SIGNATURE)) {
     const hasTag = /location/i.test(await whole.text(0, MATROSKA_TAGS_BYTES));

@@ -1,3 +1,5 @@
+// Renders the question and the checkbox with which the person decides about sending a file's location.
+
 import { useEffect, useState, useSyncExternalStore } from 'react';
 import english from '../../../messages/en/location.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
@@ -32,7 +34,7 @@ export function LocationQuestion() {
   );
 }
 
-/** Appears only for an attached file that has a location, or may have one. */
+/** Is shown only for an attached file that has or may have a location. */
 export function LocationChoice({ file }: { readonly file: File }) {
   const [finding, setFinding] = useState<LocationFinding>();
   useEffect(() => void findLocation(file).then(setFinding), [file]);

@@ -1,5 +1,5 @@
-// The questions whether to send files that may contain a location. They come from the outbox and from dialogs, and the page
-// shows one at a time.
+// Queues the questions about whether to send files that may contain a location. The questions come from the outbox and
+// from dialogs, and the page shows one at a time.
 
 export interface Question {
   readonly id: number;

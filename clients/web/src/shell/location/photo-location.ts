@@ -1,5 +1,5 @@
-// A photo or video is sent without the place where it was taken, unless the person wants that to be known. If that place may remain,
-// the person is asked first.
+// Removes the location from a photo or video before it is sent, unless the person chooses to include the location. If a
+// location may remain, the person is asked first.
 
 import { SerialQueue } from '@rockpool/client-core/turns';
 import { chosenOf, isUnchanged } from '../../platform/adapters/file-source.ts';
@@ -7,13 +7,16 @@ import { log } from '../../platform/log.ts';
 import { eraseLocation } from './erase-location.ts';
 
 export interface LocationFinding {
-  /** The same file, unless a location was removed. */
+  /** A copy of the file without its location, or the original file if nothing was removed. */
   readonly withoutLocation: File;
-  /** `unsure` could not be checked, or has a location that cannot be removed. */
+  /** `unsure` means that the file could not be checked, or has a location that cannot be removed. */
   readonly rest: 'nothing' | 'unsure';
 }
 
-/** A name or type never decides what is changed. It only tells that an unknown content is meant as a photo. */
+/**
+ * A file's name or media type never decides what is erased. Both only show that a file with unrecognised content is
+ * meant to be a photo.
+ */
 const PHOTO_NAME = /\.(jpe?g|jxl|hei[cf]|hif|avif|webp|png|tiff?|dng|raw)$/i;
 const PHOTO_TYPE = /^image\/(?!svg)/;
 
@@ -23,7 +26,7 @@ const findings = new WeakMap<File, Promise<LocationFinding>>();
 /** Files are examined one at a time, because somebody may attach hundreds. */
 const examinations = new SerialQueue();
 
-/** Never rejects. */
+/** Examines the file for a location and caches the result. Never rejects. */
 export function findLocation(file: File): Promise<LocationFinding> {
   const known = findings.get(file);
   if (known !== undefined) return known;
@@ -32,12 +35,12 @@ export function findLocation(file: File): Promise<LocationFinding> {
   return finding;
 }
 
-/** What is sent in place of a chosen file. */
+/** Returns the file without its location, or the original file if the person wants to send the location. */
 export async function fileToSend(file: File): Promise<File> {
   return keepsLocation.has(file) ? file : (await findLocation(file)).withoutLocation;
 }
 
-/** Returns the files that may still contain a location, so that the person must be asked before they are sent. */
+/** Returns the files that may still contain a location. The person must be asked before these files are sent. */
 export async function unsureAmong(files: readonly File[]): Promise<readonly File[]> {
   const unsure: File[] = [];
   for (const file of files) {
@@ -59,9 +62,10 @@ async function examine(file: File): Promise<LocationFinding> {
     };
   } catch (cause) {
     log.warn('A file was not checked for a location.', cause);
-    // The disk may answer again, and the file must then be checked anew.
+    // The result is not cached, because the disk may respond again later, and the file must then be checked again.
     findings.delete(file);
-    // A file that was changed or deleted fails again when it is sent, and the person is told so.
+    // No question is needed for a file that was changed or deleted, because sending it fails too and the person is told
+    // then.
     return { withoutLocation: file, rest: (await isUnchanged(file)) ? 'unsure' : 'nothing' };
   }
 }

@@ -1,46 +1,50 @@
-// A range of a photo, through which the parsers read and change it. They cannot leave their range, and all their reads
-// and writes count against one limit, so pointers that form a circle end the check instead of the page.
+// Defines regions, the byte ranges through which the parsers read and change a photo. A parser cannot leave its region,
+// and all reads and writes count against one work limit, so circular pointers end the check instead of hanging the
+// page.
 
 import { type Bytes, EditedBlob } from './edited-blob.ts';
 
-/** The most that is held in memory for one block of metadata. */
+/** At most this many bytes of one metadata block are kept in memory. */
 const METADATA_BYTES_MAX = 32 * 1024 * 1024;
 /** Limits the work for a photo to this many times its size, plus SPARE_WORK_BYTES. */
 const PASSES_MAX = 8;
 const SPARE_WORK_BYTES = 1024 * 1024;
-/** What a read costs beside its bytes. */
+/** Each read counts as this many bytes of work in addition to its length. */
 const READ_COST_BYTES = 32;
-/** What a decoded copy costs beside its bytes, since each read of one waits for the browser. */
+/** Each decoded copy counts as this many extra bytes of work, because every read from a copy waits for the browser. */
 const COPY_COST_BYTES = 16 * 1024;
-/** Segments, boxes, directories and attributes that are listed in memory. */
+/** At most this many segments, boxes, directories and attributes are listed in memory. */
 const LISTED_MAX = 100_000;
-/** Each change is a part of the file that is sent. A real photo needs a few dozen. */
+/** Edits are limited, because each edit adds a part to the Blob that is sent. A real photo needs a few dozen edits. */
 const EDITS_MAX = 2000;
-/** How deep parts may lie in each other, such as a thumbnail in the Exif of a preview. */
+/** Regions may be nested at most this deep. An example of nesting is a thumbnail in the Exif data of a preview. */
 const DEPTH_MAX = 16;
-/** How many bytes the test of a search may look at. */
+/** The `test` callback of `Region.search` may read this many bytes from its position. */
 export const SIGNATURE_BYTES = 16;
 const WINDOW_BYTES_MIN = 64;
 const WINDOW_BYTES_MAX = 1024 * 1024;
-/** Engines limit the number of arguments of a call. */
+/** JavaScript engines limit the number of arguments in a call. */
 const ARGUMENTS_MAX = 8192;
 
-/** A part cannot be read, or has a location that cannot be removed. */
+/** Is thrown if part of a file cannot be parsed, or has a location that cannot be removed. */
 export class Doubt extends Error {}
 
 export type Eraser = (region: Region) => Promise<unknown>;
 
-/** These are passed in, because the formats contain each other and their modules must not. */
+/**
+ * These erasers are injected, because the formats can contain each other but their modules must not import each other
+ * in a cycle.
+ */
 interface Erasers {
-  /** Finds the files in data of an unknown layout. */
+  /** Finds embedded files in data with an unknown layout, and erases their location. */
   readonly embedded: Eraser;
   readonly exif: Eraser;
 }
 
-/** What all regions of one photo share. */
+/** The state and the limits that all regions of one photo share. */
 export class Check {
   readonly photo: EditedBlob;
-  /** The reason of the first doubt. */
+  /** The message of the first `Doubt`, which says why a location may remain. */
   doubt: string | undefined;
   depth = 0;
   edits = 0;
@@ -60,13 +64,13 @@ export class Check {
     if (this.remainingWorkBytes < 0) throw new Doubt('the file takes too much work');
   }
 
-  /** Called before something is added to a list. */
+  /** Counts items against LISTED_MAX. Must be called before the items are added to a list. */
   list(count = 1): void {
     this.listed += count;
     if (this.listed > LISTED_MAX) throw new Doubt('there are too many parts');
   }
 
-  /** Makes room for reading what has been decompressed. */
+  /** Counts decompressed bytes against their limit, and raises the work limit so that those bytes can be read. */
   addInflated(bytes: number): void {
     this.inflatedBytes += bytes;
     if (this.inflatedBytes > METADATA_BYTES_MAX) throw new Doubt('too much is compressed');
@@ -87,7 +91,7 @@ export class Region {
     this.#start = start;
   }
 
-  /** Throws unless the range lies within this region. So do all methods that take a range. */
+  /** Throws unless the range lies within this region, as do all methods that take a range. */
   part(at: number, length = this.size - at): Region {
     if (!(at >= 0 && length >= 0 && at + length <= this.size)) throw new Doubt('a part is cut off');
     return new Region(this.check, this.#file, this.#start + at, length);
@@ -104,7 +108,7 @@ export class Region {
     return this.#file.read(start, start + length);
   }
 
-  /** One character for each byte. It is shorter than `length` at the end of the region. */
+  /** Returns a string with one character per byte. The string is shorter than `length` if the region ends first. */
   async text(at: number, length: number): Promise<string> {
     return at >= this.size ? '' : textOf(await this.read(at, Math.min(length, this.size - at)));
   }
@@ -113,7 +117,7 @@ export class Region {
     return numberOf(await this.read(at, length), isLittle);
   }
 
-  /** The first place from `from` on that passes the test, or `size`. */
+  /** Returns the first offset at or after `from` that passes `test`, or `size` if there is none. */
   async search(from: number, test: (bytes: Bytes, at: number) => boolean): Promise<number> {
     let length = WINDOW_BYTES_MIN;
     for (let at = from; at < this.size; ) {
@@ -126,7 +130,10 @@ export class Region {
     return this.size;
   }
 
-  /** Only the photo itself may change its length, because a file that contains another one has pointers past it. */
+  /**
+   * Only the outermost file may change its length, because a file that embeds another file has pointers to data after
+   * the embedded file.
+   */
   write(at: number, bytes: Bytes, replacedLength = bytes.length): void {
     const start = this.part(at, replacedLength).#start;
     const isWhole = this.#file === this.check.photo && this.size === this.#file.size;
@@ -141,7 +148,10 @@ export class Region {
     this.write(0, new Uint8Array(this.size));
   }
 
-  /** Notes a doubt about this region and goes on, so that the rest of the photo still loses its location. */
+  /**
+   * Runs `erase`, and records a `Doubt` instead of throwing it, so that the location is still erased from the rest of
+   * the photo.
+   */
   async attempt(erase: Eraser): Promise<void> {
     try {
       if (++this.check.depth > DEPTH_MAX) throw new Doubt('parts are nested too deeply');
@@ -158,7 +168,10 @@ export class Region {
     return this.attempt(this.check.erasers.embedded);
   }
 
-  /** Erases in a copy of decoded metadata. Resolves to bytes of the same length, or to undefined if there was no location. */
+  /**
+   * Runs `erase` on a copy of decoded metadata. Resolves to the changed bytes, which have the same length, or to
+   * undefined if there was no location.
+   */
   async erasedCopy(bytes: Bytes, erase: Eraser): Promise<Bytes | undefined> {
     this.check.spend(COPY_COST_BYTES);
     const copy = new EditedBlob(new Blob([bytes]));
@@ -167,7 +180,7 @@ export class Region {
   }
 }
 
-/** For metadata that is stored in several pieces. */
+/** Runs `erase` on metadata that is stored in several pieces, by joining the pieces and writing the result back. */
 export async function eraseInPieces(pieces: readonly Region[], erase: Eraser): Promise<void> {
   const [first] = pieces;
   if (first === undefined || pieces.length === 1) return first?.attempt(erase);
@@ -192,7 +205,7 @@ export function numberOf(bytes: Bytes, isLittle = false): number {
   return (isLittle ? bytes.toReversed() : bytes).reduce((sum, byte) => sum * 256 + byte, 0);
 }
 
-/** TextDecoder has no encoding that gives each byte its own number. */
+/** Maps each byte to the character with the same code. TextDecoder has no encoding that does this. */
 export function textOf(bytes: Bytes): string {
   let text = '';
   for (let at = 0; at < bytes.length; at += ARGUMENTS_MAX) {

@@ -1,4 +1,5 @@
-// The ways to the actions at a message: the buttons in its row, its menu, and the question before a deletion.
+// Renders the controls for a message's actions: the buttons in its row, its menu, and the confirmation before a
+// deletion.
 
 import type { ActionResult, Id, Rockpool } from '@rockpool/client-core';
 import { Ellipsis } from 'lucide-react';
@@ -21,7 +22,10 @@ import { t } from './texts.ts';
 import type { OpenPopup } from './use-message-actions.ts';
 import './action-bar.css';
 
-/** What is open for a message. It is outside the rows, which come and go while the list scrolls. */
+/**
+ * Renders the popup that is open for a message. The popup is outside the rows, because rows are mounted and unmounted
+ * as the list scrolls.
+ */
 export function MessagePopup({
   pool,
   popup,
@@ -76,7 +80,7 @@ function Menu({
   );
 }
 
-/** Asks before an action at a message that cannot be undone. */
+/** Asks for confirmation before an irreversible action on a message. */
 export function ConfirmAtMessage(
   props: PopupProps & {
     readonly title: string;
@@ -109,7 +113,7 @@ export function ConfirmAtMessage(
   );
 }
 
-/** Names the message, because a dialog may cover it. */
+/** Shows the message's author and beginning, because a dialog may cover the message. */
 function About({ entry }: { readonly entry: Message }) {
   return (
     <p className="quoted-line soft">
@@ -122,8 +126,9 @@ function About({ entry }: { readonly entry: Message }) {
 }
 
 /**
- * The button for the menu is always there, for keyboards and screen readers. Tab stops at one of these only, or it would
- * lead through the whole history; arrow keys reach the others. The rest is rendered for the row at the pointer.
+ * The menu button is always rendered, for keyboards and screen readers. Only one message's menu button is a tab stop,
+ * so that Tab does not lead through the whole history; arrow keys reach the other messages. The other buttons are
+ * rendered only for the row under the pointer.
  */
 export function ActionBar(props: {
   readonly entry: Message;

@@ -1,14 +1,18 @@
-// The photos and videos that were sent together are entries of their own, and so is their caption. The list shows them as one row.
+// Groups photos and videos that were sent together into an album, which the list shows as one row. Each file and the
+// caption are separate entries.
 
 import type { ActionResult, Entry, FileEntry, Id, PoolView } from '@rockpool/client-core';
 import { unreadWithAlbums } from '@rockpool/client-core/news';
 import { isPicture } from '../pictures/preview-kind.ts';
 import type { Message } from '../rights.ts';
 
-/** The caption or, without one, the first file. Replies and reactions to the album go to that entry. */
+/**
+ * An album is represented by its caption or, if it has none, by its first file. Replies and reactions to the album
+ * refer to that entry.
+ */
 export type Album = Message & { readonly files: readonly FileEntry[] };
 
-/** What is left of a deleted album is a run of deleted entries with no more than this between them. */
+/** Consecutive deleted entries that are at most this far apart count as one deleted album. */
 const DELETED_RUN_MS = 15_000;
 
 export function isAlbum(entry: Entry | undefined): entry is Album {
@@ -20,7 +24,7 @@ export function filesOf(entry: Entry): readonly FileEntry[] {
   return isAlbum(entry) ? entry.files : entry.kind === 'file' ? [entry] : [];
 }
 
-/** The entries that a row stands for. */
+/** Returns the entries that a row represents. */
 export function partsOf<E extends Entry>(entry: E): readonly (E | FileEntry)[] {
   if (!isAlbum(entry)) return [entry];
   return entry.kind === 'text' ? [entry, ...entry.files] : entry.files;
@@ -30,13 +34,19 @@ export function hasPart(entry: Entry, id: Id | undefined): boolean {
   return entry.id === id || (isAlbum(entry) && entry.files.some((file) => file.id === id));
 }
 
-/** The same for all files of an album. Nobody can add to the album of another device, or mix a whisper into one. */
+/**
+ * Returns a key that all files of an album share. The key includes the device and the whisper recipient, so that nobody
+ * can add to another device's album or mix a whisper into an album.
+ */
 export function albumKey(entry: Entry): string | undefined {
   if (entry.kind !== 'file' || entry.album === undefined || !isPicture(entry)) return undefined;
   return `${entry.deviceId}/${entry.whisperTo?.userId}/${entry.album.id}`;
 }
 
-/** A file is listed a moment before the note that names its album. Meanwhile it joins an unfinished album right before it. */
+/**
+ * A file appears a moment before the relation that names its album. Until then, the file joins an incomplete album
+ * directly before it.
+ */
 function continuedKey(entry: Entry, before: Entry | undefined): string | undefined {
   if (entry.kind !== 'file' || entry.preview || before?.kind !== 'file' || !before.album)
     return undefined;
@@ -44,15 +54,15 @@ function continuedKey(entry: Entry, before: Entry | undefined): string | undefin
   return album.index + 1 < album.count ? albumKey({ ...entry, album }) : undefined;
 }
 
-/** The number of unread messages as the page shows it: an album counts once. */
+/** Returns the number of unread messages as the page shows it, with each album counted once. */
 export function unreadRows(pool: PoolView): number {
   return unreadWithAlbums(pool, albumKey);
 }
 
-/** Rows keep their identity while their entries do, so that they are not rendered again. */
+/** Album rows are cached while their entries are unchanged, so that React does not render them again. */
 const rows = new WeakMap<Message, Album>();
 
-/** Puts each album in the place of its first entry. */
+/** Replaces the entries of each album with one row, at the position of the album's first entry. */
 export function withAlbums(entries: readonly Entry[]): readonly Entry[] {
   const albums = new Map<string, FileEntry[]>();
   for (const [at, entry] of entries.entries()) {
@@ -91,7 +101,10 @@ function rowOf(lead: Message, files: readonly FileEntry[]): Album {
   return row;
 }
 
-/** Whether two deleted entries share one line. They no longer name their album, so it is guessed from their times. */
+/**
+ * Returns true if two deleted entries share one line. Deleted entries no longer name their album, so the album is
+ * guessed from their times.
+ */
 function isDeletedWith(entry: Entry, next: Entry | undefined): boolean {
   return (
     entry.kind === 'retracted' &&
@@ -102,7 +115,10 @@ function isDeletedWith(entry: Entry, next: Entry | undefined): boolean {
   );
 }
 
-/** Runs an action for all these entries at once, so that the store writes them together. Resolves with the first failure. */
+/**
+ * Runs an action for all `parts` at once, so that the store writes the changes together. Resolves to the first failure,
+ * if there is one.
+ */
 export async function forEachPart(
   parts: readonly Entry[],
   act: (entryId: Id) => Promise<ActionResult>,

@@ -1,3 +1,5 @@
+// Renders a grid of emoji buttons, and remembers the emoji that were used recently.
+
 import { asEmoji } from '@rockpool/client-core';
 import { useState } from 'react';
 import { keepIfPossible, pageStorage } from '../../platform/adapters/borrowed-computer.ts';
@@ -5,7 +7,7 @@ import '../../ui/popup.css';
 
 export function EmojiGrid(props: {
   readonly count?: number | undefined;
-  /** Given only if the emoji buttons are toggles. */
+  /** This callback is given only if the emoji buttons are toggles. */
   readonly isChosen?: (emoji: string) => boolean;
   readonly onChoose: (emoji: string) => void;
 }) {
@@ -31,7 +33,7 @@ const KEY = 'rockpool-recent-emoji';
 const RECENT_MAX = 6;
 const COMMON = '👍 ❤️ 😂 😮 😢 🙏 🎉 👀 ✅ 👎 🔥 🤔 👏 😊 😍 😅 😡 💯 🙌 💪 🤝 👋 ⭐ ❌'.split(' ');
 
-/** The thumbs-up, which keeps its place; then those that were used last in this browser; then common ones. */
+/** Returns the thumbs-up, which always comes first, then the emoji used most recently in this browser, then common emoji. */
 function offeredEmoji(count = COMMON.length): readonly string[] {
   return [...new Set(['👍', ...recentEmoji(), ...COMMON])].slice(0, count);
 }

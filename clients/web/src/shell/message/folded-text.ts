@@ -1,3 +1,5 @@
+// Shortens a long message for its folded display.
+
 import { splitAtLinks } from './text-links.ts';
 
 export const FOLDED_LINES = 30;

@@ -1,12 +1,13 @@
-// A small subset of Markdown. Marks count only where they cannot be meant otherwise, so that sums, paths and pasted code
-// stay as they were typed. Each level of nesting reads a character a fixed number of times.
+// Parses a small subset of Markdown. Markup characters count only where they cannot mean anything else, so that sums,
+// paths and pasted code stay as they were typed. Each level of nesting reads each character only a fixed number of
+// times.
 
 export type Span =
   | { readonly kind: 'plain' | 'code'; readonly text: string }
   | { readonly kind: 'bold' | 'italic' | 'strike'; readonly spans: readonly Span[] };
 
 export interface ListItem<Part = Span> {
-  /** As it was typed. Omitted for a bullet. */
+  /** The item's number as it was typed. Omitted for a bullet. */
   readonly number?: number;
   readonly blocks: readonly Block<Part>[];
 }
@@ -17,7 +18,7 @@ export type Block<Part = Span> =
   | { readonly kind: 'quote'; readonly blocks: readonly Block<Part>[] }
   | { readonly kind: 'list'; readonly items: readonly ListItem<Part>[] };
 
-/** Deeper quotes and lists are shown with their marks. */
+/** Quotes and lists that are nested deeper than this are shown as typed, with their markup characters. */
 export const NESTING_MAX = 4;
 
 const FENCE = '```';
@@ -30,15 +31,21 @@ const INDENTED = /^(?: {2}|\t)/;
 const CODE = /(?<!`)(?<ticks>```|`)(?<code>[^`]+)\k<ticks>(?!`)/u;
 const FIRST = /[\p{L}\p{N}\p{So}\p{Sc}@#`"“„«¿¡]/u.source;
 const UNSPACED = String.raw`\p{scx=Han}\p{scx=Hira}\p{scx=Kana}`;
-/** Stars begin before a word and end after one. Chinese and Japanese have no spaces between words. */
+/**
+ * Asterisks must open before a word and close after a word. Chinese and Japanese characters count as word boundaries,
+ * because those languages have no spaces between words.
+ */
 const STARS = String.raw`(?<=^|[\s("“„«${UNSPACED}])(?<stars>\*\*?)(?<starred>(?:(?<=\*\*)(?:_|~~))?${FIRST}[^*]*)(?<![\s/(])\k<stars>(?=$|[\s).,:;!?"“”»…，！？${UNSPACED}])`;
-/** Names and addresses contain these marks, so they count only next to a space, and never at the end of an address. */
+/**
+ * Underscores and tildes also occur in names and URLs, so they count as markup only next to a space, and never at the
+ * end of a URL.
+ */
 const LINES = String.raw`(?<=(?:^|\s)[("“„«]{0,2})(?<line>_|~~)(?<lined>(?:\*\*)?${FIRST}(?:(?!\k<line>).)*)(?<![\s/(])\k<line>(?=[).,:;!?"“”»…]{0,4}(?:\s|$))(?<!(?:://|www\.)\S*)`;
 const MARKED = new RegExp(`${CODE.source}|${STARS}|${LINES}`, 'gu');
 
 interface Found {
   readonly block: Block;
-  /** The line after it. */
+  /** The index of the first line after the block. */
   readonly end: number;
 }
 
@@ -84,7 +91,7 @@ function quoteAt(lines: readonly string[], start: number, depth: number): Found 
   return { block: { kind: 'quote', blocks: blocksOf(inner, depth + 1) }, end };
 }
 
-/** A single item is no list: it may be a date, a dash or a line of a diff. */
+/** A single item does not count as a list, because it may be a date, a dash or a line of a diff. */
 function listAt(lines: readonly string[], start: number, depth: number): Found | undefined {
   const marker = NUMBER.test(lines[start] ?? '') ? NUMBER : BULLET;
   const starts: number[] = [];
@@ -110,7 +117,7 @@ function endOfRun(lines: readonly string[], start: number, pattern: RegExp): num
   return end;
 }
 
-/** An indented line is probably pasted code, so it has no marks. */
+/** An indented line is probably pasted code, so its markup is not parsed. */
 function linesBlock(lines: readonly string[]): Block {
   const spans: Span[] = [];
   const add = (span: Span) => {
@@ -126,7 +133,7 @@ function linesBlock(lines: readonly string[]): Block {
   return { kind: 'lines', spans };
 }
 
-/** What is between two marks does not contain that mark, so this calls itself three levels deep at most. */
+/** The text between two markup characters cannot contain the same markup, so the recursion is at most three levels deep. */
 function spansOf(line: string): Span[] {
   const spans: Span[] = [];
   let end = 0;
@@ -142,7 +149,7 @@ function spansOf(line: string): Span[] {
   return spans;
 }
 
-/** The parts of a text that are not code. */
+/** Returns the parts of a text that are not code. */
 export function proseOf(parts: readonly (Block | Span)[]): string[] {
   return parts.flatMap((part) => {
     if (part.kind === 'plain') return part.text;
@@ -152,7 +159,7 @@ export function proseOf(parts: readonly (Block | Span)[]): string[] {
   });
 }
 
-/** A text without its marks, for places that show one line of it. */
+/** Returns a text without its Markdown markup, for places that show only one line of it. */
 export function withoutMarks(text: string): string {
   const join = (parts: readonly (Block | Span)[], gap: string): string =>
     parts

@@ -1,9 +1,11 @@
+// Provides the React context that all messages of a pool share.
+
 import type { Id, MemberView, PoolView } from '@rockpool/client-core';
 import { createContext, useContext } from 'react';
 import type { MessageAction } from '../feature.ts';
 import type { Message } from '../rights.ts';
 
-/** What all messages of a pool need. It stays the same object while messages arrive, so that rows are not rendered again. */
+/** The context value keeps its identity when new messages arrive, so that existing rows are not rendered again. */
 export interface MessageContextValue {
   readonly poolId: Id;
   readonly me: Pick<MemberView, 'userId' | 'name'>;
@@ -11,7 +13,10 @@ export interface MessageContextValue {
   readonly members: readonly MemberView[];
   readonly ignored: PoolView['ignored'];
   allowed(entry: Message): readonly MessageAction[];
-  /** Closes the open popup, and runs an action or the one of this name. Its own popup opens beside `opener`. */
+  /**
+   * Closes the open popup and runs an action, given as a function or by name. If the action has a popup, that popup
+   * opens beside `opener`.
+   */
   run(action: string | MessageAction['run'], entry: Message, opener?: Element): void;
 }
 

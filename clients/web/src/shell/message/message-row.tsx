@@ -1,4 +1,5 @@
-// A message in the conversation: a bubble with its author, body, time and mark, and what lies around that.
+// Renders a message in the conversation: a bubble with its author, body, time and delivery status, and the elements
+// around the bubble.
 
 import { type Id, isMentioned, type PersonView, type TextEntry } from '@rockpool/client-core';
 import { Check, CheckCheck, Clock3, Ear, Eye } from 'lucide-react';
@@ -31,11 +32,11 @@ import { t } from './texts.ts';
 import './message-row.css';
 import './message-marks.css';
 
-/** A name in a whisper notifies nobody. */
+/** A whisper uses this empty list of mentions, because a name in a whisper notifies nobody. */
 const NOBODY: readonly Id[] = [];
 
 export interface RowState extends RowFacts {
-  /** Somebody else in the pool has the author's name. */
+  /** True if the Tab key stops at this row's controls. */
   readonly isTabStop: boolean;
   /** The row is under the mouse, or was tapped last. */
   readonly isPointed: boolean;
@@ -52,7 +53,7 @@ export function MessageRow(props: MessageRowProps) {
   const tabIndex = isTabStop ? 0 : -1;
   const tagsMe = !entry.whisperTo && isMentioned(entry, me);
   const variant = whisperedTo(entry) ? 'whisper' : isImportant ? 'important' : undefined;
-  // Otherwise the side of the bubble says who has written it.
+  // For own messages and in a two-person pool, the side of the bubble already shows who wrote the message.
   const namesAuthor = !entry.mine && !props.isInPair;
   return (
     <article
@@ -184,7 +185,10 @@ const STATUS_ICONS = {
   seen: Eye,
 };
 
-/** The time, and how far an own message has come. The mark opens the details, which the keyboard reaches in the menu. */
+/**
+ * Shows the time and, for an own message, the delivery status. The status icon opens the details, which keyboard users
+ * reach through the menu.
+ */
 function Stamp({ entry, isTabStop, mark, statusWords, isStatusSpelled }: MessageRowProps) {
   const { run } = useMessageContext();
   const showDetails = ({ currentTarget }: MouseEvent<HTMLElement>) =>
@@ -221,7 +225,7 @@ function Stamp({ entry, isTabStop, mark, statusWords, isStatusSpelled }: Message
   );
 }
 
-/** A message that the address names is unfolded, because a search may have found its end. */
+/** The message that the URL points to starts unfolded, because a search may have matched the end of its text. */
 function LongText(
   props: ComponentProps<typeof MessageText> & {
     readonly folded: string;
@@ -251,7 +255,7 @@ function LongText(
   );
 }
 
-/** The list measures a row and follows its end within this number of frames, also on a busy device. */
+/** Within this many frames, even on a busy device, the list measures a resized row and scrolls to follow the row's end. */
 const SETTLE_FRAMES = 12;
 
 /**

@@ -1,3 +1,5 @@
+// Renders a message's text with its Markdown, links and @mentions.
+
 import type { Id, MemberView } from '@rockpool/client-core';
 import { memo } from 'react';
 import { type Block, parseMarkdown, type Span } from './markdown.ts';
@@ -8,11 +10,11 @@ import './message-text.css';
 
 interface Tags {
   readonly members: readonly MemberView[];
-  /** Whom the author has tagged. Undefined for a text without tags, whose names all count. */
+  /** The users whom the author has mentioned. If undefined, every `@name` in the text counts as a mention. */
   readonly mentions: readonly Id[] | undefined;
 }
 
-/** A text with its Markdown, links and tags. Nothing in it becomes HTML, and nothing is fetched. */
+/** No part of the text is interpreted as HTML, and nothing is fetched from the network. */
 export const MessageText = memo(function MessageText(props: Tags & { readonly text: string }) {
   return blocksOf(shownBlocks(props.text, props));
 });

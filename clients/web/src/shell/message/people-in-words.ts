@@ -1,3 +1,5 @@
+// Provides helpers that name and look up the people and devices related to a message.
+
 import type { DeviceView, Entry, Id, MemberView } from '@rockpool/client-core';
 import { shownName } from '../../ui/distinct-name.ts';
 import { listInWords } from '../../ui/words.ts';
@@ -6,7 +8,7 @@ import { t } from './texts.ts';
 
 const NAMES_SHOWN = 4;
 
-/** "Ada, Ben and 3 more" */
+/** Returns text such as "Ada, Ben and 3 more". */
 export function namesInWords(
   userIds: readonly Id[],
   members: readonly MemberView[],
@@ -24,13 +26,13 @@ export function namesInWords(
   return listInWords(count > 0 ? [...names, t('morePeople', { count })] : names);
 }
 
-/** The other members who have not said that they have seen it. They may have seen it all the same. */
+/** Returns the other members who have not reported seeing the message. They may still have seen it. */
 export function notSeenBy({ author, seenBy = [] }: Message, members: readonly MemberView[]): Id[] {
   const known = new Set([author.userId, ...seenBy]);
   return members.flatMap(({ userId, isMe }) => (isMe || known.has(userId) ? [] : userId));
 }
 
-/** Undefined if the device has left the pool. */
+/** Returns the device that wrote the entry, or undefined if that device has left the pool. */
 export function deviceOf(entry: Entry, members: readonly MemberView[]): DeviceView | undefined {
   const author = members.find(({ userId }) => userId === entry.author.userId);
   return author?.devices.find(({ deviceId }) => deviceId === entry.deviceId);

@@ -1,7 +1,9 @@
+// Renders a minimal fallback for an entry whose normal rendering has failed.
+
 import type { Entry } from '@rockpool/client-core';
 import { t } from './texts.ts';
 
-/** Stands in for an entry that cannot be drawn. It asks no feature and formats no time, because those may be what fails. */
+/** The fallback calls no feature and formats no time, because either may be the cause of the failure. */
 export function PlainMessage({ entry }: { readonly entry: Entry }) {
   const isMessage = entry.kind === 'text' || entry.kind === 'file';
   const whisperTo = isMessage ? entry.whisperTo : undefined;

@@ -1,3 +1,5 @@
+// Renders the quote above a reply, and builds short summaries of messages.
+
 import type { FileEntry, Quote } from '@rockpool/client-core';
 import { Reply } from 'lucide-react';
 import type { MouseEvent } from 'react';
@@ -25,7 +27,7 @@ export function beginningOf(entry: Message): string {
   return isAlbum(entry) ? picturesInWords(entry.files) : fileName(entry);
 }
 
-/** For example "20 photos". */
+/** Returns text such as "20 photos". */
 export function picturesInWords(files: readonly FileEntry[]): string {
   const videos = files.filter((file) => previewKind(file) === 'video').length;
   const words = {
@@ -36,7 +38,7 @@ export function picturesInWords(files: readonly FileEntry[]): string {
   return videos === files.length ? words.videos : t('pictures.mixed', words);
 }
 
-/** The message that a reply answers, as a link to it. */
+/** Shows the message that a reply answers, as a link to that message. */
 export function QuoteLine(props: { readonly quote: Quote; readonly isTabStop: boolean }) {
   const { entryId, author, kind, text = '' } = props.quote;
   const { poolId, ignored } = useMessageContext();
@@ -53,7 +55,7 @@ export function QuoteLine(props: { readonly quote: Quote; readonly isTabStop: bo
   }
   const jump = (event: MouseEvent) => {
     if (event.ctrlKey || event.metaKey || event.shiftKey) return;
-    // The browser would do nothing if the address names that message already.
+    // The navigation is done here, because the browser would do nothing if the URL already points to that message.
     event.preventDefault();
     goTo({ poolId, entryId });
   };

@@ -1,8 +1,13 @@
+// Describes a message's delivery status in words.
+
 import type { DeliveryStatus, Id } from '@rockpool/client-core';
 import type { Message } from '../rights.ts';
 import { t } from './texts.ts';
 
-/** For example "Delivered to Ada · left in the mailbox for Ben". `upload` says what the mailbox has of a file. */
+/**
+ * Returns text such as "Delivered to Ada · left in the mailbox for Ben". `upload` describes how much of a file the
+ * mailbox has.
+ */
 export function statusInWords(
   entry: Message,
   status: DeliveryStatus,
@@ -31,7 +36,7 @@ function hereInWords(
   { whisperTo }: Message,
   { copies, awaited, isBackedUp }: DeliveryStatus,
 ): string {
-  // Other devices may carry a whisper, but only those of its recipient are counted.
+  // Other devices may carry a whisper, but only the recipient's devices count for its delivery status.
   if (whisperTo !== undefined) return t('mark.notDelivered');
   if (copies === 0) return t(isBackedUp ? 'mark.backedUp' : 'mark.here');
   return awaited.length > 0 ? t('mark.ownDevices') : t('onOtherDevices', { count: copies });

@@ -1,15 +1,19 @@
-// Finds `@name` and `@all` in a text. What is highlighted as a tag is also what notifies.
+// Finds the mentions `@name` and `@all` in a text. The same matching decides both what is highlighted and who is
+// notified.
 
 import type { Id, PersonView } from '@rockpool/client-core';
 import { parseMarkdown, proseOf } from './markdown.ts';
 import { splitAtLinks } from './text-links.ts';
 
-/** The same in every language, because all members' devices must understand it. */
+/** This word is not translated, because all members' devices must understand it. */
 export const EVERYBODY = 'all';
 
-/** Not within a word or an e-mail address. */
+/** Matches an @ that is not inside a word or an e-mail address. */
 const AT_SIGN = /(?<![\p{Script=Latin}\d])@/gu;
-/** In scripts without spaces, the next word follows a name directly. */
+/**
+ * Matches a character that continues a word. Scripts without spaces are excluded, because there the next word follows a
+ * name directly.
+ */
 const WORD_GOES_ON =
   /^(?:[\p{M}\d]|(?![\p{sc=Thai}\p{sc=Lao}\p{sc=Khmer}\p{sc=Myanmar}\p{sc=Han}\p{sc=Hira}\p{sc=Kana}])\p{L})/u;
 
@@ -17,12 +21,12 @@ type Named = Pick<PersonView, 'userId' | 'name'>;
 
 export interface TagPart {
   readonly text: string;
-  /** Set for a tag: everybody who has this name. */
+  /** If the part is a mention, this lists everybody who has the mentioned name. */
   readonly userIds?: readonly Id[];
   readonly isEverybody?: boolean;
 }
 
-/** If several names match, such as "Ann" and "Ann Lee", the longest counts. */
+/** Splits a text at its mentions. If several names match, such as "Ann" and "Ann Lee", the longest name wins. */
 export function splitAtTags(text: string, people: readonly Named[]): readonly TagPart[] {
   if (!text.includes('@')) return [{ text }];
   const names = new Set([EVERYBODY, ...people.map(({ name }) => name.toLowerCase())]);
@@ -51,7 +55,10 @@ export function splitAtTags(text: string, people: readonly Named[]): readonly Ta
   return [...parts, { text: text.slice(end) }];
 }
 
-/** Whom a text notifies. Of people with the same name, those in `chosen` count if there are any. */
+/**
+ * Returns the users whom a text notifies. If several people have a mentioned name and some of them are in `chosen`,
+ * only those are notified.
+ */
 export function taggedIn(text: string, people: readonly Named[], chosen: readonly Id[]): Id[] {
   const tags = proseOf(parseMarkdown(text))
     .flatMap(splitAtLinks)

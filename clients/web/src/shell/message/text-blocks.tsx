@@ -1,4 +1,4 @@
-// Draws a text that has been parsed. The stored screen uses this without the parsers.
+// Renders a text that has already been parsed. The stored screen uses this module without loading the parsers.
 
 import { createElement, Fragment, type ReactNode } from 'react';
 import type { Block, Span } from './markdown.ts';
@@ -11,7 +11,7 @@ export type ShownSpan =
       readonly spans: readonly ShownSpan[];
     };
 
-/** Separate children need no keys, unlike an array of them. */
+/** The items are passed as separate children, because React then needs no keys, unlike for an array. */
 function each<T>(items: readonly T[], show: (item: T) => ReactNode): ReactNode {
   return createElement(Fragment, null, ...items.map(show));
 }

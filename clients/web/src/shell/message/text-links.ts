@@ -1,16 +1,21 @@
+// Finds web addresses, e-mail addresses and telephone numbers in a text.
+
 import { tokenize } from 'linkifyjs';
 
 export interface TextPart {
-  /** Position in the whole text. */
+  /** The offset of this part in the whole text. */
   readonly start: number;
   readonly text: string;
   /** Set if the part is a web or mail address, or a telephone number. */
   readonly href?: string;
 }
 
-/** Most texts fail this test. They are spared the tokenizer, which takes some tens of milliseconds to set up. */
+/** Most texts do not match this quick test and so skip the tokenizer, which takes tens of milliseconds to set up. */
 const MAY_HAVE_ADDRESS = /\S@|:\/\/|www\./i;
-/** Quotation marks and the punctuation of other scripts end an address. Keyboards insert some of them by themselves. */
+/**
+ * Quotation marks and the punctuation of other scripts end an address. Keyboards insert some of these characters
+ * automatically.
+ */
 const ENDS_ADDRESS = /[“”„‟«»‹›…。、，；：？！（）《》〈〉「」『』【】]|[‘’‚]+$/;
 
 /**
@@ -32,17 +37,17 @@ export function splitAtLinks(text: string): readonly TextPart[] {
 }
 
 /**
- * A number with a country code, a leading zero or an area code in brackets, or in the North American form. Neither a part of a
- * longer number, such as an account's, nor a time is one.
+ * Matches a number with a country code, a leading zero or an area code in brackets, or in the North American format.
+ * Does not match a time, or part of a longer number such as an account number.
  */
 const TELEPHONE =
   /(?<![\w+/-]|\d[ .,:])(?:(?:\+\d|0\d|\(\d{2,5}\))(?:(?:[ ./-]| ?\(|\) ?)?\d){5,15}|\d{3}-\d{3}-\d{4})(?!\w|[ .,:/-]\d)/g;
-/** For example 01.02.2027, or opening hours such as 09.00-12.30. */
+/** Matches dates such as 01.02.2027, and opening hours such as 09.00-12.30. */
 const DATE_OR_TIMES = /^\d\d?[./-]\d\d?[./ -]+\d{2,4}(?:[ ./-]\d\d?){0,3}$/;
 const DIGITS_MIN = 7;
 const DIGITS_MAX = 15;
 
-/** Splits a text without addresses at its telephone numbers. */
+/** Splits a text at its telephone numbers. The text must contain no web or e-mail addresses. */
 export function splitAtNumbers(text: string): readonly TextPart[] {
   const parts: TextPart[] = [];
   let start = 0;

@@ -1,4 +1,4 @@
-// Carries out the actions at the messages of a pool.
+// Runs the actions that a person chooses on a pool's messages.
 
 import type { Id, Notice, PoolView } from '@rockpool/client-core';
 import {
@@ -23,14 +23,14 @@ import { isAlbum } from './albums.ts';
 import type { MessageContextValue } from './message-context.ts';
 import { t } from './texts.ts';
 
-/** A notice of the tone `info` stays until its action has ended. */
+/** A notice is shown for this long, depending on its tone. A notice with the tone `info` stays until its action has ended. */
 const NOTICE_MS = { good: 3_000, bad: 10_000 };
 
 /** The menu, picker or dialog that is open for a message. */
 export interface OpenPopup {
   readonly Popup: FunctionComponent<PopupProps>;
   readonly entryId: Id;
-  /** It is for a whole album, which can have the id of its first photo. */
+  /** True if the popup is for a whole album. The id alone cannot tell, because an album can have the id of its first photo. */
   readonly isAlbum: boolean;
   readonly beside: DOMRect | undefined;
 }
@@ -39,7 +39,8 @@ export function useMessageActions(pool: PoolView, draft: Draft) {
   const { me, ownPool } = useView();
   const { messageActions } = useSlots();
   const [popup, setPopup] = useState<OpenPopup>();
-  // After Back, a narrow screen keeps the conversation behind the list of pools.
+  // The popup is closed on navigation, because after Back a narrow screen keeps the conversation mounted behind the
+  // list of pools.
   useEffect(() => places.subscribe(() => setPopup(undefined)), []);
   const [notice, setNotice] = useState<Notice>();
   useEffect(() => {
@@ -99,22 +100,23 @@ function useRun(
       tell('bad', `${fromEngine(result.error, 'message')} ${fromEngine(result.error, 'remedy')}`);
     return result.ok;
   };
-  // The list is not drawn again for a key.
+  // The draft is read afresh, because the message list does not re-render on each keystroke.
   const currentDraft = () => drawn.to(drawn.whisperTo);
   const compose: ActionDeps['compose'] = (change) => {
     const { edit } = currentDraft();
-    // The change would discard the edit.
+    // An unsaved edit blocks the change, because the change would discard the edit.
     if (edit?.text !== edit?.original) tell('bad', t('editUnsaved'));
     else flushSync(change);
     focusFirstOf(MESSAGE_FIELD);
   };
   return (action, entry, opener) => {
-    // An open menu must return the focus before anything else takes it.
+    // The menu is closed synchronously, because it must restore the focus before anything else takes the focus.
     flushSync(() => setPopup(undefined));
     const open: ActionDeps['open'] = (Popup) => {
-      // From the menu, the focus has returned to the button that opened it.
+      // If the action was chosen in the menu, the active element is the button that opened the menu.
       const beside = (opener ?? document.activeElement)?.getBoundingClientRect();
-      // The focus returns to this button, because the others of a row go away with the pointer.
+      // The "more" button is focused so that the focus later returns to it. A row's other buttons disappear when the
+      // pointer leaves.
       const row = opener?.closest('.entry');
       row?.querySelector<HTMLElement>('.entry-more button')?.focus({ preventScroll: true });
       setPopup({ Popup, entryId: entry.id, isAlbum: isAlbum(entry), beside });

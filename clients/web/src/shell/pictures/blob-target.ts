@@ -1,6 +1,8 @@
+// Collects the output of a media writer in a Blob.
+
 import { StreamTarget, type StreamTargetChunk } from 'mediabunny';
 
-/** A long video would not fit into one buffer, but a browser can keep the parts of a blob on its disk. */
+/** A Blob is used because a long video would not fit into one buffer, whereas a browser can keep a Blob's parts on disk. */
 export function blobTarget() {
   let file = new Blob();
   const write = ({ position, data }: StreamTargetChunk) => {

@@ -1,4 +1,4 @@
-// Converts one HEIC image to a JPEG for the screen, with libheif.
+// Converts one HEIC image to a screen-sized JPEG with libheif, in a worker.
 
 import createLibheif from 'libheif-js/libheif-wasm/libheif.js';
 import wasmUrl from 'libheif-js/libheif-wasm/libheif.wasm?url';
@@ -6,7 +6,7 @@ import wasmUrl from 'libheif-js/libheif-wasm/libheif.wasm?url';
 const SIDE_PIXELS_MAX = 2560;
 const JPEG_QUALITY = 0.88;
 
-/** The part of the library that its types leave out. */
+/** Declares the part of libheif that its own type definitions omit. */
 interface Libheif {
   HeifDecoder: new () => { decode(file: Uint8Array): readonly HeifImage[] };
 }

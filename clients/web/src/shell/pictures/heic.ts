@@ -1,4 +1,4 @@
-// Makes HEIC images, the photos of iPhones, displayable. Only Safari shows them by itself.
+// Makes HEIC images, the photo format of iPhones, displayable. Only Safari supports them natively.
 
 import { SerialQueue } from '@rockpool/client-core/turns';
 import { trustedWorkerUrl } from '../../platform/adapters/trusted-types.ts';
@@ -7,10 +7,13 @@ import { IMAGE_PIXELS_MAX, type ImageFault, imageFault } from '../../ui/shown-im
 
 const CONVERSION_MS_MAX = 60_000;
 
-/** Images are converted one at a time, because each needs hundreds of megabytes. */
+/** Images are converted one at a time, because each conversion needs hundreds of megabytes. */
 const conversions = new SerialQueue();
 
-/** Resolves with an image that is safe to draw: the same one, or a JPEG of a HEIC image that this browser cannot read. */
+/**
+ * Resolves to an image that is safe to draw, or to the reason why there is none. A HEIC image that this browser cannot
+ * read is converted to JPEG.
+ */
 export async function displayable(image: Blob): Promise<Blob | ImageFault> {
   const fault = await imageFault(image);
   if (fault !== 'unreadable' || image.type !== 'image/heic') return fault ?? image;

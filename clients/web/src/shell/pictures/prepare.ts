@@ -1,4 +1,4 @@
-// What the sender's page makes of a chosen file: its preview, and a smaller photo.
+// Creates the preview of a file that the person is about to send, and a smaller version of a photo.
 
 import type { FilePreview } from '@rockpool/client-core';
 import { PREVIEW_IMAGE_BYTES_MAX } from '@rockpool/protocol/conversation';
@@ -7,7 +7,10 @@ import { drawn, encoded, stillOf } from './still.ts';
 import { waveformOf } from './waveform.ts';
 
 export const PREVIEW_SIDE_PIXELS = 320;
-/** A picture with much detail gets the first of these sides and qualities at which it fits. */
+/**
+ * Each pair is a side length in pixels and a quality. The preview uses the first pair at which it fits into
+ * PREVIEW_IMAGE_BYTES_MAX.
+ */
 const PREVIEW_ATTEMPTS = [
   [PREVIEW_SIDE_PIXELS, 0.6],
   [PREVIEW_SIDE_PIXELS, 0.35],
@@ -15,13 +18,13 @@ const PREVIEW_ATTEMPTS = [
   [128, 0.35],
 ] as const;
 const SMALLER_SIDE_PIXELS = 2048;
-/** The width of a phone's screen, so that a long screenshot stays readable. */
+/** The shorter side is not reduced below the width of a phone's screen, so that a long screenshot stays readable. */
 const SHORTER_SIDE_PIXELS_MIN = 1080;
 const SMALLER_QUALITY = 0.8;
-/** This is enough to measure loudness, and keeps a long recording small in memory. */
+/** This sample rate is enough to measure loudness, and keeps a long recording small in memory. */
 const SAMPLES_PER_SECOND = 8_000;
 
-/** Undefined if this browser cannot read the file. */
+/** Returns undefined if this browser cannot read the file. */
 export async function previewOf(file: File): Promise<FilePreview | undefined> {
   if (recordedVoices.has(file)) return previewOfVoice(file);
   const still = await stillOf(typed(file), PREVIEW_SIDE_PIXELS);
@@ -44,7 +47,7 @@ async function previewOfVoice(file: File): Promise<FilePreview> {
   };
 }
 
-/** Resolves with the same file if it is no photo, cannot be read, or would not get smaller. */
+/** Resolves to the original file if it is not a photo, cannot be read, or would not get smaller. */
 export async function smallerPhoto(file: File): Promise<File> {
   const content = typed(file);
   if (!isPhoto(file)) return file;

@@ -1,4 +1,5 @@
-// How a file can be shown in the page. Browsers and systems often name no media type, so the name counts too.
+// Decides how a file can be shown in the page. The file name is considered too, because browsers and operating systems
+// often give no media type.
 
 import type { FileEntry } from '@rockpool/client-core';
 
@@ -8,7 +9,7 @@ export type PreviewKind = 'image' | 'video' | 'audio' | 'pdf' | 'text';
 const IMAGE_BYTES_MAX = 50_000_000;
 const PDF_BYTES_MAX = 200_000_000;
 
-/** No type here can run scripts or name other addresses, as SVG and playlists can. */
+/** None of these types can run scripts or refer to other URLs, as SVG and playlists can. */
 const TYPES: readonly (readonly [mediaType: string, endings: string, otherTypes?: RegExp])[] = [
   ['image/jpeg', 'jpg jpeg'],
   ['image/png', 'png'],
@@ -30,7 +31,7 @@ const TYPES: readonly (readonly [mediaType: string, endings: string, otherTypes?
 
 type Described = Pick<FileEntry, 'name' | 'size' | 'mediaType'>;
 
-/** The media type under which the content is shown; undefined if it is not shown. */
+/** Returns the media type under which the file is shown, or undefined if the file cannot be shown. */
 export function shownType({ name, mediaType }: Omit<Described, 'size'>): string | undefined {
   const [stated = ''] = mediaType.toLowerCase().split(';');
   const ending = /\.(\w+)$/.exec(name.toLowerCase())?.[1] ?? '';
@@ -48,19 +49,22 @@ export function previewKind(file: Described): PreviewKind | undefined {
   return group as PreviewKind | undefined;
 }
 
-/** Photos and videos are shown as pictures, and not as cards. */
+/** Returns true for images and videos, which are shown as pictures rather than as file cards. */
 export function isPicture(file: Described): boolean {
   const kind = previewKind(file);
   return kind === 'image' || kind === 'video';
 }
 
-/** It has a format of cameras. The others have screenshots and stickers, whose edges, motion and transparency JPEG would spoil. */
+/**
+ * Returns true for the camera formats JPEG and HEIC. Other formats are used for screenshots and stickers, whose edges,
+ * animation and transparency JPEG would spoil.
+ */
 export function isPhoto(file: File): boolean {
   const type = shownType(described(file));
   return isPicture(described(file)) && (type === 'image/jpeg' || type === 'image/heic');
 }
 
-/** A chosen file as the functions above take it. */
+/** Converts a `File` to the description that the other functions in this module accept. */
 export function described({ name, size, type }: File): Described {
   return { name, size, mediaType: type };
 }
@@ -68,13 +72,13 @@ export function described({ name, size, type }: File): Described {
 /** The files that were recorded as voice messages in this page. */
 export const recordedVoices = new WeakSet<File>();
 
-/** The sender's page has named the file, in any language of `voice.json`. */
+/** Matches the file name that the sender's page gives a voice message, in every language of `voice.json`. */
 const VOICE_NAME =
   /^(Voice message|Sprachnachricht|Mensaje de voz|语音消息|رسالة صوتية) [\d .-]{19}\.\w+$/;
 
 /**
- * Voice messages that earlier releases stored have no waveform, and the previews of old entries are not in memory. So the name
- * counts too.
+ * The file name is checked too, because voice messages from earlier releases have no waveform, and the previews of old
+ * entries are not in memory.
  */
 export function isVoice({ name, mediaType, preview }: FileEntry): boolean {
   const isNamedSo = VOICE_NAME.test(name);

@@ -4,20 +4,23 @@ import { chosenOf } from '../../platform/adapters/file-source.ts';
 import { type ImageFault, imageSize } from '../../ui/shown-images.ts';
 import { displayable } from './heic.ts';
 
-/** Browsers do not load videos in a hidden tab. */
+/** The wait for a video is limited, because browsers do not load videos in a hidden tab. */
 const VIDEO_WAIT_MS = 5_000;
-/** The very first frame is often black. */
+/** The frame is taken a little after the start, because the very first frame is often black. */
 const FRAME_AT_SECONDS = 0.3;
 
 export interface Still {
   readonly canvas: OffscreenCanvas;
-  /** The size of the original. */
+  /** `width` and `height` are the dimensions of the original, not of the canvas. */
   readonly width: number;
   readonly height: number;
   readonly durationMs?: number;
 }
 
-/** The type of `content` must be the one under which it is shown. A narrow photo gets longer than the maximum, to keep `shorterMin`. */
+/**
+ * `content.type` must be the media type under which the file is shown. A narrow photo may exceed `sidePixelsMax`, so
+ * that its shorter side keeps `shorterMin` pixels.
+ */
 export function stillOf(
   content: Blob,
   sidePixelsMax: number,
@@ -40,7 +43,7 @@ async function ofPhoto(
   const sidePixelsMax = Math.max(longerMax, shorterMin * aspect);
   // With these options the browser scales outside the main thread.
   const options = { resizeWidth: fitted(size, sidePixelsMax)[0], resizeQuality: 'high' } as const;
-  // The header of a damaged image can be intact.
+  // Decoding can still fail here, because a damaged image can have an intact header.
   const bitmap = await createImageBitmap(image, options).catch(() => undefined);
   if (bitmap === undefined) return 'unreadable';
   const canvas = drawn(bitmap, size, sidePixelsMax);
@@ -82,10 +85,10 @@ function fitted({ width, height }: Size, sidePixelsMax: number): readonly [numbe
 
 export function drawn(source: CanvasImageSource, size: Size, sidePixelsMax: number) {
   const canvas = new OffscreenCanvas(...fitted(size, sidePixelsMax));
-  // The pixels are read at once, so the way through the graphics card would only cost time.
+  // The pixels are read back at once, so drawing on the GPU would only cost time.
   const context = canvas.getContext('2d', { willReadFrequently: true });
   if (context === null) throw new Error('the browser has no canvas to draw on');
-  // JPEG would make transparent parts black.
+  // The background is filled with white, because JPEG would turn transparent areas black.
   context.fillStyle = 'white';
   context.fillRect(0, 0, canvas.width, canvas.height);
   context.imageSmoothingQuality = 'high';
@@ -93,7 +96,7 @@ export function drawn(source: CanvasImageSource, size: Size, sidePixelsMax: numb
   return canvas;
 }
 
-/** As WebP, which is smaller, or as JPEG in Safari, which cannot write that. */
+/** Encodes the canvas as WebP, which is smaller than JPEG. Falls back to JPEG in Safari, which cannot encode WebP. */
 export async function encoded(canvas: OffscreenCanvas, quality: number): Promise<Blob> {
   const webp = await canvas.convertToBlob({ type: 'image/webp', quality });
   return webp.type === 'image/webp' ? webp : canvas.convertToBlob({ type: 'image/jpeg', quality });

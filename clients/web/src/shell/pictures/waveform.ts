@@ -1,6 +1,8 @@
+// Computes the waveform that is shown for a voice message.
+
 export const WAVEFORM_BARS = 40;
 
-/** The loudness in equal parts of a sound, from 0 to 255 for the loudest. */
+/** Splits the sound into equal intervals and returns each interval's loudness, scaled so that the loudest is 255. */
 export function waveformOf(samples: Float32Array): readonly number[] {
   const step = samples.length / WAVEFORM_BARS;
   const levels = Array.from({ length: WAVEFORM_BARS }, (_, at) => {

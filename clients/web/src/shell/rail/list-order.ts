@@ -1,3 +1,5 @@
+// Orders the list of pools and prepares its rows.
+
 import { type Entry, isMinorChange, isUnread, type PoolView } from '@rockpool/client-core';
 import { poolTraits } from '../traits.ts';
 
@@ -9,8 +11,8 @@ interface Dated extends Pick<PoolView, 'listPlace'> {
 const RANKS = { pinned: 0, usual: 1, archived: 2 };
 
 /**
- * Pinned pools come first, and archived ones last. Otherwise the newest entry decides; a pool without entries counts from when it
- * was made.
+ * Pinned pools come first and archived pools last. Within each group, pools are sorted by their newest entry, or by
+ * their creation time if they have no entries.
  */
 export function inListOrder<Pool extends Dated>(pools: readonly Pool[]): readonly Pool[] {
   return pools
@@ -19,7 +21,10 @@ export function inListOrder<Pool extends Dated>(pools: readonly Pool[]): readonl
     .map(({ pool }) => pool);
 }
 
-/** The list with the saved rows of a new device, which stand in for the pools that it has yet to fill. "My devices" stays first. */
+/**
+ * Merges a new device's saved rows into the list. These rows are placeholders for pools whose content has not arrived
+ * yet. "My devices" stays first.
+ */
 export function withAwaited(
   listed: readonly PoolView[],
   ownId: string | undefined,
@@ -39,7 +44,10 @@ function newestMs(pool: Dated): number {
   return newest?.timeMs ?? pool.createdMs ?? 0;
 }
 
-/** A pool as its row in the list shows it. The requests for private chats that have come through it have rows of their own. */
+/**
+ * Returns the pool without the requests for private chats that arrived through it, because those requests have their
+ * own rows in the list.
+ */
 export function withoutRequests(pool: PoolView): PoolView {
   const ids = poolTraits(pool).listedApart ?? [];
   if (ids.length === 0) return pool;

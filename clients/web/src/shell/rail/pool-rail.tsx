@@ -1,3 +1,5 @@
+// Renders the list of pools, with the buttons and the status that concern all pools.
+
 import { type Entry, type Id, isMinorChange, type PoolView } from '@rockpool/client-core';
 import { Archive, BellOff, Pencil, Pin, Plus, Search, Settings, X } from 'lucide-react';
 import { type ComponentProps, type MouseEvent, memo, type ReactNode, useState } from 'react';
@@ -34,14 +36,11 @@ import './pool-rail.css';
 
 const t = texts('rail', english);
 
-/**
- * The list of pools, and the buttons and status that concern all of them. On a narrow screen, this pane is
- * the page's main content.
- */
+/** On a narrow screen, this pane is the page's main content. */
 export function PoolRail(props: {
   readonly pools: readonly PoolView[];
   readonly activeId: Id | undefined;
-  /** The unsent text to show for a pool. */
+  /** Returns the unsent text to show for a pool. */
   readonly draftOf: (poolId: Id) => string;
   readonly onOpen: (poolId: Id) => void;
   readonly bars: ReactNode;
@@ -172,7 +171,7 @@ function RailHead({ isOnlyPane }: { readonly isOnlyPane: boolean }) {
   );
 }
 
-/** The menu of a pool opens with a long press, the right mouse button, or the keyboard's key for menus. */
+/** A pool's menu opens with a long press, the right mouse button or the keyboard's menu key. */
 function useMenuHandlers() {
   const touchHandlers = useTouch();
   return (poolId: Id) => {
@@ -192,7 +191,7 @@ export function Unread({ count }: { readonly count: number }) {
   );
 }
 
-/** Items of the list of pools that say why a pool is no longer in it. */
+/** Renders list items that explain why a pool is no longer in the list of pools. */
 function RemovalBanners() {
   const { rockpool } = useServices();
   return useView().me?.removedFrom?.map(({ poolId, pool, by, timeMs }) => (
@@ -212,13 +211,13 @@ function RemovalBanners() {
 
 const DRAFT_CHARACTERS_MAX = 200;
 
-/** A pool in the list, with its name, newest entry or draft, and time. */
+/** Renders a pool's row in the list, with its name, its newest entry or draft, and the time. */
 export function PoolItem(props: {
   readonly pool: PoolView;
   readonly isOwn: boolean;
   readonly draft: string;
   readonly active: boolean;
-  /** A time is worded differently on the next day, and in another zone. */
+  /** This prop only forces a re-render when the day or the time zone changes, because times are then worded differently. */
   readonly today?: string;
   readonly omitsNewest?: boolean;
   readonly onOpen: (poolId: Id) => void;
@@ -278,7 +277,7 @@ const KeptItem = memo(function KeptItem(props: ComponentProps<typeof PoolItem>) 
 });
 
 function entryInWords(entry: Entry | undefined, pool: PoolView, isOwn: boolean): string {
-  // Only the saved row of a new device has no members.
+  // A pool without members can only be a saved placeholder row on a new device.
   if (pool.members.length === 0) return entry?.kind === 'text' ? beginningOf(entry) : t('updating');
   if (entry === undefined) return isOwn ? t('notes') : t('noMessages');
   if (entry.kind !== 'text' && entry.kind !== 'file') return changeInWords(entry);

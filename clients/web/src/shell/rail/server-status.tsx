@@ -1,3 +1,5 @@
+// Renders the state of the servers as one line.
+
 import { clockText, type ServerView } from '@rockpool/client-core';
 import english from '../../../messages/en/rail.json' with { type: 'json' };
 import { fromEngine, translated } from '../../platform/language/language.ts';
@@ -8,7 +10,7 @@ import './server-status.css';
 
 const t = texts('rail', english);
 
-/** The servers' state in one line: never by colour alone, and with its consequence for the person. */
+/** The state is never shown by colour alone, and the text says what the state means for the person. */
 export function ServerStatus(props: {
   readonly server: ServerView;
   readonly isUpdating?: boolean;
@@ -29,7 +31,7 @@ export function ServerStatus(props: {
   );
 }
 
-/** The same as plain text. Administrators are also told what the nodes do. */
+/** Returns the servers' state as plain text. For administrators, the text also describes the nodes. */
 export function serversInWords(server: ServerView, namesNodes = server.isAdmin === true): string {
   const error = errorOf(server)?.text;
   if (!namesNodes) return error ?? t('connected');

@@ -1,9 +1,14 @@
+// Provides a hook that renders a long list incrementally.
+
 import { useCallback, useState } from 'react';
 
-/** More than the tallest screen shows. */
+/** This is more rows than the tallest screen can show. */
 const ROWS_AT_ONCE = 40;
 
-/** How many rows of a long list are drawn. More follow when the last one, which gets `lastRef`, comes into view. */
+/**
+ * Returns how many rows to render. Attach `lastRef` to the last rendered row; more rows are added when that row comes
+ * into view.
+ */
 export function useFirstRows(atLeast: number) {
   const [wanted, setWanted] = useState(ROWS_AT_ONCE);
   const count = Math.max(wanted, atLeast);

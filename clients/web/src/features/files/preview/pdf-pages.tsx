@@ -77,7 +77,6 @@ async function draw(pdf: PDFDocumentProxy, number: number, canvas: HTMLCanvasEle
   return items.map((item) => ('str' in item ? item.str + (item.hasEOL ? '\n' : '') : '')).join('');
 }
 
-
 /**
  * Scanned documents need these image decoders. No fonts are supplied: the system's fonts replace those that a document
  * does not embed.

@@ -1,4 +1,4 @@
-// The storage of this browser as the lock converts it.
+// Collects the parts of this browser's storage that are converted when the lock is turned on or off.
 
 import type { BlobPort } from '@rockpool/client-core';
 import { LANGUAGE_CHOICE } from '../../language/choice.ts';

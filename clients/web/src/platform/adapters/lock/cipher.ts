@@ -1,5 +1,5 @@
-// Encrypts one piece of stored data at a time. Format: version u8 (1) | nonce (12) | AES-256-GCM of the data. Its name is
-// additional authenticated data, so that no piece can take the place of another one.
+// Encrypts one piece of stored data at a time. Format: version u8 (1) | nonce (12) | AES-256-GCM of the data. The
+// piece's name is additional authenticated data, so that no piece can be swapped for another.
 
 import { type Bytes, concatBytes, utf8 } from '@rockpool/protocol';
 
@@ -7,14 +7,14 @@ const VERSION = 1;
 const NONCE_BYTES = 12;
 const TAG_BYTES = 16;
 const HEAD_BYTES = 1 + NONCE_BYTES;
-/** By how much a sealed piece is longer. */
+/** Encryption makes a piece longer by this many bytes. */
 export const CIPHER_OVERHEAD_BYTES = HEAD_BYTES + TAG_BYTES;
 export const KEY_BYTES = 32;
 
 export interface Cipher {
   /** The caller may reuse `plain` after the call. */
   encrypt(name: string, plain: Bytes): Promise<Bytes>;
-  /** Rejects if the key or the name is another one, or if the data was changed. */
+  /** Decrypts a piece. Rejects if the key or the name is wrong, or if the data was changed. */
   open(name: string, encrypted: Bytes): Promise<Bytes>;
 }
 
@@ -60,7 +60,10 @@ function cipherWith(key: CryptoKey): Cipher {
   };
 }
 
-/** The DOM types require views over an unshared ArrayBuffer, which ours always are. */
+/**
+ * Casts the bytes for the DOM types, which require a view over an unshared ArrayBuffer. The project's byte arrays
+ * always are such views.
+ */
 export function own(bytes: Bytes): Uint8Array<ArrayBuffer> {
   return bytes as Uint8Array<ArrayBuffer>;
 }

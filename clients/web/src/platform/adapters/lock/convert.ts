@@ -1,7 +1,7 @@
-// Turns the lock on and off for what is stored already. The row `LOCK` decides which rows count: the encrypted ones while it
-// exists, otherwise the others. So rows are copied before it changes, and the old ones are deleted afterwards. Files are
-// converted one by one while it exists, and one that has both forms is converted again. Every step can be repeated after an
-// interruption.
+// Converts the stored data when the lock is turned on or off. The encrypted rows are the valid ones while the row
+// `LOCK` exists, and the plain rows otherwise. So rows are copied before `LOCK` changes, and the old rows are deleted
+// afterwards. Files are converted one by one while `LOCK` exists, and a file that has both forms is converted again.
+// Every step can be repeated after an interruption.
 
 import type { StorePort } from '@rockpool/client-core';
 import { LOCK_ROW } from '../database.ts';
@@ -12,9 +12,9 @@ import { encryptedStore } from './encrypted-store.ts';
 import { encodeLock, type LockRecord } from './lock-record.ts';
 import { type PageValues, readPageValues, storePageValues } from './page-values.ts';
 
-/** Rows that say who writes and whether the lock is on. */
+/** These rows are never cleared, because they say which tab may write and whether the lock is on. */
 const FIXED_ROWS = ['OWNER', LOCK_ROW];
-/** The engine's keys start with a lower-case letter. */
+/** The keys of the engine's rows start with a lower-case letter. */
 const ENGINE_ROW = /^[a-z]/;
 const BATCH_ROWS = 500;
 const PIECE_BYTES = 1024 * 1024;
@@ -37,7 +37,7 @@ export interface Lock {
   readonly cipher: Cipher;
 }
 
-/** Reports progress as a share from 0 to 1. */
+/** Reports progress as a fraction from 0 to 1. */
 export type OnProgress = (share: number) => void;
 
 export async function turnLockOn(
@@ -112,7 +112,7 @@ export async function turnLockOff(
   await clear(locked);
 }
 
-/** Undoes an attempt to turn the lock off that has failed, for example on a full disk. */
+/** Undoes a failed attempt to turn the lock off, for example after the disk has filled up. */
 async function stayLocked({ open, blobs }: LockPlaces, record: LockRecord): Promise<void> {
   const { sealed: encrypted, plain } = await storedNames(blobs);
   // Remove the incomplete decrypted copies. With the lock on, they would replace the encrypted files.

@@ -1,6 +1,6 @@
-// Encrypts files in blocks of the size in which devices exchange them, so that the engine's writes replace whole blocks.
-// Block n lies at n times the size of a sealed block; only the last one may be shorter. A file has a name of its own while it
-// is encrypted, so that an interrupted conversion is recognised.
+// Encrypts files in blocks of the size that devices exchange, so that the engine's writes replace whole blocks. Block n
+// starts at n times the size of an encrypted block, and only the last block may be shorter. An encrypted file has a
+// suffix in its name, so that an interrupted conversion can be recognised.
 
 import type { BlobPort } from '@rockpool/client-core';
 import { BLOCK_BYTES, type Bytes } from '@rockpool/protocol';
@@ -12,7 +12,7 @@ const FILE_PIECE_BYTES = 16 * BLOCK_BYTES;
 
 export type Blobs = Omit<BlobPort, 'names'> & Required<Pick<BlobPort, 'names'>>;
 
-/** Names of the files that are encrypted, and of those that are not. */
+/** Returns the names of the encrypted files (`sealed`) and of the unencrypted files (`plain`). */
 export async function storedNames(blobs: Blobs) {
   const names = await blobs.names();
   return {
@@ -24,8 +24,9 @@ export async function storedNames(blobs: Blobs) {
 }
 
 /**
- * Reading a block that was never written fails here, while other stores return zeros: otherwise an erased block would go
- * unnoticed. `gaps` allows such reads, to copy a file that is still being downloaded.
+ * Reading a block that was never written fails here, although other stores return zeros, because an erased block would
+ * otherwise go unnoticed. Setting `gaps` to 'zeros' allows such reads, in order to copy a file that is still being
+ * downloaded.
  */
 export function encryptedBlobs(
   blobs: Blobs,
@@ -37,10 +38,10 @@ export function encryptedBlobs(
   return {
     size: (name) => blocks.size(name),
     write(name, offset, data) {
-      // One after another, because a write may first read what the one before it has written.
+      // Writes to one file run in order, because a write may have to read what the previous write stored.
       const before = writing.get(name) ?? Promise.resolve();
       const written = before.then(() => blocks.write(name, offset, data));
-      // The caller gets the failure. The next write only waits for its turn.
+      // The caller receives any failure through `written`. The next write only waits for this write to end.
       const ended = written.catch(() => {});
       writing.set(name, ended);
       void ended.then(() => writing.get(name) === ended && writing.delete(name));
@@ -64,7 +65,7 @@ export function encryptedBlobs(
   };
 }
 
-/** Splits a range of bytes at the ends of blocks. */
+/** Splits a range of bytes at block boundaries. */
 function piecesOf(offset: number, end: number) {
   const pieces: { readonly block: number; readonly from: number; readonly to: number }[] = [];
   for (let from = offset; from < end; ) {
@@ -87,7 +88,7 @@ class EncryptedBlocks {
     this.#gaps = gaps;
   }
 
-  /** Length of the content. */
+  /** Returns the length of the decrypted content, or undefined if the file does not exist. */
   async size(name: string): Promise<number | undefined> {
     const stored = await this.#blobs.size(name + SUFFIX);
     if (stored === undefined) return undefined;
@@ -128,18 +129,21 @@ class EncryptedBlocks {
     await this.#blobs.write(name + SUFFIX, block * SLOT_BYTES, encrypted);
   }
 
-  /** What the block holds now, followed by zeros. */
+  /** Returns the block's current content, padded with zeros to `length`. */
   async #padded(name: string, block: number, size: number, length: number): Promise<Bytes> {
     const padded = new Uint8Array(length);
     if (size <= block * BLOCK_BYTES) return padded;
-    // A block before the end may not have been written yet.
+    // A block before the end of the file may not have been written yet. Its version byte is then zero.
     const head = await this.#blobs.read(name + SUFFIX, block * SLOT_BYTES, 1);
     if (head[0] !== 0) padded.set(await this.read(name, block));
     return padded;
   }
 }
 
-/** For a locked browser in which the files `open` could not be encrypted yet, because the disk is full. */
+/**
+ * Returns the blob storage of a locked browser in which the files named in `open` are still unencrypted, because the
+ * disk is full.
+ */
 export function partlyEncryptedBlobs(
   blobs: Blobs,
   cipher: Cipher,
@@ -158,7 +162,7 @@ export function partlyEncryptedBlobs(
   };
 }
 
-/** The decrypted content, in pieces that the browser need not hold in one place. */
+/** Returns the decrypted content as a File made of several blobs, so that the browser need not keep all of it in one buffer. */
 export async function fileFrom(blobs: Blobs, name: string): Promise<File | undefined> {
   const size = await blobs.size(name);
   if (size === undefined) return undefined;

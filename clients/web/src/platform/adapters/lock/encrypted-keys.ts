@@ -1,11 +1,11 @@
-// This device's keys in a locked browser: encrypted rows of the public point (65 bytes) and the private key (PKCS #8).
-// The keys from before the lock are still handles, whose private keys no page can read and therefore encrypt; they count as
-// exposed until the device has new ones.
+// Stores this device's keys in a locked browser, as encrypted rows with the public point (65 bytes) and the private key
+// (PKCS #8). Keys from before the lock remain CryptoKey handles, because no page can export their private keys to
+// encrypt them. Those keys count as exposed until the device has new ones.
 
 import type { StorePort } from '@rockpool/client-core';
 import { concatBytes } from '@rockpool/protocol';
 
-/** The engine's keys start with a lower-case letter. */
+/** This prefix cannot collide with the engine's row keys, which start with a lower-case letter. */
 const PREFIX = 'KEY/';
 const POINT_BYTES = 65;
 
@@ -20,7 +20,7 @@ export interface KeyHandles {
   delete(name: string): Promise<void>;
 }
 
-/** put() needs pairs with exportable private keys; get() returns pairs without. */
+/** `put` needs a pair whose private key is extractable. `get` returns a pair whose private key is not. */
 export function encryptedKeys(
   store: StorePort,
   exposed: KeyHandles,
@@ -43,7 +43,6 @@ export function encryptedKeys(
   };
 }
 
-/** Names of the encrypted keys. */
 export async function encryptedKeyNames(store: StorePort): Promise<readonly string[]> {
   return (await store.list(PREFIX)).map(([key]) => key.slice(PREFIX.length));
 }

@@ -1,3 +1,5 @@
+// Wraps the engine's store so that a locked browser writes only encrypted values.
+
 import type { StorePort } from '@rockpool/client-core';
 import { SerialQueue } from '@rockpool/client-core/turns';
 import type { Cipher } from './cipher.ts';
@@ -6,7 +8,7 @@ type Rows = Parameters<StorePort['write']>[0];
 
 /** Encrypts the values of another store. Keys stay readable, because rows are found by them. */
 export function encryptedStore(rows: StorePort, cipher: Cipher): StorePort {
-  /** Encrypting takes different times, and a later batch must not be overtaken by an earlier one. */
+  /** The queue keeps batches in order, because a later batch may finish encrypting before an earlier one. */
   const order = new SerialQueue();
   const openAll = (found: Awaited<ReturnType<StorePort['list']>>) =>
     Promise.all(found.map(async ([key, value]) => [key, await cipher.open(key, value)] as const));

@@ -1,5 +1,5 @@
-// The row that says that this browser is locked, and with what it opens. Format: version u8 (2) | ending u8 | salt (32) |
-// encrypted key (61) | length u8 | relying party id | id of the passkey.
+// Defines the row that marks this browser as locked and says how to unlock it. Format: version u8 (2) | `isEnding` u8 |
+// salt (32) | encrypted key (61) | length u8 | relying party id | id of the passkey.
 
 import { type Bytes, concatBytes, utf8 } from '@rockpool/protocol';
 import {
@@ -19,15 +19,15 @@ const PURPOSE = 'rockpool/web/lock/v1';
 const KEY_NAME = 'lock';
 
 export interface LockRecord {
-  /** The passkey that opens the lock. */
+  /** The credential id of the passkey that opens the lock. */
   readonly credential: Bytes;
   /** The host name to which the passkey is bound. It differs from the page's host after the servers have moved. */
   readonly rpId: string;
-  /** The passkey makes its secret from these bytes. */
+  /** The passkey derives its secret from this salt. */
   readonly salt: Bytes;
-  /** The key of all stored data, encrypted with the secret. */
+  /** The key for all stored data, itself encrypted with the passkey's secret. */
   readonly key: Bytes;
-  /** The lock is being turned off, and stored data is being decrypted. */
+  /** True while the lock is being turned off and the stored data is being decrypted. */
   readonly isEnding: boolean;
 }
 
@@ -36,7 +36,7 @@ export function encodeLock({ credential, rpId, salt, key, isEnding }: LockRecord
     Uint8Array.of(VERSION, Number(isEnding)),
     salt,
     key,
-    encodeEngineTab(rpId),
+    encodeHost(rpId),
     credential,
   );
 }
@@ -44,7 +44,7 @@ export function encodeLock({ credential, rpId, salt, key, isEnding }: LockRecord
 export function decodeLock(stored: Bytes): LockRecord {
   const row = stored[0] === 1 ? fromVersion1(stored) : stored;
   const credentialAt = RP_ID_AT + 1 + (row[RP_ID_AT] ?? 0);
-  // IndexedDB gives the same name to its error for a database of a newer version.
+  // The error is named VersionError, like IndexedDB's error for a database of a newer version.
   if ((row[0] ?? 0) > VERSION)
     throw new DOMException('a newer version has locked this browser', 'VersionError');
   if (row[0] !== VERSION || row.length <= credentialAt)
@@ -58,22 +58,22 @@ export function decodeLock(stored: Bytes): LockRecord {
   };
 }
 
-/** Version 1 names no host: its passkey is bound to that of the page. */
+/** A row of version 1 has no relying party id, because its passkey is bound to the page's host name. */
 function fromVersion1(row: Bytes): Bytes {
-  const engineTab = encodeEngineTab(location.hostname);
+  const encodedHost = encodeHost(location.hostname);
   return concatBytes(
     Uint8Array.of(VERSION),
     row.subarray(1, RP_ID_AT),
-    engineTab,
+    encodedHost,
     row.subarray(RP_ID_AT),
   );
 }
 
-function encodeEngineTab(host: string): Bytes {
+function encodeHost(host: string): Bytes {
   return concatBytes(Uint8Array.of(host.length), utf8(host));
 }
 
-/** A lock with a new key, which the passkey's secret opens. */
+/** Creates a lock with a new data key, which is encrypted with the passkey's secret. */
 export async function createLock(passkey: {
   readonly credential: Bytes;
   readonly rpId: string;
@@ -88,7 +88,7 @@ export async function createLock(passkey: {
   return { record: { credential, rpId, salt, key, isEnding: false }, cipher };
 }
 
-/** Rejects if the secret is not that of the lock's passkey. */
+/** Rejects if the secret does not come from the lock's passkey. */
 export async function openLock({ key }: LockRecord, secret: Bytes): Promise<Cipher> {
   const dataKey = await (await cipherWithSecret(secret, PURPOSE)).open(KEY_NAME, key);
   const cipher = await cipherWithKey(dataKey);
@@ -97,8 +97,9 @@ export async function openLock({ key }: LockRecord, secret: Bytes): Promise<Ciph
 }
 
 /**
- * 0.2.0 read a secret in base64url as an empty one, and anybody can open such a lock. Undefined for all others. Encrypting
- * its key anew would not help, because the browser's files keep the former row.
+ * Opens a lock that has an empty secret, and returns undefined for any other lock. Release 0.2.0 read a base64url
+ * secret as empty, so anybody can open such a lock. Re-encrypting the data key would not help, because the old row
+ * stays in the browser's files.
  */
 export function openEmptyLock(record: LockRecord): Promise<Cipher | undefined> {
   // A lock that has a real secret does not open with the empty one.

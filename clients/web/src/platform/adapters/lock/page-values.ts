@@ -1,4 +1,4 @@
-// Drafts and small settings in a locked browser, in one encrypted row instead of localStorage.
+// Stores the drafts and small settings of a locked browser in one encrypted row instead of localStorage.
 
 import type { StorePort } from '@rockpool/client-core';
 import { logged } from '../../log.ts';
@@ -20,7 +20,7 @@ export async function storePageValues(store: StorePort, values: PageValues): Pro
 export async function encryptedPageStorage(store: StorePort): Promise<PageStorage> {
   const values = new Map(Object.entries(await readPageValues(store)));
   const save = () => {
-    // If this fails, a draft is lost at the next reload, as with a full localStorage.
+    // If the write fails, a draft is lost at the next reload, as with a full localStorage.
     storePageValues(store, Object.fromEntries(values)).catch(
       logged('The drafts and settings were not stored.'),
     );

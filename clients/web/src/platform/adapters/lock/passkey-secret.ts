@@ -13,7 +13,10 @@ export interface PasskeySecret {
   readonly secret: Bytes;
 }
 
-/** Whether this browser may support the extension. Some cannot tell; then the first try does. */
+/**
+ * Returns false if this browser is known to lack the `prf` extension. In a browser that cannot tell, only the first
+ * attempt shows whether the extension works.
+ */
 export async function mayHaveSecrets(): Promise<boolean> {
   if (typeof PublicKeyCredential === 'undefined') return false;
   try {
@@ -24,7 +27,7 @@ export async function mayHaveSecrets(): Promise<boolean> {
   }
 }
 
-/** 'unsupported': the passkey makes no secrets, because of itself, the place where it is kept, or the browser. */
+/** Resolves to 'unsupported' if the passkey, its provider or the browser cannot derive secrets. */
 export async function askPasskeySecret(
   rpId: string,
   passkeys: readonly Bytes[],
@@ -36,10 +39,11 @@ export async function askPasskeySecret(
     answer = (await navigator.credentials.get({
       publicKey: {
         rpId,
-        // Nobody verifies this signature: the secret is what counts.
+        // The challenge is arbitrary, because nobody verifies the signature. Only the secret is used.
         challenge: crypto.getRandomValues(new Uint8Array(CHALLENGE_BYTES)),
         allowCredentials: passkeys.map((id) => ({ type: 'public-key', id: own(id) })),
-        // With and without verification of the person, authenticators make different secrets.
+        // Verification is always required, because authenticators derive different secrets with and without user
+        // verification.
         userVerification: 'required',
         timeout: TIMEOUT_MS,
         extensions,

@@ -1,4 +1,4 @@
-// Asks the browser for the microphone, the camera or the screen, and says in words why it refuses.
+// Asks the browser for the microphone, the camera or the screen, and turns a refusal into a readable error.
 
 import type { ActionError } from '@rockpool/client-core';
 import { getUserMedia } from '../../../platform/adapters/audio-session.ts';
@@ -6,7 +6,7 @@ import { ownError } from '../../../ui/own-error.ts';
 import type { Sensor } from './devices.ts';
 import { t } from './texts.ts';
 
-/** It has neither field if the person has cancelled. */
+/** Neither field is set if the person has cancelled. */
 export interface Answer {
   readonly stream?: MediaStream;
   readonly error?: ActionError;
@@ -29,14 +29,15 @@ const FAILURES = {
 const CAMERA = { width: 960, height: 540, frameRate: 24 };
 const SCREEN = {
   video: { frameRate: 15 },
-  // The system's sound includes the voices of a call, which would return to their speakers as an echo.
+  // The page's own audio is excluded, because the system's sound includes the voices of a call, which the speakers
+  // would hear as an echo.
   audio: { restrictOwnAudio: true } as MediaTrackConstraints,
 };
 
 /** Phones cannot capture their screen. */
 export const canCaptureScreen = () => navigator.mediaDevices?.getDisplayMedia !== undefined;
 
-/** Takes the first of the wished devices that exists. */
+/** Tries the constraints in `wishes` in order, and opens the first matching device. */
 export async function askForSensor(
   sensor: Sensor,
   wishes: readonly MediaTrackConstraints[],
@@ -57,12 +58,12 @@ export async function askForSensor(
   return { error: missing };
 }
 
-/** Call it at once after a click. */
+/** Call this directly after a click, because browsers require a user gesture for screen capture. */
 export async function askForScreen(): Promise<Answer> {
   try {
     return { stream: await navigator.mediaDevices.getDisplayMedia(SCREEN) };
   } catch (cause) {
-    // Only its message tells Chromium's "Permission denied by system" from a cancelled picker.
+    // Only the error message distinguishes Chromium's "Permission denied by system" from a cancelled picker.
     const { name, message } = cause as Error;
     return name === 'NotAllowedError' && !/system/i.test(message) ? {} : { error: NO_SCREEN };
   }

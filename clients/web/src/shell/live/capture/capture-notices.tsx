@@ -10,7 +10,7 @@ import { type Capture, SOURCES, type Source } from './capture.ts';
 import { t } from './texts.ts';
 import './capture.css';
 
-/** A failure may be dismissed only where other buttons can turn the device on again. */
+/** Set `canDismiss` only where other buttons can turn the failed device on again. */
 export function CaptureNotices(props: {
   readonly capture: Capture;
   readonly canDismiss?: boolean;
@@ -58,7 +58,7 @@ export function CaptureNotices(props: {
   );
 }
 
-/** Something that has happened to sound or pictures. The children are its buttons. */
+/** Shows a notice about live audio or video. The children are the notice's buttons. */
 export function LiveNotice(props: { readonly text: ReactNode; readonly children?: ReactNode }) {
   return (
     <div className="live-note small">

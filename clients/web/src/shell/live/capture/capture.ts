@@ -1,5 +1,5 @@
-// The microphone, camera and screen that a call or a broadcast sends. It follows the devices that come and go, and knows
-// why one is off. The choice of devices is remembered for both.
+// Manages the microphone, camera and screen that a call or a broadcast sends. Tracks devices being connected and
+// removed, and records why a source is off. Calls and broadcasts share the stored choice of devices.
 
 import type { ActionError } from '@rockpool/client-core';
 import { keepIfPossible, pageStorage } from '../../../platform/adapters/borrowed-computer.ts';
@@ -22,25 +22,25 @@ export const SOURCES: readonly Source[] = ['microphone', 'camera', 'screen'];
 
 export interface CaptureState {
   readonly tracks: { readonly [Name in Source | 'screenSound']?: MediaStreamTrack | undefined };
-  /** The system holds these back, as during a telephone call or while the screen is locked. */
+  /** The sensors that the system has muted, for example during a telephone call or while the screen is locked. */
   readonly paused: readonly Sensor[];
-  /** Why a source is off against the person's wish, until they dismiss that. */
+  /** The error of each source that should be on but has failed. An error stays until the person dismisses it. */
   readonly failures: { readonly [Name in Source]?: ActionError | undefined };
-  /** The browser has refused the microphone. While it still asks for permission, this is false. */
+  /** True if the browser has refused the microphone, but not while the browser is still asking for permission. */
   readonly lacksMicrophone: boolean;
   /** The browser has not answered for a while, so it is probably waiting for the person's permission. */
   readonly awaitsMicrophone?: boolean;
-  /** The name of a microphone that has taken over by itself. */
+  /** The name of the microphone that has automatically replaced the previous microphone. */
   readonly takenOverBy?: string | undefined;
   readonly devices: readonly Device[];
-  /** An empty id stands for the system's choice. */
+  /** An empty id stands for the system's default device. */
   readonly chosen: Readonly<Record<DeviceKind, string>>;
 }
 
 const LOST = { microphone: ownError(t, 'microphoneLost'), camera: ownError(t, 'cameraLost') };
-/** A microphone that is allowed already opens within this time. */
+/** A microphone that is already permitted opens within this time, so a longer wait suggests a permission prompt. */
 const PROMPT_AFTER_MS = 3_000;
-/** Earlier releases stored these keys for calls. */
+/** The storage keys say "call" because earlier releases stored the choice for calls under these keys. */
 const keyOf = (kind: DeviceKind) => `rockpool-call-${kind}`;
 const stored = (kind: DeviceKind) => pageStorage().getItem(keyOf(kind)) ?? '';
 
@@ -53,7 +53,7 @@ export class Capture {
       speaker: stored('speaker'),
     },
   });
-  /** The newest request for each source that is to be on. An answer to any other one has come too late. */
+  /** The newest request for each source that should be on. Answers to any other request are stale and are discarded. */
   readonly #requests = new Map<Source, object>();
 
   async turnOn(source: Source): Promise<void> {
@@ -78,7 +78,7 @@ export class Capture {
     );
   }
 
-  /** Unlike a choice, this is not remembered: nobody expects the next call to begin with the camera on the back. */
+  /** Unlike `choose`, flipping is not stored, because nobody expects the next call to begin with the rear camera. */
   async flipCamera(): Promise<void> {
     const { tracks, devices } = this.state.get();
     if (tracks.camera === undefined) return;
@@ -91,20 +91,21 @@ export class Capture {
     keepIfPossible(keyOf(kind), id);
     this.state.change({ chosen: { ...this.state.get().chosen, [kind]: id } });
     if (kind === 'speaker') return;
-    // A choice also answers the note about a failure, but never turns on a camera that the person has left off.
+    // Choosing a device also retries a source that has failed, but never turns on a camera that the person has left
+    // off.
     const { tracks, failures } = this.state.get();
     const isWanted =
       kind === 'microphone' ? this.#requests.has(kind) : tracks[kind] || failures[kind];
     if (isWanted) void this.turnOn(kind);
   }
 
-  /** The person has read what the state says about this source. */
+  /** Clears the notices about this source, once the person has read them. */
   dismiss(source: Source): void {
     const failures = { ...this.state.get().failures, [source]: undefined };
     this.state.change({ failures, ...(source === 'microphone' && { takenOverBy: undefined }) });
   }
 
-  /** Releases all devices. It can be turned on again. */
+  /** Releases all devices. Sources can be turned on again afterwards. */
   close(): void {
     navigator.mediaDevices?.removeEventListener('devicechange', this.#onDevicesChanged);
     for (const source of SOURCES) this.turnOff(source);
@@ -112,7 +113,7 @@ export class Capture {
 
   /** Resolves to the new track, unless the browser has refused or the person has changed their mind. */
   async #open(source: Source, wishes: readonly MediaTrackConstraints[], lost?: ActionError) {
-    // A phone opens only one camera at a time.
+    // Stop the old track first, because a phone opens only one camera at a time.
     this.turnOff(source);
     const request = {};
     this.#requests.set(source, request);
@@ -177,7 +178,7 @@ export class Capture {
 
   #setTracks(changed: CaptureState['tracks'], more: Partial<CaptureState> = {}): void {
     const tracks = { ...this.state.get().tracks, ...changed };
-    // A screen is left out, because its track is also muted while nothing on it moves.
+    // The screen never counts as paused, because its track is also muted while the picture does not change.
     const paused = (['microphone', 'camera'] as const).filter((sensor) => tracks[sensor]?.muted);
     this.state.change({ tracks, paused, ...more });
   }

@@ -1,4 +1,4 @@
-// The choice of devices, with a preview of what they capture.
+// The form fields for choosing capture devices, with a preview of what the devices capture.
 
 import { Settings2, SwitchCamera } from 'lucide-react';
 import { type ReactNode, useEffect, useRef, useState } from 'react';
@@ -52,7 +52,7 @@ export function DeviceFields({ capture, kinds }: Props) {
   );
 }
 
-/** Opens the fields in a dialog, above the children. */
+/** This button opens a dialog that shows `DeviceFields` above the children. */
 export function DevicesButton({ children, ...props }: Props & { readonly children?: ReactNode }) {
   const [isOpen, setOpen] = useState(false);
   return (
@@ -87,7 +87,7 @@ export function FlipButton({ capture }: { readonly capture: Capture }) {
 function Level({ track }: { readonly track: MediaStreamTrack }) {
   const meter = useRef<HTMLMeterElement>(null);
   useEffect(() => {
-    // With a copy of the track, a person who is muted can try the microphone without being heard.
+    // The meter uses a clone of the track, so that a muted person can test the microphone without being heard.
     const copy = Object.assign(track.clone(), { enabled: true });
     const context = new AudioContext();
     const analyser = new AnalyserNode(context, { fftSize: 4096 });
@@ -95,7 +95,7 @@ function Level({ track }: { readonly track: MediaStreamTrack }) {
     const samples = new Float32Array(analyser.fftSize);
     const timer = setInterval(() => {
       analyser.getFloatTimeDomainData(samples);
-      // The root lets a quiet voice move the bar too.
+      // The square root lets a quiet voice move the bar too.
       if (meter.current) meter.current.value = Math.sqrt(Math.max(0, ...samples));
     }, LEVEL_MS);
     return () => {

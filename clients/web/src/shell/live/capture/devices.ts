@@ -6,22 +6,25 @@ export type Device = Pick<MediaDeviceInfo, 'kind' | 'deviceId' | 'groupId' | 'la
 
 const BROWSER_KINDS = { microphone: 'audioinput', camera: 'videoinput', speaker: 'audiooutput' };
 
-/** A browser names devices only once the person has allowed one. It lists the system's choice first. */
+/** A browser labels devices only after the person has permitted one of them. The system's default device is listed first. */
 export function devicesOf(kind: DeviceKind, all: readonly Device[]): readonly Device[] {
   return all.filter((device) => device.kind === BROWSER_KINDS[kind] && device.label !== '');
 }
 
-/** The chosen device if it is connected, and else the empty id of the system's choice. */
+/**
+ * Returns the chosen device's id if the device is connected, and otherwise the empty id, which stands for the system's
+ * default.
+ */
 export function connectedChoice(kind: DeviceKind, all: readonly Device[], chosen: string): string {
   return devicesOf(kind, all).some(({ deviceId }) => deviceId === chosen) ? chosen : '';
 }
 
-/** A device that was chosen at an earlier time may be gone. Then the system's choice is used. */
+/** The system's default device is the fallback, because a device that was chosen earlier may be gone. */
 export function wishesFor(chosen: string): readonly MediaTrackConstraints[] {
   return chosen === '' ? [{}] : [{ deviceId: { exact: chosen } }, {}];
 }
 
-/** A phone has several cameras on its back, so it flips by the side. A computer takes its next camera. */
+/** A phone has several rear cameras, so it switches by `facingMode`. A computer switches to its next camera. */
 export function wishesToFlip(
   all: readonly Device[],
   { facingMode, deviceId }: MediaTrackSettings,
@@ -32,7 +35,7 @@ export function wishesToFlip(
   return [{ facingMode: { exact: facingMode === 'user' ? 'environment' : 'user' } }, ...next];
 }
 
-/** Whether the microphone is to be opened anew, after devices were connected or removed. */
+/** Returns true if the microphone should be reopened after devices were connected or removed. */
 export function hasBetterMicrophone(change: {
   readonly before: readonly Device[];
   readonly now: readonly Device[];
@@ -45,7 +48,7 @@ export function hasBetterMicrophone(change: {
   if (!change.isOn) return now.some(isNew);
   const chosen = now.find(({ deviceId }) => deviceId === change.chosen);
   if (chosen !== undefined) return isNew(chosen);
-  // Chromium keeps the id `default` for the system's choice, and changes its group.
+  // When the default device changes, Chromium keeps the id `default` and changes only the `groupId`.
   const [was, is] = [before[0], now[0]];
   return !!was && !!is && (was.deviceId !== is.deviceId || was.groupId !== is.groupId);
 }

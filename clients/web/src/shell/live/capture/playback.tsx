@@ -4,8 +4,8 @@ import { type RefObject, useEffect, useRef } from 'react';
 import { log } from '../../../platform/log.ts';
 
 /**
- * Plays a track until the returned function is called. Safari refuses sound on a page that captures nothing, and a phone pauses
- * it for a telephone call. Both allow it again after a click, so each click on the page tries that.
+ * Plays a track until the returned function is called. Safari refuses sound on a page that captures nothing, and a
+ * phone pauses playback for a telephone call. Both allow playback after a click, so each click on the page retries.
  */
 export function keepPlaying(
   element: HTMLMediaElement,
@@ -18,7 +18,7 @@ export function keepPlaying(
     element.play().then(
       () => signal.aborted || onRefused(false),
       (cause: Error) => {
-        // An `AbortError` means that a pause or another track has come first.
+        // An `AbortError` only means that `play` was interrupted by a pause or by another track.
         if (signal.aborted || cause.name === 'AbortError') return;
         if (cause.name !== 'NotAllowedError') log.warn('A live track is not played.', cause);
         onRefused(true);
@@ -37,9 +37,9 @@ export function keepPlaying(
 
 export function TrackVideo(props: {
   readonly track: MediaStreamTrack;
-  /** It is this device's camera. One that faces the person is shown as in a mirror. */
+  /** True if the track comes from this device's camera. A camera that faces the person is shown mirrored. */
   readonly isOwnCamera?: boolean;
-  /** Gets the width divided by the height, also after a phone is turned. */
+  /** This callback receives the video's aspect ratio (width / height), and is called again when a phone is rotated. */
   readonly onShape?: (shape: number) => void;
   readonly ref?: RefObject<HTMLVideoElement | null>;
 }) {

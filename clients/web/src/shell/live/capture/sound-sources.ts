@@ -1,3 +1,5 @@
+// Connects audio tracks to a Web Audio graph.
+
 /** Feeds a changing set of tracks into one node of an audio graph. */
 export class SoundSources {
   readonly #target: AudioNode;

@@ -1,4 +1,5 @@
-// The boxes of the ISO base media file format (ISO/IEC 14496-12, section 4.2): a length, a type, and content.
+// Parses the boxes of the ISO base media file format (ISO/IEC 14496-12, section 4.2). Each box has a length, a type and
+// content.
 
 import type { Region } from '../region.ts';
 
@@ -8,7 +9,7 @@ export interface Box {
   readonly content: Region;
 }
 
-/** The version and flags with which the content of many boxes begins. */
+/** The content of many boxes begins with this many bytes of version and flags. */
 export const VERSION_BYTES = 4;
 
 /** Returns the boxes at the start of a region, and the offset of the first data that is not a box. */
@@ -17,7 +18,7 @@ export async function leadingBoxes(region: Region): Promise<{ boxes: Box[]; end:
   let end = 0;
   while (end + 8 <= region.size) {
     const [short, type] = [await region.number(end, 4), await region.text(end + 4, 4)];
-    // The length 1 says that a longer number follows, and 0 that the box is the last one.
+    // A length of 1 means that a 64-bit length follows, and 0 that the box extends to the end.
     const header = short === 1 ? 16 : 8;
     if (end + header > region.size || (short === 0 && type === '\0\0\0\0')) break;
     const length = short === 1 ? await region.number(end + 8, 8) : short || region.size - end;
@@ -30,7 +31,7 @@ export async function leadingBoxes(region: Region): Promise<{ boxes: Box[]; end:
   return { boxes, end };
 }
 
-/** QuickTime may end a list with zeros. */
+/** Trailing zeros do not count as a truncated box, because QuickTime may end a list of boxes with zeros. */
 export async function boxesIn(region: Region): Promise<Box[]> {
   const { boxes, end } = await leadingBoxes(region);
   const other = await region.search(end, (bytes, at) => bytes[at] !== 0);

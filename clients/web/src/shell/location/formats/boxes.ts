@@ -1,4 +1,5 @@
-// Files that consist of boxes: HEIC, AVIF, JPEG XL, JPEG 2000, Canon's CR3, and the MP4 or QuickTime video of a motion photo.
+// Erases the location from files that consist of ISO base media boxes: HEIC, AVIF, JPEG XL, JPEG 2000, Canon's CR3, and
+// the MP4 or QuickTime video of a motion photo.
 
 import { toHex } from '@rockpool/protocol';
 import { bytesOf, Doubt, numberOf, type Region } from '../region.ts';
@@ -10,21 +11,24 @@ import { eraseInXmp } from './xmp.ts';
 
 const PHOTO_BRANDS = ['mif1', 'mif2', 'msf1', 'heic', 'heix', 'avif', 'avis', 'crx '];
 const CONTAINERS = ['moov', 'trak', 'mdia', 'minf', 'stbl', 'udta'];
-/** The position as Android and QuickTime write it, and as 3GPP does. */
+/** These boxes contain a position. Android and QuickTime write the first type, and 3GPP writes `loci`. */
 const PLACES = ['\xa9xyz', 'loci'];
-/** Tracks that record positions over time: GoPro's, and Google's for the motion of cameras. */
+/** These track types record positions over time. `gpmd` is GoPro's, and `camm` is Google's camera motion track. */
 const POSITION_TRACKS = ['gpmd', 'camm'];
-/** The video of a motion photo in HEIC, as Google and Samsung store it, and content credentials. */
+/**
+ * These boxes contain embedded files: the video of a HEIC motion photo, as Google and Samsung store it, and content
+ * credentials.
+ */
 const WITH_EMBEDDED = ['mpvd', 'sefd', 'jumb'];
 const PLACE_KEY = /(?:^|\.)(?:location|gps)(?:$|[._-])/i;
 
 const UUID_BYTES = 16;
 const UUIDS = new Map<string, (content: Region, file: Region) => Promise<unknown>>([
   ['be7acfcb97a942e89c71999491e3afac', eraseInXmp],
-  // Exif and IPTC in JPEG 2000.
+  // The next two UUIDs identify Exif and IPTC in JPEG 2000.
   ['4a706754696666457869662d3e4a5032', eraseInExif],
   ['33c7a4d2b81d4723a0baf1a3e097ad38', eraseInIptc],
-  // The metadata of CR3.
+  // This UUID identifies the metadata container of CR3.
   ['85c0b687820f11e08111f4ce462b6a48', eraseInContainer],
 ]);
 
@@ -34,13 +38,13 @@ export function isPhotoBrand(head: string): boolean {
   return brands.some((brand) => PHOTO_BRANDS.includes(brand));
 }
 
-/** Resolves to the end of the last box. */
+/** Resolves to the offset at which the last box ends. */
 export async function eraseInBoxes(file: Region): Promise<number> {
   const { boxes, end } = await leadingBoxes(file);
   let at = 0;
   for (const box of boxes) {
     const isNextFile = at > 0 && box.type === 'ftyp' && boxes[0]?.type === 'ftyp';
-    // Appended data may look like a box by its length alone.
+    // The type is checked too, because appended data may have a plausible box length by chance.
     if (isNextFile || !/^[ -~]{4}$/.test(box.type)) return at;
     await box.content.attempt(() => eraseInBox(box, file));
     at += box.whole.size;
@@ -86,9 +90,9 @@ async function eraseInUuid(box: Region, file: Region): Promise<unknown> {
   return erase === undefined ? box.eraseEmbedded() : erase(box.part(UUID_BYTES), file);
 }
 
-/** QuickTime numbers the values in `ilst` by their names in `keys`. */
+/** In QuickTime, each value in the `ilst` box is identified by the index of its name in the `keys` box. */
 async function eraseInMeta(meta: Region, file: Region): Promise<void> {
-  // QuickTime's box has no version.
+  // QuickTime's `meta` box has no version field, so the field is skipped only if it is present.
   const boxes = await boxesIn(meta.part((await meta.number(0, 4)) === 0 ? VERSION_BYTES : 0));
   const places = new Set<number>();
   for (const { content } of boxes.filter(({ type }) => type === 'keys')) {

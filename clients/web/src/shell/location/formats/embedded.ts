@@ -1,5 +1,6 @@
-// Finds files in data whose layout only its maker knows: the further pictures of MPF and Ultra HDR, the video of a motion
-// photo, previews. Each maker lists them in another way, but all of them begin with the signature of their format.
+// Finds embedded files in data with a proprietary layout, such as the extra pictures of MPF and Ultra HDR, the video of
+// a motion photo, and previews. Each manufacturer indexes such files differently, but every file begins with the
+// signature of its format.
 
 import type { Bytes } from '../edited-blob.ts';
 import { Doubt, type Region, SIGNATURE_BYTES } from '../region.ts';
@@ -8,10 +9,10 @@ import { eraseInJpeg, isJpeg, JPEG_SIGNATURE } from './jpeg.ts';
 import { eraseInPng, PNG_SIGNATURE } from './png.ts';
 import { EXIF_PREFIX, eraseInExif } from './tiff.ts';
 
-/** Resolves to the length of the file that begins here, or to 0 if it only looked like one. */
+/** A reader resolves to the length of the file that begins at `rest`, or to 0 if the signature was a false match. */
 type Reader = (rest: Region) => Promise<number>;
 
-/** The kinds of file that a photo can contain. Such a file begins `before` bytes ahead of the place where its signature is found. */
+/** The kinds of file that a photo can contain. A file begins `before` bytes before its signature. */
 const EMBEDDED: readonly { signature: string; before?: number; read: Reader }[] = [
   {
     signature: JPEG_SIGNATURE,
@@ -25,11 +26,12 @@ const EMBEDDED: readonly { signature: string; before?: number; read: Reader }[] 
   },
   { signature: `${EXIF_PREFIX}II*`, read: (rest) => eraseInExif(rest).then(() => 0) },
   { signature: `${EXIF_PREFIX}MM\0`, read: (rest) => eraseInExif(rest).then(() => 0) },
-  // Content credentials (C2PA), for example, name the place in signed data. Nothing is changed without a parser.
+  // Unknown data can name a location too, as the signed data of content credentials (C2PA) does. Such data is reported
+  // but not changed, because there is no parser for it.
   { signature: 'GPSLatitude', read: () => Promise.reject(new Doubt('unknown data names a place')) },
 ];
 
-/** Most bytes are ruled out by this table alone. */
+/** This lookup table of the signatures' first bytes rules out most positions cheaply. */
 const IS_FIRST_BYTE = new Uint8Array(256);
 for (const { signature } of EMBEDDED) IS_FIRST_BYTE[signature.charCodeAt(0)] = 1;
 

@@ -1,4 +1,4 @@
-// GIF89a, in which XMP is an extension (XMP specification, part 3, section 1.1.2).
+// Erases the location from GIF89a files, which store XMP in an extension (XMP specification, part 3, section 1.1.2).
 
 import { Doubt, type Region } from '../region.ts';
 import { eraseInXmp } from './xmp.ts';
@@ -7,10 +7,13 @@ const SCREEN_FLAGS = 10;
 const SCREEN_BYTES = 13;
 const IMAGE_BYTES = 10;
 const XMP = '!\xff\x0bXMP DataXMP';
-/** The XMP is not cut into blocks. These bytes follow it, and lead a reader of blocks to the end from anywhere. */
+/**
+ * The XMP is not split into sub-blocks. A trailer of this length follows it, and leads a sub-block reader to the
+ * extension's end from any position.
+ */
 const XMP_TRAILER_BYTES = 258;
 
-/** Resolves to the end of the image. */
+/** Resolves to the offset at which the image ends. */
 export async function eraseInGif(gif: Region): Promise<number> {
   let at = SCREEN_BYTES + (await paletteBytes(gif, SCREEN_FLAGS));
   while (at < gif.size) {
@@ -32,7 +35,10 @@ async function paletteBytes(gif: Region, flagsAt: number): Promise<number> {
   return flags & 0x80 ? 3 * 2 ** ((flags & 7) + 1) : 0;
 }
 
-/** Each block begins with its length, and an empty one ends them. */
+/**
+ * Returns the offset after a series of sub-blocks. Each sub-block begins with its length, and an empty sub-block ends
+ * the series.
+ */
 async function endOfBlocks(gif: Region, from: number): Promise<number> {
   let at = from;
   while (at < gif.size) {

@@ -1,14 +1,15 @@
-// The items of HEIC and AVIF (ISO/IEC 23008-12, annex A). One box says what each item is, and another where its pieces lie.
+// Erases the location from the items of HEIC and AVIF files (ISO/IEC 23008-12, annex A). The `iinf` box gives each
+// item's type, and the `iloc` box gives the item's extents.
 
 import { Doubt, type Eraser, eraseInPieces, type Region } from '../region.ts';
 import { type Box, boxesIn, VERSION_BYTES } from './box-list.ts';
 import { eraseInExif } from './tiff.ts';
 import { eraseInXmp } from './xmp.ts';
 
-/** Room for the name, media type and encoding of an item. */
+/** This many bytes are read for an item's name, media type and encoding. */
 const DESCRIPTION_BYTES_MAX = 1024;
 
-/** `boxes` are those of a meta box, and `file` is what their offsets refer to. */
+/** `boxes` are the children of a `meta` box, and their offsets are relative to `file`. */
 export async function eraseInItems(boxes: readonly Box[], file: Region): Promise<void> {
   const contentOf = (wanted: string) => boxes.find(({ type }) => type === wanted)?.content;
   const [infos, locations] = [contentOf('iinf'), contentOf('iloc')];
@@ -28,14 +29,14 @@ export async function eraseInItems(boxes: readonly Box[], file: Region): Promise
     await file.attempt(async () => {
       const data = [file, contentOf('idat')][method];
       if (data === undefined) throw new Doubt('an item is made of other items');
-      // The length 0 means all of the rest.
+      // A length of 0 means that the extent reaches to the end of the data.
       const pieces = extents.map(({ offset, length }) => data.part(offset, length || undefined));
       await eraseInPieces(pieces, erase);
     });
   }
 }
 
-/** Undefined for coded pixels and what is derived from them. */
+/** Returns the eraser for an item, or undefined for coded pixels and items derived from them. */
 function eraserOf(description: string): Eraser | undefined {
   const type = description.slice(0, 4);
   const [, mediaType, encoding] = description.slice(4).split('\0');
@@ -50,7 +51,7 @@ export async function eraseInExifItem(item: Region): Promise<void> {
   await eraseInExif(item.part(4 + (await item.number(0, 4))));
 }
 
-/** ISO/IEC 14496-12, section 8.11.3. */
+/** Parses the item location box, `iloc` (ISO/IEC 14496-12, section 8.11.3). */
 async function* itemLocations(box: Region) {
   let at = 0;
   const next = (length: number) => {

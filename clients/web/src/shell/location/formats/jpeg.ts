@@ -1,4 +1,5 @@
-// JPEG (ITU-T T.81, annex B), whose application segments hold the metadata (XMP specification, part 3, section 1.1.3).
+// Erases the location from JPEG files (ITU-T T.81, annex B), whose application segments contain the metadata (XMP
+// specification, part 3, section 1.1.3).
 
 import type { Bytes } from '../edited-blob.ts';
 import { Doubt, eraseInPieces, type Region } from '../region.ts';
@@ -19,10 +20,13 @@ const APP0 = 0xe0;
 const EXIF = 'Exif\0';
 const EXTENDED_XMP = 'http://ns.adobe.com/xmp/extension/\0';
 const RESOURCES = 'Photoshop 3.0\0';
-/** A piece of extended XMP begins with the name of the whole, the length of the whole and its own offset. */
+/**
+ * Each piece of extended XMP begins with the name of the complete XMP text, that text's total length and the piece's
+ * own offset.
+ */
 const NAME_BYTES = 32;
 const PIECE_HEADER_BYTES = NAME_BYTES + 8;
-/** Where the header of Fujifilm's raw format has the offset and length of its JPEG. */
+/** At this position, the header of Fujifilm's raw format stores the offset and length of the embedded JPEG. */
 const RAF_POINTER = 84;
 
 /** The three bytes of the signature occur in other data by chance, so a second segment must follow the first. */
@@ -31,7 +35,7 @@ export async function isJpeg(data: Region): Promise<boolean> {
   return (await data.text(4 + (await data.number(4, 2)), 1)) === '\xff';
 }
 
-/** Resolves to the end of the image. */
+/** Resolves to the offset at which the image ends. */
 export async function eraseInJpeg(jpeg: Region): Promise<number> {
   const segments: Region[] = [];
   let end = jpeg.size;
@@ -56,7 +60,8 @@ export async function eraseInJpeg(jpeg: Region): Promise<number> {
     });
   }
   await eraseInPieces(resources, eraseInResources);
-  // The name is a digest of the original text. It stays, because readers use it to find the pieces.
+  // The name of extended XMP is a digest of the original text. The name is left unchanged, because readers use it to
+  // find the pieces.
   for (const pieces of extended.values()) {
     const sorted = pieces.toSorted((a, b) => a.offset - b.offset).map(({ piece }) => piece);
     await eraseInPieces(sorted, eraseInXmp);
@@ -64,11 +69,14 @@ export async function eraseInJpeg(jpeg: Region): Promise<number> {
   return end;
 }
 
-/** Adds the application segments and comments, also those between scans. Resolves to the end of the image. */
+/**
+ * Adds all application segments and comments to `segments`, including those between scans. Resolves to the offset at
+ * which the image ends.
+ */
 async function findMetadata(jpeg: Region, segments: Region[]): Promise<number> {
   let hasScan = false;
   for (let at = 2; ; ) {
-    // This passes over the coded pixels, and like decoders over stray bytes between segments.
+    // The search skips the coded pixels and, as decoders do, any stray bytes between segments.
     const next = await jpeg.search(at, isMarker);
     if (!hasScan && next > at) await jpeg.part(at, next - at).eraseEmbedded();
     at = next;

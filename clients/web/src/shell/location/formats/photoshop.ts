@@ -1,5 +1,5 @@
-// Photoshop's image resources (Adobe Photoshop File Formats Specification), and the IPTC records (IIM 4.2) that they carry
-// in JPEG, TIFF and PSD.
+// Erases the location from Photoshop's image resources (Adobe Photoshop File Formats Specification), and from the IPTC
+// records (IIM 4.2) that those resources carry in JPEG, TIFF and PSD.
 
 import { Doubt, type Eraser, numberOf, type Region } from '../region.ts';
 import { eraseInXmp } from './xmp.ts';
@@ -9,7 +9,10 @@ const PSD_HEADER_BYTES = 26;
 
 const IPTC_MARK = 0x1c;
 const APPLICATION_RECORD = 2;
-/** The code and name of a location, city, sublocation, province, and the code and name of the country. */
+/**
+ * These IPTC data sets contain a location's code and name, the city, the sublocation, the province, and the country's
+ * code and name.
+ */
 const IPTC_PLACE = [26, 27, 90, 92, 95, 100, 101];
 /** A length field of this value or more gives the number of bytes in which the real length follows. */
 const EXTENDED_LENGTH = 0x8000;
@@ -27,7 +30,7 @@ export async function eraseInPsd(psd: Region): Promise<void> {
   await eraseInResources(psd.part(at + 4, await psd.number(at, 4)));
 }
 
-/** Each resource is a signature, a number, a name and data. The name and the data are padded to an even length. */
+/** Each resource consists of a signature, a number, a name and data. The name and the data are padded to an even length. */
 export async function eraseInResources(resources: Region): Promise<void> {
   const even = (length: number) => length + (length % 2);
   let at = 0;
@@ -42,11 +45,11 @@ export async function eraseInResources(resources: Region): Promise<void> {
 }
 
 /**
- * Removes the IPTC data sets that name a place. The rest moves to the front and zeros fill the end, so the block keeps its
- * size. Readers accept that, because TIFF files pad this block with zeros too.
+ * Removes the IPTC data sets that name a place. The remaining data sets move to the front and zeros fill the end, so
+ * the block keeps its size. Readers accept the zeros, because TIFF files pad this block with zeros too.
  */
 export async function eraseInIptc(iptc: Region): Promise<void> {
-  // Some programs store whole resources where the records belong.
+  // Some programs store complete Photoshop resources where the IPTC records belong.
   if ((await iptc.text(0, 4)) === '8BIM') return eraseInResources(iptc);
   const bytes = await iptc.read();
   const kept = new Uint8Array(bytes.length);
@@ -67,7 +70,7 @@ export async function eraseInIptc(iptc: Region): Promise<void> {
   await expectPadding(iptc, at);
 }
 
-/** The last few bytes may be anything, since they cannot hold a record. */
+/** Throws unless only zeros follow `from`. The last four bytes may be anything, because they are too few to contain a record. */
 async function expectPadding(region: Region, from: number): Promise<void> {
   const other = await region.search(from, (bytes, at) => bytes[at] !== 0);
   if (other + 4 < region.size) throw new Doubt('a list of records is damaged');

@@ -1,5 +1,6 @@
-// PNG (third edition), whose chunks are a length, a type, data and a checksum. Metadata is in eXIf and in text chunks,
-// where ImageMagick, GIMP and Exiv2 write it as a "raw profile" in hexadecimal digits.
+// Erases the location from PNG files (third edition), whose chunks consist of a length, a type, data and a checksum.
+// Metadata is in the eXIf chunk and in text chunks, where ImageMagick, GIMP and Exiv2 write it as a "raw profile" in
+// hexadecimal digits.
 
 import type { Bytes } from '../edited-blob.ts';
 import { bytesOf, Doubt, type Eraser, type Region, textOf } from '../region.ts';
@@ -10,14 +11,17 @@ import { eraseInXmp, XMP_PREFIX } from './xmp.ts';
 export const PNG_SIGNATURE = '\x89PNG\r\n\x1a\n';
 
 const FRAME_BYTES = 12;
-/** The pixels, and the frames of an animation. */
+/** These chunks contain the pixels and the frames of an animation. */
 const PIXELS = ['IDAT', 'fdAT', 'fcTL'];
 const TEXTS = ['tEXt', 'zTXt', 'iTXt'];
-/** Room for the keyword of a text, and for its language and translation. */
+/** This many bytes are read for a text chunk's keyword, language and translated keyword. */
 const TEXT_HEADER_BYTES_MAX = 1024;
-/** A browser inflates all of a piece at once, and each byte can become a thousand. */
+/**
+ * Compressed text is inflated in small pieces, because a browser inflates a whole piece at once and each byte can
+ * expand to a thousand.
+ */
 const PIECE_BYTES = 4096;
-/** ImageMagick repeats each tag of Exif as a text. */
+/** ImageMagick repeats each Exif tag as a text chunk with such a keyword. */
 const PLACE_KEYWORD = /^(?:\w+:)*GPS(?:Dest)?(?:Latitude|Longitude|Altitude|AreaInformation)$/i;
 
 const KEYWORDS = new Map<string, Eraser>([
@@ -29,7 +33,7 @@ const KEYWORDS = new Map<string, Eraser>([
   ['raw profile type 8bim', inProfile(eraseInIptc)],
 ]);
 
-/** Resolves to the end of the image. */
+/** Resolves to the offset at which the image ends. */
 export async function eraseInPng(png: Region): Promise<number> {
   let at = PNG_SIGNATURE.length;
   while (at + FRAME_BYTES <= png.size) {
@@ -48,7 +52,10 @@ export async function eraseInPng(png: Region): Promise<number> {
   return Math.min(at, png.size);
 }
 
-/** Undefined if the chunk has no location, and `all` if it has nothing else. */
+/**
+ * Returns the chunk's data without the location. Returns undefined if the chunk has no location, and `all` if the chunk
+ * contains nothing but a location.
+ */
 async function erasedData(type: string, data: Region): Promise<Bytes | 'all' | undefined> {
   if (TEXTS.includes(type)) return erasedText(type, data);
   if (type.toLowerCase() === 'zxif') throw new Doubt('Exif is compressed as in a draft of PNG');
@@ -63,7 +70,8 @@ async function erasedText(type: string, data: Region): Promise<Bytes | 'all' | u
   const erase = KEYWORDS.get(keyword.toLowerCase());
   if (erase === undefined) return undefined;
   const rest = head.slice(keyword.length + 1);
-  // iTXt has a flag and a method of compression, a language and a translated keyword. zTXt has only the method.
+  // After the keyword, iTXt has a compression flag, a compression method, a language and a translated keyword. zTXt has
+  // only the method.
   const fields = { iTXt: /^..[^\0]*\0[^\0]*\0/s, zTXt: /^./s }[type] ?? /^/;
   const header = fields.exec(rest)?.[0];
   if (header === undefined) throw new Doubt('a text is cut off');
@@ -96,21 +104,21 @@ async function inflate({ check }: Region, compressed: Bytes): Promise<Bytes> {
       parts.push(next.value);
     }
   } catch (cause) {
-    // A stream that has failed cannot be cancelled.
+    // The rejection is ignored, because a stream that has already failed cannot be cancelled.
     await reader.cancel().catch(() => {});
     throw cause instanceof Doubt ? cause : new Doubt('a compressed text is damaged');
   }
   return new Uint8Array(await new Blob(parts).arrayBuffer());
 }
 
-/** A profile is its name and its length on a line each, and then lines of digits. */
+/** A raw profile has its name on one line and its length on the next, followed by lines of hexadecimal digits. */
 function inProfile(erase: Eraser): Eraser {
   const isDigit = (byte: number) => byte > 0x20;
   return async (profile) => {
     const header = /^\n?[^\n]*\n *\d+\n/.exec(await profile.text(0, TEXT_HEADER_BYTES_MAX))?.[0];
     if (header === undefined) throw new Doubt('a profile has no header');
     const lines = await profile.read(header.length);
-    // `filter` would take eight bytes for each digit.
+    // The digits are copied in a loop, because `filter` would use eight bytes of memory per digit.
     const space = new Uint8Array(lines.length);
     let length = 0;
     for (const byte of lines) if (isDigit(byte)) space[length++] = byte;

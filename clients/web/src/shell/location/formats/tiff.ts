@@ -1,15 +1,16 @@
-// TIFF 6.0, which is also the form of Exif (CIPA DC-008), of DNG and of most raw formats of cameras.
+// Erases the location from TIFF 6.0 data, which is also the format of Exif (CIPA DC-008), DNG and most camera raw
+// files.
 
 import { Doubt, type Eraser, numberOf, type Region } from '../region.ts';
 import { eraseInIptc, eraseInResources } from './photoshop.ts';
 import { eraseInXmp } from './xmp.ts';
 
-/** The raw formats of Olympus and Panasonic have numbers of their own. */
+/** The raw formats of Olympus and Panasonic use their own magic numbers. */
 export const TIFF_SIGNATURES = ['II*\0', 'MM\0*', 'IIRO', 'IIRS', 'MMOR', 'IIU\0'];
 export const EXIF_PREFIX = 'Exif\0\0';
 
 const ENTRY_BYTES = 12;
-/** The bytes of one value, by its type (TIFF 6.0, section 2). */
+/** The size of one value in bytes, indexed by the field type (TIFF 6.0, section 2). */
 const TYPE_BYTES = [0, 1, 1, 2, 4, 8, 1, 1, 2, 4, 8, 4, 8, 4];
 const RATIONALS = [5, 10];
 
@@ -33,11 +34,14 @@ const NESTED = new Map<number, Eraser>([
   [TAG.iptc, eraseInIptc],
   [TAG.resources, eraseInResources],
 ]);
-/** The tie points and the matrix of GeoTIFF are part of a map, and a DNG may hold its whole original, compressed. */
+/**
+ * These tags cannot be removed. GeoTIFF's tie points and matrix are part of a map, and a DNG may contain its whole
+ * original file in compressed form.
+ */
 const UNREMOVABLE = [0x8482, 0x85d8, 0xc68c];
-/** Latitude, longitude, altitude, those of the destination, and the name of the area. */
+/** These GPS tags contain the latitude, longitude and altitude, the destination's latitude and longitude, and the area's name. */
 const GPS_PLACE = [0x02, 0x04, 0x06, 0x14, 0x16, 0x1c];
-/** Cameras that name the place of a position in their own notes. The tags are from ExifTool's tables. */
+/** Panasonic and Nikon cameras also write place names into their maker notes. The tags are from ExifTool's tables. */
 const PANASONIC = { header: 'Panasonic\0\0\0', tags: [0x67, 0x69, 0x6b, 0x6d, 0x6f, 0x80] };
 const NIKON = { header: 'Nikon\0\x02', tiffAt: 10, tags: [0x39] };
 
@@ -50,11 +54,14 @@ interface Entry {
   readonly tag: number;
   readonly type: number;
   readonly count: number;
-  /** Throws if the value lies outside the file, which matters only for the tags that are read. */
+  /**
+   * Throws if the value lies outside the file. The check is deferred to this call, because it matters only for tags
+   * that are read.
+   */
   value(): Region;
 }
 
-/** Writers disagree on whether the prefix of JPEG belongs in other formats too. */
+/** The Exif prefix is optional here, because writers disagree on whether this prefix from JPEG also belongs in other formats. */
 export async function eraseInExif(exif: Region): Promise<void> {
   const hasPrefix = (await exif.text(0, 5)) === EXIF_PREFIX.slice(0, 5);
   await eraseInTiff(exif.part(hasPrefix ? EXIF_PREFIX.length : 0));
@@ -62,9 +69,10 @@ export async function eraseInExif(exif: Region): Promise<void> {
 
 export async function eraseInTiff(region: Region): Promise<void> {
   const { tiff, first } = await open(region);
-  // A set also visits what is added to it meanwhile, and nothing twice.
+  // Iterating over a Set also visits the directories that are added during the loop, and visits no directory twice.
   const directories = new Set([first]);
-  // Some writers leave out the pointer to a next directory after an Exif directory, because it means nothing there.
+  // Exif directories are tracked, because some writers omit the next-directory pointer after them, where the pointer
+  // has no meaning.
   const exifDirectories = new Set<number>();
   const makerNotes = new Map<number, Entry>();
   let hadPosition = false;
@@ -94,7 +102,7 @@ export async function eraseInTiff(region: Region): Promise<void> {
   if (hadPosition) for (const note of makerNotes.values()) await erasePlaceNames(tiff, note);
 }
 
-/** Canon's CR3 has the GPS directory as the first one of a TIFF of its own. */
+/** Canon's CR3 stores the GPS directory as the first directory of a separate TIFF structure. */
 export async function eraseInGpsTiff(region: Region): Promise<void> {
   const { tiff, first } = await open(region);
   await eraseGps(tiff, first);
@@ -114,7 +122,7 @@ async function entriesAt({ region, isLittle }: Tiff, at: number): Promise<Entry[
     const own = index * ENTRY_BYTES;
     const [type, count] = [view.getUint16(own + 2, isLittle), view.getUint32(own + 4, isLittle)];
     const bytes = (TYPE_BYTES[type] ?? 1) * count;
-    // A value of up to four bytes stands in the entry itself.
+    // A value of up to four bytes is stored in the entry itself.
     const start = bytes <= 4 ? at + 2 + own + 8 : view.getUint32(own + 8, isLittle);
     const value = () => region.part(start, bytes);
     return { tag: view.getUint16(own, isLittle), type, count, value };
@@ -136,7 +144,7 @@ async function eraseInValue(region: Region, { tag, value }: Entry): Promise<void
   if (UNREMOVABLE.includes(tag)) region.check.doubt ??= 'a tag cannot be removed';
 }
 
-/** A thumbnail or preview is a JPEG, and may have Exif of its own. */
+/** A thumbnail or preview is a JPEG, and may have its own Exif data. */
 async function eraseInPreviews(tiff: Tiff, entries: readonly Entry[]): Promise<void> {
   const { region } = tiff;
   const single = async (tag: number) => {
@@ -149,13 +157,16 @@ async function eraseInPreviews(tiff: Tiff, entries: readonly Entry[]): Promise<v
   ] as const;
   for (const [offsetTag, bytesTag] of pointers) {
     const [at, length] = [await single(offsetTag), await single(bytesTag)];
-    // Editors often cut off a thumbnail and leave its pointer.
+    // Editors often cut off a thumbnail but keep its pointer, so the JPEG signature is checked first.
     if ((await region.text(at, 2)) !== '\xff\xd8') continue;
     await region.part(at, Math.min(length, region.size - at)).eraseEmbedded();
   }
 }
 
-/** False for a directory without a position, as cameras write it while they have none. */
+/**
+ * Erases a GPS directory. Returns false if the directory has no position, as cameras write it while their position is
+ * unknown.
+ */
 async function eraseGps(tiff: Tiff, at: number): Promise<boolean> {
   const entries = await entriesAt(tiff, at);
   let hasPlace = false;
@@ -165,7 +176,8 @@ async function eraseGps(tiff: Tiff, at: number): Promise<boolean> {
     hasPlace ||= (await value().read()).some((byte, index) => byte !== 0 && isNumerator(index));
   }
   if (!hasPlace) return false;
-  // What remains is the version 2.3, which the standard demands, and no pointer to a next directory.
+  // The new directory contains only the GPS version 2.3, which the standard requires, and no pointer to a next
+  // directory.
   const directory = new DataView(new ArrayBuffer(2 + entries.length * ENTRY_BYTES));
   directory.setUint16(0, 1, tiff.isLittle);
   directory.setUint16(4, 1, tiff.isLittle);

@@ -1,4 +1,5 @@
-// WebP (RFC 9649, section 2), whose chunks are a type, a length and data that is padded to an even length.
+// Erases the location from WebP files (RFC 9649, section 2), whose chunks consist of a type, a length and data that is
+// padded to an even length.
 
 import { Doubt, type Region } from '../region.ts';
 import { eraseInExif } from './tiff.ts';
@@ -7,7 +8,7 @@ import { eraseInXmp } from './xmp.ts';
 const HEADER_BYTES = 12;
 const PIXELS = ['VP8 ', 'VP8L', 'ALPH', 'ANMF'];
 
-/** Resolves to the end of the image. */
+/** Resolves to the offset at which the image ends. */
 export async function eraseInWebp(webp: Region): Promise<number> {
   const end = Math.min(webp.size, 8 + (await webp.number(4, 4, true)));
   let at = HEADER_BYTES;

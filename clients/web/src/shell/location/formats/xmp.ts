@@ -1,21 +1,24 @@
-// XMP (ISO 16684-1) is XML in which a property is an attribute or an element. Spaces take the place of those that name a
-// location, so the text keeps its length and stays well-formed.
+// Erases the location from XMP (ISO 16684-1), an XML format in which a property is an attribute or an element. Location
+// properties are overwritten with spaces, so the text keeps its length and stays well-formed.
 
 import { bytesOf, Doubt, type Region, textOf } from '../region.ts';
 
-/** It precedes the text in a segment of JPEG. */
+/** This prefix precedes the XMP text in a JPEG segment. */
 export const XMP_PREFIX = 'http://ns.adobe.com/xap/1.0/\0';
 
-/** These names mean a place in any vocabulary. Drones of DJI write "Longtitude". */
+/** These property names indicate a location in any namespace. DJI drones write the misspelling "Longtitude". */
 const PLACE =
   /^(?:(?:gps(?:dest)?|decimal|verbatim)?(?:latitude|longt?itude)|(?:gps|absolute)altitude|gps(?:areainformation|coordinates|position)|location(?:created|shown)|shotlocation)$/i;
-/** These names mean a place only in their own namespace. */
+/** These property names indicate a location only in the given namespace. */
 const PLACE_BY_NAMESPACE = new Map([
   ['http://ns.adobe.com/photoshop/1.0/', ['City', 'State', 'Country']],
   ['http://iptc.org/std/Iptc4xmpCore/1.0/xmlns/', ['Location', 'CountryCode']],
   ['http://ns.google.com/photos/dd/1.0/earthpose/', ['Altitude']],
 ]);
-/** Direction, speed and the like go together with a place, but are none by themselves. */
+/**
+ * Other GPS properties, such as direction and speed, are erased together with a location, but do not count as a
+ * location by themselves.
+ */
 const WITH_PLACE = /^gps/i;
 
 const TAG_NAME = /<(\/?)([^\s<>/="']+)/y;
@@ -28,7 +31,7 @@ const SKIPPED = [
 ] as const;
 const DEPTH_MAX = 256;
 const ATTRIBUTES_MAX = 10_000;
-/** A JPEG in base64, as Google's portraits and Adobe's thumbnails have it. */
+/** Matches the start of a base64-encoded JPEG, as found in Google's portraits and Adobe's thumbnails. */
 const BASE64_JPEG = /^\s*\/9j\//;
 const LINE_BREAK = /&#\w{1,4};|\s/g;
 
@@ -36,7 +39,7 @@ interface Property {
   readonly name: string;
   readonly start: number;
   readonly end: number;
-  /** For an element with others in it, this includes their tags. */
+  /** For an element with child elements, the value includes the children's tags. */
   readonly value: string;
   readonly valueStart: number;
   readonly isEmpty: boolean;
@@ -68,7 +71,10 @@ export async function eraseInXmp(xmp: Region): Promise<void> {
   }
 }
 
-/** Yields each attribute and each element. `namespaces` gets the prefixes of a tag before its attributes are yielded. */
+/**
+ * Yields each attribute and each element. A tag's namespace prefixes are added to `namespaces` before its attributes
+ * are yielded.
+ */
 function* propertiesOf(text: string, namespaces: Map<string, string>): Generator<Property> {
   const open: { name: string; start: number; valueStart: number; hasAttributes: boolean }[] = [];
   for (let at = text.indexOf('<'); at >= 0; at = text.indexOf('<', at)) {
@@ -77,7 +83,7 @@ function* propertiesOf(text: string, namespaces: Map<string, string>): Generator
     if (skipped !== undefined) {
       at = text.indexOf(skipped[1], at);
       if (at < 0) throw new Doubt('XMP is cut off');
-      // What follows the end of the packet is no XML.
+      // The data after the end of the XMP packet is not XML.
       if (open.length === 0 && text.startsWith('<?xpacket end', start)) return;
       continue;
     }
