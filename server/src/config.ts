@@ -204,8 +204,7 @@ export function readConfig(env: Environment, file: unknown): ConfigResult {
       metrics: { address: metricsAddress ?? '', port: metricsPort ?? 0 },
       trustedProxies: trustedProxies ?? [],
       webDir: webDir ?? '',
-      // An invalid value from the compose file is ignored, because a mistake in .env must not stop the nodes. The
-      // `settings` service reports the mistake.
+      // A mistake in .env must not stop the nodes, so an invalid value is ignored. The `settings` service reports it.
       ...(installers && !(installers instanceof Problem) && { installers }),
       logLevel: logLevel ?? 'info',
       logFormat: logFormat ?? 'json',
