@@ -2,7 +2,7 @@
 // them, the operator chooses here.
 
 import { command } from '@rockpool/cli';
-import { askBranchChoice, askBranches, ControlError } from '../control/control-client.ts';
+import { askBranches, ControlError, sendBranchChoice } from '../control/control-client.ts';
 import type { BranchesAnswer, UndecidedChain } from '../control/control-messages.ts';
 import { chainsOf } from '../phrases.ts';
 import { startedNodeDirectory } from './wait-for-start.ts';
@@ -28,7 +28,7 @@ export const branchesCommand = command({
     );
     try {
       if (options.take !== undefined) {
-        await askBranchChoice(data, options.take);
+        await sendBranchChoice(data, options.take);
         terminal.out(
           'The history is chosen. The account or pool accepts changes again; the other history is kept as evidence.',
         );

@@ -46,7 +46,7 @@ export const restoreCommand = command({
     const { isMirror, mirrorIn, restoreLine, restoreMirror } = await import(
       './mirrored-backups.ts'
     );
-    const mailbox = mailboxBeside(env, data);
+    const mailbox = mailboxDataDir(env, data);
     if (isMirror(file)) {
       if (mailbox === undefined && values.data === undefined)
         throw new UsageError('--data must name the directory of the mailbox');
@@ -86,7 +86,7 @@ export const restoreCommand = command({
 });
 
 /** Returns the mailbox's data directory on an all-in-one machine. In other deployments that directory is not known. */
-function mailboxBeside(env: Environment, data: string): string | undefined {
+function mailboxDataDir(env: Environment, data: string): string | undefined {
   const isOwn = env['STARTED_BY'] === 'rockpool-up' && env['ROCKPOOL_DATA'] === data;
   return isOwn ? join(dirname(data), 'mailbox') : undefined;
 }

@@ -120,7 +120,7 @@ export async function askBranches(dataDir: string): Promise<BranchesAnswer> {
 }
 
 /** Chooses the branch whose newest entry has a hash that starts with `tip`. Rejects with ControlError. */
-export async function askBranchChoice(dataDir: string, tip: string): Promise<void> {
+export async function sendBranchChoice(dataDir: string, tip: string): Promise<void> {
   await ask(dataDir, { op: 'take-branch', tip });
 }
 

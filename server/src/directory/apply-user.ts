@@ -71,8 +71,8 @@ export const putUserGenesis: Handler<CommandOf<'putUserGenesis'>> = {
       },
     );
     if (before !== undefined) return before;
-    // The new account is refused because it could not join a pool in time: pools accept no chain entries during the
-    // grace period.
+    // Pools accept no chain entries during the grace period, so a new account would be unable to join the pool that
+    // admits it.
     if (admittedBy.by === 'pool' && isCollecting(graceIn(rows), context.entryTimeMs)) {
       return refusedAs('CHAIN_GRACE', 'pools accept no new members during the grace period');
     }

@@ -16,7 +16,7 @@ export interface Restoring {
   readonly graceMs: number;
 }
 
-/** The order to found an empty cluster is the empty string. */
+/** Encodes how to bootstrap the cluster: as JSON for a restore, or as the empty string for an empty cluster. */
 export function encodeOrder(restoring: Restoring | undefined): string {
   return restoring === undefined ? '' : JSON.stringify(restoring);
 }

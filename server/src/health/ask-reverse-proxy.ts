@@ -53,7 +53,7 @@ export async function askReverseProxy(
 }
 
 /** Uses plain HTTP, for a reverse proxy behind another proxy that terminates TLS. */
-export async function askPlainReverseProxy({
+export async function askReverseProxyOverHttp({
   address,
   port,
   hostname,

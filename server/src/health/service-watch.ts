@@ -14,8 +14,8 @@ import {
   type ServiceHealth,
 } from '../observability/service-health.ts';
 import {
-  askPlainReverseProxy,
   askReverseProxy,
+  askReverseProxyOverHttp,
   type Place,
   placesOf,
   type ReverseProxyAnswer,
@@ -164,7 +164,7 @@ export class ServiceWatch {
       hostname,
       isPlain,
     };
-    const answer = await (isPlain ? askPlainReverseProxy(place) : askReverseProxy(place));
+    const answer = await (isPlain ? askReverseProxyOverHttp(place) : askReverseProxy(place));
     const isUp = answer?.clusterId === this.#clusterId;
     return { ...answer, place, state: isUp ? 'up' : 'down' };
   }

@@ -27,7 +27,7 @@ export const RATE_LIMITS = {
   accounts: { points: 100, seconds: 3600 },
   /** Limits new chain entries per device. */
   statements: { points: 120, seconds: 60 },
-  /** Limits, per device, watch lists and reads of chains and pool lists. */
+  /** Limits how often a device sends its list of watched pools, or requests a chain or its list of pools. */
   reads: { points: 1200, seconds: 60 },
   /** Limits signals per device. The limit is high because the ICE candidates for many peers come in bursts. */
   signals: { points: 3000, seconds: 60 },

@@ -38,7 +38,7 @@ import type { StoreKeeper } from './store-keeper.ts';
 import type { TicketChecker } from './ticket-checker.ts';
 import type { Waits } from './waits.ts';
 
-/** In the rate limits, an invalid ticket and a hundred listed streams each count as this many requests. */
+/** The rate limit points that a request costs if its ticket is invalid, and for each hundred streams that it lists. */
 const POINTS = { badTicket: 5, hundredStreams: 1 } as const;
 /** An item in the answer to `people` is read from the store, so it counts as this many listed streams. */
 const STREAMS_PER_PERSON = 20;

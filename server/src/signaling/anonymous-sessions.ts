@@ -19,7 +19,7 @@ export interface AnonymousSessionPorts {
   /** This is the node's own id in hex. */
   readonly self: string;
   send(node: string, signal: Bytes): boolean;
-  /** Returns the local socket with which a device is online in its user's own pool. `device` is an id in hex. */
+  /** Returns the local socket with which a device (hex id) is online in "My devices", the pool of its user's devices. */
   ownSocket(user: Ref, device: string): HubSocket | undefined;
 }
 

@@ -31,7 +31,10 @@ export interface ActionRules {
    * - `own`: each tab has its own implementation of the action.
    */
   readonly remote?: 'forwarded' | 'sent' | 'idempotent' | 'here' | 'own';
-  /** It waits for earlier actions with `queued`. Later ones wait for it too, unless it has `afterOthers`. */
+  /**
+   * With either value, this action starts only after all earlier `queued` actions have ended. A `queued` action also
+   * delays the ordered actions that follow it.
+   */
   readonly order?: 'queued' | 'afterOthers';
   /** The action writes no record, so it also runs while a forked chain stops the pool. */
   readonly isLocal?: true;

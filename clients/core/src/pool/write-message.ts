@@ -71,7 +71,7 @@ export async function prepareMessage(
   const recipient =
     whisperTo === undefined ? undefined : openPool.members.all().get(whisperTo)?.entry;
   if (whisperTo !== undefined && (recipient === undefined || whisperTo === openPool.userId)) {
-    return failedFinally('WHISPER_NO_RECIPIENT');
+    return failedPermanently('WHISPER_NO_RECIPIENT');
   }
   const refusal = recipient?.role === 'owner' ? undefined : refusalToWrite(openPool);
   if (refusal !== undefined) return refusal;
@@ -146,7 +146,7 @@ export function withSource(source: string, text: string): string {
   return utf8(quoted).length <= MESSAGE_TEXT_BYTES_MAX ? quoted : text;
 }
 
-export function failedFinally(code: EngineErrorCode): Failure {
+export function failedPermanently(code: EngineErrorCode): Failure {
   return { ok: false, error: { ...failed(code).error, isFinal: true } };
 }
 
@@ -156,10 +156,10 @@ async function findAnswered(
   whisperTo: Id | undefined,
 ): Promise<ActionResult<StoredRecord>> {
   const { entry, record } = await openPool.message(entryId);
-  if (!isTextOrFile(entry) || record === undefined) return failedFinally('MESSAGE_UNKNOWN');
+  if (!isTextOrFile(entry) || record === undefined) return failedPermanently('MESSAGE_UNKNOWN');
   const other = entry.mine ? entry.whisperTo : entry.author;
   const wouldTell = entry.whisperTo !== undefined && other?.userId !== whisperTo;
-  return wouldTell ? failedFinally('MESSAGE_IS_WHISPER') : succeeded(record);
+  return wouldTell ? failedPermanently('MESSAGE_IS_WHISPER') : succeeded(record);
 }
 
 /** Returns the mentioned users, or undefined if neither the author's choice nor the text mentions anybody. */

@@ -57,7 +57,10 @@ export const BODIES_PAUSE_MS = 1_000;
 /** A device that was asked for a body and stays silent for this long counts as lacking the body. */
 export const BODIES_ANSWER_MS = 20_000;
 
-/** The store keeps records beyond the end of a log for this long, because an owner may correct the end. */
+/**
+ * A removed device's log counts only up to a signed end. Later records are hidden, but stored for this long, because an
+ * owner may move that end.
+ */
 export const HIDDEN_RECORDS_KEPT_MS = 30 * 24 * 3600 * 1000;
 
 /** This many records of one log are read from the store at once. */

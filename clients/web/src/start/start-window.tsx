@@ -28,7 +28,7 @@ const t = texts('window', english);
 const RECONNECTS_MAX = 3;
 const RECONNECT_DELAY_MS = 500;
 /** This key is set in localStorage once this origin has received the language from the agent. */
-const HAS_LANGUAGE = 'rockpool-window-language';
+const LANGUAGE_CHOSEN_KEY = 'rockpool-window-language';
 
 export async function startWindow(show: (state: PageState) => void): Promise<void> {
   const end = (reason: Parameters<typeof NoAgent>[0]['reason']) =>
@@ -105,10 +105,10 @@ function servicesOf({ rockpool }: WindowRockpool): Omit<AppServices, 'startAnew'
  * after each start of the agent.
  */
 async function keepLanguage(storage: PageStorage): Promise<void> {
-  if (localStorage.getItem(HAS_LANGUAGE) !== null) {
+  if (localStorage.getItem(LANGUAGE_CHOSEN_KEY) !== null) {
     return storage.setItem(LANGUAGE_CHOICE, chosenLanguage());
   }
-  localStorage.setItem(HAS_LANGUAGE, 'yes');
+  localStorage.setItem(LANGUAGE_CHOSEN_KEY, 'yes');
   const kept = storage.getItem(LANGUAGE_CHOICE);
   if (kept && chooseLanguage(kept)) await loadLanguage();
 }

@@ -70,7 +70,7 @@ export class Listings {
   setListed(item: Item, isListed: boolean): void {
     if (item.isListed === isListed) return;
     item.isListed = isListed;
-    this.#sum = sumWith(this.#sum, item, isListed ? 1 : -1);
+    this.#sum = updatedChecksum(this.#sum, item, isListed ? 1 : -1);
     this.onChanged(item.stream, item.deletion ?? item.order);
   }
 
@@ -129,7 +129,7 @@ export class Listings {
     for (const { items } of this.#streams.values())
       for (const item of items)
         if (item.order <= at && (item.isListed || (item.deletion ?? 0) > at))
-          sum = sumWith(sum, item, 1);
+          sum = updatedChecksum(sum, item, 1);
     return sum;
   }
 
@@ -156,7 +156,7 @@ function isListed({ items }: Stream): boolean {
 }
 
 /** The CRC is mixed in because `order` values lie close together, so that their sums alone would often collide. */
-function sumWith(sum: number, { order, crc }: Item, sign: 1 | -1): number {
+function updatedChecksum(sum: number, { order, crc }: Item, sign: 1 | -1): number {
   const part = (order + crc) % ID_END;
   return (sum + (sign > 0 ? part : ID_END - part)) % ID_END;
 }

@@ -129,7 +129,7 @@ export class Mirror {
     if ((await this.get(name)) === undefined) this.#copyLater(name);
   }
 
-  /** Returns whether the store has begun or finished erasing the object since the copy last applied the erasures. */
+  /** Returns true if the object is being erased from the store, or is erased there but not yet in the operator's copy. */
   isErasing(name: string): boolean {
     return this.#erasing.has(name) || this.#erased.has(name);
   }

@@ -20,7 +20,10 @@ export const POOL_LIMITS = {
   files: BACKUP_STREAMS_MAX,
   streams: 100_000,
 } as const;
-/** The index is in memory, so even a small item is charged this share of the total quota, up to SMALL_BYTES_MAX. */
+/**
+ * Every item needs memory in the index, so a small item is charged at least this share of the total quota. That minimum
+ * is at most SMALL_BYTES_MAX.
+ */
 const SMALL_SHARE = 1e-6;
 const SMALL_BYTES_MAX = 32_768;
 

@@ -55,7 +55,7 @@ export const followAnswerSchema = map(
   {
     session: uint(),
     changes: array(changeSchema, Infinity),
-    /** A complete copy is at this position after applying the changes. */
+    /** The replication position that a standby with a complete copy reaches by applying `changes`. */
     position: positionSchema,
     hasMore: flag,
     isInStep: flag,
@@ -64,8 +64,8 @@ export const followAnswerSchema = map(
   },
   {
     /**
-     * The page has been compared up to the key `next`. In that range the active mailbox has `items` items, and lacks
-     * the keys in `surplus`.
+     * The result of comparing the standby's keys with those of the active mailbox, up to the key `next`. In that range
+     * the active mailbox has `items` items, and lacks the keys in `surplus`.
      */
     compared: map({ next: key, items: uint(), surplus: keys }),
     /** Asks the standby for a new comparison, which brings back data that the active mailbox has lost. */

@@ -49,7 +49,7 @@ export interface FileSettingsDeps {
 
 export class StoredFileSettings {
   current: FileSettings;
-  /** [FILE-23] Is true if so many files must be kept that other files are downloaded only on request. */
+  /** [FILE-23] True if the files that must be kept fill the storage. Other files are then downloaded only on request. */
   isFull = false;
   readonly #deps: FileSettingsDeps;
 

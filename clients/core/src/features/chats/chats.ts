@@ -8,7 +8,7 @@ import type { ActionCall, FeatureContext, SignIn } from '../../engine/context.ts
 import type { Acted, DevicePluginOf, PoolPluginOf } from '../../engine/feature.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import { DAY_MS } from '../../pool/rules/rules.ts';
-import { failedFinally, type SendOptions } from '../../pool/write-message.ts';
+import { failedPermanently, type SendOptions } from '../../pool/write-message.ts';
 import type { Id, PersonView } from '../../view/entries.ts';
 import type { PoolView } from '../../view/pool.ts';
 import { acceptRequest, addMember, askToJoin, hasAdded } from './additions.ts';
@@ -162,7 +162,8 @@ async function startChat(
   const existing = list.with(userId);
   if (existing !== undefined) return succeeded({ poolId: existing.main.openPool.id });
   const role = shared.members.all().get(userId)?.entry.role;
-  if (role === undefined || userId === shared.userId) return failedFinally('WHISPER_NO_RECIPIENT');
+  if (role === undefined || userId === shared.userId)
+    return failedPermanently('WHISPER_NO_RECIPIENT');
   const invite = list
     .invites()
     .findLast((it) => it.kind !== 'pool' && it.other === userId && !it.whisper.mine);

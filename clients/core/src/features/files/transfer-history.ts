@@ -104,7 +104,8 @@ export class TransferHistory {
     // removed, because a deletion of the moved offer would go unnoticed.
     const isOffer = entry === undefined && ['file', 'whisper'].includes(record?.header.kind ?? '');
     if (!isOffer && openPool.members.newestId(deviceId) === openPool.deviceId) return true;
-    // This device may never get the offer's record. Without the record, the time of the offer decides.
+    // This device may never get the offer's record. The offer then counts as deleted if it is older than the pool's
+    // time limit.
     return record ? openPool.logs.isDeleted(record) : offeredMs < openPool.keeping.deletedBeforeMs;
   }
 

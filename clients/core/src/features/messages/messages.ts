@@ -13,7 +13,7 @@ import { isTextOrFile, type Message } from '../../pool/relations/aggregate-entry
 import { isUnread } from '../../pool/unread/is-unread.ts';
 import type { SendOptions } from '../../pool/write-message.ts';
 import {
-  failedFinally,
+  failedPermanently,
   prepareMessage,
   refusalToWrite,
   withMessage,
@@ -122,7 +122,7 @@ async function sendText(
 ): Promise<ActionResult<{ readonly entryId?: Id }>> {
   const text = cleanLines(typed);
   if (isBlank(text)) return succeeded({});
-  if (utf8(text).length > MESSAGE_TEXT_BYTES_MAX) return failedFinally('PROTOCOL_TOO_LARGE');
+  if (utf8(text).length > MESSAGE_TEXT_BYTES_MAX) return failedPermanently('PROTOCOL_TOO_LARGE');
   const write = await prepareMessage(openPool, { whisperTo: undefined, ...options });
   return write.ok ? write.value({ text }) : write;
 }

@@ -55,7 +55,8 @@ export function borrowTargets(
       for (const [key, target] of records ? targetsIn(openPool, records) : []) {
         const { member, wishes, deviceId } = target;
         const hasTold = !chat.openPool.members.invitee && chat.records.of(deviceId);
-        // The newest wishes are used, because they have the most complete list of blocked people.
+        // The newest notification settings (`wishes`) are used, because they have the most complete list of blocked
+        // people.
         const isNewest = wishes.version > (targets.get(key)?.wishes.version ?? -1);
         if (member.userId === partner && !hasTold && isNewest)
           targets.set(key, { ...target, wishes: { ...wishes, level } });

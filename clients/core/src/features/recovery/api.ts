@@ -66,8 +66,8 @@ export const recovery = {
     removePaperKey: onDevice<() => Acted>({ remote: 'here', order: 'queued' }),
     /**
      * Signs in on this device with the text that the person typed from their paper. With `makesPasskey`, the account
-     * also gets a new passkey. After DEVICE_LIMIT, that passkey already exists, and `removedIds` names the devices to
-     * remove first.
+     * also gets a new passkey. If the call fails with DEVICE_LIMIT, the passkey has been created, and the caller
+     * repeats the call with the devices to remove in `removedIds`.
      */
     recoverAccount: onDevice<
       (typed: string, makesPasskey: boolean, removedIds?: readonly Id[]) => Acted

@@ -24,9 +24,9 @@ import { MAILBOX_ITEM_BYTES_MAX, SHARED_SECTION_VALUES_MAX } from '@rockpool/pro
 import {
   OPENERS_MAX,
   PAIRS_MAX,
+  PASSKEY_TRIALS_MAX,
   POOL_PUSHES_MAX,
   STANDING_RECORDS_MAX,
-  TRIALS_MAX,
 } from './limits.ts';
 
 export function keyringInfo(user: Bytes): Bytes {
@@ -75,7 +75,7 @@ export type Row = SchemaType<typeof rowSchema>;
 
 export const trialsSchema = map({
   v,
-  trials: array(map({ credential, timeMs: uint() }, { opener }), TRIALS_MAX),
+  trials: array(map({ credential, timeMs: uint() }, { opener }), PASSKEY_TRIALS_MAX),
 });
 export type TrialsRow = SchemaType<typeof trialsSchema>;
 

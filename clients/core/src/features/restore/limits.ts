@@ -9,7 +9,7 @@ export const PAIRS_MAX = 1_024;
 export const OPENERS_PER_PASSKEY_MAX = 4;
 export const OPENERS_MAX = 32;
 /** A device remembers the result of the last prompt for at most this many passkeys. */
-export const TRIALS_MAX = 16;
+export const PASSKEY_TRIALS_MAX = 16;
 /**
  * A passkey that gave no secret is not offered for this long. An update of the browser or password manager may add PRF
  * support later.

@@ -70,8 +70,8 @@ export function byAge(a: Pick<Statement, 'since' | 'point'>, b: typeof a): numbe
 }
 
 /**
- * [PER-6] Returns the passkey from which the key pair is derived, or undefined if that passkey may no longer decrypt
- * anything.
+ * [PER-6] Returns the passkey that an `Opener` belongs to. Returns undefined if the account has removed that passkey,
+ * or if its policy does not let passkeys decrypt.
  */
 export function passkeyOf({ credential }: Opener, chain: UserChain) {
   if (newestState(chain).policy !== 0) return undefined;

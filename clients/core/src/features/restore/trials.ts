@@ -15,7 +15,7 @@ import {
 } from '../../identity/person/opener.ts';
 import { decoded } from '../../mailbox/forms.ts';
 import { type TrialsRow, trialsSchema } from './forms.ts';
-import { NO_SECRET_LIFE_MS, TRIALS_MAX } from './limits.ts';
+import { NO_SECRET_LIFE_MS, PASSKEY_TRIALS_MAX } from './limits.ts';
 import { passkeyOf } from './proofs.ts';
 
 /**
@@ -75,7 +75,7 @@ export class Trials {
 
   track(trial: PasskeyTrial): void {
     const noted = { ...trial, timeMs: Math.floor(this.#engine.session.nowMs()) };
-    this.#save([...this.#without(trial.credential), noted].slice(-TRIALS_MAX));
+    this.#save([...this.#without(trial.credential), noted].slice(-PASSKEY_TRIALS_MAX));
   }
 
   forget(credential: Bytes): void {

@@ -101,8 +101,8 @@ async function applyChoices(
 }
 
 /**
- * Fails only if another attempt may still finish the account. No pool is joined, because the page may since have been
- * opened with another link.
+ * Continues an interrupted sign-up. An error is returned only if a retry could still finish the account. No pool is
+ * joined, because the page may since have been opened with another link.
  */
 export function resumeAccount(engine: FeatureContext): Promise<ActionResult> {
   const running = resuming.get(engine) ?? resume(engine).finally(() => resuming.delete(engine));

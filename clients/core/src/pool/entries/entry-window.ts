@@ -226,7 +226,7 @@ export class EntryWindow {
     this.#deps.changed();
   }
 
-  /** Records that this record and all later records of its log are in memory. */
+  /** Marks the records before `record` in its log as not loaded. All records from `record` on are in memory. */
   #setOlder(logKey: string, record: StoredRecord): void {
     const length = record.header.seq;
     if (length === 0) this.#older.delete(logKey);

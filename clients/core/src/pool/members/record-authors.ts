@@ -89,7 +89,8 @@ export class RecordAuthors {
   /** Returns true if a device (hex id) may have newer keys. */
   isReplaced(device: string): boolean {
     const former = this.#members.formerOf(device);
-    // A restored backup renews the former keys again, and so replaces the first renewal too.
+    // A device that was restored from a backup of its data renews its former keys a second time, which also replaces
+    // the id from the first renewal.
     const hasTwin = former !== undefined && this.#members.isRenewedTwice(former);
     return this.#members.renewedAs(device) !== undefined || hasTwin;
   }

@@ -161,8 +161,8 @@ export class Rules {
   }
 
   /**
-   * Returns true if the history was hidden from the member who joined at this chain seq when they joined, whatever was
-   * set later.
+   * Returns true if the pool was hiding its history from newcomers at the chain position `joinedSeq`. Later changes of
+   * that setting do not count.
    */
   hidHistoryFrom(joinedSeq: number): boolean | undefined {
     const before = this.#changes.filter(({ poolSeq }) => poolSeq < joinedSeq);

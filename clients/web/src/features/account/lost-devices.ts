@@ -33,8 +33,8 @@ export interface LostQuestion {
 }
 
 /**
- * Returns true if a single passkey is the only way into the account. A paper key alone is enough, because it cannot be
- * lost with a device.
+ * Returns true if a single passkey is the only way into the account. An account with a paper key needs no second way,
+ * because paper is not lost together with a device.
  */
 export function lacksSecondWay({ passkeys, paperKeyMs }: Me): boolean {
   return passkeys.length === 1 && paperKeyMs === undefined;

@@ -52,7 +52,7 @@ import { chatTraits } from './traits.ts';
 import './chats.css';
 
 const t = texts('chats', english);
-const ofRail = texts('rail', railEnglish);
+const poolListText = texts('rail', railEnglish);
 
 type ChatRequest = NonNullable<PoolView['chatRequests']>[number];
 
@@ -71,7 +71,7 @@ export const chats: Feature = {
     ({ addsTo }) => addsTo?.isRequest && { words: t('anew.request') },
     ({ isInChat }) => isInChat && { hidesWhisper: true },
     ({ isChatInvite, author }) =>
-      isChatInvite && { railLine: ofRail('chatInvite', { name: shownName(author) }) },
+      isChatInvite && { railLine: poolListText('chatInvite', { name: shownName(author) }) },
   ],
   memberButtons: [ChatButton],
   pageParts: [Opening, FinishOpening, FollowMessage, notBorrowed(FollowRequest)],

@@ -36,7 +36,7 @@ export function StateIcon({ folder: { overall } }: { readonly folder: FolderSumm
 
 interface ListProps {
   readonly namesPools?: true;
-  /** Without this callback a row cannot lead to the folder's details, so the row itself says why changes are not sent. */
+  /** Opens a folder's details. Without this callback, each row itself says why the folder has unsent changes. */
   readonly onOpen?: (id: string) => void;
 }
 

@@ -48,7 +48,7 @@ export interface TabOptions<Engine> {
   /** If true, this tab takes over the engine even if another tab is running it. */
   readonly takesOver: boolean;
   isVisible(): boolean;
-  /** Starts the engine, and calls `stayAlone` if the engine must accept no clients. */
+  /** Starts the engine, and calls `stayAlone` if no other tab may use that engine. */
   start(stayAlone: () => void): Promise<Engine>;
   failure(): ActionResult<never>;
   onState(state: TabState<Engine>): void;

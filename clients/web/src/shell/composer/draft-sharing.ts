@@ -91,7 +91,10 @@ export class DraftSharing {
     this.#wait(poolId, TYPING_MS, false);
   }
 
-  /** A text that the engine refuses stays unshared, and so stays in the field. */
+  /**
+   * Shares the field's text as the pool's draft. A text that the engine refuses still counts as a local edit, so no
+   * other device's draft replaces it.
+   */
   async #share(poolId: Id): Promise<void> {
     const state = this.#stateOf(poolId);
     const { edits } = state;

@@ -116,7 +116,7 @@ export class KeptFiles {
     return key;
   }
 
-  /** `named` is an empty file that has the name and type of the recording. */
+  /** Starts storing a recording while it is being made. `named` has no content; it only gives the name and media type. */
   keepRecording(first: Audience, named: File): KeptRecording {
     const [{ poolId }, sentMs] = [first, Date.now()];
     const draft = { poolId, key: this.newKey(sentMs), sentMs, file: named, isDraft: true };

@@ -222,7 +222,7 @@ export class OnDemandFolder {
   async openFile(path: string, isEarlier = false): Acted<FileSource> {
     const newest = this.index.index.target(path);
     if (newest?.kind !== 'file') return failed('FOLDER_PATH_UNKNOWN');
-    const file = isEarlier ? await this.#savedBefore(newest) : newest;
+    const file = isEarlier ? await this.#earlierSavedVersion(newest) : newest;
     if (file === undefined) return failed('FOLDER_FILE_AWAY');
     const { crypto } = this.#deps.openPool.deps.platform;
     const own = await this.#bundleHolders(file.data);
@@ -403,7 +403,7 @@ export class OnDemandFolder {
    * [FOLD-25] Returns the last earlier version that the backup has, because the computer with the newest content may
    * never come back.
    */
-  async #savedBefore(newest: FolderChange): Promise<FolderChange | undefined> {
+  async #earlierSavedVersion(newest: FolderChange): Promise<FolderChange | undefined> {
     if (!this.backup.isOn || this.#isSaved(newest.data)) return undefined;
     const before = await this.backup.stored.past();
     return before(newest).findLast((it) => this.#isSaved(it.data));

@@ -6,7 +6,7 @@ import type { Clock } from '../../../base/ports.ts';
 import { CONTROL_BUFFER_MAX_BYTES } from '../../limits.ts';
 import type { ChannelWriter } from '../movable-channel.ts';
 import type { FileConnection, PeerHandlers } from '../peer.ts';
-import { EXTRA_IDLE_MS, EXTRA_PING_MS, EXTRA_SILENCE_MS } from './limits.ts';
+import { EXTRA_CONNECTION_SILENCE_MS, EXTRA_IDLE_MS, EXTRA_PING_MS } from './limits.ts';
 
 export interface Transport {
   readonly control: ChannelWriter;
@@ -102,7 +102,8 @@ export class ExtraConnection implements FileConnection {
     this.#cancelPing = this.#clock.after(EXTRA_PING_MS, () => {
       this.#silentMs += EXTRA_PING_MS;
       this.#idleMs += EXTRA_PING_MS;
-      if (this.#silentMs >= EXTRA_SILENCE_MS || this.#idleMs >= EXTRA_IDLE_MS) this.close();
+      if (this.#silentMs >= EXTRA_CONNECTION_SILENCE_MS || this.#idleMs >= EXTRA_IDLE_MS)
+        this.close();
       else this.#ping();
     });
     this.send({ type: 'ping', time: Number(this.#isReceiving) });

@@ -15,7 +15,7 @@ export const EXTRA_OPEN_TIMEOUT_MS = 20_000;
 export const EXTRA_RETRY_MS = 30_000;
 export const EXTRA_PING_MS = 1_000;
 /** An extra connection on which nothing arrives for this long is closed. The value must be less than SOURCE_SILENCE_MS. */
-export const EXTRA_SILENCE_MS = 7_000;
+export const EXTRA_CONNECTION_SILENCE_MS = 7_000;
 /**
  * An extra connection that carries no file for this long is closed. The value is at least EXTRA_RETRY_MS, so that the
  * connection can be reopened at once.

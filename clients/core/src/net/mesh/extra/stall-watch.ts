@@ -3,13 +3,13 @@
 
 import type { Bytes } from '@rockpool/protocol';
 import type { Clock } from '../../../base/ports.ts';
-import { EXTRA_PING_MS, EXTRA_SILENCE_MS } from './limits.ts';
+import { EXTRA_CONNECTION_SILENCE_MS, EXTRA_PING_MS } from './limits.ts';
 import { STREAM_KIND } from './stream-frames.ts';
 import type { Stream } from './tls-stream.ts';
 
 const COUNT_MODULUS = 2 ** 16;
 /** A stalled socket is closed after this time, which is about as long as the control channel may be silent. */
-const GIVE_UP_MS = 5 * EXTRA_SILENCE_MS;
+const GIVE_UP_MS = 5 * EXTRA_CONNECTION_SILENCE_MS;
 
 export class StallWatch {
   readonly #clock: Clock;
@@ -73,6 +73,6 @@ export class StallWatch {
     this.#silentMs = isSilent ? this.#silentMs + EXTRA_PING_MS : 0;
     if (isWaiting) this.#checkLater();
     if (this.#silentMs >= GIVE_UP_MS) this.#stream.close();
-    else if (isSilent && this.#silentMs % EXTRA_SILENCE_MS === 0) this.#onStalled();
+    else if (isSilent && this.#silentMs % EXTRA_CONNECTION_SILENCE_MS === 0) this.#onStalled();
   }
 }

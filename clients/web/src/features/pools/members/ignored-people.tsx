@@ -56,7 +56,7 @@ function undoing({ how }: IgnoredPerson): string {
   return how === 'muted' ? t('unmute') : t('unblock');
 }
 
-/** Mutes or blocks a member for this person only. */
+/** Mutes or blocks a member. Only the signed-in user's own view changes. */
 export function IgnorePerson({
   pool,
   member: { userId, name },
