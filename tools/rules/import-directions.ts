@@ -150,7 +150,7 @@ const FOLDER_RULES: readonly FolderRule[] = [
   {
     path: 'clients/core/src',
     files: ['clients/core/src'],
-    packages: [PROTOCOL, '@hpke/core', '@noble/curves', 'cborg'],
+    packages: [PROTOCOL, '@hpke/core', '@noble/curves', 'cborg', 'eventemitter3'],
     node: false,
   },
   { path: 'clients/core/testing', files: ['clients/core'], packages: 'any', node: true },

@@ -26,6 +26,7 @@ import type { Mesh } from '../net/mesh/mesh.ts';
 import { PathChoice } from '../net/paths/path-choice.ts';
 import { RelayQuota } from '../net/paths/relay-quota.ts';
 import { Session } from '../net/session/session.ts';
+import { onPoolChainChanged, onUserChainChanged } from '../pool/follow-chains.ts';
 import type { PoolInstance } from '../pool/pool-instance.ts';
 import { SentMessages } from '../pool/sent-messages.ts';
 import type { KnownPool } from '../pool/sleep/sleeping-pool.ts';
@@ -540,10 +541,12 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
   }
 
   #onChainChanged(name: ChainName, ref: Ref): void {
-    if (name === 'user') for (const openPool of this.openPools.values()) openPool.userChanged(ref);
+    if (name === 'user')
+      for (const openPool of this.openPools.values()) onUserChainChanged(openPool, ref);
     else {
       const wasMember = this.isMemberOf(ref);
-      this.openPools.get(toHex(ref[1]))?.chainChanged();
+      const openPool = this.openPools.get(toHex(ref[1]));
+      if (openPool !== undefined) onPoolChainChanged(openPool);
       if (!wasMember && this.isMemberOf(ref)) this.#watchList.sendSoon();
     }
     this.signedIn?.onChainChanged(name, ref);

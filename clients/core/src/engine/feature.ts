@@ -7,7 +7,7 @@ import type { ErrorTable } from '../base/errors.ts';
 import { loadOnce } from '../base/load-once.ts';
 import type { ActionResult } from '../base/result.ts';
 import type { SignInSecrets } from '../identity/person/opener.ts';
-import type { ListedPool, OpenPool } from '../pool/open-pool.ts';
+import type { BasePool, ListedPool, OpenPool } from '../pool/open-pool.ts';
 import type { PoolPlugin } from '../pool/pool-plugin.ts';
 import type { Summary } from '../pool/sleep/summary.ts';
 import type { Me } from '../view/account.ts';
@@ -116,12 +116,15 @@ type WithActions<All> = keyof All extends never ? unknown : { readonly actions: 
 export type PoolPluginOf<Api extends FeatureApi> = PoolPlugin &
   WithActions<Handlers<Api['actions'], 'pool'>>;
 
-/** Describes what a feature adds to the device, including the handlers of the feature's device actions. */
-export type DevicePluginOf<Api extends FeatureApi> = DevicePlugin &
+/**
+ * Describes what a feature adds to the device, including the handlers of the feature's device actions. `Pool` names the
+ * interfaces of open-pool.ts that the feature needs.
+ */
+export type DevicePluginOf<Api extends FeatureApi, Pool = BasePool> = Omit<DevicePlugin, 'pool'> &
   WithActions<Handlers<Api['actions'], 'device' | 'atOnce'>> &
   (keyof Handlers<Api['actions'], 'pool'> extends never
-    ? unknown
-    : { pool(openPool: OpenPool, summary?: Summary): PoolPluginOf<Api> });
+    ? { readonly pool?: (openPool: Pool, summary?: Summary) => PoolPlugin }
+    : { readonly pool: (openPool: Pool, summary?: Summary) => PoolPluginOf<Api> });
 
 /**
  * The engine tells its plugins of events synchronously, in the order of the list of features. A plugin that starts on
@@ -190,7 +193,7 @@ export type Feature<Api extends FeatureApi = FeatureApi> = { readonly api: Api }
 /** Declares a feature that a person needs before having an account. The feature's code is in the page's first load. */
 export function first<Api extends FeatureApi>(
   api: Api,
-  start: Start<DevicePluginOf<Api>>,
+  start: Start<DevicePluginOf<Api, OpenPool>>,
 ): Feature<Api> {
   return { api, starts: 'first', start };
 }
@@ -198,7 +201,7 @@ export function first<Api extends FeatureApi>(
 /** Declares a feature that reads records, frames or events. The feature's actions need an account. */
 export function withAccount<Api extends FeatureApi>(
   api: Api,
-  load: () => Promise<{ start: StartWithAccount<DevicePluginOf<Api>> }>,
+  load: () => Promise<{ start: StartWithAccount<DevicePluginOf<Api, OpenPool>> }>,
 ): Feature<Api> {
   return { api, starts: 'withAccount', load: loadOnce(load) };
 }
@@ -206,7 +209,7 @@ export function withAccount<Api extends FeatureApi>(
 /** Declares a feature that only has actions. Such a feature gets no events, and adds nothing else to a pool or to the view. */
 export function onUse<Api extends FeatureApi>(
   api: Api,
-  load: () => Promise<{ start: Start<DevicePluginOf<Api>> }>,
+  load: () => Promise<{ start: Start<DevicePluginOf<Api, OpenPool>> }>,
 ): Feature<Api> {
   return { api, starts: 'onUse', load: loadOnce(load) };
 }

@@ -13,6 +13,7 @@ import { SharedValues } from '../identity/values/shared-values.ts';
 import { SleepingNamespaces } from '../mailbox/mail/sleeping-namespaces.ts';
 import { addNamespaces } from '../mailbox/pool-namespaces.ts';
 import { MailboxService } from '../mailbox/service.ts';
+import { readMembers } from '../pool/follow-chains.ts';
 import { PoolInstance } from '../pool/pool-instance.ts';
 import { ORDER_SECTION, orderKey } from '../pool/pool-values.ts';
 import { Suspensions } from '../pool/removal/suspensions.ts';
@@ -69,7 +70,7 @@ export class SignedIn implements SignIn {
   readonly account: Account;
   readonly values: SharedValues;
   readonly personKeys = new PersonKeys(() => {
-    for (const openPool of this.#engine.openPools.values()) openPool.readMembers();
+    for (const openPool of this.#engine.openPools.values()) readMembers(openPool);
     this.#outdatePoolsOf(this.account.user);
   });
   readonly scope: OwnScope;
@@ -104,7 +105,7 @@ export class SignedIn implements SignIn {
       this.#reopen(ref, whileClosed),
     );
     this.#suspensions = new Suspensions(engine, () => {
-      for (const openPool of openPools.values()) openPool.readMembers();
+      for (const openPool of openPools.values()) readMembers(openPool);
       for (const { user } of this.#suspensions.all()) this.#outdatePoolsOf(user);
     });
     this.connected = new ConnectedPools(engine, this.scope);
@@ -263,7 +264,7 @@ export class SignedIn implements SignIn {
     if (slept === undefined || slept.dueMs <= engine.session.nowMs()) openPool.activate();
     openPool.keeping.resume();
     openPool.valuesChanged();
-    openPool.readMembers();
+    readMembers(openPool);
     engine.readLapsedMembers(openPool);
     this.#showOnScreen(openPool);
     if (slept !== undefined) this.#onWoken(openPool, slept);

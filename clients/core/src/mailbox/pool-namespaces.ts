@@ -34,8 +34,8 @@ export function addNamespaces(
   );
   const backup: BackupInPool = new BackupInPool(service, openPool, memos?.backup, mail);
   all.set(openPool, { mail, backup });
-  openPool.addPlugin('box of mail', mail);
-  openPool.addPlugin('box of the backup', backup);
+  openPool.addPlugin('mailbox namespace', mail);
+  openPool.addPlugin('backup namespace', backup);
   // A passive pool reads no namespace. Whether a pool is passive is decided only once the pool is in the engine's
   // `openPools`.
   openPool.keeping.hasUnreadNamespace = () =>
@@ -46,7 +46,7 @@ export function addNamespaces(
 
 export function namespacesOf(openPool: OpenPool) {
   const namespaces = all.get(openPool);
-  if (namespaces === undefined) throw new Error('this room has no boxes');
+  if (namespaces === undefined) throw new Error('this pool has no namespaces');
   return namespaces;
 }
 

@@ -10,8 +10,8 @@ import type { PoolEntries } from './entries/pool-entries.ts';
 import type { IgnoredPeople } from './members/ignored-people.ts';
 import type { Members } from './members/members.ts';
 import type { RecordAuthors } from './members/record-authors.ts';
+import type { PoolEvents } from './pool-events.ts';
 import type { PoolInstanceDeps } from './pool-instance-deps.ts';
-import type { PoolPlugin } from './pool-plugin.ts';
 import type { PoolValues } from './pool-values.ts';
 import { UnreadMessages } from './unread/unread-messages.ts';
 
@@ -26,7 +26,7 @@ interface OpenPool {
   readonly ignored: IgnoredPeople;
   readonly logs: PoolLogs;
   readonly unread: UnreadMessages;
-  readonly plugins: ReadonlyMap<string, PoolPlugin>;
+  readonly events: PoolEvents;
   allEntries(): Promise<PoolEntries>;
   changed(): void;
 }
@@ -48,9 +48,7 @@ export function createUnread(openPool: OpenPool): UnreadMessages {
       (members.isOwn ? entry.deviceId !== openPool.deviceId : ignored.isNew(entry)),
     isBlocked: (logKey) => ignored.isBlocked(openPool.authors.userOf(deviceOf(logKey)) ?? ''),
     logs: () => openPool.logs,
-    onRead: (lengths) => {
-      for (const plugin of openPool.plugins.values()) plugin.onRead?.(lengths);
-    },
+    onRead: (lengths) => openPool.events.emit('read', lengths),
   });
 }
 

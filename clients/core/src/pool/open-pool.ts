@@ -1,46 +1,156 @@
-// Defines an open pool as features see it. Features cannot open, wire or close the pool, nor reach each other's
-// plugins.
+// Defines an open pool as features see it. Every feature gets a BasePool, and names the further interfaces that it
+// needs. No feature can open, wire or close the pool, or reach another feature's plugin.
 
+import type { Head, RecordBodies, Ref, SecondBodies, SecondKind } from '@rockpool/protocol';
 import type { Scope } from '../base/scope.ts';
-import type { PoolInstance } from './pool-instance.ts';
-import type { PoolPlugin } from './pool-plugin.ts';
+import type { Account } from '../identity/account.ts';
+import type { PersonKeys } from '../identity/person/person-keys.ts';
+import type { MeshDevice } from '../net/mesh/mesh-deps.ts';
+import type { StoredRecord } from '../records/logs/device-log.ts';
+import type { PoolLogs } from '../records/logs/pool-logs.ts';
+import type { RecordBatch } from '../records/logs/record-batch.ts';
+import type { NewestRecords, NewestRule } from '../records/readers.ts';
+import type { Entry } from '../view/entries.ts';
+import type { PoolView } from '../view/pool.ts';
+import type { Recipients } from './delivery/recipients.ts';
+import type { PoolEntries } from './entries/pool-entries.ts';
+import type { PoolFiles } from './entries/pool-files.ts';
+import type { PrivateMessages } from './entries/private-messages.ts';
+import type { StoredHistory } from './entries/stored-history.ts';
+import type { AwayDevices } from './live/away.ts';
+import type { Topics } from './live/topics.ts';
+import type { IgnoredPeople } from './members/ignored-people.ts';
+import type { Members } from './members/members.ts';
+import type { People } from './members/people.ts';
+import type { Programs } from './members/programs.ts';
+import type { RecordAuthors } from './members/record-authors.ts';
+import type { PoolEvents } from './pool-events.ts';
+import type { PoolInstanceDeps } from './pool-instance-deps.ts';
+import type { PoolPeers } from './pool-peers.ts';
+import type { PoolValues } from './pool-values.ts';
+import type { ChainEnds } from './removal/chain-ends.ts';
+import type { Review } from './removal/review.ts';
+import type { Keeping } from './rules/keeping.ts';
+import type { Rules } from './rules/rules.ts';
 import type { KnownPool } from './sleep/sleeping-pool.ts';
+import type { UnreadMessages } from './unread/unread-messages.ts';
 
-type Identity = 'ref' | 'head' | 'id' | 'name' | 'self' | 'userId' | 'deviceId' | 'personKeys';
-type State = 'isMember' | 'isOwner' | 'isOwn' | 'isSendingPaused' | 'isPassive' | 'isHidden';
-type People = 'members' | 'people' | 'authors' | 'ignored' | 'recipients';
-type Devices = 'device' | 'deviceNames' | 'programs' | 'away';
-type Settings = 'rules' | 'keeping' | 'values';
-type Records = 'logs' | 'record' | 'newestRecords' | 'chainEnds' | 'onReadFailed';
-type Entries = 'entries' | 'allEntries' | 'allFiles' | 'entry' | 'message' | 'files' | 'unread';
-type Writing = 'write' | 'writeSecond' | 'retract' | 'privateMessages';
-type View = 'view' | 'isRead' | 'changed' | 'memberChanged';
-type Offered = Identity | State | People | Devices | Settings | Records | Entries | Writing | View;
-
-/** The plugin methods that one feature may call on the plugins of all other features. */
-type Told = 'onTyping' | 'onSending' | 'onSent' | 'onRevising' | 'onShown' | 'onMadeOwner';
-type Delivery = 'onCaughtUp' | 'hasUnsent' | 'onMadeFrom';
-type Services = 'platform' | 'writer' | 'sent' | 'session' | 'chains' | 'mesh' | 'swarm';
-
-export interface OpenPool extends Readonly<Pick<PoolInstance, Offered | 'activate'>> {
+/** Says which pool this is and who is in it, and connects a feature to the pool's events and view. */
+export interface BasePool {
+  readonly ref: Ref;
+  /** `id`, `userId` and `deviceId` are in hex. */
+  readonly id: string;
+  readonly userId: string;
+  readonly deviceId: string;
+  readonly self: Account;
+  readonly name: string | undefined;
+  /** The newest entry of the pool's chain. */
+  readonly head: Head;
+  readonly isMember: boolean;
+  /** True if this user may act as an owner from this device. */
+  readonly isOwner: boolean;
+  /** True if this pool is "My devices". */
+  readonly isOwn: boolean;
+  /** True while a forked chain stops the pool. */
+  readonly isSendingPaused: boolean;
+  /** True while the pool is open only to be read, as for a search, and nothing has happened in it since it fell asleep. */
+  readonly isPassive: boolean;
+  /** True if this device may be stopped at any moment, so that no work should be delayed. */
+  readonly isHidden: boolean;
+  readonly members: Members;
+  readonly people: People;
+  readonly authors: RecordAuthors;
+  readonly ignored: IgnoredPeople;
+  /** The names of the devices, by device id in hex. Each device writes its own name. */
+  readonly deviceNames: NewestRecords<string>;
+  readonly programs: Programs;
+  readonly rules: Rules;
+  readonly keeping: Keeping;
+  readonly values: PoolValues;
   readonly scope: Scope;
-  readonly deps: Pick<
-    PoolInstance['deps'],
-    Services | 'sign' | 'refreshChains' | 'followUpRemovalsSoon' | 'pools'
-  >;
-  readonly topics: Pick<PoolInstance['topics'], 'add'>;
+  readonly events: PoolEvents;
+  view(): PoolView;
+  /** Marks the pool's view as outdated, so that it is built again. */
+  changed(): void;
+  /** Marks the view of a member (hex id) as outdated. */
+  memberChanged(user: string): void;
+}
+
+/** Reads the pool's messages and writes records. */
+export interface PoolWithMessages extends BasePool {
+  readonly entries: PoolEntries;
+  readonly files: PoolFiles;
+  readonly unread: UnreadMessages;
+  readonly privateMessages: PrivateMessages | undefined;
+  /** True once everything that the view shows has been read from the store. */
+  readonly isRead: boolean;
+  entry(id: string): Entry | undefined;
+  /** Resolves with a message's entry and its record, however old the message is. */
+  message(id: string): Promise<{ entry?: Entry | undefined; record?: StoredRecord }>;
+  /** Resolves with the record of an entry, or with undefined if the entry comes from the pool's chain. */
+  record(entry: string): Promise<StoredRecord | undefined>;
+  /** Resolves once the entries include all whispers and all file offers, except the settled offers that a start skips. */
+  allEntries(): Promise<PoolEntries>;
+  /** [FILE-26] Works like `allEntries`, but also reads the settled offers, which takes time in a pool with many files. */
+  allFiles(): Promise<PoolEntries>;
+  /** Keeps the newest value that the pool's records give each name. Must be called while the plugin is created. */
+  newestRecords<Value>(rule: NewestRule<Value>): NewestRecords<Value>;
+  /** Writes a record to the first log, and returns the id of its entry. */
+  write<K extends 'text' | 'file' | 'profile' | 'pool'>(
+    kind: K,
+    body: RecordBodies[K],
+    batch?: RecordBatch,
+  ): Promise<string>;
+  /** Writes a record to the second log, and returns the id that its entry would have. */
+  writeSecond<K extends SecondKind>(
+    kind: K,
+    body: SecondBodies[K],
+    flags?: number,
+    rowsOf?: RecordBatch['rowsOf'],
+  ): Promise<string>;
+  /** Deletes the text or file offer of an entry on every device, if this user wrote it or is an owner. */
+  retract(entry: string): Promise<void>;
+}
+
+/** Talks to the pool's other devices, and knows what has reached them. */
+export interface PoolWithPeers extends BasePool {
+  readonly topics: Pick<Topics, 'add'>;
+  readonly peers: Pick<PoolPeers, 'sync' | 'deliveries' | 'hasCaughtUp' | 'isDelivered'>;
+  readonly recipients: Recipients;
+  readonly away: AwayDevices;
+  /** Returns an unexpired device of a member, by its id in hex. */
+  device(device: string): MeshDevice | undefined;
+  /** Ends the pool's passive state. */
+  activate(): void;
+  /** Returns true if a plugin has something unsent, or else undefined if a plugin cannot tell yet. */
+  hasUnsent(): boolean | undefined;
+}
+
+/** Reaches below the entries, to the devices' logs and to where removals have ended them. */
+export interface PoolWithLogs extends BasePool {
+  readonly logs: PoolLogs;
   readonly history: Pick<
-    PoolInstance['history'],
+    StoredHistory,
     'read' | 'readOffersOf' | 'settle' | 'hasSettled' | 'hasUnreadFiles' | 'isReadingSettled'
   >;
-  readonly review: Pick<PoolInstance['review'], 'decide' | 'keepProven' | 'openEndOf' | 'readFrom'>;
-  readonly peers: Pick<
-    PoolInstance['peers'],
-    'sync' | 'deliveries' | 'hasCaughtUp' | 'isDelivered'
+  readonly chainEnds: ChainEnds;
+  readonly review: Pick<Review, 'decide' | 'keepProven' | 'openEndOf' | 'readFrom'>;
+  /** Logs that stored records could not be read, and tells the user. */
+  onReadFailed(cause: unknown): void;
+}
+
+/** Adds the device's keys, store and connections, for features that carry the pool's data themselves. */
+export interface OpenPool extends PoolWithMessages, PoolWithPeers, PoolWithLogs {
+  readonly deps: Pick<
+    PoolInstanceDeps,
+    Services | 'sign' | 'refreshChains' | 'followUpRemovalsSoon' | 'pools'
   >;
-  readonly plugins: { values(): Iterable<Pick<PoolPlugin, Told | Delivery>> };
+  readonly personKeys: PersonKeys;
+  /** Resolves with the pool's current instance. This one may have been closed, by sleep or for new keys. */
   current(): Promise<OpenPool>;
 }
+
+type Services = 'platform' | 'writer' | 'sent' | 'session' | 'chains' | 'mesh' | 'swarm';
 
 /** A pool that may be asleep, as features see it. */
 export type ListedPool = Omit<KnownPool, 'publishView' | 'pathsChanged'>;

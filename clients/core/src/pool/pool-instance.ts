@@ -1,8 +1,9 @@
-// Represents a pool that is open on this device: its members and rules, its logs, its entries and its connections. The
-// class knows no feature; features add their plugins before the pool loads.
+// Creates the components of a pool that is open on this device, and loads and closes them. The class knows no feature;
+// features add their plugins before the pool loads, and see the pool through the interfaces of open-pool.ts.
 
 import type { Head, RecordBodies, Ref, SecondBodies, SecondKind } from '@rockpool/protocol';
-import { equalRefs, toHex } from '@rockpool/protocol';
+import { toHex } from '@rockpool/protocol';
+import { EventEmitter } from 'eventemitter3';
 import type { Log } from '../base/log.ts';
 import { logOf } from '../base/log.ts';
 import { OwnScope } from '../base/scope.ts';
@@ -18,7 +19,6 @@ import type { PoolLogs } from '../records/logs/pool-logs.ts';
 import type { RecordBatch } from '../records/logs/record-batch.ts';
 import type { NewestRule, RecordReader } from '../records/readers.ts';
 import { NewestRecords } from '../records/readers.ts';
-import { DEFAULT_RULES } from '../view/default-rules.ts';
 import type { Entry } from '../view/entries.ts';
 import type { PoolView } from '../view/pool.ts';
 import { createLogs } from './connect-logs.ts';
@@ -40,6 +40,8 @@ import { PoolAlarm } from './members/pool-alarm.ts';
 import { deviceNameIn } from './members/pool-names.ts';
 import type { Programs } from './members/programs.ts';
 import { RecordAuthors } from './members/record-authors.ts';
+import type { OpenPool } from './open-pool.ts';
+import type { PoolEvents } from './pool-events.ts';
 import type { PoolInstanceDeps } from './pool-instance-deps.ts';
 import { PoolPeers } from './pool-peers.ts';
 import type { PoolPlugin } from './pool-plugin.ts';
@@ -57,11 +59,10 @@ import type { UnreadMessages } from './unread/unread-messages.ts';
 
 type Deps = PoolInstanceDeps & { readonly openPools: ReadonlyMap<string, PoolInstance> };
 
-export class PoolInstance {
+export class PoolInstance implements OpenPool {
   readonly deps: Deps;
   readonly scope: OwnScope;
   readonly ref: Ref;
-  /** `id`, `userId` and `deviceId` are in hex. */
   readonly id: string;
   readonly userId: string;
   readonly deviceId: string;
@@ -77,7 +78,6 @@ export class PoolInstance {
   readonly removals: RemovalExchange;
   readonly rules: Rules;
   readonly keeping: Keeping;
-  /** The names of the devices, by device id in hex. Each device writes its own name. */
   readonly deviceNames: NewestRecords<string>;
   readonly programs: Programs;
   readonly entries: PoolEntries;
@@ -89,10 +89,10 @@ export class PoolInstance {
   readonly topics: Topics;
   readonly away: AwayDevices;
   readonly peers: PoolPeers;
+  readonly events: PoolEvents = new EventEmitter();
   /** The map's keys are the names of the plugins' features. */
   readonly plugins = new Map<string, PoolPlugin>();
   privateMessages: PrivateMessages | undefined;
-  /** True while the pool is open only to be read, as for a search, and nothing has happened in the pool since it fell asleep. */
   isPassive = true;
   readonly #readers: RecordReader[] = [];
   readonly #view: PoolViewBuilder;
@@ -203,7 +203,6 @@ export class PoolInstance {
     this.privateMessages = plugin.privateMessages;
   }
 
-  /** Keeps the newest value that the pool's records give each name. Must be called before `load`. */
   newestRecords<Value>(rule: NewestRule<Value>): NewestRecords<Value> {
     const newest = new NewestRecords(rule, () => this.#readStateAgain());
     this.#readers.push(newest);
@@ -256,7 +255,6 @@ export class PoolInstance {
     this.history.onStartChanged();
   }
 
-  /** Logs that stored records could not be read, and tells the user. */
   readonly onReadFailed = (cause: unknown): void => {
     const { name: pool } = this;
     this.#log.error('Stored records could not be read.', cause);
@@ -281,7 +279,7 @@ export class PoolInstance {
     this.#state = 'open';
     this.changed();
     if (this.unread.needsMigration) migrateUnread(this).catch(this.onReadFailed);
-    for (const plugin of this.plugins.values()) plugin.onOpened?.();
+    this.events.emit('opened');
   }
 
   /**
@@ -298,16 +296,24 @@ export class PoolInstance {
   activate(): void {
     if (!this.isPassive || this.#state !== 'open') return;
     this.isPassive = false;
-    for (const plugin of this.plugins.values()) plugin.onActive?.();
+    this.events.emit('active');
   }
 
-  /** Returns true once everything that the view shows has been read from the store. */
+  get isLoading(): boolean {
+    return this.#state === 'loading';
+  }
+
   get isRead(): boolean {
     return this.#hasAllEntries && !this.history.isReading;
   }
 
   get hasWork(): boolean {
     return this.keeping.hasWork || [...this.plugins.values()].some((plugin) => plugin.hasWork?.());
+  }
+
+  hasUnsent(): boolean | undefined {
+    const answers = [...this.plugins.values()].map((it) => (it.hasUnsent ? it.hasUnsent() : false));
+    return answers.includes(true) || (answers.includes(undefined) ? undefined : false);
   }
 
   /** Stops reading and receiving, and saves all pending changes. Resolves once nothing uses the store any more. */
@@ -328,7 +334,6 @@ export class PoolInstance {
     this.unread.save();
   }
 
-  /** Returns true if this device may be stopped at any moment, so that no work should be delayed. */
   get isHidden(): boolean {
     return this.deps.platform.visibility?.isHidden() === true;
   }
@@ -337,7 +342,7 @@ export class PoolInstance {
     this.away.announce();
     if (!this.isHidden) return;
     this.#save();
-    for (const plugin of this.plugins.values()) plugin.onHidden?.();
+    this.events.emit('hidden');
   }
 
   /**
@@ -361,13 +366,11 @@ export class PoolInstance {
     return this.members.all().has(this.userId);
   }
 
-  /** Returns true if this user may act as an owner from this device. */
   get isOwner(): boolean {
     const { members, userId, self } = this;
     return members.all().get(userId)?.entry.role === 'owner' && !members.isTemporary(self.device);
   }
 
-  /** Returns true if this pool is "My devices". */
   get isOwn(): boolean {
     return this.members.isOwn;
   }
@@ -393,61 +396,10 @@ export class PoolInstance {
     return this.entries.poolName;
   }
 
-  /** Returns an unexpired device of a member, by its id in hex. */
   device(device: string): MeshDevice | undefined {
     return this.members.activeDevice(device, this.deps.session.nowMs());
   }
 
-  /** Handles a pool chain that grew or forked. */
-  chainChanged(): void {
-    const chain = this.deps.chains.pool(this.ref);
-    if (chain === undefined) return;
-    const before = this.members.state;
-    const members = this.members.poolChanged(newestState(chain));
-    this.entries.addChainEntries(chain, this.#state === 'loading');
-    // The aggregations are outdated when the owners change, because who may write and confirm depends on the roles.
-    if (this.rules.current !== DEFAULT_RULES && !this.authors.hasSameOwnersSince(before))
-      this.entries.aggregations.outdateAll();
-    this.logs.chainChanged();
-    this.#membersChanged(members);
-  }
-
-  /** Handles a user's chain that grew or forked. */
-  userChanged(user: Ref): void {
-    if (equalRefs(user, this.ref)) this.chainChanged();
-    else if (this.members.userChanged(user)) this.#membersChanged([toHex(user[1])]);
-    const devices = [...(this.members.all().get(toHex(user[1]))?.devices ?? [])];
-    if (
-      devices.some(
-        ([id, { revocation }]) => revocation?.isShutOut || this.members.isRenewedTwice(id),
-      )
-    )
-      this.logs.onDevicesEnded();
-  }
-
-  /** Reads all members again, because chains may have grown while the pool was being loaded. */
-  readMembers(): void {
-    this.chainChanged();
-    const all = this.members.all();
-    for (const { entry } of all.values()) this.members.userChanged(entry.user);
-    this.#membersChanged([...all.keys()]);
-  }
-
-  #membersChanged(members: readonly string[]): void {
-    for (const member of members) this.memberChanged(member);
-    this.entries.onMembersChanged(members);
-    const devices = members.flatMap((id) => [
-      ...(this.members.all().get(id)?.devices.keys() ?? []),
-    ]);
-    this.deps.mesh.updateConnections(this.ref, devices);
-    this.removals.onMembersChanged();
-    this.review.update();
-    for (const plugin of this.plugins.values()) plugin.onMembersChanged?.();
-    this.topics.onMembersChanged();
-    this.changed();
-  }
-
-  /** Writes a record and returns the id of its entry. */
   async write<K extends 'text' | 'file' | 'profile' | 'pool'>(
     kind: K,
     body: RecordBodies[K],
@@ -459,7 +411,6 @@ export class PoolInstance {
     return entryId(logKey, header.seq);
   }
 
-  /** Writes a record to the second log. Returns the id that its entry would have. */
   async writeSecond<K extends SecondKind>(
     kind: K,
     body: SecondBodies[K],
@@ -472,17 +423,12 @@ export class PoolInstance {
     return entryId(logKey, header.seq);
   }
 
-  /**
-   * Resolves with the pool's current instance. This instance may have been closed, by sleep or for new keys, and must
-   * then write nothing.
-   */
   async current(): Promise<PoolInstance> {
     await this.deps.replacing;
     if (this.deps.platform.poolsSleep) await this.deps.wake(this.id);
     return this.deps.openPools.get(this.id) ?? this;
   }
 
-  /** Resolves with the record of an entry, or with undefined if the entry comes from the pool's chain. */
   async record(entry: string): Promise<StoredRecord | undefined> {
     const [logKey, seq] = recordPlace(entry);
     const loose = this.logs.looseAt([logKey, seq]);
@@ -492,7 +438,6 @@ export class PoolInstance {
     );
   }
 
-  /** Resolves with a message's entry and its record, however old the message is. */
   async message(id: string): Promise<{ entry?: Entry | undefined; record?: StoredRecord }> {
     const record = Number.isInteger(recordPlace(id)[1]) ? await this.record(id) : undefined;
     if (record === undefined) return {};
@@ -501,7 +446,6 @@ export class PoolInstance {
     return { entry, record };
   }
 
-  /** Deletes the text or file offer of an entry on every device, if this user wrote it or is an owner. */
   async retract(entry: string): Promise<void> {
     const record = await this.record(entry);
     if (record === undefined) return;
@@ -522,7 +466,7 @@ export class PoolInstance {
   /** Must be called when the shared values about this pool have changed, on this device or on another device of the user. */
   valuesChanged(): void {
     const { ignored } = this;
-    for (const plugin of this.plugins.values()) plugin.onValuesChanged?.();
+    this.events.emit('valuesChanged');
     for (const user of ignored.update()) {
       const files = this.entries.fileEntries().filter(({ author }) => author.userId === user);
       this.files.setAutomatic(files, !ignored.isBlocked(user));
@@ -537,10 +481,6 @@ export class PoolInstance {
     return this.entries.find(id);
   }
 
-  /**
-   * Resolves with the entries once they include all whispers and all file offers, except the settled offers that a
-   * start skips.
-   */
   async allEntries(): Promise<PoolEntries> {
     await this.history.read;
     await this.privateMessages?.opened;
@@ -548,7 +488,6 @@ export class PoolInstance {
     return this.entries;
   }
 
-  /** [FILE-26] Works like `allEntries`, but also reads the settled offers, which takes time in a pool with many files. */
   async allFiles(): Promise<PoolEntries> {
     await this.history.readSettled();
     return this.allEntries();
@@ -571,16 +510,14 @@ export class PoolInstance {
   publishView(): PoolView {
     const view = this.view();
     this.entries.window.onPublished();
-    for (const plugin of this.plugins.values()) plugin.onPublished?.(view);
+    this.events.emit('published', view);
     return view;
   }
 
-  /** Marks the view of a member (hex id) as outdated. */
   memberChanged(user: string): void {
     this.#view.members.memberChanged(user);
   }
 
-  /** Marks the pool's view as outdated, so that it is built again. */
   readonly changed = (): void => {
     this.#view.invalidate();
     if (this.#state !== 'loading') this.deps.changed(this.id);

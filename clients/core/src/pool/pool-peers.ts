@@ -20,6 +20,7 @@ import type { Topics } from './live/topics.ts';
 import type { IgnoredPeople } from './members/ignored-people.ts';
 import type { Members } from './members/members.ts';
 import type { RecordAuthors } from './members/record-authors.ts';
+import type { PoolEvents } from './pool-events.ts';
 import type { PoolInstanceDeps } from './pool-instance-deps.ts';
 import type { PoolPlugin } from './pool-plugin.ts';
 import type { Review } from './removal/review.ts';
@@ -42,6 +43,7 @@ export interface PoolForPeers {
   readonly history: { readonly isReading: boolean; readonly hasUnreadFiles: boolean };
   readonly review: Review;
   readonly topics: Topics;
+  readonly events: PoolEvents;
   readonly plugins: ReadonlyMap<string, PoolPlugin>;
   readonly privateMessages: PrivateMessages | undefined;
   changed(): void;
@@ -110,7 +112,7 @@ export class PoolPeers {
       onSuspect: (device, result) => {
         for (const { logKey } of result.contradicting) this.#forked.add(logKey);
         if (!this.#hasCaughtUp) changed();
-        for (const plugin of openPool.plugins.values()) plugin.onRefused?.(device, result);
+        openPool.events.emit('refused', device, result);
       },
       onFailed: logOf(platform, 'sync').warning('A page of records was not handled.'),
       onStoreFailed: () => deps.notify('bad', joined(say('notStored'), FREE_SPACE)),

@@ -16,7 +16,7 @@ import type { OpenPool } from './open-pool.ts';
 import type { Message } from './relations/aggregate-entry.ts';
 import { isTextOrFile } from './relations/aggregate-entry.ts';
 
-type Writing = 'write' | 'writeSecond' | 'privateMessages' | 'plugins';
+type Writing = 'write' | 'writeSecond' | 'privateMessages' | 'events';
 export type PoolForSending = Pick<
   OpenPool,
   Writing | 'deps' | 'members' | 'userId' | 'isOwner' | 'isOwn' | 'rules' | 'message' | 'view'
@@ -57,7 +57,7 @@ export type WriteMessage = (
 
 /**
  * Checks that the message may be sent before its content is needed, because reading a file takes long. With `isQuiet`,
- * the pool's plugins are not told of the message. With `isUnpushed` they are told, but no push is sent.
+ * the pool emits no event about the message. With `isUnpushed`, no push is sent.
  */
 export async function prepareMessage(
   openPool: PoolForSending,
@@ -104,8 +104,7 @@ export async function prepareMessage(
   const send: WriteMessage = async (content, relationsOf) => {
     const writeAndTell = async (rowsOf?: RecordBatch['rowsOf']) => {
       const entryId = await write(content, { relationsOf, rowsOf });
-      if (entryId !== undefined && !isQuiet)
-        for (const plugin of openPool.plugins.values()) plugin.onSent?.(entryId, hasNoPush);
+      if (entryId !== undefined && !isQuiet) openPool.events.emit('sent', entryId, hasNoPush);
       return entryId;
     };
     const entryId = await openPool.deps.sent.once(sendId, writeAndTell);
@@ -113,8 +112,7 @@ export async function prepareMessage(
   };
   return succeeded<WriteMessage>((content, relationsOf) => {
     const written = send(content, relationsOf);
-    if (!isQuiet && !hasNoPush)
-      for (const plugin of openPool.plugins.values()) plugin.onSending?.(written);
+    if (!isQuiet && !hasNoPush) openPool.events.emit('sending', written);
     return written;
   });
 }

@@ -17,7 +17,7 @@ import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
 import type { DevicePluginOf } from '../../engine/feature.ts';
 import { isTemporaryDevice } from '../../identity/temporary-device.ts';
-import type { OpenPool } from '../../pool/open-pool.ts';
+import type { BasePool } from '../../pool/open-pool.ts';
 import { type AppPassView, type apps, failed } from './api.ts';
 import { StoredPasses } from './kept-passes.ts';
 
@@ -28,7 +28,7 @@ export function start(engine: FeatureContext, signIn: SignIn): DevicePluginOf<ty
   let shown: readonly AppPassView[] = [];
 
   /** [APP-30] */
-  async function sign(openPool: OpenPool, origin: string, key: Bytes, lifeMs: number) {
+  async function sign(openPool: BasePool, origin: string, key: Bytes, lifeMs: number) {
     // The expiry uses the servers' time, which a newly opened page knows only once it has connected.
     if ((await engine.session.connection('auth')) === undefined) return failed('OFFLINE');
     const { realm, user, device, expiry: signedInUntilMs } = openPool.self;

@@ -1,12 +1,12 @@
-// Connects the pool backup's actions to the engine, and switches the backup on in a pool that is made from a pool with
-// a backup.
+// Connects the pool backup's actions to the engine.
 
 import { succeeded } from '../../base/result.ts';
 import type { DevicePluginOf } from '../../engine/feature.ts';
 import { namespacesOf } from '../../mailbox/pool-namespaces.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import { type backup, failed } from './api.ts';
 
-export function start(): DevicePluginOf<typeof backup> {
+export function start(): DevicePluginOf<typeof backup, OpenPool> {
   return {
     pool: (openPool) => {
       const { backup } = namespacesOf(openPool);
@@ -21,7 +21,6 @@ export function start(): DevicePluginOf<typeof backup> {
             return (await backup.repair()) ? succeeded() : failed('BACKUP_DOWN');
           },
         },
-        onMadeFrom: async (other) => other.backup?.isOn && backup.components.setting.set(true),
       };
     },
   };

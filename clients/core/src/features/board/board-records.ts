@@ -1,6 +1,6 @@
 // Finds the records of a pool's whiteboard, and decides which of them are valid. Does nothing while no board is open.
 
-import type { OpenPool } from '../../pool/open-pool.ts';
+import type { PoolWithLogs, PoolWithMessages } from '../../pool/open-pool.ts';
 import type { Rules } from '../../pool/rules/rules.ts';
 import { RECORDS_PER_READ } from '../../records/limits.ts';
 import { type StoredRecord, shownTime } from '../../records/logs/device-log.ts';
@@ -11,16 +11,11 @@ import { letsWrite } from '../../view/default-rules.ts';
 import type { BoardUpdate } from './api.ts';
 import type { BoardSource, BoardWatcher } from './board-feed.ts';
 
-type PoolForBoard = Pick<
-  OpenPool,
-  'logs' | 'rules' | 'ignored' | 'authors' | 'userId' | 'isOwner' | 'record' | 'retract'
->;
-
 /** This is the latest time for which `order` is still a safe integer, and falls in the year 2109. */
 const ORDER_MS_MAX = 2 ** 42 - 2 ** 20;
 
 export class BoardRecords implements BoardSource {
-  readonly #openPool: PoolForBoard;
+  readonly #openPool: PoolWithMessages & PoolWithLogs;
   readonly #watchers = new Set<BoardWatcher>();
   /**
    * The updates delivered to open boards depend on the next three fields: the rules, each author's standing, and the
@@ -30,7 +25,7 @@ export class BoardRecords implements BoardSource {
   readonly #standings = new Map<string, string>();
   readonly #lengths = new Map<string, number>();
 
-  constructor(openPool: PoolForBoard) {
+  constructor(openPool: PoolWithMessages & PoolWithLogs) {
     this.#openPool = openPool;
   }
 

@@ -8,6 +8,7 @@ import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
 import type { DevicePluginOf } from '../../engine/feature.ts';
 import { notify } from '../../pool/live/notify.ts';
 import type { LivePeer, Topic, TopicDeps } from '../../pool/live/topic.ts';
+import type { PoolWithLogs, PoolWithMessages, PoolWithPeers } from '../../pool/open-pool.ts';
 import { Activities } from './activities.ts';
 import type { BoardEvents, board, OpenBoard } from './api.ts';
 import { failed } from './api.ts';
@@ -23,7 +24,10 @@ import {
 const DAY_MS = 24 * 3600 * 1000;
 const VIEWING = encodeCbor({ v: 1 });
 
-export function start(): DevicePluginOf<typeof board> {
+export function start(): DevicePluginOf<
+  typeof board,
+  PoolWithMessages & PoolWithPeers & PoolWithLogs
+> {
   return {
     pool: (openPool) => {
       const records = new BoardRecords(openPool);

@@ -10,6 +10,7 @@ import {
 import { type ActionResult, succeeded } from '../../base/result.ts';
 import type { DevicePluginOf } from '../../engine/feature.ts';
 import type { LivePeer, Topic, TopicDeps } from '../../pool/live/topic.ts';
+import type { PoolWithPeers } from '../../pool/open-pool.ts';
 import type {
   Broadcast,
   BroadcastOptions,
@@ -22,7 +23,7 @@ import { failed } from './api.ts';
 import { Listener } from './listener.ts';
 import { BroadcastSource } from './source.ts';
 
-export function start(): DevicePluginOf<typeof broadcasts> {
+export function start(): DevicePluginOf<typeof broadcasts, PoolWithPeers> {
   return {
     pool: (openPool) => {
       const topic = openPool.topics.add('broadcast', (deps) => new Broadcasts(deps));

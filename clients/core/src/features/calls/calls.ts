@@ -16,6 +16,7 @@ import { MinuteLimit } from '../../net/mesh/minute-limit.ts';
 import { relayCandidateOnly, withoutOwnAddresses } from '../../net/paths/hidden-address.ts';
 import { notify } from '../../pool/live/notify.ts';
 import type { LivePeer, Topic, TopicDeps } from '../../pool/live/topic.ts';
+import type { PoolWithPeers } from '../../pool/open-pool.ts';
 import type { Call, CallEvents, Caller, CallMedia, CallSignal, calls } from './api.ts';
 import { failed } from './api.ts';
 import {
@@ -49,19 +50,19 @@ interface Own {
   wasAnswered?: boolean;
 }
 
-export function start({ paths }: FeatureContext): DevicePluginOf<typeof calls> {
+export function start({ paths }: FeatureContext): DevicePluginOf<typeof calls, PoolWithPeers> {
   const addresses = { paths: () => paths.current(), hidesAddress: () => paths.hidesAddress };
   return {
     pool: (openPool) => {
       const more = { ...addresses, isChat: () => openPool.authors.chatPeople !== undefined };
       const call = openPool.topics.add('call', (deps) => new PoolCall({ ...deps, ...more }));
+      openPool.events.on('published', ({ ownCall, awaitedInCall }) => {
+        if (ownCall?.state === 'declined') call.onPartnerEnded();
+        if (awaitedInCall) call.onAwaiting();
+      });
       return {
         view: () => (call.view().length > 0 ? { callers: call.view() } : {}),
         isBusy: () => call.isJoined,
-        onPublished: ({ ownCall, awaitedInCall }) => {
-          if (ownCall?.state === 'declined') call.onPartnerEnded();
-          if (awaitedInCall) call.onAwaiting();
-        },
         actions: { joinCall: (media, events) => call.join(media, events) },
       };
     },

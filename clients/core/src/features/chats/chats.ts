@@ -39,7 +39,10 @@ interface Context {
   readonly queue: SerialQueue;
 }
 
-export function start(engine: FeatureContext, { scope }: SignIn): DevicePluginOf<typeof chats> {
+export function start(
+  engine: FeatureContext,
+  { scope }: SignIn,
+): DevicePluginOf<typeof chats, OpenPool> {
   const list = new ChatList(engine);
   const shown = new ShownChats();
   // Inviting and joining run one after another, so that neither is done twice for one chat.
@@ -97,6 +100,20 @@ function poolPlugin(
 ): PoolPluginOf<typeof chats> {
   const { openPool } = plugin;
   let wasChatUntil: PersonView | undefined;
+  openPool.events.on('opened', () => plugin.nameInvitee());
+  openPool.events.on('membersChanged', () => plugin.nameInvitee());
+  openPool.events.on('sent', () => {
+    const shared = plugin.hasChosenMailbox
+      ? undefined
+      : list.of(openPool.id)?.through?.openPool.view();
+    const log = logOf(engine.platform, 'chats');
+    if (shared) log.spawn(takeOverMailbox(plugin, shared), 'A chat has got no mailbox yet.');
+  });
+  openPool.events.on('shown', (entryIds) => {
+    const chat = list.of(openPool.id);
+    for (const [poolId, ids] of chat ? foreignEntriesOf(chat) : [])
+      markRead(engine, poolId, entryIds === 'all' ? ids : entryIds);
+  });
   return {
     aggregator: plugin.aggregator,
     summary: (view) => plugin.summary(view),
@@ -128,25 +145,11 @@ function poolPlugin(
       const mayInvite = isRecent && chat?.through !== undefined && !list.isBlocked(chat.partner);
       return mayInvite && !isInvited(engine, chat, plugin);
     },
-    onOpened: () => plugin.nameInvitee(),
-    onMembersChanged: () => plugin.nameInvitee(),
-    onSent: () => {
-      const shared = plugin.hasChosenMailbox
-        ? undefined
-        : list.of(openPool.id)?.through?.openPool.view();
-      const log = logOf(engine.platform, 'chats');
-      if (shared) log.spawn(takeOverMailbox(plugin, shared), 'A chat has got no mailbox yet.');
-    },
     // An unused pool that the chat has replaced is not erased after leaving: it has no messages, and its id must still
     // lead to the chat.
     outlastsLeaving: () =>
       !plugin.wasJoined && !plugin.waiting && !!list.of(openPool.id)?.others.includes(plugin),
     whispersInUse: () => list.chats().flatMap((chat) => uncopiedIn(engine, chat, openPool.id)),
-    onShown: (entryIds) => {
-      const chat = list.of(openPool.id);
-      for (const [poolId, ids] of chat ? foreignEntriesOf(chat) : [])
-        markRead(engine, poolId, entryIds === 'all' ? ids : entryIds);
-    },
   };
 }
 

@@ -13,7 +13,7 @@ import { nameFailure } from '../../base/text/name-failure.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import type { Acted } from '../../engine/feature.ts';
 import { deviceRevocations } from '../../identity/chains/ended-devices.ts';
-import { readNamespaces } from '../../mailbox/pool-namespaces.ts';
+import { namespacesOf, readNamespaces } from '../../mailbox/pool-namespaces.ts';
 import { chatIn, chatSalt, SALT_RANDOM_BYTES } from '../../pool/members/chat-chain.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import { isTextOrFile } from '../../pool/relations/aggregate-entry.ts';
@@ -31,7 +31,7 @@ import { PARTNER_KEY, type PoolChats } from './pool-chats.ts';
 
 type Started = Acted<{ readonly poolId: Id }>;
 
-/** Creates a chat with a member of `shared`. The chat inherits that pool's mailbox setting. */
+/** Creates a chat with a member of `shared`. The chat inherits that pool's mailbox and backup settings. */
 export async function createChat(engine: FeatureContext, shared: OpenPool, partner: Id): Started {
   // The pool's name is shown only if a third person joins.
   const name = [shared.userId, partner].map((id) => shared.people.person(id).name).join(' & ');
@@ -41,7 +41,9 @@ export async function createChat(engine: FeatureContext, shared: OpenPool, partn
   if (openPool === undefined) return made;
   await openPool.writeSecond('setting', { v: 1, key: PARTNER_KEY, value: partner });
   await takeOverAlias(shared, openPool);
-  for (const plugin of openPool.plugins.values()) await plugin.onMadeFrom?.(shared.view());
+  const { mail, backup } = namespacesOf(openPool);
+  if (shared.view().mailbox?.isOn && openPool.isOwner) await mail.components.switch.set(true);
+  if (shared.view().backup?.isOn) await backup.components.setting.set(true);
   return made;
 }
 
@@ -57,15 +59,14 @@ export async function takeOverAlias(from: OpenPool, chat: OpenPool): Promise<voi
  * the chat was created.
  */
 export async function takeOverMailbox(chat: PoolChats, shared: PoolView): Promise<void> {
-  const { plugins, deps } = chat.openPool;
+  const { deps } = chat.openPool;
   if (chat.hasChosenMailbox || !shared.mailbox?.isOn || !deps.session.online) return;
   // The chat's mailbox namespace is read first, because it shows whether the partner has switched the mailbox off.
   await readNamespaces(chat.openPool);
   if (chat.hasChosenMailbox || !deps.session.online) return;
   // The backup setting is not copied, because a backup would also include what the two people wrote while there was
   // none.
-  const { backup: _backup, ...rest } = shared;
-  for (const plugin of plugins.values()) await plugin.onMadeFrom?.(rest);
+  if (chat.openPool.isOwner) await namespacesOf(chat.openPool).mail.components.switch.set(true);
 }
 
 /** Whispers a new invite to `openPool` in the pool `shared`, and resolves to the whisper's id. */

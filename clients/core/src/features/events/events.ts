@@ -40,7 +40,7 @@ interface Found extends Pool {
   readonly of: Uint8Array;
 }
 
-export function start(): DevicePluginOf<typeof events> {
+export function start(): DevicePluginOf<typeof events, OpenPool> {
   return {
     pool(openPool) {
       const pool = { openPool, events: new PoolEvents(openPool) };

@@ -17,7 +17,7 @@ import { TransferHistory } from './transfer-history.ts';
 export function start(
   engine: FeatureContext,
   { values, scope }: SignIn,
-): DevicePluginOf<typeof files> {
+): DevicePluginOf<typeof files, OpenPool> {
   const { swarm } = engine;
   const cache = new FileCache(engine, scope);
   const history = new TransferHistory(engine, scope, values);
@@ -79,6 +79,15 @@ function poolPlugin(
     return succeeded();
   }
   let backedUp: readonly Id[] | undefined;
+  openPool.events.on('membersChanged', () => cache.onDevicesChanged());
+  openPool.events.on('published', ({ backup }) => {
+    if (backup?.files !== backedUp) cache.checkSoon();
+    backedUp = backup?.files;
+  });
+  openPool.events.on(
+    'sent',
+    (entryId) => void history.track(openPool, entryId, { direction: 'sent' }),
+  );
   return {
     aggregator: previewAggregator,
     summary: () => ({
@@ -86,12 +95,6 @@ function poolPlugin(
         files: { hasOffers: openPool.history.hasSettled || [...openPool.files.all()].length > 0 },
       },
     }),
-    onMembersChanged: () => cache.onDevicesChanged(),
-    onPublished: ({ backup }) => {
-      if (backup?.files !== backedUp) cache.checkSoon();
-      backedUp = backup?.files;
-    },
-    onSent: (entryId) => void history.track(openPool, entryId, { direction: 'sent' }),
     actions: {
       offerFile: (source, options) => offerFile(engine, openPool, { ...options, source }),
       openFile: (entryId, options) => openFile(engine, openPool, entryId, options),

@@ -5,16 +5,17 @@ import { logOf } from '../../base/log.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import type { DevicePluginOf } from '../../engine/feature.ts';
 import { LATE_ENTRIES_MAX } from '../../pool/limits.ts';
-import type { OpenPool } from '../../pool/open-pool.ts';
+import type { PoolWithMessages } from '../../pool/open-pool.ts';
 import type { StoredRecord } from '../../records/logs/device-log.ts';
 import { shownTime } from '../../records/logs/device-log.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import { asEmoji } from '../reactions/emoji.ts';
 import type { LateChange, lateChanges } from './api.ts';
 
-type PoolForChanges = Pick<OpenPool, 'changed' | 'entries' | 'authors'>;
-
-export function start({ platform, session }: FeatureContext): DevicePluginOf<typeof lateChanges> {
+export function start({
+  platform,
+  session,
+}: FeatureContext): DevicePluginOf<typeof lateChanges, PoolWithMessages> {
   return {
     pool: (openPool) => {
       // Relations from before the pool opened are skipped, or else a device that fetches a long history would look up
@@ -31,19 +32,19 @@ export function start({ platform, session }: FeatureContext): DevicePluginOf<typ
         if (isNew && openPool.entries.window.hasOlder && shownTime(record).ms >= sinceMs)
           logOf(platform, 'late-changes').spawn(report(record), 'An older text was not read.');
       };
+      openPool.events.on('published', () => {
+        unpublished = [];
+      });
       return {
         readers: [{ add }],
         view: () => (unpublished.length > 0 ? { lateChanges: unpublished } : {}),
-        onPublished: () => {
-          unpublished = [];
-        },
       };
     },
   };
 }
 
 async function changeIn(
-  { entries, authors }: PoolForChanges,
+  { entries, authors }: PoolWithMessages,
   record: StoredRecord,
 ): Promise<LateChange | undefined> {
   const body = secondBodyOf(record);

@@ -10,12 +10,11 @@ import type { mailbox } from './api.ts';
 export function start(
   _: FeatureContext,
   { mailbox: service }: SignIn,
-): DevicePluginOf<typeof mailbox> {
+): DevicePluginOf<typeof mailbox, OpenPool> {
   return {
     me: () => (typeof service.offer === 'object' ? { mailbox: service.offer } : {}),
     pool: (openPool) => ({
       actions: { setMailbox: (isOn) => set(openPool, isOn) },
-      onMadeFrom: async (other) => other.mailbox?.isOn && set(openPool, true),
     }),
   };
 }

@@ -26,7 +26,7 @@ import { failed, KEPT_AWAKE_MS } from './api.ts';
 import { unsentIn, unsentMessages } from './unsent.ts';
 import { UnsentDeletions } from './unsent-deletions.ts';
 
-export function start(engine: FeatureContext): DevicePluginOf<typeof messages> {
+export function start(engine: FeatureContext): DevicePluginOf<typeof messages, OpenPool> {
   const { openPools, pools } = engine;
   const log = logOf(engine.platform, 'messages');
   return {
@@ -78,7 +78,7 @@ export function start(engine: FeatureContext): DevicePluginOf<typeof messages> {
 function markShown(openPool: OpenPool | undefined, entryIds: readonly Id[] | 'all'): void {
   if (entryIds === 'all') openPool?.unread.markAll();
   else openPool?.unread.markShown(entryIds);
-  for (const plugin of openPool?.plugins.values() ?? []) plugin.onShown?.(entryIds);
+  openPool?.events.emit('shown', entryIds);
 }
 
 function skipUnread(
@@ -103,11 +103,8 @@ function skipUnread(
 }
 
 function hasUnsent(openPool: OpenPool): boolean | undefined {
-  const answers = [...openPool.plugins.values()].map((it) =>
-    it.hasUnsent ? it.hasUnsent() : false,
-  );
-  if (answers.includes(true)) return true;
-  if (!answers.includes(undefined)) return false;
+  const known = openPool.hasUnsent();
+  if (known !== undefined) return known;
   // Until a server answers, only the delivery statuses show what an earlier run did not send.
   const { texts, files, hasDeletions } = unsentIn([openPool.view()]);
   return (
@@ -165,6 +162,6 @@ function notifyRevising(
   entry: Message,
   written: Promise<unknown>,
 ): Promise<unknown> {
-  for (const plugin of openPool.plugins.values()) plugin.onRevising?.(entry, written);
+  openPool.events.emit('revising', entry, written);
   return written;
 }

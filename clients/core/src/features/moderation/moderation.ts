@@ -4,23 +4,23 @@ import { oneOf } from '@rockpool/protocol';
 import { failed, succeeded } from '../../base/result.ts';
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
 import type { DevicePluginOf, PoolPluginOf } from '../../engine/feature.ts';
-import type { OpenPool } from '../../pool/open-pool.ts';
+import type { PoolWithLogs, PoolWithMessages } from '../../pool/open-pool.ts';
 import type { moderation, Report } from './api.ts';
 import { Reports } from './reports.ts';
 
-export function start(): DevicePluginOf<typeof moderation> {
+export function start(): DevicePluginOf<typeof moderation, PoolWithMessages & PoolWithLogs> {
   return { pool: poolPlugin };
 }
 
-function poolPlugin(openPool: OpenPool): PoolPluginOf<typeof moderation> {
+function poolPlugin(openPool: PoolWithMessages & PoolWithLogs): PoolPluginOf<typeof moderation> {
   const { values, review, authors } = openPool;
   const reports = new Reports(openPool);
   const dismissalOf = (id: string) => `${openPool.id}.${id}`;
   let shown: readonly Report[] = [];
+  openPool.events.on('refused', (device, result) => reports.onRefused(device, result));
+  openPool.events.on('membersChanged', () => reports.onMembersChanged());
   return {
     readers: [reports],
-    onRefused: (device, result) => reports.onRefused(device, result),
-    onMembersChanged: () => reports.onMembersChanged(),
     hasWork: () => reports.isPending,
     view: ({ role }) => {
       const open = (role === 'owner' ? reports.current() : [])

@@ -4,20 +4,15 @@
 import { fromHex, toHex } from '@rockpool/protocol';
 import type { Log } from '../../base/log.ts';
 import { logOf } from '../../base/log.ts';
-import type { OpenPool } from '../../pool/open-pool.ts';
+import type { PoolWithLogs, PoolWithMessages } from '../../pool/open-pool.ts';
 import { deviceOf, type StoredRecord } from '../../records/logs/device-log.ts';
 import type { RecordsResult } from '../../records/logs/pool-log-deps.ts';
 import { type Claim, claimOf, type Proof } from '../../records/logs/proofs.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import { REPORT_DELAY_MS, REPORTS_PER_DEVICE_MAX } from './limits.ts';
 
-type PoolForReports = Pick<
-  OpenPool,
-  'changed' | 'deviceId' | 'members' | 'ref' | 'scope' | 'writeSecond' | 'logs'
->;
-
 export class Reports {
-  readonly #openPool: PoolForReports;
+  readonly #openPool: PoolWithMessages & PoolWithLogs;
   readonly #log: Log;
   readonly #proven: Claim[] = [];
   /** These claims are about devices whose chains have not been read yet. */
@@ -27,7 +22,7 @@ export class Reports {
   /** The map has the claims that this device has found but not yet reported, keyed by claim id. */
   readonly #found = new Map<string, Claim>();
 
-  constructor(openPool: PoolForReports) {
+  constructor(openPool: PoolWithMessages & PoolWithLogs) {
     this.#openPool = openPool;
     this.#log = logOf(openPool.scope.platform, 'moderation');
   }

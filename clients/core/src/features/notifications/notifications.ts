@@ -41,7 +41,7 @@ declare module '../../pool/sleep/summary.ts' {
 export function start(
   engine: FeatureContext,
   { values, scope, personKeys }: SignIn,
-): DevicePluginOf<typeof notifications> {
+): DevicePluginOf<typeof notifications, OpenPool> {
   const recordsOf = (openPool: OpenPool) => pushRecordsOf.get(openPool);
   const borrow = async (pool: NotifiedPool) => {
     const { openPool } = pool;
@@ -138,6 +138,35 @@ function poolPlugin(
   const { openPool } = pool;
   const joinPush = new JoinPush(client, pool);
   let silenced = '';
+  openPool.events.on('caughtUp', () => {
+    sender.tryNow();
+    tellSenders();
+  });
+  openPool.events.on('awayChanged', () => sender.onPublished());
+  openPool.events.on('hidden', () => {
+    own.hurry();
+    sender.tryNow();
+  });
+  openPool.events.on('opened', () => sender.onOpened(pool));
+  openPool.events.on('active', () => own.updateSoon());
+  openPool.events.on('published', () => {
+    sender.onPublished();
+    tellSenders();
+    joinPush.update();
+    const before = silenced;
+    silenced = silencedFor(openPool).join();
+    if (silenced !== before && !openPool.isPassive) own.updateSoon();
+  });
+  openPool.events.on('madeOwner', (userId, waitUntil) => {
+    const log = logOf(openPool.deps.platform, 'notifications');
+    waitUntil(pushToOwner(client, pool, userId).catch(log.warning('A new owner has got no push.')));
+  });
+  openPool.events.on('typing', () => void prepareKeys(pool, client));
+  openPool.events.on('sending', (written) => sender.onSending(written));
+  openPool.events.on('revising', (entry, written) => sender.onRevising(entry, written));
+  openPool.events.on('sent', (entryId, isUnpushed) => {
+    if (!isUnpushed) sender.onSent(entryId);
+  });
   return {
     ...(openPool.isOwn && { aggregator: OWN_POOL_AGGREGATOR }),
     actions: {
@@ -158,39 +187,10 @@ function poolPlugin(
       return { ...(notifyLevel && { notifyLevel }), ...(unpushed.length > 0 && { unpushed }) };
     },
     hasUnsent: () => sender.hasUnsent,
-    onCaughtUp: () => {
-      sender.tryNow();
-      tellSenders();
-    },
-    onAwayChanged: () => sender.onPublished(),
-    onHidden: () => {
-      own.hurry();
-      sender.tryNow();
-    },
-    onOpened: () => sender.onOpened(pool),
-    onActive: () => own.updateSoon(),
     hasWork: () => sender.hasWork || own.isPending,
     summary: () => ({
       memos: { notifications: { basis: own.basisIn(openPool), hasJoinPush: joinPush.isUploaded } },
     }),
-    onPublished: () => {
-      sender.onPublished();
-      tellSenders();
-      joinPush.update();
-      const before = silenced;
-      silenced = silencedFor(openPool).join();
-      if (silenced !== before && !openPool.isPassive) own.updateSoon();
-    },
-    onMadeOwner: (userId) =>
-      pushToOwner(client, pool, userId).catch(
-        logOf(openPool.deps.platform, 'notifications').warning('A new owner has got no push.'),
-      ),
-    onTyping: () => void prepareKeys(pool, client),
-    onSending: (written) => sender.onSending(written),
-    onRevising: (entry, written) => sender.onRevising(entry, written),
-    onSent(entryId, isUnpushed) {
-      if (!isUnpushed) sender.onSent(entryId);
-    },
   };
 }
 

@@ -29,11 +29,14 @@ import { ValueSync } from './value-sync.ts';
 
 const timeSchema = uint();
 
-export function start(engine: FeatureContext, signIn: SignIn): DevicePluginOf<typeof ownDevices> {
+export function start(
+  engine: FeatureContext,
+  signIn: SignIn,
+): DevicePluginOf<typeof ownDevices, OpenPool> {
   return new OwnDevices(engine, signIn);
 }
 
-class OwnDevices implements DevicePluginOf<typeof ownDevices> {
+class OwnDevices implements DevicePluginOf<typeof ownDevices, OpenPool> {
   readonly actions = { stopWaiting: () => this.#firstSync.end() };
   readonly #engine: FeatureContext;
   readonly #scope: Scope;
@@ -98,6 +101,23 @@ class OwnDevices implements DevicePluginOf<typeof ownDevices> {
      * with the same entries.
      */
     let marked: PoolView['entries'] | undefined;
+    openPool.events.on('valuesChanged', () => {
+      const draft = drafts.takeOverwrittenDraft();
+      if (draft !== undefined)
+        this.#log.spawn(
+          saveDraft(this.#engine, openPool, draft),
+          'A replaced draft was not saved.',
+        );
+    });
+    openPool.events.on('published', ({ draft, entries }) => {
+      if (entries !== marked && this.#updateLastSeenFromMessages(entries)) marked = entries;
+      clipboard?.deleteOutdated();
+      if (draft === undefined)
+        this.#log.spawn(
+          drafts.endSentDraft(entries),
+          'The draft of a sent message was not deleted.',
+        );
+    });
     return {
       ...(clipboard && { aggregator: CLIPBOARD_AGGREGATOR }),
       actions: {
@@ -109,23 +129,6 @@ class OwnDevices implements DevicePluginOf<typeof ownDevices> {
       isLacking: () => this.#firstSync.awaits(openPool.id),
       onPeer: (peer) => (openPool.isOwn ? this.#addPeer(peer) : undefined),
       onLeft: () => Promise.all([drafts.erase(), openPool.values.list(false)]),
-      onValuesChanged: () => {
-        const draft = drafts.takeOverwrittenDraft();
-        if (draft !== undefined)
-          this.#log.spawn(
-            saveDraft(this.#engine, openPool, draft),
-            'A replaced draft was not saved.',
-          );
-      },
-      onPublished: ({ draft, entries }) => {
-        if (entries !== marked && this.#updateLastSeenFromMessages(entries)) marked = entries;
-        clipboard?.deleteOutdated();
-        if (draft === undefined)
-          this.#log.spawn(
-            drafts.endSentDraft(entries),
-            'The draft of a sent message was not deleted.',
-          );
-      },
     };
   }
 

@@ -2,7 +2,7 @@
 
 import { failed, succeeded } from '../../base/result.ts';
 import type { DevicePluginOf } from '../../engine/feature.ts';
-import type { OpenPool } from '../../pool/open-pool.ts';
+import type { PoolWithMessages } from '../../pool/open-pool.ts';
 import type { MessageWithRelations } from '../../pool/relations/aggregate-entry.ts';
 import type { Relation } from '../../pool/relations/relations.ts';
 import { relationKind } from '../../pool/relations/relations.ts';
@@ -10,11 +10,6 @@ import { withMessage } from '../../pool/write-message.ts';
 import { compareKeys } from '../../records/timeline.ts';
 import type { Aggregations } from '../../view/entries.ts';
 import type { Importance, pins } from './api.ts';
-
-type PoolForPins = Pick<
-  OpenPool,
-  'entries' | 'isOwner' | 'message' | 'writeSecond' | 'rules' | 'authors'
->;
 
 /** A message that an owner has pinned or marked as important is shown, however old it is. */
 const fetchesMessage = ({ isByOwner, value }: Relation<boolean>) => isByOwner && value;
@@ -26,7 +21,7 @@ const CONFIRM = relationKind('confirm', { read });
 const keeps = ({ isPinned, importance }: Aggregations) =>
   isPinned === true || importance !== undefined;
 
-export function start(): DevicePluginOf<typeof pins> {
+export function start(): DevicePluginOf<typeof pins, PoolWithMessages> {
   return {
     pool: (openPool) => ({
       aggregator: {
@@ -52,7 +47,7 @@ export function start(): DevicePluginOf<typeof pins> {
   };
 }
 
-function aggregate(openPool: PoolForPins, message: MessageWithRelations): Aggregations {
+function aggregate(openPool: PoolWithMessages, message: MessageWithRelations): Aggregations {
   const byOwners = message.relations.filter(({ isByOwner }) => isByOwner);
   if (byOwners.length === 0) return {};
   const importance = importanceOf(openPool, byOwners, message);
@@ -64,7 +59,7 @@ function aggregate(openPool: PoolForPins, message: MessageWithRelations): Aggreg
 
 /** [CON-2] */
 function importanceOf(
-  { rules, authors }: PoolForPins,
+  { rules, authors }: PoolWithMessages,
   byOwners: readonly Relation[],
   { entry, lastEdit }: MessageWithRelations,
 ): Importance | undefined {

@@ -27,7 +27,7 @@ const VOTE = relationKind('vote', {
 });
 const END = relationKind('pollEnd', { read: () => true });
 
-export function start(): DevicePluginOf<typeof polls> {
+export function start(): DevicePluginOf<typeof polls, OpenPool> {
   return {
     pool: (openPool) => ({
       aggregator: {

@@ -36,7 +36,10 @@ declare module '../../pool/sleep/summary.ts' {
 const SOLE = 'sole';
 const soleSchema = oneOf(1);
 
-export function start(engine: FeatureContext, { values }: SignIn): DevicePluginOf<typeof pools> {
+export function start(
+  engine: FeatureContext,
+  { values }: SignIn,
+): DevicePluginOf<typeof pools, OpenPool> {
   const notices = new RemovalNotices(values, (cause) =>
     engine.fail('A removal was not noted.', cause),
   );
@@ -80,6 +83,22 @@ export function start(engine: FeatureContext, { values }: SignIn): DevicePluginO
         openPool.members.all().size >= SECOND_OWNER_FROM_MEMBERS &&
         values.get(SOLE, openPool.id, soleSchema) === undefined &&
         isOnlyOwner(engine, openPool, openPool.userId);
+      openPool.events.on('published', ({ hasInventedName }) => {
+        if (!hasInventedName) invited.forget(openPool.id);
+      });
+      openPool.events.on('membersChanged', () => {
+        if (leftPoolAtMs(openPool) === undefined) left.delete(openPool.id);
+        else left.add(openPool.id);
+        if (openPool.isOwner && !wasOwner) tellOfOwnership(engine, openPool);
+        wasOwner = openPool.isOwner;
+        if (wasMember === openPool.isMember) return;
+        wasMember = openPool.isMember;
+        if (openPool.isMember) notices.dismiss(openPool.id);
+        else {
+          invited.forget(openPool.id);
+          tellOfRemoval(engine, openPool, notices);
+        }
+      });
       return {
         summary: () => ({ memos: { pools: { hasLeft: left.has(openPool.id) } } }),
         actions: {
@@ -101,22 +120,6 @@ export function start(engine: FeatureContext, { values }: SignIn): DevicePluginO
             ...(name ? { name, hasInventedName: false } : invitedAs && { invitedAs }),
             ...(asksForOwner() && { asksForOwner: true }),
           };
-        },
-        onPublished: ({ hasInventedName }) => {
-          if (!hasInventedName) invited.forget(openPool.id);
-        },
-        onMembersChanged: () => {
-          if (leftPoolAtMs(openPool) === undefined) left.delete(openPool.id);
-          else left.add(openPool.id);
-          if (openPool.isOwner && !wasOwner) tellOfOwnership(engine, openPool);
-          wasOwner = openPool.isOwner;
-          if (wasMember === openPool.isMember) return;
-          wasMember = openPool.isMember;
-          if (openPool.isMember) notices.dismiss(openPool.id);
-          else {
-            invited.forget(openPool.id);
-            tellOfRemoval(engine, openPool, notices);
-          }
         },
       };
     },

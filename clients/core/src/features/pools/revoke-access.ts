@@ -91,8 +91,11 @@ export async function setRole(
   const submitted = await changePool(engine, openPool.ref, { kind: 'pool.role', user, role });
   // The new owner's push is awaited, because the person may leave the pool next, after which nodes accept no push from
   // them.
-  if (role === 'owner' && submitted !== 'offline' && submitted.ok)
-    for (const plugin of openPool.plugins.values()) await plugin.onMadeOwner?.(userId);
+  if (role === 'owner' && submitted !== 'offline' && submitted.ok) {
+    const pending: Promise<unknown>[] = [];
+    openPool.events.emit('madeOwner', userId, (work) => pending.push(work));
+    await Promise.all(pending);
+  }
   return resultOrAlreadyDone(
     engine,
     openPool,

@@ -2,11 +2,9 @@
 
 import type { Bytes } from '@rockpool/protocol';
 import { toBase64url } from '@rockpool/protocol';
-import type { OpenPool } from '../../pool/open-pool.ts';
+import type { PoolWithMessages } from '../../pool/open-pool.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import type { NewestRecords } from '../../records/readers.ts';
-
-type PoolForPictures = Pick<OpenPool, 'authors' | 'memberChanged' | 'newestRecords'>;
 
 interface Picture {
   /** This is the id (in hex) of the user who set the picture. */
@@ -22,7 +20,7 @@ export class Pictures {
   /** Each key is a user id in hex, a result of `aliasName`, or POOL. */
   readonly #pictures: NewestRecords<Picture>;
 
-  constructor(openPool: PoolForPictures) {
+  constructor(openPool: PoolWithMessages) {
     this.#pictures = openPool.newestRecords<Picture>({
       read: (record) => {
         const body = record.header.kind === 'picture' ? secondBodyOf(record) : undefined;

@@ -11,7 +11,7 @@ import { succeeded } from '../../base/result.ts';
 import { nameFailure } from '../../base/text/name-failure.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
 import type { Acted, DevicePluginOf, PoolPluginOf } from '../../engine/feature.ts';
-import type { OpenPool } from '../../pool/open-pool.ts';
+import type { PoolWithMessages } from '../../pool/open-pool.ts';
 import type { profiles } from './api.ts';
 import { failed } from './api.ts';
 import { Pictures } from './pictures.ts';
@@ -22,9 +22,9 @@ const JPEG_START = [0xff, 0xd8, 0xff];
 export function start(
   { names }: FeatureContext,
   { account }: SignIn,
-): DevicePluginOf<typeof profiles> {
+): DevicePluginOf<typeof profiles, PoolWithMessages> {
   const userId = toHex(account.user[1]);
-  const picturesIn = new WeakMap<OpenPool, Pictures>();
+  const picturesIn = new WeakMap<PoolWithMessages, Pictures>();
   /** Returns the pictures of the first pool that has the person's usual picture, or a record that removes it. */
   const newest = () =>
     names
@@ -66,7 +66,7 @@ export function start(
   };
 }
 
-function poolPlugin(openPool: OpenPool, pictures: Pictures): PoolPluginOf<typeof profiles> {
+function poolPlugin(openPool: PoolWithMessages, pictures: Pictures): PoolPluginOf<typeof profiles> {
   return {
     actions: {
       setAlias: (name) => setAlias(openPool, name),
@@ -92,7 +92,7 @@ function poolPlugin(openPool: OpenPool, pictures: Pictures): PoolPluginOf<typeof
   };
 }
 
-async function setAlias(openPool: OpenPool, typed: string | undefined): Acted {
+async function setAlias(openPool: PoolWithMessages, typed: string | undefined): Acted {
   const name = toCleanLine(typed ?? '');
   const failure = typed === undefined ? undefined : nameFailure(name, FULL_NAME_BYTES_MAX);
   if (failure !== undefined) return failure;
@@ -103,7 +103,7 @@ async function setAlias(openPool: OpenPool, typed: string | undefined): Acted {
 
 /** Without an image, the picture is removed. */
 async function setPicture(
-  openPools: readonly OpenPool[],
+  openPools: readonly PoolWithMessages[],
   image: Uint8Array | undefined,
   of?: 'alias' | 'pool',
 ): Acted {

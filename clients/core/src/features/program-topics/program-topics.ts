@@ -8,7 +8,9 @@ import type { TopicDeps } from '../../pool/live/topic.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import type { PlatformWithTopics, ProgramTopicDeps, programTopics } from './api.ts';
 
-export function start({ platform }: FeatureContext): DevicePluginOf<typeof programTopics> {
+export function start({
+  platform,
+}: FeatureContext): DevicePluginOf<typeof programTopics, OpenPool> {
   const { topics = {} }: PlatformWithTopics = platform;
   return {
     pool: (openPool) => {

@@ -2,7 +2,7 @@
 
 import { succeeded } from '../../base/result.ts';
 import type { Acted, DevicePluginOf } from '../../engine/feature.ts';
-import type { OpenPool } from '../../pool/open-pool.ts';
+import type { PoolWithMessages } from '../../pool/open-pool.ts';
 import type { MessageWithRelations } from '../../pool/relations/aggregate-entry.ts';
 import { relationKind } from '../../pool/relations/relations.ts';
 import { withMessage } from '../../pool/write-message.ts';
@@ -11,11 +11,6 @@ import type { Reaction, reactions } from './api.ts';
 import { failed } from './api.ts';
 import { asEmoji } from './emoji.ts';
 import { REACTIONS_PER_PERSON_MAX, REACTIONS_SHOWN_MAX } from './limits.ts';
-
-type PoolForReactions = Pick<
-  OpenPool,
-  'userId' | 'message' | 'writeSecond' | 'rules' | 'authors' | 'isOwner'
->;
 
 const REACTION = relationKind('reaction', {
   read: (body) => {
@@ -27,7 +22,7 @@ const REACTION = relationKind('reaction', {
   kept: 4 * REACTIONS_PER_PERSON_MAX,
 });
 
-export function start(): DevicePluginOf<typeof reactions> {
+export function start(): DevicePluginOf<typeof reactions, PoolWithMessages> {
   return {
     pool: (openPool) => ({
       aggregator: {
@@ -40,7 +35,7 @@ export function start(): DevicePluginOf<typeof reactions> {
   };
 }
 
-function react(openPool: PoolForReactions, entryId: Id, typed: string, isOn: boolean): Acted {
+function react(openPool: PoolWithMessages, entryId: Id, typed: string, isOn: boolean): Acted {
   return withMessage(openPool, entryId, async ({ reactions = [] }, of) => {
     const emoji = asEmoji(typed);
     if (emoji === undefined) return failed('REACTION_NO_EMOJI');
@@ -56,7 +51,7 @@ function react(openPool: PoolForReactions, entryId: Id, typed: string, isOn: boo
 }
 
 function aggregate(
-  { rules, authors }: PoolForReactions,
+  { rules, authors }: PoolWithMessages,
   { relations }: MessageWithRelations,
 ): Aggregations {
   if (relations.length === 0) return {};

@@ -6,7 +6,7 @@ import { succeeded } from '../../base/result.ts';
 import { Soon } from '../../base/soon.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
 import type { Acted, DevicePluginOf, PoolPluginOf } from '../../engine/feature.ts';
-import type { OpenPool } from '../../pool/open-pool.ts';
+import type { PoolWithLogs, PoolWithMessages } from '../../pool/open-pool.ts';
 import type { Aggregator, MessageWithRelations } from '../../pool/relations/aggregate-entry.ts';
 import { relationKind } from '../../pool/relations/relations.ts';
 import type { Lengths } from '../../pool/unread/read-markers.ts';
@@ -21,7 +21,10 @@ import { SeenLengths, seenBodies } from './seen.ts';
 
 const ACKNOWLEDGE = relationKind('acknowledge', { read: () => true });
 
-export function start(_: FeatureContext, { values }: SignIn): DevicePluginOf<typeof receipts> {
+export function start(
+  _: FeatureContext,
+  { values }: SignIn,
+): DevicePluginOf<typeof receipts, PoolWithMessages & PoolWithLogs> {
   const sharesSeen = () => values.get('privacy', 'seen', oneOf(0, 1)) === 1;
   return {
     actions: {
@@ -41,21 +44,22 @@ class Receipts implements PoolPluginOf<typeof receipts> {
     aggregate: (message) => this.#aggregate(message),
   };
   readonly actions = { markSeen: (entryId: Id) => this.#acknowledge(entryId) };
-  readonly #openPool: OpenPool;
+  readonly #openPool: PoolWithMessages & PoolWithLogs;
   readonly #sharesSeen: () => boolean;
   readonly #seen = new SeenLengths();
   /** For each log, the map has how far the person has read, until that is announced to the pool. */
   readonly #due = new Map<string, number>();
   readonly #telling: Soon;
 
-  constructor(openPool: OpenPool, sharesSeen: () => boolean) {
-    const { platform } = openPool.deps;
+  constructor(openPool: PoolWithMessages & PoolWithLogs, sharesSeen: () => boolean) {
+    const { platform } = openPool.scope;
     this.#openPool = openPool;
     this.#sharesSeen = sharesSeen;
     // If this write fails or is stopped, the receipt for the next message that the person sees covers the earlier ones.
     this.#telling = new Soon(openPool.scope, SEEN_DELAY_MS, () =>
       logOf(platform, 'receipts').spawn(this.#writeReceipts(), 'A read receipt was not written.'),
     );
+    openPool.events.on('read', (lengths) => this.#onRead(lengths));
   }
 
   #add(record: StoredRecord): void {
@@ -104,7 +108,7 @@ class Receipts implements PoolPluginOf<typeof receipts> {
     });
   }
 
-  onRead(lengths: Lengths): void {
+  #onRead(lengths: Lengths): void {
     if (!this.#sharesSeen() || this.#openPool.isOwn) return;
     for (const [logKey, length] of lengths)
       if (this.#isReported(logKey)) this.#due.set(logKey, length);

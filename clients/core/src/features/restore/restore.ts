@@ -18,7 +18,10 @@ import { lookUp } from './look-up.ts';
 import { UNSAVED_SECTION } from './saved-values.ts';
 import { SyncRuns } from './sync-runs.ts';
 
-export function start(engine: FeatureContext, signIn: SignIn): DevicePluginOf<typeof restore> {
+export function start(
+  engine: FeatureContext,
+  signIn: SignIn,
+): DevicePluginOf<typeof restore, OpenPool> {
   const syncRuns = new SyncRuns(engine, signIn);
   const { user } = signIn.account;
   signIn.personKeys.lookUp = (users) => lookUp(engine, signIn, users);
@@ -33,7 +36,7 @@ export function start(engine: FeatureContext, signIn: SignIn): DevicePluginOf<ty
     },
     pool: (openPool, summary) => {
       if (summary?.isUnopened) syncRuns.list.onFirstOpening(openPool);
-      return { ...inPool(syncRuns, openPool), ...(openPool.isOwn && inOwnPool(syncRuns)) };
+      return inPool(syncRuns, openPool);
     },
     me: () => {
       const chain = engine.chains.user(user);
@@ -86,21 +89,18 @@ function inPool(syncRuns: SyncRuns, openPool: OpenPool): PoolPlugin {
     syncRuns.due.add(openPool);
     if (syncRuns.isWorking) syncRuns.task.runAfter(delayMs);
   };
+  openPool.events.on('active', () => mark(0));
+  openPool.events.on('membersChanged', () => mark(0));
+  if (openPool.isOwn) {
+    openPool.events.on('awayChanged', () => syncRuns.lookUpAgain());
+    openPool.events.on('published', ({ backup }) => syncRuns.onSwitch(backup?.isOn));
+  }
   return {
     readers: [
       { add: (record, isNew) => void (isNew && isStanding(record) && mark(SAVE_DELAY_MS)) },
     ],
-    onActive: () => mark(0),
-    onMembersChanged: () => mark(0),
     hasWork: () => syncRuns.due.has(openPool) && syncRuns.isWorking && syncRuns.state !== 'failed',
     stop: () => syncRuns.onClosed(openPool),
-  };
-}
-
-function inOwnPool(syncRuns: SyncRuns): PoolPlugin {
-  return {
-    onAwayChanged: () => syncRuns.lookUpAgain(),
-    onPublished: ({ backup }) => syncRuns.onSwitch(backup?.isOn),
   };
 }
 

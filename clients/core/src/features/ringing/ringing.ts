@@ -72,11 +72,12 @@ type Shown = Pick<PoolView, 'incomingCall' | 'ownCall' | 'awaitedInCall'>;
 /** Maps a caller's user id to the times at which that person's calls have rung on this device, across all pools. */
 type Rung = Map<Id, readonly number[]>;
 
-export function start(engine: FeatureContext): DevicePluginOf<typeof ringing> {
+export function start(engine: FeatureContext): DevicePluginOf<typeof ringing, OpenPool> {
   const rung: Rung = new Map();
   return {
     pool: (openPool) => {
       const calls = new PoolRinging(engine, openPool, rung);
+      openPool.events.on('published', () => calls.updateSoon());
       return {
         aggregator: {
           relations: [RING, RING_TIME],
@@ -85,7 +86,6 @@ export function start(engine: FeatureContext): DevicePluginOf<typeof ringing> {
         },
         view: () => calls.shown,
         isBusy: () => calls.shown.incomingCall !== undefined,
-        onPublished: () => calls.updateSoon(),
         actions: {
           ring: () => calls.ring(),
           declineCall: (entryId) => write(openPool, entryId, 'declined'),

@@ -2,18 +2,13 @@
 
 import { countBefore } from '../../base/sorted-index.ts';
 import type { TimeSpan } from '../../pool/entries/earlier-entries.ts';
-import type { OpenPool } from '../../pool/open-pool.ts';
+import type { PoolWithLogs, PoolWithMessages } from '../../pool/open-pool.ts';
 import { entryId } from '../../records/logs/entry-id.ts';
 import type { Summary } from '../../records/logs/log-summaries.ts';
 import type { Entry, Id } from '../../view/entries.ts';
 import type { JumpTarget } from './api.ts';
 import { ENTRIES_PER_JUMP } from './limits.ts';
 import type { SearchIndex } from './search-index.ts';
-
-type PoolForJump = Pick<
-  OpenPool,
-  'entries' | 'entry' | 'logs' | 'message' | 'unread' | 'view' | 'keeping'
->;
 
 export interface JumpDeps {
   /** Returns whether the pool's search index is in memory. */
@@ -25,7 +20,7 @@ export interface JumpDeps {
 
 /** Resolves with the id of the target entry. If the target is a time, the target entry is the first entry from that time on. */
 export async function jump(
-  openPool: PoolForJump,
+  openPool: PoolWithMessages & PoolWithLogs,
   to: JumpTarget,
   deps: JumpDeps,
 ): Promise<Id | undefined> {
@@ -44,14 +39,17 @@ export async function jump(
   return ((isInView() ? undefined : earlier?.entries.find(isWanted)) ?? entries.find(isWanted))?.id;
 }
 
-async function entryOf(openPool: PoolForJump, to: JumpTarget): Promise<Entry | undefined> {
+async function entryOf(
+  openPool: PoolWithMessages & PoolWithLogs,
+  to: JumpTarget,
+): Promise<Entry | undefined> {
   const entryAt = async (id: Id) => openPool.entry(id) ?? (await openPool.message(id)).entry;
   if ('firstUnread' in to) return openPool.unread.first(entryAt);
   return 'entryId' in to ? entryAt(to.entryId) : undefined;
 }
 
 async function showAround(
-  openPool: PoolForJump,
+  openPool: PoolWithMessages & PoolWithLogs,
   index: SearchIndex,
   timeMs: number,
 ): Promise<void> {

@@ -5,7 +5,7 @@ import { type ActionResult, succeeded } from '../../base/result.ts';
 import { foldText } from '../../base/text/fold-text.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import type { DevicePluginOf } from '../../engine/feature.ts';
-import type { OpenPool } from '../../pool/open-pool.ts';
+import type { PoolWithLogs, PoolWithMessages } from '../../pool/open-pool.ts';
 import { isTextOrFile, type Message } from '../../pool/relations/aggregate-entry.ts';
 import { deviceOf } from '../../records/logs/device-log.ts';
 import { entryId, entryPrefix, recordPlace } from '../../records/logs/entry-id.ts';
@@ -36,7 +36,9 @@ interface Filter extends Pick<SearchQuery, 'userId' | 'kind' | 'entryIds'> {
   readonly limit: number;
 }
 
-export function start(engine: FeatureContext): DevicePluginOf<typeof search> {
+export function start(
+  engine: FeatureContext,
+): DevicePluginOf<typeof search, PoolWithMessages & PoolWithLogs> {
   const finder = new Search(engine);
   return {
     actions: {
@@ -73,8 +75,8 @@ async function possibleIds(
 
 class Search {
   readonly #engine: Pick<FeatureContext, 'openPools' | 'pools' | 'sleep' | 'platform'>;
-  #indexes = new WeakMap<OpenPool, SearchIndex>();
-  readonly #newestJump = new WeakMap<OpenPool, JumpTarget>();
+  #indexes = new WeakMap<PoolWithMessages & PoolWithLogs, SearchIndex>();
+  readonly #newestJump = new WeakMap<PoolWithMessages & PoolWithLogs, JumpTarget>();
   #cancelDrop: (() => void) | undefined;
 
   constructor(engine: Pick<FeatureContext, 'openPools' | 'pools' | 'sleep' | 'platform'>) {
@@ -87,7 +89,7 @@ class Search {
     this.#indexes = new WeakMap();
   }
 
-  #indexOf(openPool: OpenPool): SearchIndex {
+  #indexOf(openPool: PoolWithMessages & PoolWithLogs): SearchIndex {
     this.#cancelDrop?.();
     this.#cancelDrop = this.#engine.platform.clock.after(SEARCH_INDEX_KEPT_MS, () => this.stop());
     const index = this.#indexes.get(openPool) ?? new SearchIndex(openPool.logs);
@@ -96,7 +98,7 @@ class Search {
   }
 
   async showFrom(
-    openPool: OpenPool,
+    openPool: PoolWithMessages & PoolWithLogs,
     to: JumpTarget,
   ): Promise<ActionResult<{ readonly entryId?: Id }>> {
     this.#newestJump.set(openPool, to);
@@ -154,7 +156,7 @@ function filterOf(query: SearchQuery): Filter {
 
 /** Returns more hits than the limit if there are more, so that the caller can tell. */
 async function findIn(
-  openPool: OpenPool,
+  openPool: PoolWithMessages & PoolWithLogs,
   index: SearchIndex,
   filter: Filter,
 ): Promise<readonly Message[]> {
@@ -196,7 +198,7 @@ async function findIn(
 /** Yields the records that may match, in pages of `limit` + 1. Most searches need only the first page. */
 function* pagesOf(
   candidates: readonly Summary[],
-  { authors }: OpenPool,
+  { authors }: PoolWithMessages & PoolWithLogs,
   filter: Filter,
 ): Iterable<readonly Summary[]> {
   const page: Summary[] = [];

@@ -52,7 +52,7 @@ const GATHER_MS = 100;
 /** No bundles are uploaded once the mailbox is this full, because they would soon push people's files out of it. */
 const MAILBOX_USED_PERCENT_MAX = 80;
 
-export function start(engine: FeatureContext): DevicePluginOf<typeof sharedFolders> {
+export function start(engine: FeatureContext): DevicePluginOf<typeof sharedFolders, OpenPool> {
   // A topic can have only one listener. In an agent, that listener is the code that keeps the folders on disk.
   const { topics }: PlatformWithTopics = engine.platform;
   return {
@@ -105,9 +105,9 @@ function forAgent(engine: FeatureContext, openPool: OpenPool): PoolPluginOf<type
   };
   const onChanged = platform.onFolderMail?.(mail);
   const refuse = () => failed('FOLDER_UNKNOWN');
+  openPool.events.on('published', changing.request);
   return {
     readers: [bundles, backup],
-    onPublished: changing.request,
     view: () => records.view(),
     actions: {
       foldersOnlyOn: async (device) => succeeded(await records.onlyOn(device)),

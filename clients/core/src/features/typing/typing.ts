@@ -6,12 +6,10 @@ import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
 import type { DevicePluginOf } from '../../engine/feature.ts';
 import type { Topic, TopicDeps } from '../../pool/live/topic.ts';
-import type { OpenPool } from '../../pool/open-pool.ts';
+import type { BasePool, PoolWithPeers } from '../../pool/open-pool.ts';
 import type { Id } from '../../view/entries.ts';
 import type { typing } from './api.ts';
 import { TYPING_IDLE_MS, TYPING_MEMBERS_MAX } from './limits.ts';
-
-type PoolForTyping = Pick<OpenPool, 'changed' | 'isOwn' | 'members' | 'authors' | 'userId'>;
 
 const BODY_BYTES_MAX = 16;
 const bodySchema = map({ v: oneOf(1) });
@@ -19,16 +17,16 @@ const bodySchema = map({ v: oneOf(1) });
 export function start(
   { openPools, session }: FeatureContext,
   { values }: SignIn,
-): DevicePluginOf<typeof typing> {
+): DevicePluginOf<typeof typing, PoolWithPeers> {
   const isShared = () => values.get('privacy', 'typing', oneOf(0, 1)) !== 0;
-  const topics = new WeakMap<PoolForTyping, Typing>();
+  const topics = new WeakMap<BasePool, Typing>();
   return {
     actions: {
       setTyping: (poolId, isTyping) => {
         session.endRest();
         const openPool = openPools.get(poolId);
         if (openPool !== undefined) topics.get(openPool)?.set(isTyping);
-        if (isTyping) for (const plugin of openPool?.plugins.values() ?? []) plugin.onTyping?.();
+        if (isTyping) openPool?.events.emit('typing');
       },
       shareTyping: (isOn) => values.set('privacy', 'typing', isOn ? 1 : 0).then(() => succeeded()),
     },
@@ -41,7 +39,8 @@ export function start(
         isShared() && !openPool.isOwn && openPool.members.all().size <= TYPING_MEMBERS_MAX;
       const topic = openPool.topics.add('typing', (deps) => new Typing(deps, openPool, isOn));
       topics.set(openPool, topic);
-      return { view: () => topic.view(), onSent: () => topic.stop() };
+      openPool.events.on('sent', () => topic.stop());
+      return { view: () => topic.view() };
     },
   };
 }
@@ -49,13 +48,13 @@ export function start(
 /** [LIVE-3] */
 class Typing implements Topic {
   readonly #deps: TopicDeps;
-  readonly #openPool: PoolForTyping;
+  readonly #openPool: BasePool;
   readonly #isOn: () => boolean;
   #users: readonly Id[] = [];
   /** This field is set while this device announces that its person is typing. */
   #cancelEnd: (() => void) | undefined;
 
-  constructor(deps: TopicDeps, openPool: PoolForTyping, isOn: () => boolean) {
+  constructor(deps: TopicDeps, openPool: BasePool, isOn: () => boolean) {
     this.#deps = deps;
     this.#openPool = openPool;
     this.#isOn = isOn;

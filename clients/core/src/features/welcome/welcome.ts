@@ -25,7 +25,7 @@ import { AUTHOR_WAIT_MS, FETCHES_MAX } from './limits.ts';
 import { forgetSecrets, sharedSecrets } from './shared-secrets.ts';
 import { uploadSome } from './upload.ts';
 
-export function start(engine: FeatureContext): DevicePluginOf<typeof welcome> {
+export function start(engine: FeatureContext): DevicePluginOf<typeof welcome, OpenPool> {
   const links = keptLinksOf(engine);
   return { load: () => links.load(), pool: (openPool) => new WelcomeInPool(openPool, links) };
 }
@@ -59,6 +59,13 @@ class WelcomeInPool implements PoolPlugin, NamespaceUser, ScheduledPool {
     this.#writing = new Task(openPool.scope, () => this.#write());
     this.#reading = new Task(openPool.scope, () => this.#namespace.catchUp());
     this.urgent = [this.#writing];
+    openPool.events.on('valuesChanged', () => this.#onValuesChanged());
+    openPool.events.on('opened', () => this.onServiceChanged());
+    openPool.events.on('active', () =>
+      this.#namespace.components.service.scheduler.join(this.#openPool.scope, this),
+    );
+    openPool.events.on('caughtUp', () => this.#writeAfter(0));
+    openPool.events.on('membersChanged', () => this.#onMembersChanged());
   }
 
   view() {
@@ -79,7 +86,7 @@ class WelcomeInPool implements PoolPlugin, NamespaceUser, ScheduledPool {
     return this.#openPool.isMember && this.#links.of(this.#openPool.id) !== undefined;
   }
 
-  onValuesChanged(): void {
+  #onValuesChanged(): void {
     const isUnread = sharedSecrets(this.#openPool)?.isRead === false;
     if (isUnread && this.#partialFetches < FETCHES_MAX) this.#reading.runAfter(0);
   }
@@ -118,25 +125,13 @@ class WelcomeInPool implements PoolPlugin, NamespaceUser, ScheduledPool {
     return isDue && this.#mayHaveWork ? undefined : false;
   }
 
-  onOpened(): void {
-    this.onServiceChanged();
-  }
-
-  onActive(): void {
-    this.#namespace.components.service.scheduler.join(this.#openPool.scope, this);
-  }
-
   onServiceChanged(): void {
     if (!this.#namespace.components.service.mayExist) this.#links.forget(this.#openPool.id);
     this.#findStale();
     this.#writeAfter(0);
   }
 
-  onCaughtUp(): void {
-    this.#writeAfter(0);
-  }
-
-  onMembersChanged(): void {
+  #onMembersChanged(): void {
     this.#contents.outdate();
     this.#drops.outdate();
     this.onServiceChanged();

@@ -22,7 +22,7 @@ import { WhisperKeys } from './whisper-keys.ts';
 import { canDecrypt, wasKnownToWriter } from './whisper-readers.ts';
 import { WrappedKeyWriter, writeEncrypted } from './wrapped-key-writer.ts';
 
-export function start(): DevicePluginOf<typeof whispers> {
+export function start(): DevicePluginOf<typeof whispers, OpenPool> {
   return { pool: (openPool) => new Whispers(openPool) };
 }
 
@@ -46,18 +46,21 @@ class Whispers implements PoolPlugin, PrivateMessages, RecordReader {
     this.#personWrappedKeys = new PersonWrappedKeys(openPool, this.#keys);
     this.#wrappedKeys = new WrappedKeyWriter(openPool, this.#keys);
     this.#log = logOf(openPool.deps.platform, 'whispers');
+    openPool.events.on('membersChanged', () => this.#onMembersChanged());
+    openPool.events.on('caughtUp', () => this.#onCaughtUp());
+    openPool.events.on('valuesChanged', () => this.#onValuesChanged());
   }
 
   hasWork(): boolean {
     return this.#wrappedKeys.isPending;
   }
 
-  onMembersChanged(): void {
+  #onMembersChanged(): void {
     this.#wrappedKeys.checkSoon();
     for (const wrappedKey of this.#personWrappedKeys.takeUnopened()) this.add(wrappedKey, false);
   }
 
-  onCaughtUp(): void {
+  #onCaughtUp(): void {
     const write = async () => {
       await this.#openPool.allEntries();
       await this.opened;
@@ -70,7 +73,7 @@ class Whispers implements PoolPlugin, PrivateMessages, RecordReader {
   }
 
   /** Another device of the person may have shared keys. */
-  onValuesChanged(): void {
+  #onValuesChanged(): void {
     const { logs, onReadFailed } = this.#openPool;
     const unlocked = this.#keys.takeUnlocked();
     if (unlocked.length > 0) logs.reader.showAt(unlocked).catch(onReadFailed);
@@ -91,7 +94,7 @@ class Whispers implements PoolPlugin, PrivateMessages, RecordReader {
     const encrypted = await this.#keys.keyRecord(to, content);
     if (encrypted === undefined) return undefined;
     const id = await writeEncrypted(this.#openPool, 'whisper', encrypted, rowsOf);
-    this.onCaughtUp();
+    this.#onCaughtUp();
     return id;
   }
 

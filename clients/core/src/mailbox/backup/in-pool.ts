@@ -65,6 +65,11 @@ export class BackupInPool implements PoolPlugin, ScheduledPool {
     const { own, upkeep, upload, read } = this.#backupSync.tasks;
     this.urgent = [own, upkeep, upload, read];
     service.scheduler.join(openPool.scope, this);
+    openPool.events.on('opened', () => this.#onOpened());
+    openPool.events.on('active', () => this.onServiceChanged());
+    openPool.events.on('membersChanged', () => this.#onMembersChanged());
+    openPool.events.on('caughtUp', (mayHaveLost) => this.#onCaughtUp(mayHaveLost));
+    openPool.events.on('sent', (entryId) => this.#onSent(entryId));
   }
 
   get route(): BackupRoute {
@@ -85,7 +90,7 @@ export class BackupInPool implements PoolPlugin, ScheduledPool {
     return openPool.isMember && service.mayExist && (service.hasBackup || isUnknown);
   }
 
-  onOpened(): void {
+  #onOpened(): void {
     const { openPool, drops } = this.components;
     logOf(openPool.deps.platform, 'backup').spawn(drops.load(), 'The due deletions were not read.');
     this.#settleIfOff();
@@ -98,10 +103,6 @@ export class BackupInPool implements PoolPlugin, ScheduledPool {
       if (this.#backupSync.isOff) await this.#backupSync.files.settleWithoutBackup();
     };
     logOf(openPool.deps.platform, 'backup').spawn(settle(), 'Old offers were not settled.');
-  }
-
-  onActive(): void {
-    this.onServiceChanged();
   }
 
   onOnline(): void {
@@ -119,13 +120,13 @@ export class BackupInPool implements PoolPlugin, ScheduledPool {
     else if (this.#isInUse) for (const it of [tasks.own, tasks.upkeep, tasks.upload]) void it.run();
   }
 
-  onMembersChanged(): void {
+  #onMembersChanged(): void {
     this.components.keys.outdate();
     if (this.#isInUse) this.#backupSync.tasks.read.runAfter(GATHER_MS);
   }
 
   /** A member who has uploaded something to the mailbox may also have added a wrapped key to the backup. */
-  onCaughtUp(mayHaveLost = false): void {
+  #onCaughtUp(mayHaveLost: boolean): void {
     const isFirstDoubt = mayHaveLost && !this.#backupSync.mayLackSetting && !this.#isInUse;
     this.#backupSync.mayLackSetting ||= mayHaveLost;
     if (this.#backupSync.waitsForKey || isFirstDoubt) void this.#backupSync.tasks.read.run();
@@ -140,7 +141,7 @@ export class BackupInPool implements PoolPlugin, ScheduledPool {
     if (openPool.files.hasCome(entry)) upload.runAfter(FILES_DELAY_MS);
   }
 
-  onSent(entryId: Id): void {
+  #onSent(entryId: Id): void {
     if (this.components.openPool.files.ofEntry(entryId)) this.#backupSync.files.sent.add(entryId);
     if (!this.components.setting.isOn) return;
     this.#hasSent = true;

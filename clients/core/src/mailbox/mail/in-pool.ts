@@ -76,12 +76,17 @@ export class MailboxInPool implements PoolPlugin, ScheduledPool, Watched, MailRo
         if (hasUpdates && !this.#isCatchingUp) openPool.deps.followUpRemovalsSoon();
         const mayHaveLost =
           this.components.namespace.own('status', openPool.self.device) === undefined;
-        for (const plugin of openPool.plugins.values()) plugin.onCaughtUp?.(mayHaveLost);
+        openPool.events.emit('caughtUp', mayHaveLost);
       },
     });
     this.#writer = new Writer(this.components, this.#reader);
     const { own, files, upkeep } = this.#writer.tasks;
     this.urgent = [own, files, upkeep];
+    openPool.events.on('opened', () => this.#onOpened());
+    openPool.events.on('active', () => this.#onActive());
+    openPool.events.on('membersChanged', () => this.#onMembersChanged());
+    openPool.events.on('sent', () => this.#onSent());
+    openPool.events.on('awayChanged', () => this.#writer.tasks.files.hurry());
   }
 
   /** Returns whether this device has read the namespace and the chains since it connected. */
@@ -103,7 +108,7 @@ export class MailboxInPool implements PoolPlugin, ScheduledPool, Watched, MailRo
     return this.#reader.isStale || (isExpected && this.cursor === undefined);
   }
 
-  onOpened(): void {
+  #onOpened(): void {
     const { openPool, ownItems, drops, removals } = this.components;
     const loaded = Promise.all([ownItems.load(), drops.load(), removals.forgetOldListings()]);
     logOf(openPool.deps.platform, 'mailbox').spawn(
@@ -112,7 +117,7 @@ export class MailboxInPool implements PoolPlugin, ScheduledPool, Watched, MailRo
     );
   }
 
-  onActive(): void {
+  #onActive(): void {
     const { openPool, service } = this.components;
     this.#sleeping.remove(openPool.id);
     service.scheduler.join(openPool.scope, this);
@@ -236,7 +241,7 @@ export class MailboxInPool implements PoolPlugin, ScheduledPool, Watched, MailRo
     if (this.components.fileFetcher.isWaiting) upkeep.runAfter(CONFIRMATION_WAIT_MS);
   }
 
-  onMembersChanged(): void {
+  #onMembersChanged(): void {
     const { openPool, service, keys, recordUploader } = this.components;
     const role = openPool.isOwner ? 'owner' : openPool.isMember ? 'member' : 'none';
     keys.outdate();
@@ -257,16 +262,12 @@ export class MailboxInPool implements PoolPlugin, ScheduledPool, Watched, MailRo
     };
   }
 
-  onSent(): void {
+  #onSent(): void {
     if (!this.components.switch.isOn) return;
     this.#writer.tasks.own.runAfter(this.components.needs.isAnybodyAway ? 0 : CONFIRMATION_WAIT_MS);
     this.#writer.onSent();
     // Browsers delay the timers of a hidden page by a second or more.
     if (this.components.openPool.isHidden) this.components.service.scheduler.hurry([this]);
-  }
-
-  onAwayChanged(): void {
-    this.#writer.tasks.files.hurry();
   }
 
   #onRecord(record: StoredRecord, isNew: boolean): void {

@@ -2,12 +2,12 @@
 // stops a hidden page within seconds, but the page's connections seem open for much longer.
 
 import { encodeCbor } from '@rockpool/protocol';
-import type { PoolPlugin } from '../pool-plugin.ts';
+import type { PoolEvents } from '../pool-events.ts';
 import type { Topic, TopicDeps } from './topic.ts';
 
 interface PoolForAway {
   readonly isHidden: boolean;
-  readonly plugins: { values(): Iterable<PoolPlugin> };
+  readonly events: PoolEvents;
 }
 
 export class AwayDevices implements Topic {
@@ -41,7 +41,7 @@ export class AwayDevices implements Topic {
 
   onAnnounced(): void {
     this.#devices = this.#deps.announced();
-    for (const plugin of this.#openPool.plugins.values()) plugin.onAwayChanged?.();
+    this.#openPool.events.emit('awayChanged');
   }
 
   /** This topic uses only announcements, so frames are ignored. */

@@ -42,9 +42,7 @@ export class LocalNamespace {
       events,
       () => namespacesOf(openPool).backup.route,
     );
-    openPool.plugins.set(`beside ${openPool.plugins.size}`, {
-      onMembersChanged: () => components.keys.outdate(),
-    });
+    openPool.events.on('membersChanged', () => components.keys.outdate());
     const done = <T>(work: Promise<T>) => world.time.settled(work);
     const read = async () => {
       await components.namespace.list();

@@ -92,6 +92,7 @@ export class OnDemandFolders implements Plugin {
     this.#backup = new BackupBundles(openPool, this.#records, changed);
     this.#changed = changed;
     this.readers = [this.#bundles, this.#backup];
+    openPool.events.on('published', () => this.#onPublished());
   }
 
   onPeer(peer: Peer): PluginPeerHandlers {
@@ -102,7 +103,7 @@ export class OnDemandFolders implements Plugin {
   }
 
   /** A computer may have gone offline, and a bundle may have arrived. */
-  onPublished(): void {
+  #onPublished(): void {
     this.#backup.check();
     for (const folder of this.#opened.values()) {
       this.#topic.deps.log.spawn(folder.readUploaded(), 'A parcel for guests was not read.');
@@ -213,7 +214,7 @@ export class OnDemandFolders implements Plugin {
     });
     if (!this.#opened.has(id) && this.#folders.get(id) === opening) {
       this.#opened.set(id, folder);
-      this.onPublished();
+      this.#onPublished();
       this.#tidying.request();
     }
     return run(folder);
