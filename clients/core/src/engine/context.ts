@@ -62,11 +62,28 @@ interface Context<R, Pool extends ListedPool> extends PoolInstanceDeps, AccountC
   readonly names: Pick<OwnNames, 'chosen' | 'renameDevice' | 'renamePerson'> & {
     writtenPools(): readonly R[];
   };
+  readonly auth: AccountSetup;
   readonly pairing: Pairing;
   readonly arrival: CurrentArrival;
   readonly failures: RecentFailures;
   view(): ClientView;
   subscribe(listener: () => void): () => void;
+  /** Returns whether the pool is listed and the person is a member. */
+  isMemberOf(pool: Ref): boolean;
+  /** Returns undefined unless the person is a member and this device is online in the pool. */
+  connectedPool(pool: Ref): Pool | undefined;
+  /** Opens a pool whose chain is stored here, and subscribes to its events. */
+  openPool(ref: Ref): Promise<R>;
+  /** Resolves once the consequences of removals are written into the pools' chains, as far as that is possible at the moment. */
+  followUpRemovals(): Promise<void>;
+  /** Resolves with the call to run, which is the given call unless a feature redirects it. */
+  redirect(call: ActionCall): Promise<ActionResult<ActionCall>>;
+  /** Returns the ids of the entries whose files some feature needs on this device. */
+  filesInUse(): readonly Id[];
+}
+
+/** Lets the features that create, join or recover an account sign this device in. */
+export interface AccountSetup {
   /** Signs this device in to the account: stores the account and authenticates the socket. */
   adoptAccount(account: Account, secrets?: SignInSecrets): Promise<void>;
   /**
@@ -81,18 +98,6 @@ interface Context<R, Pool extends ListedPool> extends PoolInstanceDeps, AccountC
   whileSigningIn<T>(run: () => Promise<T>): Promise<T>;
   /** Resolves with whether the cluster knows this device. If so, the current socket is authenticated as this device. */
   isKnownDevice(account: Account): Promise<boolean>;
-  /** Returns whether the pool is listed and the person is a member. */
-  isMemberOf(pool: Ref): boolean;
-  /** Returns undefined unless the person is a member and this device is online in the pool. */
-  connectedPool(pool: Ref): Pool | undefined;
-  /** Opens a pool whose chain is stored here, and subscribes to its events. */
-  openPool(ref: Ref): Promise<R>;
-  /** Resolves once the consequences of removals are written into the pools' chains, as far as that is possible at the moment. */
-  followUpRemovals(): Promise<void>;
-  /** Resolves with the call to run, which is the given call unless a feature redirects it. */
-  redirect(call: ActionCall): Promise<ActionResult<ActionCall>>;
-  /** Returns the ids of the entries whose files some feature needs on this device. */
-  filesInUse(): readonly Id[];
 }
 
 /** A feature that starts with the account gets this object besides the engine. */

@@ -1,26 +1,20 @@
-// Creates the components of the engine, and passes events between them and to the features: frames from nodes go to the
-// chains and the mesh, and every change goes to the view.
+// Creates, starts and stops the components of the engine, and passes events between them and to the features: frames
+// from nodes go to the chains and the mesh, and every change goes to the view.
 
 import { type Ref, toHex } from '@rockpool/protocol';
-import { loadOnce } from '../base/load-once.ts';
 import { type Log, logOf, RecentFailures } from '../base/log.ts';
 import type { Capabilities, Platform } from '../base/ports.ts';
 import { OwnScope } from '../base/scope.ts';
-import { SerialQueue } from '../base/serial-queue.ts';
 import type { ChainName } from '../base/store/row-keys.ts';
 import { RowWriter } from '../base/store/row-writer.ts';
 import { type Text, worded } from '../base/text/wording.ts';
-import { loadHpke } from '../base/webcrypto/load-hpke.ts';
 import type { Swarm } from '../blocks/files/swarm.ts';
-import { type Account, saveAccount } from '../identity/account.ts';
+import type { Account } from '../identity/account.ts';
 import { Chains } from '../identity/chains/chains.ts';
 import { CurrentArrival } from '../identity/current-arrival.ts';
 import { Pairing } from '../identity/pairing/pairing.ts';
-import type { SignInSecrets } from '../identity/person/opener.ts';
-import { retireExpiredKeys } from '../identity/retired-keys.ts';
 import { isNewerStore } from '../identity/store-version.ts';
-import { expiryOf, hasExpired, loadUsableAccount } from '../identity/stored-account.ts';
-import { isTemporaryDevice } from '../identity/temporary-device.ts';
+import { loadUsableAccount } from '../identity/stored-account.ts';
 import { Credibility } from '../net/mesh/credibility.ts';
 import type { Mesh } from '../net/mesh/mesh.ts';
 import { PathChoice } from '../net/paths/path-choice.ts';
@@ -32,7 +26,9 @@ import { SentMessages } from '../pool/sent-messages.ts';
 import type { KnownPool } from '../pool/sleep/sleeping-pool.ts';
 import type { ClientView, Notice, Stage } from '../view/client.ts';
 import type { Id } from '../view/entries.ts';
+import { Auth } from './auth.ts';
 import { BufferedFrames } from './buffered-frames.ts';
+import { CatchUp } from './catch-up.ts';
 import { ChainFollower } from './chain-follower.ts';
 import { clientView, INITIAL_VIEW } from './client-view.ts';
 import type { ActionCall, PoolSleep } from './context.ts';
@@ -45,11 +41,9 @@ import { ENTRIES_SHOWN, ENTRIES_UNSHOWN } from './limits.ts';
 import { NoticeList } from './notice-list.ts';
 import { OwnNames } from './own-names.ts';
 import { Publisher } from './publisher.ts';
-import type { Tried } from './retries.ts';
 import { Retries } from './retries.ts';
 import { routeServerFrame } from './route-server-frame.ts';
 import type { SignedIn, SignedInDeps } from './signed-in.ts';
-import { say } from './texts.ts';
 import { WatchList } from './watch-list.ts';
 import { watchNetwork, watchVisibility } from './watch-platform.ts';
 
@@ -63,8 +57,6 @@ const ACCOUNT_CODE_DELAY_MS = 1_000;
  * or serve only the files of a newer release.
  */
 const OTHER_CODE_DELAY_MS = 10_000;
-
-const loadSignedIn = loadOnce(() => import('./signed-in.ts'));
 
 const WITHOUT_POOLS: PoolSleep = {
   wake: async () => undefined,
@@ -92,7 +84,6 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
   readonly failures: RecentFailures;
   readonly pairing: Pairing;
   readonly arrival: CurrentArrival;
-  readonly #retries: Retries;
   readonly #watchList: WatchList;
   readonly #follower: ChainFollower;
   readonly #notices: NoticeList;
@@ -107,23 +98,12 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
         this.#background(this.#follower.onChanged(changed)),
       ),
   );
-  readonly #expiry: DeviceExpiry;
   readonly names: OwnNames = new OwnNames(this);
-  replacing: Promise<unknown> = Promise.resolve();
+  readonly auth: Auth;
+  readonly #catchUp: CatchUp;
   features: FeatureLoader = new FeatureLoader([], this);
-  signedIn: SignedIn | undefined;
-  #swarm: Swarm | undefined;
-  #account: Account | undefined;
-  #signInEndedMs: number | undefined;
   #stage: Stage = 'starting';
   #capabilities: Capabilities = INITIAL_VIEW.capabilities;
-  #isSigningIn = false;
-  #hasCaughtUp = false;
-  /** Signing in, signing out and stopping never overlap, because each starts or stops the same plugins. */
-  readonly #lifecycle = new SerialQueue();
-  /** Resolves when the newest socket has sent its watch list. */
-  #watching = Promise.resolve();
-  #seesPeers: Promise<unknown> = this.#watching;
 
   constructor(given: Platform, entriesShown = ENTRIES_SHOWN, entriesUnshown = ENTRIES_UNSHOWN) {
     this.entriesUnshown = given.poolsSleep ? Math.min(entriesShown, entriesUnshown) : entriesShown;
@@ -135,7 +115,15 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
     this.platform = platform;
     const scope = new OwnScope(platform);
     this.#scope = scope;
-    this.#expiry = new DeviceExpiry(this, scope);
+    const background = (work: Promise<unknown>) => this.#background(work);
+    const retries = new Retries({
+      ...scope.platform,
+      isOnline: () => this.session.online,
+      background,
+    });
+    const shared = { engine: this, scope, retries, background };
+    this.auth = new Auth({ ...shared, setStage: (stage) => this.#setStage(stage) });
+    const expiry = new DeviceExpiry(this, scope);
     this.writer = new RowWriter(platform.store);
     this.sent = new SentMessages(platform.store);
     this.arrival = new CurrentArrival(platform, () => this.changed());
@@ -144,50 +132,36 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
       clientView(before, {
         engine: this,
         plugins: [...this.features.plugins()],
-        signInWarning: this.#expiry.warning,
-        stage: this.#isSigningIn && this.#stage === 'signedIn' ? 'signedOut' : this.#stage,
+        signInWarning: expiry.warning,
+        stage: this.auth.isSigningIn && this.#stage === 'signedIn' ? 'signedOut' : this.#stage,
         capabilities: this.#capabilities,
         arrival: this.arrival.secret,
         pairing: this.pairing.view,
-        signInEndedMs: this.#signInEndedMs,
+        signInEndedMs: this.auth.signInEndedMs,
         notices: this.#notices.notices,
       }),
     );
     this.pairing = new Pairing({ clock: platform.clock, changed: () => this.changed() });
-    this.session = new Session(platform, {
-      device: () => this.#sessionDevice(),
-      onOnline: () => this.#onOnline(),
-      onNodeStopped: () => this.#onNodeStopped(),
-      onDeviceUnknown: (ask) => this.#follower.restoreUnknownDevice(ask),
-      whyUnknown: (ask) => this.#follower.lost.whyUnknown(ask),
-      // Frames pushed during the start are ignored, because what they report is read once the start has finished.
-      onPush: (frame) => this.isStarting || this.#frames.add(frame),
-      onServerTime: () => this.isStarting || this.#onServerTime(),
-      onChange: () => this.#pathsChanged(),
-      notify: (tone, text) => this.notify(tone, text),
-    });
+    this.session = this.#createSession();
     this.chains = new Chains({
       crypto: platform.crypto,
       store: platform.store,
       writer: this.writer,
       ask: (request) => this.session.request(request),
-      self: () => this.#account?.user,
+      self: () => this.auth.account?.user,
       onChanged: (name, ref) => this.#onChainChanged(name, ref),
     });
-    this.#retries = new Retries({
-      ...scope.platform,
-      isOnline: () => this.session.online,
-      background: (work) => this.#background(work),
-    });
-    this.#follower = new ChainFollower(this, this.#retries);
+    this.#follower = new ChainFollower(this, retries);
     this.#watchList = new WatchList({
       clock: platform.clock,
       session: this.session,
-      retries: this.#retries,
+      retries,
       pools: () =>
         [...this.pools.values()].map(({ ref }) => ref).filter((ref) => this.connectedPool(ref)),
-      background: (work) => this.#background(work),
+      background,
     });
+    const [frames, watchList, follower] = [this.#frames, this.#watchList, this.#follower];
+    this.#catchUp = new CatchUp({ ...shared, frames, watchList, follower, expiry });
     this.paths = new PathChoice({
       ...platform,
       scope,
@@ -200,7 +174,30 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
     });
     this.relayQuota = new RelayQuota(scope.platform, this.writer, () => this.mesh.onQuotaChanged());
     this.credibility = new Credibility(scope.platform, this.writer);
-    this.mesh = createMesh(this, this.#follower, (work) => this.#background(work));
+    this.mesh = createMesh(this, this.#follower, background);
+  }
+
+  #createSession(): Session {
+    return new Session(this.platform, {
+      device: () => this.auth.sessionDevice(),
+      onOnline: () => this.#catchUp.start(),
+      onNodeStopped: () => this.#onNodeStopped(),
+      onDeviceUnknown: (ask) => this.#follower.restoreUnknownDevice(ask),
+      whyUnknown: (ask) => this.#follower.lost.whyUnknown(ask),
+      // Frames pushed during the start are ignored, because what they report is read once the start has finished.
+      onPush: (frame) => this.isStarting || this.#frames.add(frame),
+      onServerTime: () => this.isStarting || this.#onServerTime(),
+      onChange: () => this.#pathsChanged(),
+      notify: (tone, text) => this.notify(tone, text),
+    });
+  }
+
+  get signedIn(): SignedIn | undefined {
+    return this.auth.signedIn;
+  }
+
+  get replacing(): Promise<unknown> {
+    return this.auth.replacing;
   }
 
   get isStarting(): boolean {
@@ -208,7 +205,7 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
   }
 
   get hasCaughtUp(): boolean {
-    return this.#hasCaughtUp && this.session.online;
+    return this.#catchUp.isDone && this.session.online;
   }
 
   get sleep(): PoolSleep {
@@ -220,8 +217,8 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
   }
 
   get swarm(): Swarm {
-    if (this.#swarm === undefined) throw new Error('a device without an account has no files');
-    return this.#swarm;
+    if (this.auth.swarm === undefined) throw new Error('a device without an account has no files');
+    return this.auth.swarm;
   }
 
   async followUpRemovals(): Promise<void> {
@@ -303,64 +300,30 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
         it.load(),
       ),
     );
-    const expiry = account ? expiryOf(this.chains, account) : 0;
-    if (account && (await hasExpired(this.platform, this.#deviceOf(account), expiry)))
-      this.#showSignInEnded(account);
-    else this.#account = account;
+    if (account) await this.auth.restore(account);
     if (this.#scope.isClosed) return;
     const started = Promise.withResolvers<void>();
     this.session.start(started.promise);
-    if (this.#account !== undefined) {
-      await this.#signIn(this.#account, this.platform.firstScreen?.poolId);
+    if (this.auth.account !== undefined) {
+      await this.auth.signIn(this.auth.account, this.platform.firstScreen?.poolId);
       for (const ref of this.chains.poolRefs()) await this.signedIn?.openStored(ref);
     }
     if (this.#scope.isClosed) return;
-    this.#setStage(this.#account === undefined ? 'signedOut' : 'signedIn');
+    this.#setStage(this.auth.account === undefined ? 'signedOut' : 'signedIn');
     started.resolve();
     if (this.session.hello !== undefined) this.#onServerTime();
     this.signedIn?.sleep.onStarted();
     const loadAfter = (delayMs: number, load: () => Promise<unknown>) =>
       this.#scope.after(delayMs, () => this.#log.spawn(load(), 'Code was not preloaded.'));
     this.#scope.own(
-      watchNetwork(this, () => this.#seesPeers),
+      watchNetwork(this, () => this.#catchUp.seesPeers),
       watchVisibility(this, this.#publisher),
     );
     loadAfter(this.platform.arrivalFragment ? 0 : ACCOUNT_CODE_DELAY_MS, () =>
-      this.prepareSignIn(),
+      this.auth.prepareSignIn(),
     );
     loadAfter(OTHER_CODE_DELAY_MS, () => this.features.loadCode('onUse'));
     for (const plugin of this.features.plugins()) plugin.onStarted?.();
-  }
-
-  prepareSignIn() {
-    // HPKE is loaded before any pool opens, because if loading failed later, a whisper would be taken for somebody
-    // else's.
-    return Promise.all([loadSignedIn(), loadHpke(), this.features.loadCode('withAccount')]);
-  }
-
-  /**
-   * Starts everything that needs an account, and opens the pool `first` and the person's own pool. A borrowed computer
-   * has no own pool.
-   */
-  async #signIn(account: Account, first?: Id): Promise<PoolInstance | undefined> {
-    const [{ SignedIn, createSwarm }] = await this.prepareSignIn();
-    await this.#lifecycle.run(async () => {
-      if (this.#scope.isClosed) throw new Error('the engine was stopped');
-      if (this.signedIn !== undefined) return;
-      this.#swarm ??= createSwarm(this);
-      const signedIn = new SignedIn(this, account);
-      await signedIn.load().catch(async (cause) => {
-        await signedIn.scope.close();
-        throw cause;
-      });
-      this.signedIn = signedIn;
-    });
-    const hasOwn = this.chains.user(account.user) !== undefined && !isTemporaryDevice(this);
-    const [, own] = await Promise.all([
-      this.signedIn?.openFirst(first),
-      hasOwn ? this.signedIn?.open(account.user) : undefined,
-    ]);
-    return own;
   }
 
   isMemberOf(pool: Ref): boolean {
@@ -374,12 +337,7 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
     this.mesh.stop();
     this.relayQuota.stop();
     this.credibility.stop();
-    await this.#lifecycle
-      .run(async () => {
-        await this.#swarm?.stop();
-        await Promise.all([this.features.stop(), this.signedIn?.close()]);
-      })
-      .finally(() => this.writer.close());
+    await this.auth.stop().finally(() => this.writer.close());
   }
 
   view(): ClientView {
@@ -391,72 +349,21 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
   }
 
   account(): Account | undefined {
-    return this.#account;
+    return this.auth.account;
   }
 
   sign(message: Uint8Array): Promise<Uint8Array> {
-    if (this.#account === undefined)
+    if (this.auth.account === undefined)
       throw new Error('cannot sign, because this device has no account');
-    return this.platform.keys.sign(this.#account.keys, message);
-  }
-
-  async adoptAccount(account: Account, secrets: SignInSecrets = {}): Promise<void> {
-    await retireExpiredKeys(this, account);
-    await saveAccount(this.writer, account);
-    this.#account = account;
-    await this.names.load();
-    const openPool = await this.#signIn(account);
-    if (openPool !== undefined) {
-      for (const plugin of this.features.plugins()) plugin.onNewDevice?.(secrets);
-      await this.names.share(openPool);
-    }
-    await this.session.authenticate();
-    this.#setStage('signedIn');
+    return this.platform.keys.sign(this.auth.account.keys, message);
   }
 
   replaceDevice(account: Account): Promise<void> {
-    const replaced = this.sleep.whileOpen(this.pools.keys(), () => this.#reopenAs(account));
-    // The failure is ignored here because the caller gets it through `done`.
-    this.replacing = replaced.catch(() => {});
-    return replaced;
-  }
-
-  /** Replaces the connections and open pools of the former keys with new ones. */
-  async #reopenAs(account: Account): Promise<void> {
-    await saveAccount(this.writer, account);
-    // The old keys sign the ends of their logs. If the old keys are gone, the logs just stay open.
-    for (const openPool of this.openPools.values())
-      await openPool.closeLogs().catch((cause) => this.fail('Logs could not be closed.', cause));
-    this.#account = account;
-    this.mesh.restart();
-    await this.signedIn?.reopenAll();
-    // The mesh restarts again at the end, because a connection that was made earlier belongs to a pool that has since
-    // been closed.
-    this.mesh.restart();
-    this.session.reconnect();
-  }
-
-  #showSignInEnded(account: Account): void {
-    this.#signInEndedMs = expiryOf(this.chains, account);
-    this.notify('info', say('signInExpired'));
+    return this.auth.replaceDevice(account);
   }
 
   endSignIn(account: Account): void {
-    this.#showSignInEnded(account);
-    this.#account = undefined;
-    this.#retries.cancelAll();
-    this.mesh.restart();
-    this.session.reconnect();
-    const closed = Promise.all([this.features.signOut(), this.signedIn?.close()]);
-    this.#background(this.#lifecycle.run(() => closed));
-    this.signedIn = undefined;
-    this.openPools.clear();
-    this.pools.clear();
-    this.#setStage('signedOut');
-  }
-
-  isKnownDevice(account: Account): Promise<boolean> {
-    return this.session.authenticateAs(this.#deviceOf(account));
+    this.auth.endSignIn(account);
   }
 
   async openPool(ref: Ref): Promise<PoolInstance> {
@@ -487,17 +394,6 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
     this.#notices.add(tone, text);
   }
 
-  async whileSigningIn<T>(run: () => Promise<T>): Promise<T> {
-    this.#isSigningIn = true;
-    try {
-      await this.prepareSignIn();
-      return await run();
-    } finally {
-      this.#isSigningIn = false;
-      this.changed();
-    }
-  }
-
   #onNodeStopped(): void {
     this.platform.http?.renewConnections?.();
     // Mailbox requests that went to the stopped node's machine may never be answered.
@@ -506,38 +402,6 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
 
   #onServerTime(): void {
     for (const openPool of this.openPools.values()) this.#background(openPool.onServerTime());
-  }
-
-  #onOnline(): void {
-    this.mesh.dropUnfinishedLists();
-    for (const plugin of this.features.plugins()) plugin.onOnline?.();
-    this.signedIn?.mailbox.onOnline();
-    this.#hasCaughtUp = false;
-    this.signedIn?.connected.onOnline();
-    this.signedIn?.sleep.checkDue();
-    // Some peers are reachable only through a relay, so frames about peers are buffered until the relays are known.
-    const hasRelays = this.#frames.holdUntil(this.paths.refresh());
-    this.#watching = this.#watchList.sendAndWait();
-    this.#seesPeers = Promise.all([hasRelays, this.#watching]);
-    this.#background(hasRelays);
-    this.#background(this.#retries.run('all', () => this.#catchUp()));
-  }
-
-  /** Runs after each authentication: reads what this device has missed, and does the work that became due meanwhile. */
-  async #catchUp(): Promise<Tried> {
-    const refused = await this.#follower.readAll(this.#watching);
-    if (this.#scope.isClosed) return undefined;
-    if (refused === undefined) for (const plugin of this.features.plugins()) plugin.onPoolsRead?.();
-    if (refused === undefined) this.signedIn?.mailbox.onPoolsRead();
-    await this.#expiry.check();
-    await this.signedIn?.followUp.run();
-    await this.names.shareDevice();
-    await this.#follower.readMembersOfSmallPools();
-    if (refused === undefined) this.signedIn?.mailbox.onMembersRead();
-    this.#hasCaughtUp = refused === undefined;
-    this.signedIn?.sleep.onChainsRead();
-    // Without a connection no retry is needed, because the next authentication runs the whole catch-up again.
-    return refused === 'offline' ? undefined : refused;
   }
 
   #onChainChanged(name: ChainName, ref: Ref): void {
@@ -563,15 +427,6 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
     if (this.session.view().isDeviceUnknown === true) this.mesh.restart();
     for (const openPool of this.openPools.values()) openPool.pathsChanged();
     this.changed();
-  }
-
-  #sessionDevice() {
-    return this.#account && this.#deviceOf(this.#account);
-  }
-
-  #deviceOf({ realm, user, device, keys }: Account) {
-    const sign = (message: Uint8Array) => this.platform.keys.sign(keys, message);
-    return { realm, user, device, sign };
   }
 
   fail(failure: string, cause: unknown): void {

@@ -3,6 +3,7 @@
 // whatever they answer.
 
 import { findDevice, type Ref, toHex } from '@rockpool/protocol';
+import { SerialQueue } from '../base/serial-queue.ts';
 import { isJustMade } from '../identity/chains/placeholder.ts';
 import { type RestoredChain, showLostChainEntries } from '../identity/chains/restore-chains.ts';
 import { newestState } from '../identity/chains/stored-chain.ts';
@@ -28,7 +29,7 @@ export class LostChainEntries {
   readonly #unresolved = new Map<string, RestoredChain & { readonly isLacking?: boolean }>();
   /** `ids` has the ids (in hex) of the chains that were checked since the session received `hello`. */
   #checked = { hello: undefined as unknown, ids: new Set<string>() };
-  #running: Promise<unknown> = Promise.resolve();
+  readonly #queue = new SerialQueue();
   #shownUnknownMs = Number.NEGATIVE_INFINITY;
 
   constructor(engine: EngineContext, retries: Retries) {
@@ -38,12 +39,7 @@ export class LostChainEntries {
 
   /** Checks each chain that differs from the servers' copy, once per socket. Call this method after reading chains. */
   check(): Promise<void> {
-    return this.#retries.run('lost', () => {
-      const done = this.#running.then(() => this.#check());
-      // The error is ignored here because the caller receives it through `done`.
-      this.#running = done.catch(() => {});
-      return done;
-    });
+    return this.#retries.run('lost', () => this.#queue.run(() => this.#check()));
   }
 
   /** Called when a node reports that the chain has grown. */

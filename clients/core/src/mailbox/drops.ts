@@ -145,7 +145,7 @@ export class Drops extends DueDrops {
   async #slicesWith(id: Bytes): Promise<readonly Slice[]> {
     const { logs } = this.#openPool;
     const { index } = this.#deps;
-    const deleted = (await logs.findWithEdits(id)).filter((record) => logs.isDeleted(record));
+    const deleted = (await logs.messages.withEdits(id)).filter((record) => logs.isDeleted(record));
     return deleted.flatMap(({ logKey, header: { seq } }): Slice[] => [
       ...index.ofFile(entryId(logKey, seq)).map(({ stream }) => allItemsOf(stream)),
       ...index

@@ -74,16 +74,13 @@ export const SECRET_BYTES = 32;
 
 export class KeyReader {
   /** The map's keys are key ids in hex. */
-  protected readonly byId = new Map<string, Key>();
+  readonly byId = new Map<string, Key>();
   /**
    * Maps a stream id to the stream's key id (hex), and to the devices (truncated ids in hex) for which the stream has a
    * wrapped key.
    */
-  protected readonly wrappedKeys = new Map<
-    string,
-    { version: number; key: string; devices: Set<string> }
-  >();
-  protected readonly chains: FreshChains;
+  readonly wrappedKeys = new Map<string, { version: number; key: string; devices: Set<string> }>();
+  readonly chains: FreshChains;
   readonly #deps: { readonly openPool: PoolForKeys; readonly namespace: Namespace };
   /** Remembers the person's key pairs as they were when the wrapped keys were last read. */
   #pairs: PersonKeys['pairs'] | undefined;

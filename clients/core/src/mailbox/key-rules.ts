@@ -1,7 +1,14 @@
 // [BOX-6] to [BOX-9] Decides from the chains and the pool's rules whether a key may be used to encrypt, and who may get
 // it. An instance is a snapshot, which is replaced when a chain or a rule changes.
 
-import { type Bytes, encodeCbor, equalBytes, POOL_MEMBERS_MAX, toHex } from '@rockpool/protocol';
+import {
+  type Bytes,
+  encodeCbor,
+  equalBytes,
+  POOL_MEMBERS_MAX,
+  type Ref,
+  toHex,
+} from '@rockpool/protocol';
 import { deviceRevocations, outlastsRevocations } from '../identity/chains/ended-devices.ts';
 import type { Member, PoolDevice } from '../pool/members/members.ts';
 import type { OpenPool } from '../pool/open-pool.ts';
@@ -140,6 +147,11 @@ export class KeyRules {
   hasHead({ head: [seq, hash] }: KeyStatement): boolean {
     const state = this.#states[seq];
     return state !== undefined && equalBytes(state.head, hash);
+  }
+
+  /** Returns the chains that must be read to learn all revocations that the key names. */
+  unknownChains(key: KeyStatement): readonly Ref[] {
+    return this.unknownRevocations(key).map(({ entry }) => entry.user);
   }
 
   /** Returns the members for whom the key names a revocation that this device's copy of their chain does not have. */

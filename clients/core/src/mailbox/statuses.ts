@@ -163,7 +163,7 @@ export class Statuses {
       this.#own = isSigned ? { content: contentOf(status, lacks), ms: status.ms } : undefined;
       return undefined;
     }
-    this.#keys.onLacking(device, lacks, wasSeen);
+    this.#keys.wrapper.onLacking(device, lacks, wasSeen);
     // Nothing can be concluded from a status that is encrypted with a key that this device lacks.
     if (encrypted !== undefined && !isSigned) return undefined;
     const read = isSigned ? deviceStatusOf(status) : WITHOUT_KEY;
@@ -211,7 +211,7 @@ export class Statuses {
     for (const status of this.all.values()) this.#fillInOldLogs(status);
     for (const [device, status] of this.all) {
       if (members.isRemoved(device) || members.device(device)?.revocation !== undefined) continue;
-      entries.heardOf(device, status.ms);
+      entries.copies.heardOf(device, status.ms);
       const counted = this.#counted.get(device) ?? new Map<string, number>();
       this.#counted.set(device, counted);
       const lengths: LogLength[] = [];
@@ -227,7 +227,7 @@ export class Statuses {
       }
       for (const [key, length] of lengths) counted.set(key, length);
       if (lengths.length === 0) continue;
-      if (!programs.hasWithdrawn(device, status.ms)) entries.updateHolders(device, lengths);
+      if (!programs.hasWithdrawn(device, status.ms)) entries.copies.onLengths(device, lengths);
       peers.deliveries.onStored(device, lengths);
     }
   }

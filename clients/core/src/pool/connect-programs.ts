@@ -29,7 +29,7 @@ export function createPrograms(
     onWithdrawn: (device, beforeMs) =>
       void pool.deps.swarm.withdrawCopies(device, beforeMs).catch(pool.onReadFailed),
     onNewWithdrawal: (device) => {
-      pool.entries.forgetHolder(device);
+      pool.entries.copies.forget(device);
       pool.peers.sync.repeatStored(device);
     },
   });

@@ -4,7 +4,7 @@
 import type { Ref } from '@rockpool/protocol';
 import { toHex } from '@rockpool/protocol';
 import { headOf, type PoolChain } from '../identity/chains/stored-chain.ts';
-import type { PoolLogsDeps } from '../records/logs/pool-logs.ts';
+import type { PoolLogsDeps } from '../records/logs/pool-logs-deps.ts';
 import type { Members } from './members/members.ts';
 import type { RecordAuthors } from './members/record-authors.ts';
 import type { PoolInstanceDeps } from './pool-instance-deps.ts';

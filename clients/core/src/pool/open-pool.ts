@@ -32,6 +32,7 @@ import type { ChainEnds } from './removal/chain-ends.ts';
 import type { Review } from './removal/review.ts';
 import type { Keeping } from './rules/keeping.ts';
 import type { Rules } from './rules/rules.ts';
+import type { SentMessages } from './sent-messages.ts';
 import type { KnownPool } from './sleep/sleeping-pool.ts';
 import type { UnreadMessages } from './unread/unread-messages.ts';
 
@@ -81,6 +82,7 @@ export interface PoolWithMessages extends BasePool {
   readonly entries: PoolEntries;
   readonly files: PoolFiles;
   readonly unread: UnreadMessages;
+  readonly sent: SentMessages;
   readonly privateMessages: PrivateMessages | undefined;
   /** True once everything that the view shows has been read from the store. */
   readonly isRead: boolean;
@@ -150,7 +152,7 @@ export interface OpenPool extends PoolWithMessages, PoolWithPeers, PoolWithLogs 
   current(): Promise<OpenPool>;
 }
 
-type Services = 'platform' | 'writer' | 'sent' | 'session' | 'chains' | 'mesh' | 'swarm';
+type Services = 'platform' | 'writer' | 'session' | 'chains' | 'mesh' | 'swarm';
 
 /** A pool that may be asleep, as features see it. */
 export type ListedPool = Omit<KnownPool, 'publishView' | 'pathsChanged'>;

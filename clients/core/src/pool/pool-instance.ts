@@ -54,6 +54,7 @@ import { createReview } from './removal/rulers.ts';
 import type { Suspensions } from './removal/suspensions.ts';
 import { Keeping } from './rules/keeping.ts';
 import { Rules } from './rules/rules.ts';
+import type { SentMessages } from './sent-messages.ts';
 import { say } from './texts.ts';
 import type { UnreadMessages } from './unread/unread-messages.ts';
 
@@ -172,7 +173,7 @@ export class PoolInstance implements OpenPool {
       failed: this.onReadFailed,
     });
     this.#readers.push({
-      add: ({ logKey, header }) => this.entries.heardOf(deviceOf(logKey), header.ms),
+      add: ({ logKey, header }) => this.entries.copies.heardOf(deviceOf(logKey), header.ms),
     });
     this.unread = createUnread(this);
     this.known = new KnownLengths({ platform, writer, pool, logs });
@@ -358,6 +359,10 @@ export class PoolInstance implements OpenPool {
     return this.entries.people;
   }
 
+  get sent(): SentMessages {
+    return this.deps.sent;
+  }
+
   get files(): PoolFiles {
     return this.entries.files;
   }
@@ -406,7 +411,7 @@ export class PoolInstance implements OpenPool {
     batch?: RecordBatch,
   ): Promise<string> {
     const openPool = await this.current();
-    const { logKey, header } = await openPool.logs.write(kind, body, batch);
+    const { logKey, header } = await openPool.logs.writer.write(kind, body, batch);
     openPool.peers.sync.onWritten([logKey]);
     return entryId(logKey, header.seq);
   }
@@ -418,7 +423,7 @@ export class PoolInstance implements OpenPool {
     rowsOf?: RecordBatch['rowsOf'],
   ): Promise<string> {
     const openPool = await this.current();
-    const { logKey, header } = await openPool.logs.writeSecond(kind, body, flags, rowsOf);
+    const { logKey, header } = await openPool.logs.writer.writeSecond(kind, body, flags, rowsOf);
     openPool.peers.sync.onWritten([logKey]);
     return entryId(logKey, header.seq);
   }
@@ -449,7 +454,7 @@ export class PoolInstance implements OpenPool {
   async retract(entry: string): Promise<void> {
     const record = await this.record(entry);
     if (record === undefined) return;
-    const written = await this.logs.retract(record);
+    const written = await this.logs.writer.retract(record);
     this.peers.sync.onWritten(written.map(({ logKey }) => logKey));
     await this.logs.settled();
     await this.privateMessages?.opened;

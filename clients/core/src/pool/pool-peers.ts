@@ -90,7 +90,7 @@ export class PoolPeers {
       // The view shows the deliveries of this user's messages only.
       changed: (key) => {
         if (!isOwn(key)) return;
-        if (log.isSecond(key)) entries.recountPrivate();
+        if (log.isSecond(key)) entries.copies.recountPrivate();
         changed();
       },
     });
@@ -105,8 +105,8 @@ export class PoolPeers {
       isAuthor: (device, key) => speaksFor(openPool, device, deviceOf(key)),
       refreshChains: () => deps.refreshChains(pool),
       onStored: (device, stored) => {
-        entries.heardOf(device, deps.session.nowMs());
-        entries.updateHolders(device, stored);
+        entries.copies.heardOf(device, deps.session.nowMs());
+        entries.copies.onLengths(device, stored);
         this.deliveries.onStored(device, stored);
       },
       onSuspect: (device, result) => {

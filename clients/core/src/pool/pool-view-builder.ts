@@ -150,7 +150,8 @@ export class PoolViewBuilder {
       peers,
     } = this.#openPool;
     const people = this.members.list();
-    if (people !== this.#last?.members || entries.holders.isOutdated) entries.devicesChanged();
+    if (people !== this.#last?.members || entries.holders.isOutdated)
+      entries.copies.devicesChanged();
     entries.aggregations.refresh();
     const mine = this.members.own;
     const alarm =

@@ -12,15 +12,9 @@ import { type RecordBatch, relation } from '../records/logs/record-batch.ts';
 import { letsWrite } from '../view/default-rules.ts';
 import type { Id } from '../view/entries.ts';
 import { mentionedIn } from '../view/mentions.ts';
-import type { OpenPool } from './open-pool.ts';
+import type { BasePool, PoolWithMessages } from './open-pool.ts';
 import type { Message } from './relations/aggregate-entry.ts';
 import { isTextOrFile } from './relations/aggregate-entry.ts';
-
-type Writing = 'write' | 'writeSecond' | 'privateMessages' | 'events';
-export type PoolForSending = Pick<
-  OpenPool,
-  Writing | 'deps' | 'members' | 'userId' | 'isOwner' | 'isOwn' | 'rules' | 'message' | 'view'
->;
 
 export interface SendOptions {
   /** The entry that this message answers. The answer to a whisper must be a whisper to the same person. */
@@ -60,13 +54,13 @@ export type WriteMessage = (
  * the pool emits no event about the message. With `isUnpushed`, no push is sent.
  */
 export async function prepareMessage(
-  openPool: PoolForSending,
+  openPool: PoolWithMessages,
   { replyTo, mentions, whisperTo, sendId, notifiesMe = false }: Addressed,
   { isQuiet = false, isUnpushed = false } = {},
 ): Promise<ActionResult<WriteMessage>> {
   // The check for an already stored message comes first, because the rules may have changed since the message was
   // stored.
-  const earlier = await openPool.deps.sent.find(sendId);
+  const earlier = await openPool.sent.find(sendId);
   if (earlier !== undefined) return succeeded(async () => succeeded({ entryId: earlier }));
   const recipient =
     whisperTo === undefined ? undefined : openPool.members.all().get(whisperTo)?.entry;
@@ -107,7 +101,7 @@ export async function prepareMessage(
       if (entryId !== undefined && !isQuiet) openPool.events.emit('sent', entryId, hasNoPush);
       return entryId;
     };
-    const entryId = await openPool.deps.sent.once(sendId, writeAndTell);
+    const entryId = await openPool.sent.once(sendId, writeAndTell);
     return entryId === undefined ? failed('WHISPER_NO_RECIPIENT') : succeeded({ entryId });
   };
   return succeeded<WriteMessage>((content, relationsOf) => {
@@ -118,18 +112,14 @@ export async function prepareMessage(
 }
 
 /** [CON-7] Returns undefined if this user may write to everybody, and the refusal otherwise. */
-export function refusalToWrite(
-  openPool: Pick<OpenPool, 'rules' | 'userId' | 'isOwner'>,
-): Failure | undefined {
+export function refusalToWrite(openPool: BasePool): Failure | undefined {
   const rules = openPool.rules.current;
   if (openPool.isOwner || letsWrite(rules, openPool.userId)) return undefined;
   return failed(rules.silenced?.includes(openPool.userId) ? 'POOL_SILENCED' : 'POOL_OWNERS_WRITE');
 }
 
 /** [CON-13] Returns a refusal if an owner has silenced this user, and undefined otherwise. */
-export function refusalIfSilenced(
-  openPool: Pick<OpenPool, 'rules' | 'userId' | 'isOwner'>,
-): Failure | undefined {
+export function refusalIfSilenced(openPool: BasePool): Failure | undefined {
   const isSilenced =
     !openPool.isOwner && openPool.rules.current.silenced?.includes(openPool.userId);
   return isSilenced ? failed('POOL_SILENCED') : undefined;
@@ -149,7 +139,7 @@ export function failedPermanently(code: EngineErrorCode): Failure {
 }
 
 async function findAnswered(
-  openPool: PoolForSending,
+  openPool: PoolWithMessages,
   entryId: Id,
   whisperTo: Id | undefined,
 ): Promise<ActionResult<StoredRecord>> {
@@ -161,7 +151,7 @@ async function findAnswered(
 }
 
 /** Returns the mentioned users, or undefined if neither the author's choice nor the text mentions anybody. */
-function taggedUsers(openPool: PoolForSending, text: string, chosen: readonly Id[] | undefined) {
+function taggedUsers(openPool: PoolWithMessages, text: string, chosen: readonly Id[] | undefined) {
   const named = text.includes('@') ? mentionedIn(text, openPool.view().members) : [];
   if (named.length === 0 && !chosen?.length) return undefined;
   const isOther = (id: Id) => id !== openPool.userId && openPool.members.all().has(id);
@@ -174,7 +164,7 @@ function taggedUsers(openPool: PoolForSending, text: string, chosen: readonly Id
  * refused, because they have no relations.
  */
 export async function withMessage(
-  openPool: Pick<OpenPool, 'message'>,
+  openPool: PoolWithMessages,
   entryId: Id,
   run: (entry: Message, of: Bytes) => Promise<ActionResult>,
 ): Promise<ActionResult> {

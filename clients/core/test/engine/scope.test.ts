@@ -92,7 +92,7 @@ t.test('a room that has fallen asleep sets no timer and writes no row', async (t
   const rows = () => [...place.store.rows].filter(([key]) => key.includes(group));
   const before = rows();
   // As an answer of the mailbox would, if it came late.
-  openPool.entries.updateHolders(
+  openPool.entries.copies.onLengths(
     'ab'.repeat(16),
     openPool.logs.ownKeys.map((key) => [key, 1]),
   );

@@ -275,7 +275,7 @@ t.test(
     const { world, a, b } = await twoInAPool();
     await draw(a, 1);
     const drawn = await a.openPool.record((await open(a)).updates[0]?.id ?? '');
-    const [retraction] = await world.time.settled(a.openPool.logs.retract(drawn!));
+    const [retraction] = await world.time.settled(a.openPool.logs.writer.retract(drawn!));
     const lists = [
       new Drops({ openPool: a.openPool } as unknown as UploadDeps),
       new DueDrops(a.openPool),

@@ -32,7 +32,7 @@ async function afterLeaving(v: 1 | 2, { keeps = 1, tries = 1, isNamed = true, en
   const { count, id } = endOf(first);
   for (let tried = 0; tried < tries; tried++)
     await world.time.settled(
-      logs.writeSecond('ruling', { v: 1, keeps, logs: [[...logIdOf(first), count, id]] }),
+      logs.writer.writeSecond('ruling', { v: 1, keeps, logs: [[...logIdOf(first), count, id]] }),
     );
   peers.sync.onWritten([second]);
   await world.time.pass(1_000);

@@ -64,7 +64,9 @@ t.test('[REC-8] a message cites the newest join, after links of whatever kind', 
   await a.until('it knows of the join', () => a.pool.members.length === 3);
   const [joinSeq] = a.openPool.head;
   await a.inviteFragment();
-  const record = await world.time.settled(a.openPool.logs.write('text', { v: 1, text: 'after' }));
+  const record = await world.time.settled(
+    a.openPool.logs.writer.write('text', { v: 1, text: 'after' }),
+  );
   t.same([record.header.poolSeq, a.openPool.head[0]], [joinSeq, joinSeq + 1]);
   await c.stop();
   for (const client of clients) await client.stop();

@@ -102,7 +102,7 @@ export class Program implements Client {
 
   /** Calls `onStored` before any other device can have the record. */
   async write(text: string, onStored: (record: StoredRecord) => void): Promise<void> {
-    const record = await this.logs.write('text', { v: 1, text });
+    const record = await this.logs.writer.write('text', { v: 1, text });
     onStored(record);
     this.#sync.onWritten([record.logKey]);
   }

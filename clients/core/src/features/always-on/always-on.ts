@@ -5,11 +5,11 @@ import { logOf } from '../../base/log.ts';
 import { succeeded } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import type { DevicePluginOf } from '../../engine/feature.ts';
-import type { PoolWithMessages } from '../../pool/open-pool.ts';
+import type { OpenPool } from '../../pool/open-pool.ts';
 import type { alwaysOn } from './api.ts';
 import { addServerAnchor, findServerAnchor } from './server-anchor.ts';
 
-export function start(engine: FeatureContext): DevicePluginOf<typeof alwaysOn, PoolWithMessages> {
+export function start(engine: FeatureContext): DevicePluginOf<typeof alwaysOn, OpenPool> {
   const notAsked = logOf(engine.platform, 'always-on').warning(
     'The servers were not asked for their device.',
   );

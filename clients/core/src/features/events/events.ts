@@ -258,7 +258,7 @@ async function remind({ openPool, events, entry, of }: Found): Acted {
   const period = Math.floor(events.nowMs / REMINDER_PAUSE_MS);
   const idIn = (number: number) => `remind-${toHex(of)}-${next.date}-${number}`;
   // The previous period is checked too, because two taps may fall on either side of a period's end.
-  const wasSent = (await openPool.deps.sent.find(idIn(period - 1))) !== undefined;
+  const wasSent = (await openPool.sent.find(idIn(period - 1))) !== undefined;
   if (mentions.length === 0 || wasSent) return succeeded();
   const options = { replyTo: entry.id, mentions, sendId: idIn(period), whisperTo: undefined };
   const write = await prepareMessage(openPool, options);

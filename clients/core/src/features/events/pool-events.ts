@@ -230,7 +230,10 @@ export class PoolEvents {
       await Promise.resolve();
       const { logs, entries, scope, changed } = this.#openPool;
       if (scope.isClosed) return;
-      const records = await logs.relationsTo(fromHex(id) ?? new Uint8Array(0), monthOf(date));
+      const records = await logs.messages.relationsTo(
+        fromHex(id) ?? new Uint8Array(0),
+        monthOf(date),
+      );
       for (const record of records) entries.aggregations.addRecord(record);
       if (records.length > 0) changed();
     };

@@ -46,7 +46,7 @@ export async function offerFile(
   { source, once = false, isUnpushed = false, ...options }: Offer,
 ): Promise<ActionResult<FileOffer>> {
   const { swarm } = engine;
-  const earlier = await openPool.deps.sent.find(options.sendId);
+  const earlier = await openPool.sent.find(options.sendId);
   if (earlier !== undefined) return succeeded({ entryId: earlier, isEarlier: true });
   if ((source.size ?? 0) > FILE_BYTES_MAX) return failed('FILE_TOO_LARGE');
   const preview = previewToSend(openPool, options.preview, options.album);

@@ -103,7 +103,7 @@ async function storedPreview(openPool: OpenPool, id: Id): Promise<Preview | unde
   const ids = [record.id, fromHex(openPool.logs.formerId(record) ?? '')].flatMap((it) =>
     it?.length ? [it] : [],
   );
-  const relations = (await Promise.all(ids.map((of) => openPool.logs.partsOf(of)))).flat();
+  const relations = (await Promise.all(ids.map((of) => openPool.logs.messages.partsOf(of)))).flat();
   return relations
     .filter((relation) => openPool.authors.authorOf(relation) === entry.author.userId)
     .sort((a, b) => compareKeys(keyOf(a), keyOf(b)))

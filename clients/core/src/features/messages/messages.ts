@@ -136,7 +136,7 @@ function editText(openPool: OpenPool, entryId: Id, typed: string, sendId?: strin
     const write = (rowsOf?: RecordBatch['rowsOf']) =>
       openPool.writeSecond('edit', { v: 1, of, text }, 0, rowsOf);
     if (text !== entry.text)
-      await notifyRevising(openPool, entry, openPool.deps.sent.once(sendId, write));
+      await notifyRevising(openPool, entry, openPool.sent.once(sendId, write));
     return succeeded();
   });
 }

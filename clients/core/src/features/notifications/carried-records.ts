@@ -93,7 +93,7 @@ export class CarriedRecords {
     const read = async () => {
       const record = await this.#openPool.record(id);
       if (record === undefined) return [];
-      const relations = (await logs.relationsTo(record.id)).filter(isOwn);
+      const relations = (await logs.messages.relationsTo(record.id)).filter(isOwn);
       const edits = relations.filter(({ header }) => header.kind === 'edit');
       const edit = edits.sort((a, b) => a.header.seq - b.header.seq).slice(-1);
       return [...edit, record, ...relations.filter((relation) => !edits.includes(relation))];

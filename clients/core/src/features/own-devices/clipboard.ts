@@ -126,7 +126,7 @@ export class SharedClipboard {
 
   /** Resolves to undefined if only the copy's relation has arrived, and not its text. */
   async #entryOf({ of }: Copy) {
-    const records = await this.#openPool.logs.findWithEdits(of);
+    const records = await this.#openPool.logs.messages.withEdits(of);
     const text = records.find(({ header }) => header.kind === 'text');
     return text && (await this.#openPool.message(entryId(text.logKey, text.header.seq))).entry;
   }

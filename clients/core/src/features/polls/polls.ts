@@ -2,11 +2,10 @@
 
 import { succeeded } from '../../base/result.ts';
 import type { Acted, DevicePluginOf } from '../../engine/feature.ts';
-import type { OpenPool } from '../../pool/open-pool.ts';
+import type { PoolWithMessages } from '../../pool/open-pool.ts';
 import type { MessageWithRelations } from '../../pool/relations/aggregate-entry.ts';
 import type { Relation } from '../../pool/relations/relations.ts';
 import { relationKind } from '../../pool/relations/relations.ts';
-import type { PoolForSending } from '../../pool/write-message.ts';
 import { prepareMessage, withMessage } from '../../pool/write-message.ts';
 import { relation } from '../../records/logs/record-batch.ts';
 import type { Aggregations, Id } from '../../view/entries.ts';
@@ -14,8 +13,6 @@ import type { NewPoll, PollOptions, polls } from './api.ts';
 import { failed } from './api.ts';
 import { VOTES_KEPT } from './limits.ts';
 import { pollInText, textOfPoll } from './poll-text.ts';
-
-type PoolForPolls = PoolForSending & Pick<OpenPool, 'people'>;
 
 const POLL = relationKind('poll', {
   read: ({ multiple }) => multiple === 1,
@@ -27,7 +24,7 @@ const VOTE = relationKind('vote', {
 });
 const END = relationKind('pollEnd', { read: () => true });
 
-export function start(): DevicePluginOf<typeof polls, OpenPool> {
+export function start(): DevicePluginOf<typeof polls, PoolWithMessages> {
   return {
     pool: (openPool) => ({
       aggregator: {
@@ -48,7 +45,7 @@ export function start(): DevicePluginOf<typeof polls, OpenPool> {
 
 /** [CON-9] The options come from the text as it was first written, so that no edit can change what somebody has voted for. */
 function aggregate(
-  openPool: PoolForPolls,
+  openPool: PoolWithMessages,
   { entry, origin, relations, lastEdit }: MessageWithRelations,
 ): Aggregations {
   const isByAuthor = ({ user }: Relation) => user === entry.author.userId;
@@ -86,7 +83,7 @@ function isAllowed(choices: readonly number[], options: number, isMultiple: bool
 }
 
 async function createPoll(
-  openPool: PoolForPolls,
+  openPool: PoolWithMessages,
   poll: NewPoll,
   options?: PollOptions,
 ): Acted<{ readonly entryId: Id }> {
@@ -98,7 +95,7 @@ async function createPoll(
   return write.value({ text }, (of) => [relation('poll', { v: 1, of, multiple })]);
 }
 
-function vote(openPool: PoolForPolls, entryId: Id, given: readonly number[]): Acted {
+function vote(openPool: PoolWithMessages, entryId: Id, given: readonly number[]): Acted {
   return withMessage(openPool, entryId, async ({ poll }, of) => {
     if (poll === undefined) return failed('POLL_UNKNOWN');
     if (poll.isClosed) return failed('POLL_CLOSED');
@@ -109,7 +106,7 @@ function vote(openPool: PoolForPolls, entryId: Id, given: readonly number[]): Ac
   });
 }
 
-function closePoll(openPool: PoolForPolls, entryId: Id): Acted {
+function closePoll(openPool: PoolWithMessages, entryId: Id): Acted {
   return withMessage(openPool, entryId, async ({ poll }, of) => {
     if (poll === undefined) return failed('POLL_UNKNOWN');
     if (poll.isClosed) return succeeded();

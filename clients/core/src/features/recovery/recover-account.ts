@@ -153,7 +153,7 @@ async function addThisDevice(
   const account = { realm, user: added.value.ref, device: id, keys, expiry };
   const [paperKey, trial] = [{ priv: paper.priv, pub: paper.point }, newTrials.get(engine)];
   newTrials.delete(engine);
-  await engine.adoptAccount(account, { paperKey, ...(trial && { trial }) });
+  await engine.auth.adoptAccount(account, { paperKey, ...(trial && { trial }) });
   return succeeded();
 }
 

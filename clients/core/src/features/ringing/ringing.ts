@@ -9,7 +9,7 @@ import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
 import { Soon } from '../../base/soon.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import type { Acted, DevicePluginOf } from '../../engine/feature.ts';
-import type { OpenPool } from '../../pool/open-pool.ts';
+import type { PoolWithMessages } from '../../pool/open-pool.ts';
 import {
   isTextOrFile,
   type Message,
@@ -72,7 +72,7 @@ type Shown = Pick<PoolView, 'incomingCall' | 'ownCall' | 'awaitedInCall'>;
 /** Maps a caller's user id to the times at which that person's calls have rung on this device, across all pools. */
 type Rung = Map<Id, readonly number[]>;
 
-export function start(engine: FeatureContext): DevicePluginOf<typeof ringing, OpenPool> {
+export function start(engine: FeatureContext): DevicePluginOf<typeof ringing, PoolWithMessages> {
   const rung: Rung = new Map();
   return {
     pool: (openPool) => {
@@ -105,14 +105,14 @@ export function start(engine: FeatureContext): DevicePluginOf<typeof ringing, Op
 class PoolRinging {
   shown: Shown = {};
   readonly #engine: FeatureContext;
-  readonly #openPool: OpenPool;
+  readonly #openPool: PoolWithMessages;
   readonly #rung: Rung;
   /** The map's keys are the callers' user ids. */
   readonly #heard = new Map<Id, TrackedCall>();
   readonly #soon: Soon;
   #cancelEnd: (() => void) | undefined;
 
-  constructor(engine: FeatureContext, openPool: OpenPool, rung: Rung) {
+  constructor(engine: FeatureContext, openPool: PoolWithMessages, rung: Rung) {
     this.#engine = engine;
     this.#openPool = openPool;
     this.#rung = rung;
@@ -349,7 +349,7 @@ class PoolRinging {
   }
 }
 
-function write(openPool: OpenPool, entryId: Id, step: Step): Acted {
+function write(openPool: PoolWithMessages, entryId: Id, step: Step): Acted {
   return withMessage(openPool, entryId, async (_entry, of) => {
     await openPool.writeSecond('ring', { v: 1, of, step });
     return succeeded();
@@ -360,7 +360,7 @@ function write(openPool: OpenPool, entryId: Id, step: Step): Acted {
  * A call's aggregation depends on the time and on who is in the call. No relation signals a change in either, so the
  * aggregation must be invalidated explicitly.
  */
-function aggregateAgain(openPool: OpenPool, entryId: Id): void {
+function aggregateAgain(openPool: PoolWithMessages, entryId: Id): void {
   const [logKey, seq] = recordPlace(entryId);
   openPool.entries.aggregations.outdateRange(logKey, [seq, seq + 1], 'all');
   openPool.changed();

@@ -164,7 +164,8 @@ export class Bundles implements RecordReader {
     this.#known.set(toHex(record.id), bundle);
     if (this.isOwn(bundle)) this.#offer(bundle);
     const read = async () => {
-      for (const note of await this.#openPool.logs.relationsTo(record.id)) this.#addReceipt(note);
+      for (const note of await this.#openPool.logs.messages.relationsTo(record.id))
+        this.#addReceipt(note);
       if (this.#known.get(toHex(record.id)) === bundle) this.#ready.add(bundle);
       this.#changed();
     };

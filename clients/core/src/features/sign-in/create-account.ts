@@ -117,7 +117,7 @@ export async function createAccount(
     const mayHaveSucceeded = answer === 'closed' ? wasOpen : RETRYABLE.has(answer.code);
     if (!mayHaveSucceeded) return keepDraft(engine, draft, me.name, refused);
     // The node may have stopped after it created the account, so another node is asked.
-    if (!(await engine.isKnownDevice(account))) return refused;
+    if (!(await engine.auth.isKnownDevice(account))) return refused;
   }
   const time = answer !== 'closed' && answer.ok && 'time' in answer.value && answer.value.time;
   const logTime = time || session.nowMs();
@@ -127,7 +127,7 @@ export async function createAccount(
   });
   // The authenticator lists the account under this name, so the profile starts with the same name.
   await saveProfile(engine.writer, me);
-  await engine.adoptAccount(account, isRestorable ? secretsOf(draft, registration) : {});
+  await engine.auth.adoptAccount(account, isRestorable ? secretsOf(draft, registration) : {});
   return succeeded();
 }
 

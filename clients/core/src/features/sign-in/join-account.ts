@@ -196,7 +196,7 @@ async function confirmAccount(
   for (let tries = 0; tries < PAIRING_CONFIRM_TRIES_MAX; tries++) {
     if (tries > 0) await engine.session.backOff(tries);
     if (attempt.cancelled) return failure('LINK_CANCELLED');
-    if (!(await engine.isKnownDevice(account))) continue;
+    if (!(await engine.auth.isKnownDevice(account))) continue;
     const refreshed = await engine.chains.refreshUser(account.user);
     if (refreshed === 'ok') return adoptIfListed(engine, attempt, agreedAccount);
     if (engine.chains.isNewer('user', account.user)) return failure('UPDATE_NEEDED');
@@ -221,6 +221,6 @@ async function adoptIfListed(
     findDevice(newestState(chain), account.device) !== undefined;
   if (!isListed) return failure('CHAIN_FORK');
   if (attempt.cancelled) return failure('LINK_CANCELLED');
-  await engine.adoptAccount(account);
+  await engine.auth.adoptAccount(account);
   return success(undefined);
 }

@@ -91,7 +91,7 @@ export async function signInWithPasskey(
   const { credential, secret } = assertion;
   const account = { realm: hello.realm, user, device: deviceId(device.sign), keys, expiry };
   const secrets = secret ? { passkey: { credential, secret } } : { trial: { credential } };
-  await engine.adoptAccount(account, capability === 'full' ? secrets : {});
+  await engine.auth.adoptAccount(account, capability === 'full' ? secrets : {});
   return succeeded();
 }
 

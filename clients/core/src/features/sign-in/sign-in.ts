@@ -59,7 +59,7 @@ export function start(engine: FeatureContext): DevicePluginOf<typeof signIn> {
       dismissArrival: () => arrival.forget(),
       linkThisDevice: () =>
         pairing.run(async (attempt) => {
-          await engine.prepareSignIn();
+          await engine.auth.prepareSignIn();
           return joinAccount(engine, attempt);
         }),
       addDevice: (code) =>
@@ -141,7 +141,7 @@ export function registerAccount(
   { name }: AccountChoices,
   create: Create,
 ): Promise<ActionResult> {
-  return engine.whileSigningIn(() => registerHere(engine, name, create));
+  return engine.auth.whileSigningIn(() => registerHere(engine, name, create));
 }
 
 async function registerHere(
@@ -202,7 +202,7 @@ export function signInBy(
   engine: FeatureContext,
   run: () => Promise<ActionResult>,
 ): Promise<ActionResult> {
-  return engine.whileSigningIn(() => signInHere(engine, run));
+  return engine.auth.whileSigningIn(() => signInHere(engine, run));
 }
 
 async function signInHere(

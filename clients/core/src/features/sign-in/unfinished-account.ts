@@ -85,7 +85,7 @@ export async function finishAccount(
     await chains.addAcceptedChainEntry('user', account.user, { envelope, time });
   }
   await saveProfile(engine.writer, unfinished.profile);
-  await engine.adoptAccount(account);
+  await engine.auth.adoptAccount(account);
   return applyChoices(engine, unfinished);
 }
 
@@ -122,7 +122,7 @@ async function resume(engine: FeatureContext): Promise<ActionResult> {
   if (stored && equalRefs(stored.user, unfinished.account.user))
     return applyChoices(engine, unfinished);
   if (stored) return storeUnfinished(engine, undefined).then(() => succeeded());
-  await Promise.all([engine.prepareSignIn(), untilOnline(engine)]);
+  await Promise.all([engine.auth.prepareSignIn(), untilOnline(engine)]);
   const connection = await openNodeConnection(engine.platform);
   if (connection === undefined) return failedBy('offline');
   const done = await finishAccount(engine, connection, unfinished).finally(() =>

@@ -124,7 +124,7 @@ export class Contents {
       !logs.isUnconfirmed(positionOf(relation));
     // `relationsTo` returns loose relations for every month, so the result is filtered by month.
     const relations = [undefined, ...comingMonths(entry)].map(async (month) =>
-      (await logs.relationsTo(message.id, month)).filter((it) => monthOf(it) === month),
+      (await logs.messages.relationsTo(message.id, month)).filter((it) => monthOf(it) === month),
     );
     return [...(await Promise.all(relations)).flat().filter(counts), message];
   }

@@ -152,7 +152,7 @@ export class WelcomeDrops {
 
   async #lacksEdit({ tagOf }: Invite, listing: Listing, message: StoredRecord): Promise<boolean> {
     const { logs, authors } = this.#components.openPool;
-    const edits = message.header.kind === 'text' ? await logs.partsOf(message.id) : [];
+    const edits = message.header.kind === 'text' ? await logs.messages.partsOf(message.id) : [];
     return edits
       .filter((edit) => authors.authorOf(edit) === authors.authorOf(message))
       .some(({ logKey, header }) => !listing.has('messages', tagOf(logKey), header.seq));

@@ -154,7 +154,7 @@ class Whispers implements PoolPlugin, PrivateMessages, RecordReader {
       this.#opening.set(unlockedId, record);
       await this.#show(unlockedId, record, isNew);
     }
-    openPool.entries.recountPrivate();
+    openPool.entries.copies.recountPrivate();
     openPool.changed();
   }
 
@@ -173,7 +173,7 @@ class Whispers implements PoolPlugin, PrivateMessages, RecordReader {
 
   /** Another device may have received a wrapped key, and so may be able to read more whispers. */
   onStored(): void {
-    if (this.#keys.readers.hasWrappedKeys) this.#openPool.entries.recountPrivate();
+    if (this.#keys.readers.hasWrappedKeys) this.#openPool.entries.copies.recountPrivate();
   }
 
   /**

@@ -37,6 +37,7 @@ import {
 } from './limits.ts';
 import { msSince, trackMoment } from './moments.ts';
 import { Rewriter } from './rewriter.ts';
+import { encodeKeys, restoreKeys } from './stored-keys.ts';
 
 /**
  * `own` uploads this device's records, and `others` uploads other devices' records. `upkeep` handles the on/off switch,
@@ -323,7 +324,7 @@ export class BackupSync implements BackupRoute {
     return this.#listings.run(async () => {
       this.#listedMs = openPool.deps.session.nowMs();
       await namespace.list();
-      await keys.restore(this.#stored.takeKeys());
+      await restoreKeys(this.#components, this.#stored.takeKeys());
       const isSwitchRead = await setting.read();
       await keys.read();
       await index.update();
@@ -367,7 +368,7 @@ export class BackupSync implements BackupRoute {
     if (!setting.wasChosen && namespace.streams.size === 0 && isSwitchRead)
       return trackMoment(openPool, 'foundEmpty');
     if (isFetched && !openPool.deps.platform.onlySends && fetcher.contradicting.size === 0)
-      await store(async () => ({ keys: await this.#components.keys.stored() }));
+      await store(async () => ({ keys: await encodeKeys(this.#components) }));
     // The fetch may have brought record bodies that were missing.
     uploader.reconsider();
     void this.tasks.upkeep.run();

@@ -66,7 +66,7 @@ export class Rewriter {
     const { due } = drops;
     if (due.length === 0) return;
     const found = await Promise.all(
-      due.map(({ of }) => (of ? openPool.logs.findWithEdits(of) : [])),
+      due.map(({ of }) => (of ? openPool.logs.messages.withEdits(of) : [])),
     );
     const slices = due.some(({ what }) => what === 'all')
       ? this.#streams()

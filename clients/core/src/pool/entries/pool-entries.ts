@@ -9,8 +9,7 @@ import { fileId } from '../../blocks/files/shared-file.ts';
 import type { Swarm } from '../../blocks/files/swarm.ts';
 import type { Account } from '../../identity/account.ts';
 import type { PoolChain } from '../../identity/chains/stored-chain.ts';
-import type { Position } from '../../records/logs/device-log.ts';
-import { type LogLength, logKeyOf, type StoredRecord } from '../../records/logs/device-log.ts';
+import { logKeyOf, type StoredRecord } from '../../records/logs/device-log.ts';
 import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
 import type { PoolLogs } from '../../records/logs/pool-logs.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
@@ -36,7 +35,8 @@ import { isTextOrFile } from '../relations/aggregate-entry.ts';
 import { EntryAggregations } from '../relations/entry-aggregations.ts';
 import { StoredMessages } from '../relations/stored-messages.ts';
 import type { Keeping } from '../rules/keeping.ts';
-import type { Rules, Written } from '../rules/rules.ts';
+import type { Rules } from '../rules/rules.ts';
+import { EntryCopies } from './entry-copies.ts';
 import { EntryWindow } from './entry-window.ts';
 import { PoolFiles } from './pool-files.ts';
 import type { PrivateMessages } from './private-messages.ts';
@@ -81,6 +81,7 @@ export class PoolEntries {
   readonly stored: StoredMessages;
   /** Tracks which records the other devices store. */
   readonly holders: RecordHolders;
+  readonly copies: EntryCopies;
   readonly #deps: PoolEntriesDeps;
   readonly #selfUser: string;
   readonly #names: PoolNames;
@@ -123,6 +124,7 @@ export class PoolEntries {
       addedMs: (device) => deps.members.addedMs(device),
       nowMs: () => deps.nowMs(),
     });
+    this.copies = this.#createCopies();
     this.#names = new PoolNames({
       userOf: (device) => authors.userOf(toHex(device)),
       isMember: (user) => deps.members.all().has(user),
@@ -137,7 +139,7 @@ export class PoolEntries {
       person: (user) => this.people.person(user),
       authorOf: authors.authorOf,
       joining: () => authors.joiningOf(this.#selfUser),
-      heldByOthers: ({ logKey, header }) => this.#copiesWithBody([logKey, header.seq], header),
+      heldByOthers: ({ logKey, header }) => this.copies.countWithBody([logKey, header.seq], header),
       isRetracted: (record) => logs().showsRetraction(record),
     };
     const naming = () => this.#names.poolNaming;
@@ -165,6 +167,21 @@ export class PoolEntries {
 
   readonly #deviceInUse = (device: string) =>
     this.#deps.members.deviceInUse(device, this.#deps.nowMs());
+
+  #createCopies(): EntryCopies {
+    return new EntryCopies({
+      ...this.#deps,
+      holders: this.holders,
+      aggregations: () => this.aggregations,
+      entryCount: () => this.#timeline.length,
+      whisperIds: () => [
+        ...this.#privateTexts,
+        ...this.fileEntries().flatMap(({ id, whisperTo }) => (whisperTo ? id : [])),
+      ],
+      update: (id, change) => this.#update(id, change),
+      updateAll: (change) => this.#updateAll(change),
+    });
+  }
 
   #createFiles(): PoolFiles {
     const { pool, self, swarm, members, authors, onAwaited, onRequested } = this.#deps;
@@ -204,7 +221,7 @@ export class PoolEntries {
       unreached: (position) =>
         Math.max(0, members.devicesInUse(nowMs()) - 1 - this.holders.reached(...position)),
       fetch: (id) => this.stored.show(id).catch(notRead),
-      recount: this.#recount,
+      recount: this.copies.recount,
       changed,
     });
   }
@@ -286,7 +303,7 @@ export class PoolEntries {
       : placeholder(this.#records, record);
     const made = this.#itemOf(record, bare, readable);
     if (made === undefined) return false;
-    const item = { ...made, entry: this.#recount(made.entry) };
+    const item = { ...made, entry: this.copies.recount(made.entry) };
     if (item.entry.kind === 'text') this.#privateTexts.add(item.entry.id);
     this.#insert([isNew ? item : markStored(item)]);
     if (isNew) {
@@ -443,100 +460,11 @@ export class PoolEntries {
     }
   }
 
-  /** Updates which records a device stores. */
-  updateHolders(device: string, lengths: readonly LogLength[]): void {
-    // If more records have changed than there are entries, it is faster to recount all entries.
-    let remainingSteps = this.#timeline.length;
-    let isSecondStored = false;
-    const [openingLog, openingSeq = -1] = this.#deps.rules.opened ?? [];
-    this.holders.update(device, lengths, (logKey, from, to) => {
-      const end = Math.min(to, this.#deps.logs().reachOf(logKey));
-      remainingSteps -= Math.max(0, end - from);
-      // The device has received the record that opened the history, so it may count as storing all earlier messages.
-      if (logKey === openingLog && from <= openingSeq && openingSeq < to) remainingSteps = -1;
-      for (let seq = from; seq < end && remainingSteps >= 0; seq++) {
-        this.#update(entryId(logKey, seq), this.#recount);
-      }
-      isSecondStored ||= this.#deps.logs().isSecond(logKey);
-      this.#deps.changed();
-    });
-    if (remainingSteps < 0) this.#recountAll();
-    if (!isSecondStored) return;
-    this.aggregations.outdateUnreached();
-    this.#deps.privateMessages()?.onStored();
-  }
-
-  heardOf(device: string, ms: number): void {
-    if (this.holders.heardOf(device, ms)) this.#deps.changed();
-  }
-
-  forgetHolder(device: string): void {
-    this.holders.forget(device);
-    this.aggregations.outdateAll();
-    this.#recountAll();
-    this.#deps.changed();
-  }
-
-  /** Counts the copies of the entries again if a device has renewed its keys or is not in use any more. */
-  devicesChanged(): void {
-    this.aggregations.outdateUnreached();
-    if (this.holders.devicesChanged()) this.#recountAll();
-    else this.recountPrivate();
-  }
-
   onRulesChanged(sinceMs: number): void {
     this.#renameLines.onRulesChanged();
     this.settingLines.update();
     this.aggregations.onRulesChanged(sinceMs);
-    this.#recountAll();
-  }
-
-  #recountAll(): void {
-    this.#timeline.updateAll(this.#recount);
-    this.#fileEntries.updateAll(this.#recount);
-  }
-
-  /** Counts the copies of whispers again. Must be called when the devices that have the whispers may have changed. */
-  recountPrivate(): void {
-    const files = this.fileEntries().filter(({ whisperTo }) => whisperTo !== undefined);
-    for (const id of [...this.#privateTexts, ...files.map((file) => file.id)]) {
-      this.#update(id, this.#recount);
-    }
-  }
-
-  /** Returns the entry with the current number of its copies. */
-  readonly #recount = <E extends Entry>(entry: E): E => {
-    if (entry.deviceId === '') return entry;
-    const heldByOthers = this.#copiesOf(entry);
-    return entry.heldByOthers === heldByOthers ? entry : { ...entry, heldByOthers };
-  };
-
-  #copiesOf(entry: Entry): number {
-    const position = recordPlace(entry.id);
-    const to = entry.mine && isTextOrFile(entry) ? entry.whisperTo?.userId : undefined;
-    if (to !== undefined) return this.#deps.privateMessages()?.copiesOf(position, to) ?? 0;
-    const written = this.aggregations.writtenOf(entry.id);
-    // A copy counts only with the newest edit, because a device that lacks the edit shows a different text.
-    const edit = this.aggregations.editOf(entry.id);
-    const places = edit === undefined ? [position] : [position, edit];
-    return Math.min(...places.map((place) => this.#copiesWithBody(place, written)));
-  }
-
-  /** [CON-4] Counts the other devices that have the message. Newcomers who store only its header do not count. */
-  #copiesWithBody(position: Position, written: Written | undefined): number {
-    const { rules, keeping, authors } = this.#deps;
-    const { holders } = this;
-    const all = holders.count(...position);
-    const mayHide = rules.hasHiddenHistory || authors.hasMemberWithoutHistory;
-    if (written === undefined || !(mayHide || keeping.isPrivate(written))) return all;
-    const { opened } = rules;
-    // A device fetches the message bodies when it learns that the history is open.
-    const lacksBody = (device: string) =>
-      opened && holders.has(device, ...opened)
-        ? keeping.isHiddenFrom(device, written)
-        : keeping.wasHiddenFrom(device, written);
-    const hidden = holders.devicesWith(...position).filter(lacksBody);
-    return Math.max(0, all - new Set(hidden.flatMap((it) => holders.counted(it) ?? [])).size);
+    this.copies.recountAll();
   }
 
   #lengthOf(logKey: string): number {
@@ -565,9 +493,7 @@ export class PoolEntries {
 
   /** Shows the new names of these users in all entries. */
   #renamePeople(users: ReadonlySet<string>): void {
-    const rename = <E extends Entry>(entry: E): E => withNames(entry, users, this.people);
-    this.#timeline.updateAll(rename);
-    this.#fileEntries.updateAll(rename);
+    this.#updateAll((entry) => withNames(entry, users, this.people));
     this.aggregations.onRenamed();
     this.files.showSources();
   }
@@ -575,6 +501,11 @@ export class PoolEntries {
   #showTransfer(entryId: string, transfer: FileEntry['transfer']): void {
     this.#update(entryId, (entry) => (entry.kind === 'file' ? { ...entry, transfer } : entry));
     this.#deps.changed();
+  }
+
+  #updateAll(change: <E extends Entry>(entry: E) => E): void {
+    this.#timeline.updateAll(change);
+    this.#fileEntries.updateAll(change);
   }
 
   #update(id: string, change: (entry: Entry) => Entry): void {

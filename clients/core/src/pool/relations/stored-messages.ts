@@ -69,7 +69,8 @@ export class StoredMessages {
   /** Loads the relations about these record ids (hex) into memory. */
   readonly readRelations = async (ids: readonly string[]): Promise<void> => {
     const { logs, addRelations } = this.#deps;
-    for (const id of ids) addRelations(await logs().relationsTo(fromHex(id) ?? new Uint8Array(0)));
+    for (const id of ids)
+      addRelations(await logs().messages.relationsTo(fromHex(id) ?? new Uint8Array(0)));
   };
 
   /** Loads the message and all its relations into memory. The message stays in memory if an aggregator keeps it. */
@@ -82,7 +83,7 @@ export class StoredMessages {
 
   async #find(id: string): Promise<StoredRecord | undefined> {
     const { logs, addRelations } = this.#deps;
-    const [record, ...edits] = await logs().findWithEdits(fromHex(id) ?? new Uint8Array(0));
+    const [record, ...edits] = await logs().messages.withEdits(fromHex(id) ?? new Uint8Array(0));
     addRelations(edits);
     if (record !== undefined) await this.#showOffer(record);
     return record;

@@ -15,6 +15,7 @@ import {
 import { kindPropertiesOf } from '@rockpool/protocol/conversation';
 import { logOf } from '../../base/log.ts';
 import type { Scope } from '../../base/scope.ts';
+import type { SerialQueue } from '../../base/serial-queue.ts';
 import { rowKeys } from '../../base/store/row-keys.ts';
 import type { RowWriter } from '../../base/store/row-writer.ts';
 import type { Session } from '../../net/session/session.ts';
@@ -85,13 +86,14 @@ export class Keeping {
   #deletedBeforeMs = 0;
   #pauses = 0;
   #done = new Map<string, number>();
-  #running: Promise<unknown> | undefined;
+  readonly #queue: SerialQueue;
+  #isStarted = false;
   #cancelCheck: (() => void) | undefined;
   #deletions = 0;
 
   constructor(deps: KeepingDeps) {
     this.#deps = deps;
-    deps.scope.own({ stop: () => this.#running });
+    this.#queue = deps.scope.queue();
   }
 
   async load(): Promise<void> {
@@ -106,7 +108,8 @@ export class Keeping {
 
   /** Starts deleting expired messages once `ready` resolves. */
   start(ready: Promise<unknown>): void {
-    this.#running = ready;
+    this.#isStarted = true;
+    void this.#queue.run(() => ready);
     this.check();
   }
 
@@ -238,7 +241,7 @@ export class Keeping {
 
   /** Deletes the messages that have become too old. Must be called when the rules change, and when the servers' time is known. */
   check(): void {
-    if (this.#running === undefined || this.#deps.scope.isClosed) return;
+    if (!this.#isStarted || this.#deps.scope.isClosed) return;
     this.#cancelCheck?.();
     const { rules, scope, session, isBehind } = this.#deps;
     // A deletion that is due waits for records that are on their way, because one of those records may lift the limit.
@@ -288,8 +291,8 @@ export class Keeping {
   #run(deletion: () => Promise<void>): void {
     this.#deletions += 1;
     // If the store fails, the next check resumes at the same position.
-    this.#running = this.#running
-      ?.then(deletion)
+    void this.#queue
+      .run(deletion)
       .catch(logOf(this.#deps.scope.platform, 'pool').warning('Expired messages were not deleted.'))
       .finally(() => this.#deletions--);
   }

@@ -3,26 +3,13 @@
 
 import {
   type Bytes,
-  DISPLAY_NAME_BYTES_MAX,
-  encodeCbor,
   equalBytes,
-  FLAG_BULK,
-  FLAG_ROUTINE,
-  fromHex,
-  type Head,
   isOfSecondLog,
   type LogEnd,
-  POOL_NAME_BYTES_MAX,
-  type RecordBodies,
-  type RecordKind,
-  type SecondBodies,
-  type SecondKind,
   toHex,
   type WireRecord,
 } from '@rockpool/protocol';
 import { logOf } from '../../base/log.ts';
-import { truncate } from '../../base/text/clean-text.ts';
-import { RECORDS_PER_READ } from '../limits.ts';
 import {
   type DeviceLog,
   deviceOf,
@@ -31,78 +18,31 @@ import {
   positionOf,
   type StoredRecord,
 } from './device-log.ts';
-import { EarlyRecords, type EarlyRecordsDeps } from './early-records.ts';
-import { ExpiredBodies, type ExpiryRules } from './expired-bodies.ts';
-import { isExpiringRelation, parentMessageOf } from './expiring-relations.ts';
+import { EarlyRecords } from './early-records.ts';
+import { EndEnforcer } from './end-enforcer.ts';
+import { ExpiredBodies } from './expired-bodies.ts';
 import { HybridClock } from './hybrid-clock.ts';
-import { KeptBodies, type KeptBodiesDeps } from './kept-bodies.ts';
-import { type End, LogEnds, type LogEndsDeps } from './log-ends.ts';
+import { KeptBodies } from './kept-bodies.ts';
+import { type End, LogEnds } from './log-ends.ts';
 import { LogReader } from './log-reader.ts';
+import { MessageRecords } from './message-records.ts';
 import type { MissingBodies } from './missing-bodies.ts';
 import { MovedRecords, NO_LOG } from './moved-records.ts';
 import { PoolLog } from './pool-log.ts';
 import type { IsFromAuthor, PoolLogDeps, RecordSource, RecordsResult } from './pool-log-deps.ts';
-import { type RecordBatch, relation, storeInBatch } from './record-batch.ts';
+import type { PoolLogsDeps } from './pool-logs-deps.ts';
 import { RecordMover } from './record-mover.ts';
+import { RecordWriter } from './record-writer.ts';
 import { UnconfirmedRecords } from './unconfirmed-records.ts';
 import type { RecordContext } from './validate-record.ts';
-
-export interface PoolLogsDeps
-  extends Omit<
-      PoolLogDeps,
-      | 'which'
-      | 'clock'
-      | 'moved'
-      | 'isClosed'
-      | 'keepsBody'
-      | 'onMoved'
-      | 'onDropped'
-      | 'onStored'
-      | 'onLooseDropped'
-      | 'onLooseJudged'
-      | 'disowns'
-      | 'citedHead'
-      | 'recordContext'
-    >,
-    LogEndsDeps,
-    Pick<EarlyRecordsDeps, 'onEarly' | 'onEarlyRemoved'>,
-    Pick<KeptBodiesDeps, 'isByOwner' | 'isPrivate' | 'onAwaitedChanged'>,
-    ExpiryRules {
-  /** Called when a record that no action waits for could not be stored. */
-  onWriteFailed(cause: unknown): void;
-  /**
-   * Called in the same cases as `PoolLogDeps.onStored`. `wasEarly` is true if the record has already been shown as an
-   * early record.
-   */
-  onStored(record: StoredRecord, wasEarly: boolean): void;
-  /** Called with records that were read from the store, possibly more than once, or that come from an export. */
-  onRead(records: readonly StoredRecord[]): void;
-  /**
-   * [REC-11] Called when a record was removed because its author has written it again elsewhere. Another record may
-   * take its position.
-   */
-  onReplaced(place: Position, copies: readonly Position[]): void;
-  /** Returns the entry of the pool's chain that new records of a log cite. */
-  citedHead(which: PoolLogDeps['which']): Head;
-  recordContext(): Omit<RecordContext, 'endOf'>;
-  /** Reads the new entries of the pool's chain. Returns true if any of those entries may change where logs end. */
-  readChainEnds(): boolean;
-  /**
-   * Called when the ends of logs have changed. `isShownChanged` is true if records stored here have become unconfirmed,
-   * confirmed or disowned.
-   */
-  onEndsChanged(isShownChanged: boolean): void;
-  /** Called when records could not be read or hidden after a log's end had changed. */
-  onEndsFailed(cause: unknown): void;
-  /** Called when PoolLogs itself writes a relation, or a `closed` or `moved` record. The listener sends the record to peers. */
-  onWritten(logKey: string): void;
-}
 
 export class PoolLogs {
   /** This counter grows whenever a stored record gets the body that it lacked. */
   filledBodies = 0;
   readonly early: EarlyRecords;
   readonly reader: LogReader;
+  readonly writer: RecordWriter;
+  readonly messages: MessageRecords;
   readonly ends: LogEnds;
   readonly expired: ExpiredBodies;
   readonly unconfirmed: UnconfirmedRecords;
@@ -111,7 +51,7 @@ export class PoolLogs {
   readonly #bodies: KeptBodies;
   readonly #mover: RecordMover;
   readonly #moved = new MovedRecords((device) => this.idsOf(device));
-  #applyingEnds: Promise<unknown> = Promise.resolve();
+  readonly #enforcer: EndEnforcer;
   readonly #deps: PoolLogsDeps;
 
   constructor(deps: PoolLogsDeps) {
@@ -157,16 +97,24 @@ export class PoolLogs {
         this.#readEnds(records);
       },
     });
+    this.messages = new MessageRecords(this.reader, this.#second, this.#moved);
+    const shared = { ...deps, first: this.#first, second: this.#second, moved: this.#moved };
+    this.writer = new RecordWriter({ ...shared, messages: this.messages });
+    this.#enforcer = new EndEnforcer({
+      ...shared,
+      ...{ ends: this.ends, early: this.early, unconfirmed: this.unconfirmed, reader: this.reader },
+      isSecond: (key) => this.isSecond(key),
+      cut: (key, length) => this.#cut(key, length),
+    });
     this.#mover = new RecordMover({
-      ...deps,
-      moved: this.#moved,
+      ...shared,
       bodies,
       logs: [this.#first, this.#second],
       log: (key) => this.log(key),
       idsOf: (device) => this.idsOf(device),
       isMoved: (logKey, id) => this.isMoved(logKey, id),
       readAt: (positions) => this.reader.readAt(positions),
-      writeMoved: (body) => this.writeSecond('moved', body),
+      writeMoved: (body) => this.writer.writeSecond('moved', body),
     });
   }
 
@@ -289,7 +237,7 @@ export class PoolLogs {
     const state = await this.reader.readState();
     for (const record of [...state, ...this.reader.newest()]) this.ends.add(record);
     await this.unconfirmed.update();
-    await this.#hideBeyondEnds();
+    await this.#enforcer.hideBeyondEnds();
     const counts = ({ logKey, header }: StoredRecord) =>
       header.seq < (this.log(logKey)?.length ?? 0);
     // The rules come first, because they say which messages are hidden.
@@ -300,7 +248,7 @@ export class PoolLogs {
   }
 
   #readEnds(records: readonly StoredRecord[]): void {
-    if (records.filter((record) => this.ends.add(record)).length > 0) this.#applyEnds();
+    if (records.filter((record) => this.ends.add(record)).length > 0) this.#enforcer.apply();
   }
 
   #deleteBodies(positions: readonly Position[], id?: Bytes): void {
@@ -354,42 +302,14 @@ export class PoolLogs {
     return this.#moved.copiesOf(logKey, id).length > 0;
   }
 
-  /**
-   * Returns the record with this id, or its copy if it was moved, followed by its edits. The result is empty if the
-   * record is not stored.
-   */
-  async findWithEdits(id: Bytes): Promise<readonly StoredRecord[]> {
-    const found = await this.reader.findAll(id);
-    const edits = found.filter((record) => !equalBytes(record.id, id));
-    const [record] =
-      edits.length < found.length
-        ? found.filter((it) => !edits.includes(it))
-        : await this.reader.readAt(this.#moved.claimedCopies(id));
-    return record === undefined ? [] : [record, ...edits];
-  }
-
-  /** Returns the edits and previews of the message with this record id, as far as they still have their bodies. */
-  async partsOf(id: Bytes): Promise<readonly StoredRecord[]> {
-    const found = await this.reader.findAll(id);
-    return found.filter((record) => equalBytes(parentMessageOf(record) ?? new Uint8Array(0), id));
-  }
-
-  /**
-   * Returns the stored relations to the message with this record id: the relations without a date, or those of the
-   * given month.
-   */
-  async relationsTo(id: Bytes, month?: string): Promise<readonly StoredRecord[]> {
-    return this.reader.readAt(await this.#second.relationsTo([id], month));
-  }
-
   /** Must be called when the pool's chain has grown. */
   chainChanged(): void {
-    if (this.#deps.readChainEnds()) this.#applyEnds();
+    if (this.#deps.readChainEnds()) this.#enforcer.apply();
   }
 
   /** Must be called when a member's chain has grown, if that chain revokes a device or renews the same keys a second time. */
   onDevicesEnded(): void {
-    this.#applyEnds();
+    this.#enforcer.apply();
   }
 
   /** Returns the end of a log, or undefined while the log may grow. */
@@ -412,46 +332,6 @@ export class PoolLogs {
     });
   }
 
-  #applyEnds(): void {
-    this.early.removeBeyondEnds();
-    const apply = async () => {
-      // Records that were accepted a moment ago may still be on their way into the store.
-      await Promise.all([this.#first.settled(), this.#second.settled()]);
-      const changed = await this.unconfirmed.update();
-      await this.#hideBeyondEnds();
-      if (changed.length > 0) await this.#showAgain(new Map(changed));
-      this.#deps.onEndsChanged(changed.length > 0);
-    };
-    this.#applyingEnds = this.#applyingEnds.then(apply).catch(this.#deps.onEndsFailed);
-  }
-
-  async #hideBeyondEnds(): Promise<void> {
-    const endOf = (key: string) => this.ends.shownEndOf(key);
-    await Promise.all([this.#first.hideBeyond(endOf), this.#second.hideBeyond(endOf)]);
-  }
-
-  /**
-   * Shows records again after they have become unconfirmed, confirmed or disowned. `changed` maps each log key to the
-   * first affected seq. Readers keep only the newest of a person's pictures, pins or reactions, so the records that the
-   * affected records had replaced are read again too.
-   */
-  async #showAgain(changed: ReadonlyMap<string, number>): Promise<void> {
-    const author = (key: string) => this.#deps.userOf(logIdOf(key)[0]);
-    const authors = new Set([...changed.keys()].map(author));
-    for (const [logKey, from] of changed) if (this.isSecond(logKey)) this.#cut(logKey, from);
-    for (const { key, length } of [...this.#second.logs()]) {
-      if (!authors.has(author(key))) continue;
-      const isDue = (record: StoredRecord) =>
-        isExpiringRelation(record) || record.header.seq >= (changed.get(key) ?? Infinity);
-      for (let at = 0; at < length; at += RECORDS_PER_READ) {
-        await this.#second.read(key, at, at + RECORDS_PER_READ, (page) => {
-          this.reader.show(page.filter(isDue));
-        });
-      }
-    }
-    this.reader.show(await this.reader.readState());
-  }
-
   /** Undoes a retraction. The body of the retracted message then counts as missing, and other devices are asked for it. */
   async #undoRetraction(record: StoredRecord, isDisowned: boolean): Promise<void> {
     const id = await this.#bodies.undoRetraction(record, isDisowned);
@@ -465,7 +345,7 @@ export class PoolLogs {
     await this.settled();
     const [, writing] = logIdOf(this.#second.ownKey);
     const logs = this.endsOf(toHex(this.#deps.self)).filter(([it]) => !equalBytes(it, writing));
-    const { logKey } = await this.writeSecond('closed', { v: 1, logs });
+    const { logKey } = await this.writer.writeSecond('closed', { v: 1, logs });
     this.#deps.onWritten(logKey);
   }
 
@@ -487,49 +367,10 @@ export class PoolLogs {
     return [this.#first.ownKey, this.#second.ownKey];
   }
 
-  /** A name that is too long for the first log is shortened there, and follows in full in the second log. */
-  write<K extends RecordKind>(kind: K, body: RecordBodies[K], batch: RecordBatch = {}) {
-    const name = 'name' in body && kind !== 'file' ? body.name : '';
-    const short = truncate(name, kind === 'profile' ? DISPLAY_NAME_BYTES_MAX : POOL_NAME_BYTES_MAX);
-    const relationsOf = (of: Bytes) => [relation('name', { v: 1, of, name })];
-    const stored = short === name ? body : { ...body, name: short };
-    const store = storeInBatch(short === name ? batch : { relationsOf }, this.#second, this.#deps);
-    return this.#first.append({ kind, body: encodeCbor(stored) }, store);
-  }
-
-  /** `flags` has FLAG_SHOWN if people should be told when their version does not know the kind. */
-  writeSecond<K extends SecondKind>(
-    kind: K,
-    body: SecondBodies[K],
-    flags = 0,
-    rowsOf?: RecordBatch['rowsOf'],
-  ): Promise<StoredRecord> {
-    const store = storeInBatch({ rowsOf }, this.#second, this.#deps);
-    return this.#second.append({ kind, flags, body: encodeCbor(body) }, store);
-  }
-
-  /**
-   * Deletes the body of a record on every device. Other devices ignore the retraction unless this user wrote the record
-   * or is an owner.
-   */
-  async retract(record: StoredRecord): Promise<readonly StoredRecord[]> {
-    const former = this.#moved.formerId(record);
-    const ids = [record.id, ...(former === undefined ? [] : [fromHex(former) ?? record.id])];
-    // [CON-10] Previews are separate records, which are retracted together with their file.
-    if (record.header.kind === 'file')
-      ids.push(...(await this.partsOf(record.id)).map(({ id }) => id));
-    const { kind } = record.header;
-    const isBundle = kind === 'parcel' || kind === 'backupParcel';
-    const flags = isBundle ? FLAG_ROUTINE : kind === 'board' ? FLAG_BULK : 0;
-    return this.#second.appendTogether(
-      ids.map((of) => ({ kind: 'retract', flags, body: encodeCbor({ v: 1, of }) })),
-    );
-  }
-
   /** Resolves once all work that was started before the call is stored. */
   async settled(): Promise<void> {
     await Promise.all([this.#first.settled(), this.#second.settled(), this.early.settled()]);
-    await this.#applyingEnds;
+    await this.#enforcer.settled();
     // The logs are awaited again, because records of one kind of log may have caused changes in the other kind.
     await Promise.all([this.#first.settled(), this.#second.settled()]);
   }
@@ -560,7 +401,7 @@ export class PoolLogs {
       await this.expired.withoutOrphans(ofSecond),
       from,
     );
-    if (await this.unconfirmed.followBranches(wires)) this.#applyEnds();
+    if (await this.unconfirmed.followBranches(wires)) this.#enforcer.apply();
     // Relations may have arrived before their expired or withheld messages, so they are checked here.
     await this.expired.deleteRelationsTo([...first.stored, ...first.loose]);
     const rolledBack = [...first.rolledBack, ...second.rolledBack];

@@ -79,7 +79,7 @@ t.test('[CON-10] a preview is deleted with its file, whichever version deletes t
 
   const second = await sendPhoto(b);
   const record = (await world.time.settled(a.openPool.record(second)))!;
-  const [note] = await world.time.settled(a.openPool.logs.partsOf(record.id));
+  const [note] = await world.time.settled(a.openPool.logs.messages.partsOf(record.id));
   await act(a, (rockpool, poolId) => rockpool.retract(poolId, second));
   const unknownKind = { ...note!, wire: { record: note!.wire.record } };
   t.equal(c.openPool.logs.isDeleted(unknownKind), true, 'its own id is retracted too');

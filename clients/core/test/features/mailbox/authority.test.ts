@@ -115,7 +115,7 @@ t.test('[BOX-15] the status of a device that is out is no receipt', async (t) =>
   await act(a, (it, pool) => it.endMembership(pool, userOf(c)));
   const parts = namespace.partsOf(a);
   t.equal((await readStatuses(parts)).size, 3);
-  const counted = t.capture(a.openPool.entries, 'updateHolders');
+  const counted = t.capture(a.openPool.entries.copies, 'onLengths');
   await parts.done(parts.statuses.count());
   t.same(
     counted().map(({ args }) => args[0]),
@@ -210,7 +210,7 @@ t.test("[BOX-13] only the owner who has deleted drops another's items", async (t
   /** For each of the two, the accounts whose items it drops after this deletion. */
   const dropsAfter = async ({ openPool }: TestClient, entryId: string) => {
     const message = await world.time.settled(openPool.record(entryId));
-    const written = message ? await world.time.settled(openPool.logs.retract(message)) : [];
+    const written = message ? await world.time.settled(openPool.logs.writer.retract(message)) : [];
     openPool.peers.sync.onWritten(written.map(({ logKey }) => logKey));
     await world.time.pass(1_000);
     const accounts = [];

@@ -48,7 +48,7 @@ export const MUTANTS: readonly Mutant[] = [
     mistake: 'a whisper is sealed once, to the devices that its author happens to know',
     edits: [
       ['features/whispers/whispers.ts', 'if (session.online) await', 'if (false) await'],
-      ['engine/engine.ts', 'await this.#follower.readMembersOfSmallPools();', ''],
+      ['engine/catch-up.ts', 'await follower.readMembersOfSmallPools();', ''],
       NO_WRAPPED_KEYS,
     ],
     seed: 1,
@@ -257,8 +257,8 @@ export const MUTANTS: readonly Mutant[] = [
     mistake:
       'a picture, pin or reaction does not return when the one that replaced it stops counting',
     edits: [
-      ['records/logs/pool-logs.ts', 'isExpiringRelation(record) || record', 'record'],
-      ['records/logs/pool-logs.ts', 'this.reader.show(await this.reader.readState());', ''],
+      ['records/logs/end-enforcer.ts', 'isExpiringRelation(record) || record', 'record'],
+      ['records/logs/end-enforcer.ts', 'reader.show(await reader.readState());', ''],
     ],
     seed: 1,
     steps:
