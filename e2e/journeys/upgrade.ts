@@ -11,7 +11,7 @@ import { ClusterTest, journey, requires, tags } from '../kit/journey.ts';
 import { messageSays } from '../kit/messages/message-actions.ts';
 import type { Person } from '../kit/person.ts';
 import { linksInBackup } from '../kit/released/links-in-backup.ts';
-import { BUNDLE, outputOf } from '../kit/released/sample.ts';
+import { MAILED_FILE, outputOf } from '../kit/released/sample.ts';
 import { MixedCluster, NODES, type NodeName } from '../kit/versions/mixed-cluster.ts';
 import { PREVIOUS_RELEASE, Program } from '../kit/versions/program.ts';
 import { becomes, eventually, expect } from '../kit/waiting.ts';
@@ -87,7 +87,7 @@ async function upgrade(
     for (const { page } of [ada, ben])
       await page.evaluate(() => navigator.serviceWorker.ready.then(() => {}));
     await ben.open('about:blank');
-    await ada.drop(BUNDLE.name, 'application/octet-stream', Buffer.from(BUNDLE.content));
+    await ada.drop(MAILED_FILE.name, 'application/octet-stream', Buffer.from(MAILED_FILE.content));
     await say(TEXTS.before, '--confirm');
     return ada.invite();
   });
@@ -135,7 +135,7 @@ async function upgrade(
   await test.step("Ben's cached page is updated, and gets his mail with nobody online", async () => {
     await update(ben);
     for (const text of [TEXTS.before, TEXTS.ofOldAgent, TEXTS.ofNewPage]) await ben.reads(text);
-    assert.equal(await readFile(await ben.save(BUNDLE.name), 'utf8'), BUNDLE.content);
+    assert.equal(await readFile(await ben.save(MAILED_FILE.name), 'utf8'), MAILED_FILE.content);
   });
   await test.step('the refused programs are updated, and send what they have kept', async () => {
     await expect(ben.list('Messages')).not.toContainText('kept by the refused');

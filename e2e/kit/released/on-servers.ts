@@ -12,7 +12,7 @@ import type { BrowserTest } from '../journey.ts';
 import { Person } from '../person.ts';
 import { RunningCluster } from '../servers/cluster.ts';
 import { RELEASED, rockpoolWithClock, unpack } from './released-data.ts';
-import { BUNDLE, HARBOUR, outputOf, PORT, repeatablePasskeySecrets, TEXTS } from './sample.ts';
+import { MAILED_FILE, HARBOUR, outputOf, PORT, repeatablePasskeySecrets, TEXTS } from './sample.ts';
 import { shiftClock } from './shift-clock.ts';
 import { pack } from './write-data.ts';
 
@@ -34,7 +34,7 @@ export async function writeOnServers(test: BrowserTest, commit: string, director
     await ada.createAccount(await cluster.firstAdminLink(), 'Ada');
     await ada.createPool(HARBOUR);
     await desk.joinAccount(ada, 2);
-    await ada.drop(BUNDLE.name, 'application/octet-stream', Buffer.from(BUNDLE.content));
+    await ada.drop(MAILED_FILE.name, 'application/octet-stream', Buffer.from(MAILED_FILE.content));
     await ada.say(TEXTS.question);
     await desk.waitForMessage(TEXTS.question);
     const papers = join(desk.directory, 'Papers');
@@ -86,7 +86,7 @@ export async function openOnServers(test: BrowserTest, commit: string, directory
   await step('an empty browser restores messages, files and notes', LATER_MS, async (ada) => {
     await signIn(ada);
     await ada.reads(TEXTS.question);
-    assert.equal(await readFile(await ada.save(BUNDLE.name), 'utf8'), BUNDLE.content);
+    assert.equal(await readFile(await ada.save(MAILED_FILE.name), 'utf8'), MAILED_FILE.content);
     await choosePool(ada, 'My devices');
     await ada.reads(TEXTS.note);
   });

@@ -16,7 +16,7 @@ import { WAIT_MAX_MS } from '../waiting.ts';
 import type { Answers } from './answers.ts';
 import type { ReleasedData } from './released-data.ts';
 import {
-  BUNDLE,
+  MAILED_FILE,
   emptyHome,
   HARBOUR,
   HOME,
@@ -166,7 +166,7 @@ export class Everything {
     await choosePool(ben, POST);
     await ben.list('Messages').getByText(TEXTS.poll).first().waitFor();
     await ben.reads(TEXTS.letter);
-    assert.equal(await readFile(await ben.save(BUNDLE.name, WAIT_MAX_MS), 'utf8'), BUNDLE.content);
+    assert.equal(await readFile(await ben.save(MAILED_FILE.name, WAIT_MAX_MS), 'utf8'), MAILED_FILE.content);
   }
 
   async inExportOfPage(): Promise<void> {

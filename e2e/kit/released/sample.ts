@@ -17,7 +17,7 @@ export const NOTICES = 'Notices';
 /** Only this pool has a mailbox, which would otherwise bring a device what its own data lacks. */
 export const POST = 'Post';
 /** Two blocks. */
-export const BUNDLE = { name: 'parcel.bin', content: 'kelp '.repeat(53_000) };
+export const MAILED_FILE = { name: 'parcel.bin', content: 'kelp '.repeat(53_000) };
 export const READER = 'archivist';
 export const TEXTS = {
   question: 'Who brings the bucket?',

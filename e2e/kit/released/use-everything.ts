@@ -13,7 +13,7 @@ import { Person } from '../person.ts';
 import { changeMember, inviteGroup, withdrawInvites } from '../pools/membership.ts';
 import { choose, choosePicture, inSettings } from '../pools/pool-settings-steps.ts';
 import { eventually } from '../waiting.ts';
-import { BUNDLE, HARBOUR, HOME, NOTICES, outputOf, POST, READER, TEXTS } from './sample.ts';
+import { MAILED_FILE, HARBOUR, HOME, NOTICES, outputOf, POST, READER, TEXTS } from './sample.ts';
 
 export interface Scene {
   readonly test: BrowserTest;
@@ -56,8 +56,8 @@ export async function uploadMail({ ben, desk, keeper }: Scene): Promise<void> {
   await program.pools();
   program.close();
   await run(desk, 'say', TEXTS.letter, '--to', POST);
-  await writeFile(join(HOME, BUNDLE.name), BUNDLE.content);
-  await run(desk, 'send', join(HOME, BUNDLE.name), '--to', POST);
+  await writeFile(join(HOME, MAILED_FILE.name), MAILED_FILE.content);
+  await run(desk, 'send', join(HOME, MAILED_FILE.name), '--to', POST);
 }
 
 async function changeMembers({ test, ada, ben }: Scene): Promise<void> {

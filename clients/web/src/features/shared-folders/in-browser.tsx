@@ -13,7 +13,7 @@ import { facts } from './words.ts';
 import './shared-folders.css';
 
 export const FoldersDialog = dialogOnUse(
-  async () => (await import('./guest/on-demand-dialog.tsx')).OnDemandDialog,
+  async () => (await import('./on-demand/on-demand-dialog.tsx')).OnDemandDialog,
 );
 
 const open = (id: string) => openDialog(`shared-folders/${id}`);

@@ -1,6 +1,0 @@
-// The translated texts of shared folders on an on-demand device.
-
-import english from '../../../../messages/en/shared-folders-guest.json' with { type: 'json' };
-import { texts } from '../../../platform/language/texts.ts';
-
-export const t = texts('shared-folders-guest', english);

@@ -1,0 +1,6 @@
+// The translated texts of shared folders on an on-demand device.
+
+import english from '../../../../messages/en/shared-folders-on-demand.json' with { type: 'json' };
+import { texts } from '../../../platform/language/texts.ts';
+
+export const t = texts('shared-folders-on-demand', english);
