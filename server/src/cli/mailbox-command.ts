@@ -45,7 +45,7 @@ function startFailure(
     code === 'STORE_IN_USE'
       ? `Another mailbox uses ${dataDir}.`
       : code === 'STORE_VERSION'
-        ? `A newer version wrote ${dataDir}. Empty it, but keep its folder backup: devices upload again what is missing.`
+        ? `A newer version wrote ${dataDir}. Delete everything in it except the subfolder "backup". Devices upload the missing messages again.`
         : `The mailbox cannot use ${dataDir}: ${message}`;
   return operatorMessage('MAILBOX_DATA', words);
 }

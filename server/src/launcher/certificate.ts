@@ -159,7 +159,7 @@ export class Certificate {
       // After a change of the host name, the former certificate still serves the former name.
       this.#use(use);
       await this.open(use);
-      say(`The certificate for ${host} is in use.`);
+      say(`HTTPS now uses the certificate for ${host}.`);
     } catch (error) {
       const { message, cause } = error as Error;
       const waitMs = pauseAfter(cause, pauseMs);
@@ -399,7 +399,7 @@ function pauseAfter(error: unknown, usualMs: number): number {
 
 function againIn(pauseMs: number): string {
   const at = new Date(Date.now() + pauseMs).toISOString().slice(0, 16);
-  return `It is tried again in ${durationOf(pauseMs)}, at ${at}Z.`;
+  return `The next attempt is in ${durationOf(pauseMs)}, at ${at}Z.`;
 }
 
 function reasonOf(error: unknown): string {

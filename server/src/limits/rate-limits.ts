@@ -10,8 +10,8 @@ interface Allowance {
 }
 
 /**
- * These limits are rule GW-10 in docs/internals/protocol/server.md. They are high enough for a whole office behind one
- * address.
+ * Rule GW-10 in docs/internals/protocol/server.md lists the limits for devices' sockets. All limits are high enough for
+ * a whole office behind one address.
  */
 export const RATE_LIMITS = {
   /** Limits new WebSockets per address. */

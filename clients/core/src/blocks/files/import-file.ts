@@ -50,12 +50,12 @@ export async function importFile(
   } catch (cause) {
     await treeOf(state)
       .remove(stores.writer)
-      .catch(logOf(platform, 'files').warning('The hashes of a failed import stay.'));
+      .catch(logOf(platform, 'files').warning('The hashes of a failed import were not deleted.'));
     await platform.blobs
       .remove(blob)
       .catch(
         logOf(platform, 'files').warning(
-          'The content of a failed import stays until the next start.',
+          'The content of a failed import is deleted only at the next start.',
         ),
       );
     throw cause;

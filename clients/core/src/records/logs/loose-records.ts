@@ -319,7 +319,7 @@ export class LooseRecords {
   /** The rows must be erased from the store's files, because a later retraction would not reach them there. */
   async #erase(keys: readonly string[]): Promise<void> {
     await Promise.all(keys.map((key) => this.#deps.writer.erase(key))).catch(
-      logOf(this.#deps.platform, 'records').warning('Loose records stay until the next start.'),
+      logOf(this.#deps.platform, 'records').warning('Records beyond a gap were not deleted yet.'),
     );
   }
 }
