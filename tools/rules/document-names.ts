@@ -7,7 +7,7 @@ const DOCUMENT =
   /^(docs\/(?!reference\/(?:errors|limits|commands|json))[^.]+|deploy\/README|README|ARCHITECTURE|CHANGELOG|CONTRIBUTING|SECURITY)\.md$/;
 const NAME = /(?<![\w-])[A-Z][A-Z0-9]*(?:_[A-Z0-9]+)+(?![\w-])/g;
 const PATH =
-  /`((?:auth|bench|clients|cluster|docs|e2e|protocol|server|stun|tools)\/[\w./-]+(?:\.[a-z]+|\/))`/g;
+  /`((?:async|auth|bench|clients|cluster|docs|e2e|protocol|server|stun|tools)\/[\w./-]+(?:\.[a-z]+|\/))`/g;
 const CODE_FILE = /\.(ts|tsx|cjs|yml|yaml)$/;
 
 export const documentNames: Rule = {

@@ -20,6 +20,7 @@ interface FolderRule {
 }
 
 const TEST_PACKAGES = ['tap', 'fast-check', '@rockpool/system'];
+const ASYNC = '@rockpool/async';
 const PROTOCOL = '@rockpool/protocol';
 const CLI = '@rockpool/cli';
 const STORAGE = '@rockpool/storage';
@@ -27,6 +28,7 @@ const SYSTEM = '@rockpool/system';
 const PROTOCOL_NPM = ['cborg', '#encoding', '@noble/hashes'];
 
 const WEB_PACKAGES = [
+  ASYNC,
   PROTOCOL,
   '@rockpool/client-core',
   '@noble/ciphers',
@@ -51,6 +53,9 @@ const WEB_PACKAGES = [
 ];
 
 const FOLDER_RULES: readonly FolderRule[] = [
+  { path: 'async/src', files: ['async/src'], packages: [], node: false },
+  { path: 'async/test', files: ['async'], packages: TEST_PACKAGES, node: true },
+
   { path: 'protocol/src', files: ['protocol/src'], packages: PROTOCOL_NPM, node: false },
   {
     path: 'protocol/testing',
@@ -76,7 +81,7 @@ const FOLDER_RULES: readonly FolderRule[] = [
   {
     path: 'cluster/src',
     files: ['cluster/src'],
-    packages: [STORAGE, SYSTEM, 'selfsigned'],
+    packages: [ASYNC, STORAGE, SYSTEM, 'selfsigned'],
     node: true,
   },
   {
@@ -115,6 +120,7 @@ const FOLDER_RULES: readonly FolderRule[] = [
     path: 'server/src',
     files: ['server/src'],
     packages: [
+      ASYNC,
       PROTOCOL,
       CLI,
       SYSTEM,
@@ -150,7 +156,7 @@ const FOLDER_RULES: readonly FolderRule[] = [
   {
     path: 'clients/core/src',
     files: ['clients/core/src'],
-    packages: [PROTOCOL, '@hpke/core', '@noble/curves', 'cborg'],
+    packages: [ASYNC, PROTOCOL, '@hpke/core', '@noble/curves', 'cborg'],
     node: false,
   },
   { path: 'clients/core/testing', files: ['clients/core'], packages: 'any', node: true },
@@ -188,6 +194,7 @@ const FOLDER_RULES: readonly FolderRule[] = [
     path: 'clients/desktop/src',
     files: ['clients/desktop/src'],
     packages: [
+      ASYNC,
       PROTOCOL,
       STORAGE,
       SYSTEM,
@@ -220,7 +227,7 @@ const FOLDER_RULES: readonly FolderRule[] = [
       'clients/desktop/src/platform/adapters/peer-connections.ts',
       'clients/web/src/platform/adapters/peer-connections.ts',
     ],
-    packages: [PROTOCOL, 'idb', 'ws'],
+    packages: [ASYNC, PROTOCOL, 'idb', 'ws'],
     node: false,
   },
   {
@@ -349,7 +356,7 @@ const FOLDER_RULES: readonly FolderRule[] = [
 ];
 
 const OUR_ENTRY =
-  /^@rockpool\/[a-z0-9-]+(\/(testing|suites|fuzz|app|candidate|cli|transfer|load-command|whole-file|push|conversation|decode-text|extra|file-link|circuit|limits|remote|events|folders|folder-paths|moving-in|news|ring-count|turns|window|live|mailbox|free-buffer|for-commands|for-file-commands|emoji|app-origin|shape|installers))?$/;
+  /^@rockpool\/[a-z0-9-]+(\/(testing|suites|fuzz|app|candidate|cli|transfer|load-command|whole-file|push|conversation|decode-text|extra|file-link|circuit|limits|remote|events|folders|folder-paths|moving-in|news|ring-count|window|live|mailbox|free-buffer|for-commands|for-file-commands|emoji|app-origin|shape|installers))?$/;
 
 export const importDirections: Rule = {
   name: 'imports follow the import rules',
@@ -399,8 +406,8 @@ function violation(from: string, rule: FolderRule, { specifier }: ImportLine): s
     return rule.node ? undefined : `${rule.path} may not import ${specifier}`;
   }
   if (specifier.startsWith('@rockpool/')) {
-    // Each file of `system` is an entry point, so that a command loads only what it uses.
-    const isEntry = OUR_ENTRY.test(specifier) || packageOf(specifier) === SYSTEM;
+    // Each file of `async` and `system` is an entry point, so that a command loads only what it uses.
+    const isEntry = OUR_ENTRY.test(specifier) || [ASYNC, SYSTEM].includes(packageOf(specifier));
     if (!isEntry) return `${specifier} is not an entry point of the package`;
     if (/\/(testing|suites|fuzz)$/.test(specifier) && !isTestCode(from)) {
       return `${specifier} is for tests only`;

@@ -12,6 +12,7 @@ import { OperatorFailure } from '../operator-errors.ts';
 const STAMP = '.rockpool-build';
 const SOURCES = [
   'package-lock.json',
+  'async/src',
   'protocol/src',
   'clients/core/src',
   'clients/room/src',

@@ -1,8 +1,8 @@
 // Ties timers, queues and subscriptions to the lifetime of an open pool or a sign-in.
 
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import { logOf } from './log.ts';
 import type { Clock, Platform } from './ports.ts';
-import { SerialQueue } from './serial-queue.ts';
 import { stopEach } from './stop-each.ts';
 
 /** Code that only uses a scope gets this type, which cannot close the scope. */

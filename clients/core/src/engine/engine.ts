@@ -1,12 +1,12 @@
 // Creates the components of the engine, and passes events between them and to the features: frames from nodes go to the
 // chains and the mesh, and every change goes to the view.
 
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import { type Ref, toHex } from '@rockpool/protocol';
 import { loadOnce } from '../base/load-once.ts';
 import { type Log, logOf, RecentFailures } from '../base/log.ts';
 import type { Capabilities, Platform } from '../base/ports.ts';
 import { OwnScope } from '../base/scope.ts';
-import { SerialQueue } from '../base/serial-queue.ts';
 import type { ChainName } from '../base/store/row-keys.ts';
 import { RowWriter } from '../base/store/row-writer.ts';
 import { type Text, worded } from '../base/text/wording.ts';

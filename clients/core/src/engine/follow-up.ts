@@ -2,10 +2,10 @@
 // removing device may stop before it is done. Invites are withdrawn at once. The ends of logs need the pool's history,
 // and are written once the history has arrived.
 
+import { backoffMs } from '@rockpool/async/backoff';
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import { LOG_ENDS_MAX, peekPoolStatement, type Refusal, toHex } from '@rockpool/protocol';
-import { backoffMs } from '../base/backoff.ts';
 import type { Scope } from '../base/scope.ts';
-import { SerialQueue } from '../base/serial-queue.ts';
 import { changePool, type PoolChange } from '../identity/submit-chain-entry.ts';
 import { isTemporaryDevice } from '../identity/temporary-device.ts';
 import { catchUp, mayLackRecords } from '../mailbox/pool-namespaces.ts';

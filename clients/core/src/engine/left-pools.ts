@@ -1,10 +1,10 @@
 // [CLI-32] Erases the pools that the person has left. The chain is kept, so an erased pool looks like one in which this
 // device has never been online, and joining again needs no special case.
 
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import { findFormerMember, type Ref, toHex } from '@rockpool/protocol';
 import { logOf } from '../base/log.ts';
 import type { Scope } from '../base/scope.ts';
-import { SerialQueue } from '../base/serial-queue.ts';
 import { Soon } from '../base/soon.ts';
 import { memberAudience } from '../blocks/files/audience.ts';
 import { membershipChange } from '../pool/members/membership-change.ts';

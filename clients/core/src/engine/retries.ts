@@ -1,8 +1,8 @@
 // Retries background requests that nothing else would repeat, such as chain reads and the watch list. After a transient
 // refusal, a request is repeated with backoff until it succeeds.
 
+import { backoffMs } from '@rockpool/async/backoff';
 import type { ErrorCode } from '@rockpool/protocol';
-import { backoffMs } from '../base/backoff.ts';
 import type { Clock, Random } from '../base/ports.ts';
 import type { Refreshed } from '../identity/chains/chains.ts';
 import { isTransient } from '../net/session/next-try.ts';

@@ -1,6 +1,7 @@
 // [BOX-6] to [BOX-8] Manages the mailbox keys of one pool: creates new keys, and wraps the keys that this device has
 // for other devices. The namespace has the wrapped keys, so nothing depends on the copies that are stored locally.
 
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import {
   type Bytes,
   concatBytes,
@@ -13,7 +14,6 @@ import {
   utf8,
 } from '@rockpool/protocol';
 import { MAILBOX_KEY_LIFE_MAX_MS } from '@rockpool/protocol/limits';
-import { SerialQueue } from '../base/serial-queue.ts';
 import { masked } from '../identity/person/opener.ts';
 import { isPersonKeyValid, type PersonKey, pointId } from '../identity/person/person-keys.ts';
 import { loadRetiredKeys } from '../identity/retired-keys.ts';

@@ -1,6 +1,7 @@
 // [BOX-2] Represents one pool's namespace in the mailbox, or its backup: keeps what the server has listed, and sends
 // the requests that read and change the namespace. Nothing from the server is trusted.
 
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import { type Bytes, equalBytes, type Ref, toHex } from '@rockpool/protocol';
 import {
   BACKUP_ITEMS_MAX,
@@ -22,7 +23,6 @@ import {
   type Range,
 } from '@rockpool/protocol/mailbox';
 import type { Scope } from '../base/scope.ts';
-import { SerialQueue } from '../base/serial-queue.ts';
 import type { OpenPool } from '../pool/open-pool.ts';
 import type { Place } from './cipher.ts';
 import { READ_AHEAD_BYTES_MAX, READ_PAGES_MAX } from './limits.ts';

@@ -1,6 +1,6 @@
 // Runs mailbox work that many events can request. A task never runs twice at once, and is retried after a failure.
 
-import { backoffMs } from '../base/backoff.ts';
+import { backoffMs } from '@rockpool/async/backoff';
 import { logOf } from '../base/log.ts';
 import type { Scope } from '../base/scope.ts';
 import { RETRY_PAUSES } from './limits.ts';

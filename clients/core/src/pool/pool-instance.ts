@@ -1,12 +1,12 @@
 // Represents a pool that is open on this device: its members and rules, its logs, its entries and its connections. The
 // class knows no feature; features add their plugins before the pool loads.
 
+import type { SerialQueue } from '@rockpool/async/serial-queue';
 import type { Head, RecordBodies, Ref, SecondBodies, SecondKind } from '@rockpool/protocol';
 import { equalRefs, toHex } from '@rockpool/protocol';
 import type { Log } from '../base/log.ts';
 import { logOf } from '../base/log.ts';
 import { OwnScope } from '../base/scope.ts';
-import type { SerialQueue } from '../base/serial-queue.ts';
 import type { Account } from '../identity/account.ts';
 import { headOf, newestState } from '../identity/chains/stored-chain.ts';
 import type { PersonKeys } from '../identity/person/person-keys.ts';

@@ -14,7 +14,6 @@ import {
 import { createTestPerson, createTestPool } from '@rockpool/protocol/testing';
 import fc from 'fast-check';
 import t from 'tap';
-import { backoffMs } from '../../src/base/backoff.ts';
 import { RowWriter } from '../../src/base/store/row-writer.ts';
 import { cleanFileName, cleanLines } from '../../src/base/text/clean-text.ts';
 import { Bitfield } from '../../src/blocks/files/bitfield.ts';
@@ -272,18 +271,6 @@ t.test('a node whose socket broke counts as stopped until the node list is up to
   t.equal(nodeViews(back.statuses, 10_000)[1]?.justBack, true);
   t.equal(nodeViews(back.statuses, 60_000)[1]?.justBack, false);
   t.same(markNodeStopped(back.statuses, '9', 0).stopped, []);
-  t.end();
-});
-
-t.test('backoff delays grow up to their limit, and differ between clients', (t) => {
-  const random = { bytes: (length: number) => new Uint8Array(randomBytes(length)) };
-  const range = { firstMs: 100, maxMs: 5_000 };
-  fc.assert(
-    fc.property(fc.nat(100), (attempt) => {
-      const wait = backoffMs(range, attempt, random);
-      return wait >= Math.min(50 * 2 ** attempt, 2_500) && wait <= 5_000;
-    }),
-  );
   t.end();
 });
 

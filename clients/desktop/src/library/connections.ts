@@ -1,8 +1,8 @@
 // Manages the library's connections to the agent. Each call opens its own connection, so a program without pending
 // calls exits by itself, and a program keeps working after the agent restarts.
 
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import { UsageError } from '@rockpool/cli';
-import { SerialQueue } from '@rockpool/client-core/turns';
 import { AgentConnection } from '../agent/control-client.ts';
 import { AgentError } from '../platform/agent-errors.ts';
 import { failureOf } from '../platform/failure.ts';

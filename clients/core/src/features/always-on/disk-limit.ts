@@ -2,8 +2,8 @@
 // files of lower rank are deleted only when a block is about to be written that would exceed the limit. So a false
 // offer of a huge file deletes nothing.
 
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import type { BlobPort } from '../../base/ports.ts';
-import { SerialQueue } from '../../base/serial-queue.ts';
 import { isLastCopy } from '../../blocks/files/keepers.ts';
 import type { SharedFile } from '../../blocks/files/shared-file.ts';
 import type { FeatureContext } from '../../engine/context.ts';

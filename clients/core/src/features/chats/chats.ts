@@ -1,9 +1,9 @@
 // Connects private chats to the engine, and redirects the actions in a chat to the pool that should handle them.
 
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import { logOf } from '../../base/log.ts';
 import { succeeded } from '../../base/result.ts';
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
-import { SerialQueue } from '../../base/serial-queue.ts';
 import type { ActionCall, FeatureContext, SignIn } from '../../engine/context.ts';
 import type { Acted, DevicePluginOf, PoolPluginOf } from '../../engine/feature.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';

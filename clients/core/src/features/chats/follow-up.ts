@@ -1,11 +1,11 @@
 // Completes chats in the background: accepts invites, sends missing invites, and keeps the several pools of one chat
 // consistent.
 
+import type { SerialQueue } from '@rockpool/async/serial-queue';
 import { PERSONAL_INVITE_LIFE_MAX_MS } from '@rockpool/protocol/limits';
 import { logOf } from '../../base/log.ts';
 import { type ActionResult, succeeded } from '../../base/result.ts';
 import type { Scope } from '../../base/scope.ts';
-import type { SerialQueue } from '../../base/serial-queue.ts';
 import { Soon } from '../../base/soon.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import { isUnread } from '../../pool/unread/is-unread.ts';

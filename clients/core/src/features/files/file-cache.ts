@@ -1,9 +1,9 @@
 // Keeps the stored files within the cache size that the person set, deleting only files that other devices or backups
 // keep, and reports what uses the space.
 
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import { logOf } from '../../base/log.ts';
 import type { Scope } from '../../base/scope.ts';
-import { SerialQueue } from '../../base/serial-queue.ts';
 import { Soon } from '../../base/soon.ts';
 import { poolOfOffer } from '../../blocks/files/file-use.ts';
 import { isLastCopy, type Standing } from '../../blocks/files/keepers.ts';

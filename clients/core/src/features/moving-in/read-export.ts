@@ -1,7 +1,7 @@
 // Finds the chat among the files of a WhatsApp export, and parses it. Nothing is changed before `importChat`.
 
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import { decodeText } from '@rockpool/protocol/decode-text';
-import { SerialQueue } from '../../base/serial-queue.ts';
 import type { ArchivedFile, ArchiveReader } from '../archive/api.ts';
 import { ChatReader, type ReadChat } from './chat-reader.ts';
 import type { ImportedMessage } from './history-file.ts';

@@ -1,6 +1,7 @@
 // Tells each pool where this device can be woken, and which notifications the person wants
 // (docs/internals/protocol/push.md).
 
+import type { SerialQueue } from '@rockpool/async/serial-queue';
 import {
   type Bytes,
   encodeCbor,
@@ -18,7 +19,6 @@ import {
 } from '@rockpool/protocol/push';
 import { logOf } from '../../base/log.ts';
 import type { Scope } from '../../base/scope.ts';
-import type { SerialQueue } from '../../base/serial-queue.ts';
 import { rowKeys } from '../../base/store/row-keys.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import type { Account } from '../../identity/account.ts';

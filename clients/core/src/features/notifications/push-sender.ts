@@ -1,6 +1,7 @@
 // [PUSH-4] Sends the pushes for this device's messages to a node at once, and replaces or cancels them while the node
 // still delays them.
 
+import type { SerialQueue } from '@rockpool/async/serial-queue';
 import { equalRefs, type Ref } from '@rockpool/protocol';
 import {
   defaultNotifyLevel,
@@ -13,7 +14,6 @@ import type { Log } from '../../base/log.ts';
 import { logOf } from '../../base/log.ts';
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
 import { OwnScope } from '../../base/scope.ts';
-import type { SerialQueue } from '../../base/serial-queue.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import { hasUnreadNamespace } from '../../mailbox/pool-namespaces.ts';
 import { isTextOrFile, type Message } from '../../pool/relations/aggregate-entry.ts';

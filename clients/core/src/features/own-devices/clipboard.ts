@@ -1,10 +1,10 @@
 // [OWN-14] Implements the clipboard that a person's devices share, which is the newest text in "My devices" with the
 // relation `clipboard`.
 
+import type { SerialQueue } from '@rockpool/async/serial-queue';
 import { MESSAGE_TEXT_BYTES_MAX, toCleanLines, toHex, utf8 } from '@rockpool/protocol';
 import { logOf } from '../../base/log.ts';
 import { succeeded } from '../../base/result.ts';
-import type { SerialQueue } from '../../base/serial-queue.ts';
 import { isBlank } from '../../base/text/clean-text.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import type { Acted } from '../../engine/feature.ts';

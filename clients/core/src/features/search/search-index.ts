@@ -2,7 +2,7 @@
 // somebody searches or jumps. The index only names candidates; a message's current text comes from its record and its
 // relations.
 
-import { SerialQueue } from '../../base/serial-queue.ts';
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import type { Summaries, Summary } from '../../records/logs/log-summaries.ts';
 import type { PoolLogs } from '../../records/logs/pool-logs.ts';
 import { RECORDS_PER_SEARCH, SUMMARIZED_PER_SEARCH } from './limits.ts';

@@ -1,12 +1,12 @@
 // Turns the whispers that this person can read into timeline entries, and reports where the person's own whispers have
 // been delivered.
 
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import type { Bytes } from '@rockpool/protocol';
 import { toHex } from '@rockpool/protocol';
 import type { WhisperContent } from '@rockpool/protocol/conversation';
 import type { Log } from '../../base/log.ts';
 import { logOf } from '../../base/log.ts';
-import { SerialQueue } from '../../base/serial-queue.ts';
 import type { DevicePluginOf } from '../../engine/feature.ts';
 import { newestState } from '../../identity/chains/stored-chain.ts';
 import type { PrivateMessages } from '../../pool/entries/private-messages.ts';

@@ -2,9 +2,9 @@
 // read those whispers. That person's other devices would share the keys too, but they may be lost, or may never be
 // online together with the new device.
 
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import type { SecondBodies } from '@rockpool/protocol';
 import { WRAPPED_KEYS_MAX } from '@rockpool/protocol/conversation';
-import { SerialQueue } from '../../base/serial-queue.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import type { RecordBatch } from '../../records/logs/record-batch.ts';
 import type { Id } from '../../view/entries.ts';

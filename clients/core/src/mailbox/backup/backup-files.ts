@@ -1,9 +1,9 @@
 // [BKP-11] [BKP-12] Lists, uploads and verifies the files in a pool backup. Files are listed separately from records,
 // so that no message waits for the file listing.
 
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import { BLOCK_BYTES, leafInput, toHex } from '@rockpool/protocol';
 import type { Range } from '@rockpool/protocol/mailbox';
-import { SerialQueue } from '../../base/serial-queue.ts';
 import { recordPlace } from '../../records/logs/entry-id.ts';
 import type { Id } from '../../view/entries.ts';
 import { FileFetcher } from '../fetch-files.ts';

@@ -1,10 +1,10 @@
 // [BKP-7] to [BKP-12] Synchronises an open pool with its backup. Each kind of work is a separate task, so that slow
 // work delays no other work.
 
+import { backoffMs } from '@rockpool/async/backoff';
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import type { Range } from '@rockpool/protocol/mailbox';
-import { backoffMs } from '../../base/backoff.ts';
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
-import { SerialQueue } from '../../base/serial-queue.ts';
 import { DAY_MS } from '../../pool/rules/rules.ts';
 import { entryId } from '../../records/logs/entry-id.ts';
 import type { Id } from '../../view/entries.ts';

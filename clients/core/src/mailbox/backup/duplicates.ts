@@ -1,9 +1,9 @@
 // [BKP-17] Drops the duplicate streams that new members on release 0.4.0 stored for each log. These streams repeat what
 // the log's author has uploaded.
 
+import type { SerialQueue } from '@rockpool/async/serial-queue';
 import { encodeCbor, toHex } from '@rockpool/protocol';
 import { rangesWithout } from '@rockpool/protocol/mailbox';
-import type { SerialQueue } from '../../base/serial-queue.ts';
 import { deviceOf } from '../../records/logs/device-log.ts';
 import { type LogSlice, recordsIn } from '../fetch-records.ts';
 import { endOf, type Stream, UNLISTED } from '../namespace.ts';

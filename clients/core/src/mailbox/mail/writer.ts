@@ -1,7 +1,7 @@
 // Writes to the pool's mailbox. Each kind of work is a separate task, so that slow or failing work delays no other
 // work.
 
-import { SerialQueue } from '../../base/serial-queue.ts';
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import type { MailboxError } from '../../view/mailbox.ts';
 import {
   CONFIRMATION_WAIT_MS,

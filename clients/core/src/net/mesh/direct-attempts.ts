@@ -2,6 +2,7 @@
 // first offer; the other one asks for it with `restart`. A new connection replaces an old one only after it is
 // authenticated, so that neither a forged nor a lost signal can end a working connection.
 
+import { backoffMs } from '@rockpool/async/backoff';
 import {
   type Bytes,
   equalBytes,
@@ -12,7 +13,6 @@ import {
   type SignedDescription,
   toHex,
 } from '@rockpool/protocol';
-import { backoffMs } from '../../base/backoff.ts';
 import { logOf } from '../../base/log.ts';
 import type { PathError } from '../../view/pool.ts';
 import {

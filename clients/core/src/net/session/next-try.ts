@@ -1,8 +1,8 @@
 // Decides whether a refused request is worth another try, and to which node a client connects next. The functions are
 // pure.
 
+import { fraction } from '@rockpool/async/backoff';
 import { ERRORS, type ErrorCode } from '@rockpool/protocol';
-import { fraction } from '../../base/backoff.ts';
 import type { Random } from '../../base/ports.ts';
 import type { NodeStatuses } from './node-status.ts';
 

@@ -1,6 +1,7 @@
 // Keeps this device connected to some node of the cluster: authenticates on each connection, and switches to another
 // node when the current node stops. Callers need not know which node responds.
 
+import { backoffMs, fraction } from '@rockpool/async/backoff';
 import {
   equalBytes,
   type NodeState,
@@ -9,7 +10,6 @@ import {
   type ServerHello,
   WIRE_VERSION,
 } from '@rockpool/protocol';
-import { backoffMs, fraction } from '../../base/backoff.ts';
 import type { Platform } from '../../base/ports.ts';
 import { type ActionError, failed } from '../../base/result.ts';
 import type { Text } from '../../base/text/wording.ts';

@@ -3,6 +3,7 @@
 // ask the user. A witness could be colluding with whoever was removed, so a device decides by itself only about records
 // that provably existed before the removal.
 
+import type { SerialQueue } from '@rockpool/async/serial-queue';
 import {
   type ChannelFrame,
   RECORDS_PER_FRAME_MAX,
@@ -12,7 +13,6 @@ import {
 } from '@rockpool/protocol';
 import { kindPropertiesOf, RULING_LOGS_MAX } from '@rockpool/protocol/conversation';
 import type { Scope } from '../../base/scope.ts';
-import type { SerialQueue } from '../../base/serial-queue.ts';
 import type { Peer } from '../../net/mesh/peer.ts';
 import {
   deviceOf,

@@ -1,7 +1,7 @@
 // Runs a broadcast over a connection to the agent that is used for nothing else.
 
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import { CLIENT_ERRORS } from '@rockpool/client-core';
-import { SerialQueue } from '@rockpool/client-core/turns';
 import type { AgentConnection, Given } from '../../agent/control-client.ts';
 import type { Request } from '../../agent/request.ts';
 import type { Connections } from '../../library/connections.ts';

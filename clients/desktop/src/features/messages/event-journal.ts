@@ -1,8 +1,8 @@
 // Stores the events that resuming programs have not read yet, as one `Note` per event. A `Note` has the id of its
 // message but not the content, so the journal keeps nothing of a deleted or expired message.
 
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import type { Entry, Platform } from '@rockpool/client-core';
-import { SerialQueue } from '@rockpool/client-core/turns';
 import type { SchemaType } from '@rockpool/protocol';
 import { array, decodeCbor, encodeCbor, map, oneOf, tuple, uint } from '@rockpool/protocol';
 import type { Update } from '../../agent/report-entries.ts';

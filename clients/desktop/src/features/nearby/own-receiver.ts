@@ -1,9 +1,9 @@
 // Runs the agent's receiver for the person's own devices. `rockpool nearby on` turns the receiver on, and the setting
 // survives restarts.
 
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import type { Platform, Rockpool } from '@rockpool/client-core';
 import { Log, loadAccount } from '@rockpool/client-core';
-import { SerialQueue } from '@rockpool/client-core/turns';
 import {
   concatBytes,
   decodeCbor,

@@ -2,8 +2,8 @@
 // disk, and saves. Only downloads and the reading of large files run concurrently with the passes.
 
 import { setImmediate } from 'node:timers/promises';
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import type { StorePort } from '@rockpool/client-core';
-import { SerialQueue } from '@rockpool/client-core/turns';
 import { releaseMemoryWhenIdle } from '../../platform/release-memory.ts';
 import { Bin } from './bin.ts';
 import { DeviceRecords } from './device-records.ts';

@@ -3,8 +3,8 @@
 
 import { rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import type { Log } from '@rockpool/client-core';
-import { SerialQueue } from '@rockpool/client-core/turns';
 import type { Folder } from './folder.ts';
 import { BIN_BYTES, FREE_BYTES_MIN, KEPT, KEPT_SHARE } from './limits.ts';
 import { resolved, type SharedFolders } from './shared-folders.ts';

@@ -3,6 +3,7 @@
 
 import { existsSync, mkdirSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, sep } from 'node:path';
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import type {
   ProgramTopic,
   ProgramTopicDeps,
@@ -10,7 +11,6 @@ import type {
   TransferLimitPort,
 } from '@rockpool/client-core';
 import type { FolderMail } from '@rockpool/client-core/folders';
-import { SerialQueue } from '@rockpool/client-core/turns';
 import { encodeCbor, toHex } from '@rockpool/protocol';
 import { type FolderDefinition, folderIdOf, readAnnouncedFolders } from '@rockpool/protocol/live';
 import { renameSync } from '@rockpool/system/files';

@@ -1,7 +1,7 @@
 // Removes the location from a photo or video before it is sent, unless the person chooses to include the location. If a
 // location may remain, the person is asked first.
 
-import { SerialQueue } from '@rockpool/client-core/turns';
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import { chosenOf, isUnchanged } from '../../platform/adapters/file-source.ts';
 import { log } from '../../platform/log.ts';
 import { eraseLocation } from './erase-location.ts';

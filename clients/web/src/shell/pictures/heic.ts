@@ -1,6 +1,6 @@
 // Makes HEIC images, the photo format of iPhones, displayable. Only Safari supports them natively.
 
-import { SerialQueue } from '@rockpool/client-core/turns';
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import { trustedWorkerUrl } from '../../platform/adapters/trusted-types.ts';
 import { logged } from '../../platform/log.ts';
 import { IMAGE_PIXELS_MAX, type ImageFault, imageFault } from '../../ui/shown-images.ts';

@@ -1,8 +1,8 @@
 // [CHAT-6] Copies this device's whispers into the chat's own pool once either person is out of the pool that stores
 // them. The whispers would otherwise reach neither that person nor the devices that they add later.
 
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import { logOf } from '../../../base/log.ts';
-import { SerialQueue } from '../../../base/serial-queue.ts';
 import type { FeatureContext } from '../../../engine/context.ts';
 import type { Message } from '../../../pool/relations/aggregate-entry.ts';
 import type { Id } from '../../../view/entries.ts';

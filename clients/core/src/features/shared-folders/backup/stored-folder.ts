@@ -1,9 +1,9 @@
 // [FOLD-24] Tracks what the backup has of one folder, and reads the manifests of the folder's bundles and ranges of
 // their files.
 
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import { type Bytes, equalBytes, sha256Bytes, toHex } from '@rockpool/protocol';
 import { type FolderChange, readFolderBatch, readFolderChanges } from '@rockpool/protocol/live';
-import { SerialQueue } from '../../../base/serial-queue.ts';
 import { NotNow } from '../../../mailbox/task.ts';
 import type { OpenPool } from '../../../pool/open-pool.ts';
 import { acceptedChanges } from '../batch-rules.ts';

@@ -1,6 +1,7 @@
 // Represents one shared folder that an on-demand device has opened. The folder's batches stay in the store, so that it
 // can be listed at once, even while no computer is online.
 
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import type { Bytes } from '@rockpool/protocol';
 import { BUNDLE_BATCHES_MAX } from '@rockpool/protocol/limits';
 import {
@@ -10,7 +11,6 @@ import {
   isFolderPath,
 } from '@rockpool/protocol/live';
 import { succeeded } from '../../../base/result.ts';
-import { SerialQueue } from '../../../base/serial-queue.ts';
 import { rowKeys } from '../../../base/store/row-keys.ts';
 import { portableFileName } from '../../../base/text/safe-file-name.ts';
 import type { FileSource } from '../../../blocks/files/file-source.ts';

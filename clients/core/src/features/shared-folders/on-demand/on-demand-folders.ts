@@ -1,10 +1,10 @@
 // Manages the shared folders of one pool on a device that cannot keep a directory, such as a browser.
 
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import { encodeCbor, toHex } from '@rockpool/protocol';
 import { FOLDER_WRITERS_MAX, folderIdOf, readAnnouncedFolders } from '@rockpool/protocol/live';
 import { logOf } from '../../../base/log.ts';
 import { succeeded } from '../../../base/result.ts';
-import { SerialQueue } from '../../../base/serial-queue.ts';
 import { Soon } from '../../../base/soon.ts';
 import { rowKeys } from '../../../base/store/row-keys.ts';
 import { portableFileName } from '../../../base/text/safe-file-name.ts';

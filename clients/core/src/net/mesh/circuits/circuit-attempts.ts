@@ -1,9 +1,9 @@
 // [CIR-1] Keeps one circuit open to a device while there is no direct connection to it. Chooses the relay, and chooses
 // another relay after a failure.
 
+import { backoffMs } from '@rockpool/async/backoff';
 import { type Bytes, fromHex, type Head, type Ref, toHex } from '@rockpool/protocol';
 import type { CircuitOffer } from '@rockpool/protocol/circuit';
-import { backoffMs } from '../../../base/backoff.ts';
 import {
   CIRCUIT_ANSWER_MS,
   CIRCUIT_OVERLAP_MS,

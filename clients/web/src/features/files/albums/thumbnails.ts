@@ -1,8 +1,8 @@
 // Loads the thumbnail of a photo or video: either the preview that was sent with the message, or an image drawn from
 // the file. Only the most recently used thumbnails stay in memory.
 
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import type { FileEntry, FilePreview, Id, Rockpool } from '@rockpool/client-core';
-import { SerialQueue } from '@rockpool/client-core/turns';
 import { useEffect, useState } from 'react';
 import { readWhole } from '../../../platform/adapters/file-source.ts';
 import { logged } from '../../../platform/log.ts';

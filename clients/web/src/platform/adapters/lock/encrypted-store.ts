@@ -1,7 +1,7 @@
 // Wraps the engine's store so that a locked browser writes only encrypted values.
 
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import type { StorePort } from '@rockpool/client-core';
-import { SerialQueue } from '@rockpool/client-core/turns';
 import type { Cipher } from './cipher.ts';
 
 type Rows = Parameters<StorePort['write']>[0];
