@@ -1,5 +1,6 @@
 // One call of `join`: keeps a socket to some node, follows the chains, and has a link to each other peer.
 
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import { type Bytes, toHex } from '@rockpool/protocol';
 import {
   type AppNodeFrame,
@@ -61,7 +62,7 @@ export class Session {
   #aheadMs = 0;
   #syncedAtMs = 0;
   #sync: 'idle' | 'asked' | 'again' = 'asked';
-  #frames = Promise.resolve();
+  readonly #frames = new SerialQueue();
 
   /** `socket` was opened while the pass was being read. */
   constructor(options: SessionOptions, socket: NodeSocket) {
@@ -131,19 +132,19 @@ export class Session {
     if (hello) {
       const sig = await sign(key, appSocketSignInput(hello.nonce, this.id));
       // An update of the previous socket may still be changing the chains.
-      await this.#frames;
+      await this.#frames.settled();
       this.#aheadMs = Math.max(0, hello.time - Date.now());
       this.#sync = 'asked';
       socket.onFrame = (frame) => {
-        this.#frames = this.#frames
-          .then(() => this.#receive(frame))
+        this.#frames
+          .run(() => this.#receive(frame))
           .catch((error) => (error instanceof RoomError ? this.close(error) : throwLater(error)));
       };
       const card = { pass: grant.pass, ecdh: ecdh.point, sig: cardSig };
       socket.send({ type: 'enter', room, card, sig, ...this.#query() });
     }
     const error = await socket.ended;
-    await this.#frames;
+    await this.#frames.settled();
     this.#lost(error);
   }
 

@@ -1,5 +1,6 @@
 // All that a peer knows of one other peer: whether its pass is valid, and the connection to it, which it makes anew when it is lost.
 
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import type { SignatureCheck } from '@rockpool/protocol';
 import { type Bytes, encodeCbor, equalBytes, toHex } from '@rockpool/protocol';
 import {
@@ -62,8 +63,8 @@ export class SignaledPeer {
   #failures = 0;
   #retry: ReturnType<typeof setTimeout> | undefined;
   readonly #early: Bytes[] = [];
-  #incoming = Promise.resolve();
-  #outgoing = Promise.resolve();
+  readonly #incoming = new SerialQueue();
+  readonly #outgoing = new SerialQueue();
 
   constructor(card: PeerCard, deps: PeerDeps) {
     this.card = card;
@@ -102,9 +103,7 @@ export class SignaledPeer {
   receive(encrypted: Bytes): void {
     const cipher = this.#cipher;
     if (cipher && this.#isValid) {
-      this.#incoming = this.#incoming
-        .then(async () => this.#receive(await cipher.open(encrypted)))
-        .catch(throwLater);
+      this.#incoming.run(async () => this.#receive(await cipher.open(encrypted))).catch(throwLater);
     } else if (this.#early.length < EARLY_SIGNALS_MAX) this.#early.push(encrypted);
   }
 
@@ -165,8 +164,8 @@ export class SignaledPeer {
 
   #send(plain: Bytes): void {
     const encryption = this.#cipher?.encrypt(plain);
-    this.#outgoing = this.#outgoing
-      .then(async () => encryption && this.#deps.sendSignal(this.#id, await encryption))
+    this.#outgoing
+      .run(async () => encryption && this.#deps.sendSignal(this.#id, await encryption))
       .catch(throwLater);
   }
 

@@ -2,6 +2,7 @@
 // frames.
 
 import { randomBytes } from 'node:crypto';
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import {
   type Bytes,
   encodeCbor,
@@ -74,8 +75,8 @@ export class AppSocket {
   /** The pass is set as soon as the app asks to enter, so that no change of the directory is missed while the pass is checked. */
   pass: AppPass | undefined;
   #occupant: Occupant | undefined;
-  /** This promise chain runs pass checks and answers one at a time. */
-  #work: Promise<void> = Promise.resolve();
+  /** Pass checks and answers run one at a time. */
+  readonly #work = new SerialQueue();
   /** The time when the pass or its device expires, whichever is earlier. */
   #validUntilMs = Number.POSITIVE_INFINITY;
   #isAsking = false;
@@ -240,8 +241,8 @@ export class AppSocket {
   }
 
   #enqueue(step: () => Promise<void>): void {
-    this.#work = this.#work
-      .then(() => (this.#isEnded ? undefined : step()))
+    this.#work
+      .run(() => (this.#isEnded ? undefined : step()))
       .catch((err: unknown) => {
         if (!this.#isEnded) this.#ports.log.error({ err }, 'the request of an app failed');
         this.end('APP_UNREACHABLE');

@@ -4,6 +4,7 @@
 import { readdir, rm, stat } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import type { Cluster } from '@rockpool/cluster';
 import { rename } from '@rockpool/system/files';
 import type { BackupContents } from './backup-contents.ts';
@@ -77,7 +78,7 @@ export class DailyBackups {
   #mirror: { readonly fault: string; readonly sinceMs: number } | undefined;
   #timer: NodeJS.Timeout | undefined;
   #running: Promise<void> = Promise.resolve();
-  #permanentBackupWrite: Promise<void> = Promise.resolve();
+  readonly #permanentBackups = new SerialQueue();
   #isStopped = false;
 
   constructor(options: DailyBackupsOptions) {
@@ -115,7 +116,7 @@ export class DailyBackups {
   async stop(): Promise<void> {
     this.#isStopped = true;
     clearTimeout(this.#timer);
-    await Promise.all([this.#running, this.#permanentBackupWrite]);
+    await Promise.all([this.#running, this.#permanentBackups.settled()]);
   }
 
   /**
@@ -162,8 +163,7 @@ export class DailyBackups {
    * failure is logged and not thrown.
    */
   writeBeforeRise(): Promise<void> {
-    this.#permanentBackupWrite = this.#permanentBackupWrite.then(() => this.#writeBeforeRise());
-    return this.#permanentBackupWrite;
+    return this.#permanentBackups.run(() => this.#writeBeforeRise());
   }
 
   async #writeBeforeRise(): Promise<void> {

@@ -3,6 +3,7 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import type { ClusterStatus } from '@rockpool/cluster';
 import { type BackupState, DailyBackups, type DailyBackupsOptions } from './daily-backups.ts';
 
@@ -29,13 +30,15 @@ export function startBackups(
   const createdMs = statSync(join(settings.config.dataDir, 'node.json')).mtimeMs;
   let used: BackupSettings | undefined;
   let current: DailyBackups | undefined;
-  let switching = Promise.resolve();
+  const switches = new SerialQueue();
   /** The old DailyBackups stops before the new one starts, because both may write the same file. */
-  const switchTo = (next: DailyBackups | undefined) => {
+  const switchTo = async (next: DailyBackups | undefined) => {
     const former = current;
     current = next;
-    switching = switching.then(() => former?.stop()).then(() => next?.start());
-    return switching;
+    await switches.run(async () => {
+      await former?.stop();
+      next?.start();
+    });
   };
   const follow = () => {
     if (isDeepStrictEqual(used, settings.config.backup)) return;

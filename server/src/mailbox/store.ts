@@ -3,7 +3,7 @@
 // disk, so the store must be reopened.
 
 import { randomBytes } from 'node:crypto';
-import { ConcurrencyLimit } from '@rockpool/cluster';
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import { MAILBOX_STREAMS_MAX } from '@rockpool/protocol/limits';
 import type {
   MailboxAnswer,
@@ -103,7 +103,7 @@ export class Store {
   readonly #database: StoreDisk['rows'];
   readonly #blocks: StoreDisk['blocks'];
   /** Adoptions run one at a time, because two standbys may offer the same item at once. */
-  readonly #adoptions = new ConcurrencyLimit(1);
+  readonly #adoptions = new SerialQueue();
   #drops = new Drops();
   /** Maps a pool id to the pool's newest write, until that write is durable. */
   readonly #writes = new Map<string, Promise<void>>();

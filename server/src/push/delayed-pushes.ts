@@ -1,6 +1,7 @@
 // [PUSH-11] Keeps delayed pushes in memory until they are due, so that their senders can go offline at once.
 
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
+import { SerialQueue } from '@rockpool/async/serial-queue';
 
 /** This many pushes take about 40 MB. Further pushes are sent without delay. */
 const DELAYED_MAX = 16_384;
@@ -25,7 +26,7 @@ export class DelayedPushes {
   /** The outer map's keys are pool ids, and the inner map's keys are device ids. */
   readonly #awaitingJoin = new Map<string, Map<string, DelayedPush>>();
   readonly #underWay = new Set<Promise<void>>();
-  #lastStart = Promise.resolve();
+  readonly #starts = new SerialQueue();
   #awaitingCount = 0;
   #isDraining = false;
 
@@ -82,8 +83,8 @@ export class DelayedPushes {
 
   /** Starts one push per event-loop turn, so that answers and further requests do not wait behind hundreds of pushes. */
   #start(send: Send): void {
-    this.#lastStart = this.#lastStart.then(() => nextTurn());
-    const sent = this.#lastStart.then(send).finally(() => this.#underWay.delete(sent));
+    const turn = this.#starts.run(() => nextTurn());
+    const sent = turn.then(send).finally(() => this.#underWay.delete(sent));
     this.#underWay.add(sent);
   }
 }

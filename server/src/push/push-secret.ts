@@ -4,6 +4,7 @@
 // from the cluster's backup, if that is encrypted, because a browser that is never notified may never subscribe again.
 
 import { createPrivateKey, randomBytes } from 'node:crypto';
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import { type Cluster, META, readNodeFiles } from '@rockpool/cluster';
 import { type Bytes, equalBytes, sha256Bytes, toHex, utf8 } from '@rockpool/protocol';
 import { PUSH_CLUSTER_VERSION } from '../directory/apply-push-key.ts';
@@ -75,7 +76,7 @@ export class PushSecret {
   #onRenewed = () => {};
   #secret: Bytes | undefined;
   #keys: { readonly secret: Bytes; readonly keys: PushKeys } | undefined;
-  #checking: Promise<void> = Promise.resolve();
+  readonly #checks = new SerialQueue();
   #making: Promise<void> | undefined;
 
   constructor(cluster: Cluster, dataDir: string, onFailure: (error: unknown) => void) {
@@ -164,8 +165,7 @@ export class PushSecret {
   }
 
   #enqueueCheck(isNeeded: boolean): Promise<void> {
-    this.#checking = this.#checking.then(() => this.#check(isNeeded)).catch(this.#onFailure);
-    return this.#checking;
+    return this.#checks.run(() => this.#check(isNeeded)).catch(this.#onFailure);
   }
 
   async #check(isNeeded: boolean): Promise<void> {

@@ -3,6 +3,7 @@
 
 import { randomInt } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { KeyedQueues, SerialQueue } from '@rockpool/async/serial-queue';
 import { ConcurrencyLimit } from '@rockpool/cluster';
 import { BACKUP_PERSON_BYTES_MAX, MAILBOX_PUT_BYTES_MAX } from '@rockpool/protocol/limits';
 import type { BackupAnswer, BackupRequest } from '@rockpool/protocol/mailbox';
@@ -52,7 +53,7 @@ export class Backups {
   readonly #store: Objects;
   readonly #checked: CheckedObjects;
   readonly #pools = new Map<string, PoolBackup>();
-  readonly #queues = new Map<string, { readonly queue: ConcurrencyLimit; length: number }>();
+  readonly #queues = new KeyedQueues();
   /** The objects of these pools are about to be listed again, because a read found an object missing. */
   readonly #poolsToReload = new Set<string>();
   #isLoaded = false;
@@ -64,7 +65,7 @@ export class Backups {
   readonly #failing = new Set<'sweep' | 'read' | 'write'>();
   #freeBytes = Infinity;
   #timer: NodeJS.Timeout | undefined;
-  #sweeping: Promise<void> = Promise.resolve();
+  readonly #sweeps = new SerialQueue();
 
   private constructor(options: Options, store: Objects) {
     const { dataDir, log, nowMs, mirror, hasStandbys, freeMin } = options;
@@ -199,9 +200,9 @@ export class Backups {
 
   change(asker: Pick<Asker, 'pool'>, work: (backup: PoolBackup) => Promise<void>): Promise<void> {
     const pool = hex(asker.pool);
-    if ((this.#queues.get(pool)?.length ?? 0) >= WAITING_CHANGES_MAX)
+    if ((this.#queues.busy.get(pool)?.length ?? 0) >= WAITING_CHANGES_MAX)
       throw new Refusal('tooMany', RETRY_AFTER_MS);
-    return this.#enqueue(pool, () => {
+    return this.#queues.run(pool, () => {
       if (!this.#pools.has(pool) && this.#pools.size >= POOLS_MAX) throw new Refusal('full');
       const backup = this.#of(pool);
       this.#pools.set(pool, backup);
@@ -212,12 +213,12 @@ export class Backups {
   /** Runs a write that bypasses the index. The caller must call `reload` after the last such write. */
   adopt(pool: string, write: () => Promise<void>): Promise<void> {
     if (!this.#isLoaded) throw new Refusal('noStore');
-    return this.#enqueue(pool, () => this.#watch('write', write()));
+    return this.#queues.run(pool, () => this.#watch('write', write()));
   }
 
   async reload(pool: string): Promise<void> {
     if (!this.#isLoaded) throw new Refusal('noStore');
-    await this.#enqueue(pool, () => this.#watch('read', this.#load(pool)));
+    await this.#queues.run(pool, () => this.#watch('read', this.#load(pool)));
   }
 
   async resume(): Promise<void> {
@@ -229,9 +230,9 @@ export class Backups {
   async pause(): Promise<void> {
     this.#isPaused = true;
     clearTimeout(this.#timer);
-    await this.#sweeping;
+    await this.#sweeps.settled();
     this.#isLoaded = false;
-    await Promise.all([...this.#queues.keys()].map((pool) => this.#enqueue(pool, async () => {})));
+    await Promise.all(this.#queues.busy.values().map((queue) => queue.settled()));
     for (const backup of this.#pools.values()) backup.unload();
     this.#pools.clear();
     this.#failing.clear();
@@ -239,7 +240,7 @@ export class Backups {
 
   /** Loads the index if necessary, and erases what is due. The sweep never rejects, and repeats until `pause` is called. */
   sweep(): Promise<void> {
-    this.#sweeping = this.#sweeping.then(async () => {
+    return this.#sweeps.run(async () => {
       const pauseMs = await this.#watch('sweep', this.#sweep()).then(
         () => SWEEP_EVERY_MS,
         () => RETRY_AFTER_MS,
@@ -247,14 +248,13 @@ export class Backups {
       clearTimeout(this.#timer);
       if (!this.#isPaused) this.#timer = setTimeout(() => void this.sweep(), pauseMs);
     });
-    return this.#sweeping;
   }
 
   async close(): Promise<void> {
     this.#isPaused = true;
     clearTimeout(this.#timer);
     this.#store.close?.();
-    await Promise.all([this.#sweeping, this.scrub.close()]);
+    await Promise.all([this.#sweeps.settled(), this.scrub.close()]);
     await this.#options.mirror?.close();
   }
 
@@ -273,7 +273,7 @@ export class Backups {
     }
     for (const pool of [...this.#pools.keys()]) {
       for (let hasMore = true; hasMore && !this.#isPaused; )
-        hasMore = await this.#enqueue(pool, () => this.#of(pool).sweep());
+        hasMore = await this.#queues.run(pool, () => this.#of(pool).sweep());
       // The loop yields here, because a sweep that erases nothing never waits for I/O and would block all requests.
       await new Promise(setImmediate);
     }
@@ -285,9 +285,9 @@ export class Backups {
 
   /** [BKP-20] Repairs damaged and lost objects from the operator's copy, and brings the index up to date. */
   async #mend(): Promise<void> {
-    await this.#sweeping;
+    await this.#sweeps.settled();
     for (const [pool, names] of Map.groupBy(this.#checked.unlisted(ROOT), poolOf))
-      await this.#enqueue(pool, async () => {
+      await this.#queues.run(pool, async () => {
         try {
           for (const name of names) {
             // The erasure is applied here, because a comparison between mailboxes misses objects that a standby does
@@ -303,7 +303,7 @@ export class Backups {
   }
 
   #findLosses(pool: string): Promise<void> {
-    return this.#enqueue(pool, async () => {
+    return this.#queues.run(pool, async () => {
       if (!this.#isLoaded) return;
       const listed = new Set(await Array.fromAsync(this.#store.list(`${ROOT}${pool}/`)));
       if (
@@ -388,15 +388,6 @@ export class Backups {
   #of(pool: string): PoolBackup {
     if (!this.#isLoaded) throw new Refusal('noStore');
     return this.#pools.get(pool) ?? new PoolBackup(this.#deps, pool);
-  }
-
-  #enqueue<T>(pool: string, work: () => Promise<T>): Promise<T> {
-    const queue = this.#queues.get(pool) ?? { queue: new ConcurrencyLimit(1), length: 0 };
-    this.#queues.set(pool, queue);
-    queue.length += 1;
-    return queue.queue.run(work).finally(() => {
-      if (--queue.length === 0) this.#queues.delete(pool);
-    });
   }
 
   /** Turns a failure of the store into a refusal, and logs only the first of consecutive failures. */

@@ -6,6 +6,7 @@ import { appendFileSync, existsSync } from 'node:fs';
 import { access, open, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { crc32 } from 'node:zlib';
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import type { FastifyBaseLogger } from 'fastify';
 import { MIRROR_FAULT_FILE, MIRROR_FOLDER, STILL_COPYING } from '../../backup/mirror-names.ts';
 import type { MailboxSettings } from '../settings.ts';
@@ -52,7 +53,7 @@ export class Mirror {
   #isClosed = false;
   #timer: NodeJS.Timeout | undefined;
   #timerAtMs = Infinity;
-  #running: Promise<void> = Promise.resolve();
+  readonly #updates = new SerialQueue();
 
   /**
    * Returns undefined if there is nothing to copy. A bucket is never mirrored: it may be larger than any local disk,
@@ -141,7 +142,7 @@ export class Mirror {
 
   /** Brings the copy up to date. The update never rejects, and repeats until `close` is called. */
   update(): Promise<void> {
-    this.#running = this.#running.then(async () => {
+    return this.#updates.run(async () => {
       const faultFile = join(this.#folder, MIRROR_FAULT_FILE);
       try {
         if (await this.#update()) await rm(faultFile, { force: true });
@@ -157,7 +158,6 @@ export class Mirror {
       }
       this.#runIn(this.#isFailing ? RETRY_AFTER_MS : this.#compareAtMs - performance.now());
     });
-    return this.#running;
   }
 
   /** Applies the pending changes to the copy, and abandons any comparison. */

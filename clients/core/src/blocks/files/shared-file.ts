@@ -1,6 +1,7 @@
 // Represents one file as this device stores it, completely or in part, with the rows that persist it. A block's bit is
 // set only after the block was verified and written.
 
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import {
   array,
   BLOCK_BYTES,
@@ -90,7 +91,8 @@ export class SharedFile {
   readonly #stores: FileStores;
   readonly #hashes: HashTree;
   #verify: ProofVerifier | undefined;
-  #saving: Promise<void> = Promise.resolve();
+  /** Saves run one at a time, because an older row written last would undo newer bits. */
+  #saves = new SerialQueue();
   /**
    * Resolves when the hashes have the current format. Undefined until their conversion from the first version's format
    * has started.
@@ -189,11 +191,7 @@ export class SharedFile {
 
   /** Saves all changes. No bit becomes durable before its block and its hashes. */
   save(): Promise<void> {
-    // Saves run one at a time, because an older row written last would undo newer bits.
-    const saved = this.#saving.then(() => this.#save());
-    // The failure is ignored here because the caller gets it through `saved`.
-    this.#saving = saved.catch(() => {});
-    return saved;
+    return this.#saves.run(() => this.#save());
   }
 
   async #save(): Promise<void> {
@@ -214,7 +212,7 @@ export class SharedFile {
   /** Returns the same file without any blocks. The new object's row is saved only after the pending saves of this object. */
   withoutContent(blob: string): SharedFile {
     const empty = new SharedFile(this.root, this.size, blob, this.#stores);
-    empty.#saving = this.#saving;
+    empty.#saves = this.#saves;
     const { offers, offeredMs } = this.use;
     Object.assign(empty.use, { isDeclined: true, offers, offeredMs });
     return empty;
@@ -231,7 +229,7 @@ export class SharedFile {
   replaces(other: SharedFile): void {
     const { isKept, offers } = other.use;
     Object.assign(this.use, { isKept, offers });
-    this.#saving = other.#saving;
+    this.#saves = other.#saves;
     for (const pool of other.servedPools) this.servedPools.add(pool);
   }
 
@@ -241,7 +239,7 @@ export class SharedFile {
    */
   async remove(written?: Promise<unknown>): Promise<void> {
     const { writer } = this.#stores;
-    await this.#saving;
+    await this.#saves.settled();
     this.#stores.totals?.onWritten(this.id);
     await Promise.all(
       [rowKeys.file, rowKeys.fileUse].map((key) => writer.put(key(this.id), undefined)),

@@ -1,5 +1,6 @@
 // Manages the files of all pools on this device, from their offer to their deletion. `exchange` transfers their blocks.
 
+import { KeyedQueues } from '@rockpool/async/serial-queue';
 import { BLOCK_BYTES, type Bytes, fromHex } from '@rockpool/protocol';
 import { logOf } from '../../base/log.ts';
 import { PREFETCH_BYTES_MIN } from '../limits.ts';
@@ -38,7 +39,7 @@ export class Swarm {
   readonly #copies: KnownCopies;
   /** `stop` waits for these pending writes before the store is closed. */
   readonly #writes = new Set<Promise<unknown>>();
-  readonly #runningOffers = new Map<string, Promise<unknown>>();
+  readonly #runningOffers = new KeyedQueues();
   #loading: Promise<void> | undefined;
   #stopped = false;
 
@@ -199,14 +200,8 @@ export class Swarm {
   }
 
   /** Nothing may delete the file with the given id while `offer` shares the file and writes its entry. */
-  async whileOffering<T>(id: string, offer: () => Promise<T>): Promise<T> {
-    const running = Promise.resolve(this.#runningOffers.get(id)).then(offer);
-    // The failure is ignored here because the caller gets it through `running`.
-    const ended = running.catch(() => {});
-    this.#runningOffers.set(id, ended);
-    await ended;
-    if (this.#runningOffers.get(id) === ended) this.#runningOffers.delete(id);
-    return running;
+  whileOffering<T>(id: string, offer: () => Promise<T>): Promise<T> {
+    return this.#runningOffers.run(id, offer);
   }
 
   /** Asks again which devices have the file, because those that had it may have deleted it since. */
@@ -234,7 +229,7 @@ export class Swarm {
 
   /** Returns a promise that settles when the file's running offer has ended, or undefined if no offer is running. */
   runningOffer(id: string): Promise<unknown> | undefined {
-    return this.#runningOffers.get(id);
+    return this.#runningOffers.busy.get(id)?.settled();
   }
 
   /** Records that a recipient has the whole file. `offer` is an `offerKey`. */

@@ -1,5 +1,6 @@
 // Delivers a board's updates to one user interface, without duplicates and only up to the board's size limits.
 
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import type { BoardEnd, BoardEvents, BoardUpdate } from './api.ts';
 import { BOARD_BYTES_MAX, BOARD_RECORDS_MAX } from './limits.ts';
 
@@ -29,7 +30,7 @@ export class BoardFeed {
   readonly #ids = new Set<string>();
   #bytes = 0;
   #waiting: BoardUpdate[] = [];
-  #passed: Promise<unknown> = Promise.resolve();
+  readonly #calls = new SerialQueue();
   #isClosed = false;
 
   constructor(source: BoardSource, events: BoardEvents, onClosed: () => void) {
@@ -63,7 +64,7 @@ export class BoardFeed {
         isCut ||= this.#share >= 1;
         if (!isCut) this.#add(update);
       }
-      await this.#passed;
+      await this.#calls.settled();
       if (isCut || this.#isClosed) break;
     }
     this.#after(() => this.#isClosed || this.events.onRead(isCut));
@@ -88,6 +89,6 @@ export class BoardFeed {
   }
 
   #after(call: () => unknown): void {
-    this.#passed = this.#passed.then(call).catch(() => this.close());
+    this.#calls.run(call).catch(() => this.close());
   }
 }

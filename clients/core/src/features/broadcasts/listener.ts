@@ -1,5 +1,6 @@
 // Lets this device listen to one broadcast: verifies the packets from its parent, plays them, and relays them.
 
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import { type Bytes, fromHex } from '@rockpool/protocol';
 import { BROADCAST_COPIES_MAX } from '@rockpool/protocol/limits';
 import {
@@ -54,8 +55,7 @@ export class Listener {
   readonly #joining = new Set<LivePeer>();
   #ticket: Bytes | undefined;
   #played: Played = {};
-  #checking: Promise<void> = Promise.resolve();
-  #unchecked = 0;
+  readonly #unchecked = new SerialQueue();
   #told = { state: '', ms: 0 };
   #ackedMs = Number.NEGATIVE_INFINITY;
   #askedMs = Number.NEGATIVE_INFINITY;
@@ -183,12 +183,11 @@ export class Listener {
 
   /** Signatures are checked concurrently, but the packets are processed in order. */
   #onPacket(peer: LivePeer, frame: Frame<'packet'>): void {
-    if (!this.#parent.sends(peer) || this.#unchecked >= UNCHECKED_PACKETS_MAX) return;
-    this.#unchecked++;
+    if (!this.#parent.sends(peer) || this.#unchecked.length >= UNCHECKED_PACKETS_MAX) return;
     const input = packetSignInput(this.#deps.pool, this.#broadcast.id, frame.body);
     const checked = this.#isSigned(input, frame.sig);
-    this.#checking = Promise.all([checked, this.#checking]).then(([isValid]) => {
-      this.#unchecked--;
+    this.#unchecked.push(async () => {
+      const isValid = await checked;
       if (this.#end !== undefined) return;
       if (isValid) this.#receive(peer, frame);
       else if (this.#parent.sends(peer)) this.#parent.onForged(peer);

@@ -1,6 +1,7 @@
 // Makes this device the source of a broadcast: packs the chunks into signed packets, announces the broadcast, and
 // issues tickets.
 
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import { type Bytes, encodeCbor, toHex } from '@rockpool/protocol';
 import { BROADCAST_CHUNK_BYTES_MAX, BROADCAST_COPIES_MAX } from '@rockpool/protocol/limits';
 import {
@@ -52,7 +53,7 @@ export class BroadcastSource {
   /** Counts the packets sent so far in each lane. */
   readonly #counts = { sound: 0, picture: 0 };
   #soundMs = Number.NEGATIVE_INFINITY;
-  #sending: Promise<void> = Promise.resolve();
+  readonly #sends = new SerialQueue();
   #sentMs = Number.NEGATIVE_INFINITY;
   #announcedMs = Number.NEGATIVE_INFINITY;
   #toldMs = Number.NEGATIVE_INFINITY;
@@ -93,7 +94,7 @@ export class BroadcastSource {
     const pauseMs = this.announced.film ? FILM_PACKET_PAUSE_MS : PACKET_PAUSE_MS;
     if (sinceMs >= pauseMs || waiting >= BROADCAST_CHUNK_BYTES_MAX) this.#send();
     else this.#sendAfter(pauseMs - sinceMs);
-    await this.#sending;
+    await this.#sends.settled();
     return succeeded();
   }
 
@@ -105,7 +106,7 @@ export class BroadcastSource {
     this.#cancelCheck?.();
     this.#deps.announce();
     this.#deps.onChanged();
-    await this.#sending;
+    await this.#sends.settled();
     this.#children.stop();
     this.#reportStatus();
   }
@@ -155,10 +156,11 @@ export class BroadcastSource {
     const index = ++counts[lane];
     const packet: Packet = { seq: counts.sound + counts.picture, time, pieces, [lane]: index };
     const body = encodeCbor(packet);
-    this.#sending = Promise.all([sign(packetSignInput(pool, id, body)), this.#sending]).then(
-      ([sig]) => this.#children.forward(signedPacket(packet, { body, sig }, video !== undefined)),
-      () => void this.end(),
-    );
+    const signed = sign(packetSignInput(pool, id, body)).catch(() => void this.end());
+    this.#sends.push(async () => {
+      const sig = await signed;
+      if (sig) this.#children.forward(signedPacket(packet, { body, sig }, video !== undefined));
+    });
   }
 
   #check(): void {

@@ -1,6 +1,7 @@
 // Connects a visitor to the device that serves a file link. The signals pass through any node, and the content then
 // flows directly.
 
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import { type Bytes, encodeCbor, equalBytes, type ServerFrame } from '@rockpool/protocol';
 import {
   type AnonymousSessionHeader,
@@ -40,7 +41,7 @@ export class AnonymousSession {
   /** The visitor gets this error if the session ends before it is open. */
   #failure: Parameters<typeof failed>[0] = 'OFFLINE';
   #isOpen = false;
-  #lastSignal: Promise<unknown> = Promise.resolve();
+  readonly #signals = new SerialQueue();
   #cancelTimer = () => {};
 
   constructor(platform: LinkPlatform, { user, key }: FileLink, visitor: Bytes) {
@@ -51,9 +52,7 @@ export class AnonymousSession {
       this.#settle = resolve;
     });
     this.#node = openNodeConnection(platform, {
-      onPush: (frame) => {
-        this.#lastSignal = this.#lastSignal.then(() => this.#onPush(frame));
-      },
+      onPush: (frame) => this.#signals.push(() => this.#onPush(frame)),
       onEnd: () => {
         if (this.#failure !== 'FILE_LINK_NO_PATH') this.close();
       },

@@ -1,5 +1,6 @@
 // Manages the file links that this device serves, and the visitors who use them.
 
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import {
   type Bytes,
   decodeCbor,
@@ -46,8 +47,7 @@ export class ServedLinks {
   readonly #links = new Map<Id, FileLinkValue>();
   /** The map's keys are connection ids in hex. */
   readonly #anonymousSessions = new Map<string, AnonymousSession>();
-  #lastSignal: Promise<unknown> = Promise.resolve();
-  #waitingSignals = 0;
+  readonly #signals = new SerialQueue();
 
   constructor(engine: FeatureContext, shared: SharedLinks, user: Ref) {
     this.#engine = engine;
@@ -141,12 +141,10 @@ export class ServedLinks {
    * device that made the link answers.
    */
   onSignal(from: Bytes, body: Bytes): void {
-    if (this.#links.size === 0 || this.#waitingSignals >= SIGNALS_WAITING_MAX) return;
-    this.#waitingSignals++;
-    this.#lastSignal = this.#lastSignal
-      .then(() => this.#handleSignal(from, body))
-      .catch(this.#log.warning('A signal of a visitor was not handled.'))
-      .finally(() => this.#waitingSignals--);
+    if (this.#links.size === 0 || this.#signals.length >= SIGNALS_WAITING_MAX) return;
+    this.#signals
+      .run(() => this.#handleSignal(from, body))
+      .catch(this.#log.warning('A signal of a visitor was not handled.'));
   }
 
   async #handleSignal(to: Bytes, body: Bytes): Promise<void> {

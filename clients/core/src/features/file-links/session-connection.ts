@@ -2,6 +2,7 @@
 // connection is never renegotiated. The platform checks the certificates against the session descriptions, which only
 // somebody with the file link can have encrypted.
 
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import { type Bytes, utf8 } from '@rockpool/protocol';
 import type { AnonymousSessionSignal } from '@rockpool/protocol/file-link';
 import type { Channel, ChannelEvents, IcePaths, PeerConnection } from '../../base/ports.ts';
@@ -27,7 +28,7 @@ export class SessionConnection {
   readonly #connection: PeerConnection;
   readonly #cancelTimeout: () => void;
   /** Signals are sent and applied in order, so no candidate comes before its description. */
-  #last: Promise<unknown> = Promise.resolve();
+  readonly #steps = new SerialQueue();
   #isClosed = false;
 
   /** `visitor` is given only on the visitor's side, which makes the offer. */
@@ -102,8 +103,6 @@ export class SessionConnection {
   }
 
   #inOrder(step: () => Promise<unknown>): void {
-    this.#last = this.#last
-      .then(() => (this.#isClosed ? undefined : step()))
-      .catch(() => this.close());
+    this.#steps.run(() => (this.#isClosed ? undefined : step())).catch(() => this.close());
   }
 }

@@ -29,7 +29,7 @@ export function start(): DevicePluginOf<typeof whispers> {
 class Whispers implements PoolPlugin, PrivateMessages, RecordReader {
   readonly readers = [this];
   readonly privateMessages = this;
-  opened: Promise<void> = Promise.resolve();
+  readonly #decryptions = new SerialQueue();
   readonly #openPool: OpenPool;
   readonly #keys: WhisperKeys;
   readonly #wrappedKeys: WrappedKeyWriter;
@@ -50,6 +50,10 @@ class Whispers implements PoolPlugin, PrivateMessages, RecordReader {
 
   hasWork(): boolean {
     return this.#wrappedKeys.isPending;
+  }
+
+  get opened(): Promise<void> {
+    return this.#decryptions.settled();
   }
 
   onMembersChanged(): void {
@@ -102,7 +106,7 @@ class Whispers implements PoolPlugin, PrivateMessages, RecordReader {
     if (this.#opening.has(id) || (!isNew && this.#openPool.entries.isShown(record))) return;
     if (kind !== 'personGrant') this.#keys.add(record);
     this.#opening.set(id, record);
-    this.opened = this.opened.then(() =>
+    this.#decryptions.push(() =>
       kind === 'whisper' ? this.#show(id, record, isNew) : this.#useWrappedKey(id, record, isNew),
     );
   }

@@ -1,6 +1,7 @@
 // Keeps all chains that this device uses. Chains are fetched, verified entry by entry, stored, and never shortened.
 // Only one call at a time refreshes a chain. Proof of a conflicting history is kept.
 
+import { KeyedQueues } from '@rockpool/async/serial-queue';
 import {
   type Bytes,
   encodeCbor,
@@ -85,7 +86,7 @@ export class Chains {
   readonly #serverHeads = new Map<string, Head | 'unknown'>();
   /** The set has the chains with an entry that this version does not understand. */
   readonly #newer = new Set<string>();
-  readonly #running = new Map<string, Promise<unknown>>();
+  readonly #queues = new KeyedQueues();
 
   constructor(deps: ChainsDeps) {
     this.#deps = deps;
@@ -208,7 +209,7 @@ export class Chains {
 
   /** Fetches the new entries of a user's chain. `first` is a page that has already been received. */
   refreshUser(ref: Ref, ask = this.#deps.ask, first?: ServerFrame): Promise<Refreshed> {
-    return this.#runInOrder(`user/${toHex(ref[1])}`, async () => {
+    return this.#queues.run(`user/${toHex(ref[1])}`, async () => {
       const stored = this.user(ref);
       const chain: UserChain = stored ?? { ref, entries: [], states: [] };
       const fetched = await fetchChainEntries(ask, 'user', ref, refetchSeq(stored), first);
@@ -227,7 +228,7 @@ export class Chains {
   /** Fetches the new entries of a pool's chain, and the authors' chains up to the entries that the pool's chain cites. */
   refreshPool(ref: Ref, ask = this.#deps.ask, first?: ServerFrame): Promise<Refreshed> {
     if (this.#isOwn(ref)) return this.refreshUser(ref, ask);
-    return this.#runInOrder(`pool/${toHex(ref[1])}`, async () => {
+    return this.#queues.run(`pool/${toHex(ref[1])}`, async () => {
       const stored = this.pool(ref);
       const chain: PoolChain = stored ?? { ref, entries: [], states: [] };
       const fetched = await fetchChainEntries(ask, 'pool', ref, refetchSeq(stored), first);
@@ -283,7 +284,7 @@ export class Chains {
     ref: Ref,
     chainEntry: StoredChainEntry,
   ): Promise<void> {
-    await this.#runInOrder(`${name}/${toHex(ref[1])}`, async () => {
+    await this.#queues.run(`${name}/${toHex(ref[1])}`, async () => {
       const own = { ref, entries: [], states: [] };
       const skipVerification = async () => true;
       if (name === 'user') {
@@ -376,17 +377,6 @@ export class Chains {
     const serverHead = fetched.ok ? fetched.head : isUnknown ? 'unknown' : undefined;
     if (serverHead === undefined) this.#serverHeads.delete(id);
     else this.#serverHeads.set(id, serverHead);
-  }
-
-  #runInOrder<T>(id: string, run: () => Promise<T>): Promise<T> {
-    const before = this.#running.get(id) ?? Promise.resolve();
-    const mine = before.then(run, run);
-    this.#running.set(id, mine);
-    const forget = () => {
-      if (this.#running.get(id) === mine) this.#running.delete(id);
-    };
-    void mine.then(forget, forget);
-    return mine;
   }
 }
 

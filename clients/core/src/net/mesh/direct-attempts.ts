@@ -3,6 +3,7 @@
 // authenticated, so that neither a forged nor a lost signal can end a working connection.
 
 import { backoffMs } from '@rockpool/async/backoff';
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import {
   type Bytes,
   equalBytes,
@@ -71,7 +72,7 @@ export class DirectAttempts {
   #unanswered = 0;
   /** All signals of an attempt take the same route, in order, because a candidate is useless before its description. */
   #route: { readonly way: Route; readonly sinceMs: number } | undefined;
-  #sending: Promise<void> = Promise.resolve();
+  readonly #sends = new SerialQueue();
   #cancelRetry: (() => void) | undefined;
   #isClosed = false;
   #lastRelayFault: RelayFault | undefined;
@@ -293,10 +294,9 @@ export class DirectAttempts {
       const way = isCurrent ? current.way : this.#take(routes.choose(remote.device, 0));
       await routes.send(way, remote.device, body);
     };
-    this.#sending = this.#sending
-      .then(step)
+    return this.#sends
+      .run(step)
       .catch(logOf(this.#deps.mesh.platform, 'mesh').warning('A signal was not sent.'));
-    return this.#sending;
   }
 
   async #onDescription(description: SignedDescription, back: Route): Promise<void> {

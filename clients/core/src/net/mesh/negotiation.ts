@@ -1,6 +1,7 @@
 // Implements WebRTC's perfect negotiation with signed descriptions, for one connection. Steps run one after another, so
 // that no step sees a half-changed connection. Only verified descriptions are applied.
 
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import {
   type Bytes,
   equalBytes,
@@ -40,7 +41,7 @@ export class Negotiation {
   #localOffer: Bytes | undefined;
   #isSendingDescription = false;
   #closed = false;
-  #queue: Promise<void> = Promise.resolve();
+  readonly #queue = new SerialQueue();
   #queuedLocal: (readonly [candidate: string, mid: string])[] = [];
   #queuedRemote: (readonly [candidate: string, mid: string])[] = [];
 
@@ -143,7 +144,7 @@ export class Negotiation {
   #isDescriptionSent = false;
 
   #enqueue(step: () => Promise<void>): void {
-    this.#queue = this.#queue.then(async () => {
+    this.#queue.push(async () => {
       if (this.#closed) return;
       try {
         await step();

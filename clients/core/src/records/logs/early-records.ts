@@ -1,6 +1,7 @@
 // Manages early records: the newest records of long logs, received before the older records. Early records are verified
 // backwards from the newest, shown at once, and kept only in memory until the stored log has grown up to them.
 
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import {
   type AnyHeader,
   type Bytes,
@@ -43,7 +44,7 @@ export class EarlyRecords {
   readonly #byLog = new Map<string, readonly StoredRecord[]>();
   readonly #byId = new Map<string, StoredRecord>();
   #bytes = 0;
-  #queue: Promise<unknown> = Promise.resolve();
+  readonly #queue = new SerialQueue();
 
   constructor(deps: EarlyRecordsDeps) {
     this.#deps = deps;
@@ -85,15 +86,12 @@ export class EarlyRecords {
 
   /** Verifies a page of a log and shows its new records. A page without new records is refused. */
   add(wires: readonly WireRecord[]): Promise<'added' | 'refused' | 'needsChains'> {
-    const result = this.#queue.then(() => this.#add(wires));
-    // The queue ignores the failure, because the caller gets it through `result`.
-    this.#queue = result.catch(() => {});
-    return result;
+    return this.#queue.run(() => this.#add(wires));
   }
 
   /** Resolves once all pages that have arrived are verified. */
   settled(): Promise<unknown> {
-    return this.#queue;
+    return this.#queue.settled();
   }
 
   async #add(wires: readonly WireRecord[]): Promise<'added' | 'refused' | 'needsChains'> {

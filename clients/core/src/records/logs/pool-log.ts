@@ -1,6 +1,7 @@
 // Manages either the first or the second logs of all devices in one pool. All reads and changes run one after another,
 // and the result of a read is reported before the next change.
 
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import type { Bytes, WireRecord } from '@rockpool/protocol';
 import type { RecordContent } from './compose-records.ts';
 import {
@@ -31,7 +32,7 @@ export class PoolLog {
   readonly #own: OwnLog;
   readonly #received: ReceivedRecords;
   readonly #vouched: VouchedRecords;
-  #queue: Promise<unknown> = Promise.resolve();
+  readonly #queue = new SerialQueue();
   /** Further appends join the queue once this promise resolves. */
   #queued: Promise<unknown> = Promise.resolve();
   #appends = 0;
@@ -114,7 +115,7 @@ export class PoolLog {
 
   /** Summarizes the records before seq `to`, as far back as one read goes, and at most to seq `from`. */
   summarize(logKey: string, from: number, to: number): Promise<Summaries | undefined> {
-    return this.#enqueue(async () => {
+    return this.#queue.run(async () => {
       const log = this.log(logKey);
       return log && from < log.length ? this.#stored.summarize(log, from, to) : undefined;
     });
@@ -137,14 +138,14 @@ export class PoolLog {
   /** Returns the positions of the relations to these messages. An outdated index may yield other positions too. */
   relationsTo(ids: readonly Bytes[], month?: string): Promise<readonly Position[]> {
     const { index } = this.#stored;
-    return this.#enqueue(async () => [
+    return this.#queue.run(async () => [
       ...(await Promise.all(ids.map((id) => index.relationsTo(id, month)))).flat(),
       ...this.loose.relationsTo(ids),
     ]);
   }
 
   tagged(tag: Tag): Promise<readonly Position[]> {
-    return this.#enqueue(async () => {
+    return this.#queue.run(async () => {
       const { index } = this.#stored;
       const lacksNames = tag === 'state' && !this.isIndexed;
       return [
@@ -161,18 +162,18 @@ export class PoolLog {
   /** Removes a tag from these records, so that they need not be read at the next start. */
   removeTags(tag: Tag, records: readonly StoredRecord[]): Promise<void> {
     const rows = records.map((record) => this.#stored.index.removalOfTag(tag, positionOf(record)));
-    return this.#enqueue(() => this.#stored.write(rows));
+    return this.#queue.run(() => this.#stored.write(rows));
   }
 
   isTagged(tag: Tag, position: Position): Promise<boolean> {
-    return this.#enqueue(() => this.#stored.index.isTagged(tag, position));
+    return this.#queue.run(() => this.#stored.index.isTagged(tag, position));
   }
 
   /** [FILE-26] Sets whether these offers are settled, and so skipped at the next start. */
   settle(offers: readonly PlacedOffer[], isSettled: boolean): Promise<void> {
     const stored = offers.filter(({ position: [key, seq] }) => seq < (this.log(key)?.length ?? 0));
     const rows = stored.flatMap((offer) => this.#stored.index.settling(offer, isSettled));
-    return rows.length === 0 ? Promise.resolve() : this.#enqueue(() => this.#stored.write(rows));
+    return rows.length === 0 ? Promise.resolve() : this.#queue.run(() => this.#stored.write(rows));
   }
 
   get isIndexed(): boolean {
@@ -197,14 +198,14 @@ export class PoolLog {
       if (record === undefined) throw new Error('no record was created');
       return record;
     };
-    const written = this.#queued.then(() => this.#enqueue(write));
+    const written = this.#queued.then(() => this.#queue.run(write));
     if (++this.#appends % APPENDS_PER_TURN === 0) this.#queued = written.then(nothing, nothing);
     return written;
   }
 
   /** Appends these records in one write. */
   appendAll(contents: readonly RecordContent[], store: StoreRows): Promise<unknown> {
-    return this.#queued.then(() => this.#enqueue(() => this.#own.write(contents, store)));
+    return this.#queued.then(() => this.#queue.run(() => this.#own.write(contents, store)));
   }
 
   /**
@@ -221,7 +222,7 @@ export class PoolLog {
     from?: RecordSource,
     isFromAuthor?: IsFromAuthor,
   ): Promise<RecordsResult> {
-    return this.#enqueue(() => this.#received.add(wires, from, isFromAuthor));
+    return this.#queue.run(() => this.#received.add(wires, from, isFromAuthor));
   }
 
   /**
@@ -229,7 +230,7 @@ export class PoolLog {
    * record's log.
    */
   reopen(closed: Pick<StoredRecord, 'id' | 'logKey' | 'header'>): Promise<DeviceLog | undefined> {
-    return this.#enqueue(async () => {
+    return this.#queue.run(async () => {
       const isMoved = this.#deps.moved.copiesOf(closed.logKey, closed.id).length > 0;
       return isMoved ? undefined : this.#own.reopen(closed);
     });
@@ -237,7 +238,7 @@ export class PoolLog {
 
   /** Runs `OwnLog.moveAllAfter` for the records with these ids. */
   moveAllAfter(ids: readonly Bytes[]): Promise<readonly DeviceLog[]> {
-    return this.#enqueue(async () => {
+    return this.#queue.run(async () => {
       const found = await Promise.all(ids.map((id) => this.#stored.index.find(id)));
       return this.#own.moveAllAfter(await this.#at(found.flat()));
     });
@@ -248,7 +249,7 @@ export class PoolLog {
    * reason.
    */
   onClockSet(): Promise<boolean> {
-    return this.#enqueue(() => this.#own.replaceLogFromFuture());
+    return this.#queue.run(() => this.#own.replaceLogFromFuture());
   }
 
   /**
@@ -284,7 +285,7 @@ export class PoolLog {
 
   /** Handles a cancelled retraction of the record with this id and its edits, by tagging the records that lack their bodies. */
   restoreBodies(id: Bytes, isMissing: (record: StoredRecord) => boolean): Promise<void> {
-    return this.#enqueue(async () => {
+    return this.#queue.run(async () => {
       const { index } = this.#stored;
       for (const record of (await this.#at(await index.find(id))).filter(isMissing)) {
         await this.#stored.replace(record, {});
@@ -298,7 +299,7 @@ export class PoolLog {
    * their records at those positions. Returns the removed records.
    */
   dropNewest(isDropped: (record: StoredRecord) => boolean): Promise<readonly StoredRecord[]> {
-    return this.#enqueue(async () => {
+    return this.#queue.run(async () => {
       const dropped: StoredRecord[] = [];
       for (const log of [...this.logs()]) {
         const before = log.length;
@@ -318,7 +319,7 @@ export class PoolLog {
 
   /** Hides the records beyond the ends of logs. Must be called after the ends have changed. */
   hideBeyond(endOf: (logKey: string) => End | undefined): Promise<void> {
-    return this.#enqueue(async () => {
+    return this.#queue.run(async () => {
       for (const log of [...this.logs()]) await this.#stored.hideBeyond(log, endOf(log.key));
       await this.loose.judge();
     });
@@ -326,7 +327,7 @@ export class PoolLog {
 
   /** Resolves once all work that was started before the call is done. */
   settled(): Promise<unknown> {
-    return this.#queued.then(() => this.#queue);
+    return this.#queued.then(() => this.#queue.settled());
   }
 
   async #at(positions: readonly Position[]): Promise<readonly StoredRecord[]> {
@@ -338,7 +339,7 @@ export class PoolLog {
     read: () => Promise<readonly StoredRecord[]>,
     use?: OnRecordsRead,
   ): Promise<readonly StoredRecord[]> {
-    return this.#enqueue(async () => {
+    return this.#queue.run(async () => {
       const records = await read();
       use?.(records);
       return records;
@@ -358,16 +359,9 @@ export class PoolLog {
         waiting = undefined;
         return run(items);
       };
-      waiting ??= { items, done: this.#enqueue(runAll) };
+      waiting ??= { items, done: this.#queue.run(runAll) };
       return waiting.done;
     };
-  }
-
-  #enqueue<T>(run: () => Promise<T>): Promise<T> {
-    const result = this.#queue.then(run, run);
-    // The queue must not keep the result in memory.
-    this.#queue = result.then(nothing, nothing);
-    return result;
   }
 }
 

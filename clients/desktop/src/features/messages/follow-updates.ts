@@ -1,5 +1,6 @@
 // Reports every update in the pools exactly once, starting from a given view.
 
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import type { ClientView, Entry, Id, PoolView } from '@rockpool/client-core';
 import { type Source, storedMessage } from '../../agent/find-messages.ts';
 import type { MessageEvents } from '../../agent/message-events.ts';
@@ -47,7 +48,7 @@ export function followUpdates(
   const report = new EntryReport(sinceMs, events, 'with own entries');
   report.hasHistory = follower.sinceMs !== undefined;
   const seen = new WeakSet(allPools(first).map(({ lateChanges = [] }) => lateChanges));
-  let lateRead: Promise<void> = Promise.resolve();
+  const lateReads = new SerialQueue();
   const update = () => {
     const view = rockpool.view();
     for (const pool of allPools(view)) {
@@ -55,8 +56,8 @@ export function followUpdates(
       if (lateChanges === undefined || seen.has(lateChanges) || !isFollowed(follower, view, id))
         continue;
       seen.add(lateChanges);
-      lateRead = lateRead
-        .then(async () => follower.onLateChanges(await lateChangesOf(source, pool, sinceMs)))
+      lateReads
+        .run(async () => follower.onLateChanges(await lateChangesOf(source, pool, sinceMs)))
         .catch(follower.onLost);
     }
     follower.onView(

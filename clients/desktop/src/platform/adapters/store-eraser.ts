@@ -3,6 +3,7 @@
 // awaits erasing has a tracking row, which is written in the batch that replaces the key's value, so that erasing
 // continues after a crash.
 
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import type { LevelStore, Operation } from '@rockpool/storage';
 
 /** The key of a tracking row is this byte, followed by the key that awaits erasing. */
@@ -29,7 +30,7 @@ export class StoreEraser {
   readonly #deps: EraserDeps;
   /** The keys that await erasing are Latin-1 strings, which sort like their bytes. */
   readonly #waiting = new Set<string>();
-  #running: Promise<void> = Promise.resolve();
+  readonly #rounds = new SerialQueue();
   #timer: NodeJS.Timeout | undefined;
   #pausedUntilMs = 0;
   #isClosed = false;
@@ -66,8 +67,7 @@ export class StoreEraser {
   }
 
   #run(): Promise<void> {
-    this.#running = this.#running.then(() => this.#round()).catch(this.#deps.onFailed);
-    return this.#running;
+    return this.#rounds.run(() => this.#round()).catch(this.#deps.onFailed);
   }
 
   async #round(): Promise<void> {

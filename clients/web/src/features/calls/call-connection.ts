@@ -2,6 +2,7 @@
 // so turning a camera on needs no negotiation. Only one side makes offers, so offers never collide; the other side
 // requests an offer until it is connected. A lost signal only costs a new offer, which restarts ICE.
 
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import type { CallSignal, IcePaths } from '@rockpool/client-core';
 import { configurationOf } from '../../platform/adapters/peer-connections.ts';
 import { logged } from '../../platform/log.ts';
@@ -46,7 +47,7 @@ export class CallConnection {
   });
   readonly #deps: PeerDeps;
   #connection: RTCPeerConnection | undefined;
-  #steps: Promise<void> = Promise.resolve();
+  readonly #steps = new SerialQueue();
   #round = 0;
   /** The round of the newest offer that has arrived. On a busy device, that offer may still be queued behind older offers. */
   #offeredRound = 0;
@@ -150,8 +151,8 @@ export class CallConnection {
 
   /** Queues a step of the negotiation. A failed step leaves the connection unconnected, which `check` notices. */
   #step(run: () => Promise<void>): void {
-    this.#steps = this.#steps
-      .then(() => (this.#isClosed ? undefined : run()))
+    this.#steps
+      .run(() => (this.#isClosed ? undefined : run()))
       .catch(logged('A step of connecting a call failed.'));
   }
 

@@ -1,6 +1,7 @@
 // A worker that provides random-access files in the origin private file system (OPFS). Synchronous access handles exist
 // only in workers. They write in place, while a stream on the main thread would copy the whole file on each close.
 
+import { KeyedQueues } from '@rockpool/async/serial-queue';
 import { freeBuffer } from '@rockpool/client-core/free-buffer';
 import { folder, ignoreMissing } from './blob-folder.ts';
 import type { BlobAnswer, BlobRequest } from './blob-messages.ts';
@@ -21,14 +22,10 @@ const handles = new Map<string, FileSystemSyncAccessHandle>();
 /** Files that another tab kept locked. They are opened with a single try, without waiting. */
 const lockedElsewhere = new Set<string>();
 /** Requests for one file run one after another, because a file can have only one handle. */
-const queues = new Map<string, Promise<void>>();
+const queues = new KeyedQueues();
 
-self.onmessage = ({ data }: MessageEvent<BlobRequest>) => {
-  const answered = (queues.get(data.name) ?? Promise.resolve()).then(() => answer(data));
-  queues.set(data.name, answered);
-  void answered.then(() => {
-    if (queues.get(data.name) === answered) queues.delete(data.name);
-  });
+self.onmessage = async ({ data }: MessageEvent<BlobRequest>) => {
+  await queues.run(data.name, () => answer(data));
 };
 
 async function answer(request: BlobRequest): Promise<void> {

@@ -1,5 +1,6 @@
 // The page's access to the notifications that it and its service worker have shown.
 
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import { deleteDB } from 'idb';
 import { logged } from '../log.ts';
 import {
@@ -62,13 +63,13 @@ export async function takeOpenedPath(): Promise<string | undefined> {
   return path;
 }
 
-let changing: Promise<unknown> = Promise.resolve();
+const changes = new SerialQueue();
 let hasEnded = false;
 
 /** Runs changes of the push subscription one after the other, and none after a sign-out. */
 export function changeSubscription(change: () => Promise<unknown>): void {
-  changing = changing
-    .then(() => hasEnded || change())
+  changes
+    .run(async () => hasEnded || change())
     .catch(logged('The push subscription was not changed.'));
 }
 
@@ -87,7 +88,7 @@ export async function endNotifications(): Promise<void> {
     // A pending change of the subscription may never finish, or may still subscribe. So the subscription is ended both
     // immediately and after that change.
     endSubscription(),
-    changing.then(endSubscription),
+    changes.settled().then(endSubscription),
     closeNotifications(),
     deleteDB(NOTIFICATIONS_DATABASE),
     navigator.clearAppBadge?.(),

@@ -1,6 +1,7 @@
 // Queues the messages and files that were sent from this page but are not in their pool yet. The items stay when
 // another pool is opened. If this page closes, the next page takes over the remaining items.
 
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import {
   type ActionError,
   type ActionResult,
@@ -145,11 +146,11 @@ export class SendQueue {
   readonly #kept: KeptFiles | undefined;
   readonly #dropped = new Set<number>();
   /** Files are read one after another, so that the first files are available early. A file also waits for earlier texts. */
-  #lastFile: Promise<unknown> = Promise.resolve();
+  readonly #files = new SerialQueue();
   #lastText: Promise<unknown> | undefined;
   /** A photo is prepared while the previous photo is offered. Preparing further ahead would delay the photos that are ready. */
   readonly #lastTwoFiles: (Promise<unknown> | undefined)[] = [undefined, undefined];
-  #lastOrphaned = Promise.resolve();
+  readonly #orphans = new SerialQueue();
   #attachedChanges = 0;
 
   constructor(rockpool: Engine, kept?: KeptFiles, texts?: PageList<UnsentText>) {
@@ -255,10 +256,7 @@ export class SendQueue {
     if (kept === undefined) return;
     const resumeOne = async (pageId: string) => {
       await ended(pageId);
-      this.#lastOrphaned = this.#lastOrphaned.then(async () =>
-        this.#sendOrphanedFiles(await kept.orphanedBy(pageId)),
-      );
-      await this.#lastOrphaned;
+      await this.#orphans.run(async () => this.#sendOrphanedFiles(await kept.orphanedBy(pageId)));
     };
     await Promise.all((await kept.otherPages()).map(resumeOne));
   }
@@ -283,7 +281,7 @@ export class SendQueue {
     this.#list(item);
     const text = this.#sendText(item);
     this.#lastText = text;
-    this.#lastFile = this.#lastFile.then(() => text);
+    this.#files.push(() => text);
     return text;
   }
 
@@ -299,8 +297,8 @@ export class SendQueue {
       await this.#sendFile(item, prepared(item.file));
     } else {
       const ready = this.#prepare(item, this.#lastTwoFiles.shift());
-      this.#lastFile = this.#lastFile.then(() => this.#sendFile(item, ready));
-      this.#lastTwoFiles.push(this.#lastFile);
+      this.#files.push(() => this.#sendFile(item, ready));
+      this.#lastTwoFiles.push(this.#files.settled());
     }
   }
 

@@ -1,6 +1,7 @@
 // Implements both directions of a circuit's lane. Frames are split into encrypted pieces, sent as the relay gives
 // credit, and reassembled.
 
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import {
   type Bytes,
   CHANNEL_FRAME_BYTES_MAX,
@@ -32,7 +33,7 @@ export class LaneSender {
   readonly #cipher: LaneCipher;
   readonly #deps: LaneSenderDeps;
   readonly #encrypted: Bytes[] = [];
-  #encryption: Promise<void> = Promise.resolve();
+  readonly #encryptions = new SerialQueue();
   #credit: number;
   #key: { sinceMs: number; bytes: number };
 
@@ -48,15 +49,15 @@ export class LaneSender {
     for (let at = 0; at < frame.length; at += CIRCUIT_PIECE_BYTES_MAX) {
       const plain = frame.subarray(at, at + CIRCUIT_PIECE_BYTES_MAX);
       const more = at + plain.length < frame.length ? PIECE_FLAGS.more : 0;
-      const encrypted = this.#cipher.encrypt(more | this.#keyFlag(plain.length), plain);
+      const flags = more | this.#keyFlag(plain.length);
+      const encrypted = this.#cipher.encrypt(flags, plain).catch(() => this.#deps.onFailed());
       this.bufferedBytes += plain.length + PIECE_OVERHEAD_BYTES;
-      this.#encryption = Promise.all([encrypted, this.#encryption]).then(
-        ([piece]) => {
-          this.#encrypted.push(piece);
-          this.#flush();
-        },
-        () => this.#deps.onFailed(),
-      );
+      this.#encryptions.push(async () => {
+        const piece = await encrypted;
+        if (!piece) return;
+        this.#encrypted.push(piece);
+        this.#flush();
+      });
     }
   }
 
@@ -100,7 +101,7 @@ export class LaneReceiver {
   frames = 0;
   readonly #cipher: LaneCipher;
   readonly #deps: LaneReceiverDeps;
-  #opening: Promise<void> = Promise.resolve();
+  readonly #decryptions = new SerialQueue();
   #waitingBytes = 0;
   /** Keeps the start of a frame that is not complete yet. */
   #begun: Bytes | undefined;
@@ -122,7 +123,8 @@ export class LaneReceiver {
     const isMore = ((piece[0] ?? 0) & PIECE_FLAGS.more) !== 0;
     // A piece that does not decrypt was changed in transit. The code below then ends the circuit.
     const opened = this.#cipher.open(piece).catch(() => undefined);
-    this.#opening = Promise.all([opened, this.#opening]).then(([plain]) => {
+    this.#decryptions.push(async () => {
+      const plain = await opened;
       this.#waitingBytes -= cost;
       if (plain === undefined) this.#deps.onInvalid();
       else this.#join(plain, isMore);

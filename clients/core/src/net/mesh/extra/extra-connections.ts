@@ -1,6 +1,7 @@
 // Decides which extra connections to one device are opened and used. A browser loads this module with the first large
 // transfer.
 
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import type { Bytes } from '@rockpool/protocol';
 import { readExtraSignal } from '@rockpool/protocol/extra';
 import type { PathMeasurement } from '../../../base/network/measurement.ts';
@@ -44,7 +45,7 @@ export class ExtraConnections {
    * path seem long.
    */
   #roundTripMs = Number.POSITIVE_INFINITY;
-  #steps: Promise<void> = Promise.resolve();
+  readonly #steps = new SerialQueue();
   #stepsWaiting = 0;
   #isClosed = false;
   #cancelMove = () => {};
@@ -129,6 +130,6 @@ export class ExtraConnections {
       if (isAllowed && isOpen && !this.#tls?.hasMoved) step(path);
     };
     // A failed step is ignored: if the platform refuses the step, the first connection carries the transfer.
-    this.#steps = this.#steps.then(run).catch(() => {});
+    this.#steps.run(run).catch(() => {});
   }
 }

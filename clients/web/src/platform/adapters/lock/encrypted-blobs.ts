@@ -2,6 +2,7 @@
 // starts at n times the size of an encrypted block, and only the last block may be shorter. An encrypted file has a
 // suffix in its name, so that an interrupted conversion can be recognised.
 
+import { KeyedQueues } from '@rockpool/async/serial-queue';
 import type { BlobPort } from '@rockpool/client-core';
 import { BLOCK_BYTES, type Bytes } from '@rockpool/protocol';
 import { CIPHER_OVERHEAD_BYTES, type Cipher } from './cipher.ts';
@@ -34,19 +35,11 @@ export function encryptedBlobs(
   gaps: 'refused' | 'zeros' = 'refused',
 ): Blobs {
   const blocks = new EncryptedBlocks(blobs, cipher, gaps);
-  const writing = new Map<string, Promise<void>>();
+  // Writes to one file run in order, because a write may have to read what the previous write stored.
+  const writes = new KeyedQueues();
   return {
     size: (name) => blocks.size(name),
-    write(name, offset, data) {
-      // Writes to one file run in order, because a write may have to read what the previous write stored.
-      const before = writing.get(name) ?? Promise.resolve();
-      const written = before.then(() => blocks.write(name, offset, data));
-      // The caller receives any failure through `written`. The next write only waits for this write to end.
-      const ended = written.catch(() => {});
-      writing.set(name, ended);
-      void ended.then(() => writing.get(name) === ended && writing.delete(name));
-      return written;
-    },
+    write: (name, offset, data) => writes.run(name, () => blocks.write(name, offset, data)),
     async read(name, offset, length) {
       const end = Math.min(offset + length, (await blocks.size(name)) ?? 0);
       const found = new Uint8Array(Math.max(0, end - offset));
