@@ -11,7 +11,7 @@ import { until } from '@rockpool/system/testing';
 import t, { type Test } from 'tap';
 import { mirrorFault } from '../../src/backup/mirror-names.ts';
 import { Backups } from '../../src/mailbox/backup/backups.ts';
-import { Mirror } from '../../src/mailbox/backup/mirror.ts';
+import { Mirror, MirroredObjects } from '../../src/mailbox/backup/mirror.ts';
 import { DirectoryObjects } from '../../src/mailbox/backup/objects.ts';
 import { readMailboxSettings, readMailboxSizes } from '../../src/mailbox/settings.ts';
 import { startMailbox } from '../../src/mailbox/start-mailbox.ts';
@@ -38,8 +38,7 @@ async function places(t: Test) {
   /** As after a start of the mailbox. */
   const start = (freeBytesMin = 0) => {
     const mirror = Mirror.of({ backup, backupDir, dataDir, freeMin: needing(freeBytesMin), log })!;
-    const store = new DirectoryObjects(place);
-    mirror.follow(store);
+    const store = new MirroredObjects(place, mirror);
     t.teardown(() => mirror.close());
     return { mirror, store, put: (at: number) => store.put(nameOf(at), dataOf(at)) };
   };

@@ -15,7 +15,7 @@ import type { StoreOptions } from '../store.ts';
 import { CheckedObjects } from './checked-objects.ts';
 import { Journal } from './journal.ts';
 import type { Item } from './listings.ts';
-import type { Mirror } from './mirror.ts';
+import { type Mirror, MirroredObjects } from './mirror.ts';
 import { parseName, ROOT, withoutNames } from './names.ts';
 import { DirectoryObjects, type Objects } from './objects.ts';
 import { PoolBackup, type PoolDeps } from './pool-backup.ts';
@@ -88,13 +88,16 @@ export class Backups {
       findLosses: (pool) => this.#findLosses(pool),
       pools: () => [...this.#pools.keys()],
     });
-    if (directory) mirror?.follow(directory, (name) => this.#restoreFromCopy(name));
+    if (mirror) mirror.onSurplus = (name) => this.#restoreFromCopy(name);
   }
 
   /** The returned instance refuses requests until `resume` has read the index. */
   static async open(options: Options): Promise<Backups> {
-    const { place } = options;
-    if (typeof place === 'string') return new Backups(options, new DirectoryObjects(place));
+    const { place, mirror } = options;
+    if (typeof place === 'string') {
+      const store = mirror ? new MirroredObjects(place, mirror) : new DirectoryObjects(place);
+      return new Backups(options, store);
+    }
     // The module is imported on demand because the S3 client is large.
     return new Backups(options, (await import('./bucket-objects.ts')).bucketObjects(place));
   }

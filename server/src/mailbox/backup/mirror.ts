@@ -26,10 +26,32 @@ type Options = Pick<MailboxSettings, 'dataDir' | 'freeMin' | 'peer'> & {
   readonly log: Pick<FastifyBaseLogger, 'info' | 'warn'>;
 };
 
-/** The callback is called for an object that only the copy has. */
-type OnSurplus = (name: string) => Promise<'erased' | undefined>;
+/** This store reports each of its changes to the mirror. */
+export class MirroredObjects extends DirectoryObjects {
+  readonly #mirror: Mirror;
+
+  constructor(dir: string, mirror: Mirror) {
+    super(dir);
+    this.#mirror = mirror;
+  }
+
+  override put(name: string, data: Uint8Array): Promise<void> {
+    return this.#mirror.onPut(name, () => super.put(name, data));
+  }
+
+  override remove(name: string): Promise<void> {
+    return this.#mirror.onRemove(name, () => super.remove(name));
+  }
+
+  override async move(name: string, to: string): Promise<void> {
+    await this.#mirror.beforeMove(name, to);
+    await super.move(name, to);
+  }
+}
 
 export class Mirror {
+  /** The callback is called for an object that only the copy has. */
+  onSurplus: ((name: string) => Promise<'erased' | undefined>) | undefined;
   readonly #options: Options;
   readonly #place: string;
   readonly #folder: string;
@@ -47,7 +69,6 @@ export class Mirror {
   readonly #erasing = new Set<string>();
   /** The store has finished erasing these objects since the latest update began. */
   readonly #erased = new Set<string>();
-  #onSurplus: OnSurplus | undefined;
   #compareAtMs = 0;
   #isFailing = false;
   #isClosed = false;
@@ -80,43 +101,35 @@ export class Mirror {
     this.#runIn(0);
   }
 
-  /** Patches `store` in place, so that the store keeps its other methods and no change can bypass the mirror. */
-  follow(store: DirectoryObjects, onSurplus?: OnSurplus): void {
-    const [put, remove, move] = [
-      store.put.bind(store),
-      store.remove.bind(store),
-      store.move.bind(store),
-    ];
-    this.#onSurplus = onSurplus;
-    store.put = async (name, data) => {
-      this.#storing.add(name);
-      try {
-        await put(name, data);
-        this.#copyLater(name);
-      } finally {
-        this.#storing.delete(name);
-      }
-    };
-    store.remove = async (name) => {
-      this.#trackErasure(name);
-      this.#erasing.add(name);
-      try {
-        await remove(name);
-        this.#erased.add(name);
-        this.#changed();
-      } finally {
-        this.#erasing.delete(name);
-      }
-    };
-    // The object is moved in the copy too. Otherwise the store would seem to have lost the object, and it would be
-    // restored.
-    store.move = async (name, to) => {
-      if ((await this.#sizeOf(name)) !== undefined) {
-        await this.#manifest.note('-', name);
-        await this.#copy.move(name, to);
-      }
-      await move(name, to);
-    };
+  /** Runs the store's `put`, and then queues the object for copying. */
+  async onPut(name: string, put: () => Promise<void>): Promise<void> {
+    this.#storing.add(name);
+    try {
+      await put();
+      this.#copyLater(name);
+    } finally {
+      this.#storing.delete(name);
+    }
+  }
+
+  /** Records the erasure for the copy, and then runs the store's `remove`. */
+  async onRemove(name: string, remove: () => Promise<void>): Promise<void> {
+    this.#trackErasure(name);
+    this.#erasing.add(name);
+    try {
+      await remove();
+      this.#erased.add(name);
+      this.#changed();
+    } finally {
+      this.#erasing.delete(name);
+    }
+  }
+
+  /** Moves the object in the copy too. Otherwise the store would seem to have lost the object, and it would be restored. */
+  async beforeMove(name: string, to: string): Promise<void> {
+    if ((await this.#sizeOf(name)) === undefined) return;
+    await this.#manifest.note('-', name);
+    await this.#copy.move(name, to);
   }
 
   /** Resolves with undefined unless the copy has the object intact. */
@@ -217,7 +230,7 @@ export class Mirror {
       if (this.#isClosed) return false;
       if (entries.has(Manifest.entryOf(name)) || !parseName(name)) continue;
       const isSurplus = !this.#toCopy.has(name) && !this.#isStored(name);
-      if (isSurplus && (await this.#onSurplus?.(name)) === 'erased') await this.#eraseOne(name);
+      if (isSurplus && (await this.onSurplus?.(name)) === 'erased') await this.#eraseOne(name);
       else entries.add(Manifest.entryOf(name));
     }
     await this.#manifest.replace(entries);
