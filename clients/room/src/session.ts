@@ -1,5 +1,6 @@
 // One call of `join`: keeps a socket to some node, follows the chains, and has a link to each other peer.
 
+import { backoffMs } from '@rockpool/async/backoff';
 import { SerialQueue } from '@rockpool/async/serial-queue';
 import { type Bytes, toHex } from '@rockpool/protocol';
 import {
@@ -23,8 +24,7 @@ import type { Credentials, Platform } from './platform.ts';
 import { RoomError, throwLater } from './room-error.ts';
 import { type PeerDeps, SignaledPeer } from './signaled-peer.ts';
 
-const RECONNECT_FIRST_MS = 200;
-const RECONNECT_MAX_MS = 5000;
+const RECONNECT_PAUSES = { firstMs: 200, maxMs: 5000 };
 /** The front door needs some seconds to notice that a node has died. */
 const FIRST_TRIES = 6;
 /** How often passes are compared with the clock. */
@@ -161,8 +161,8 @@ export class Session {
       this.close(new RoomError(error.code, detail));
       return;
     }
-    const fullMs = Math.min(RECONNECT_MAX_MS, RECONNECT_FIRST_MS * 2 ** this.#failures++);
-    this.#reconnect = setTimeout(() => this.#connect(), (fullMs * (1 + Math.random())) / 2);
+    const delayMs = backoffMs(RECONNECT_PAUSES, this.#failures++);
+    this.#reconnect = setTimeout(() => this.#connect(), delayMs);
   }
 
   async #receive(frame: AppNodeFrame): Promise<void> {

@@ -1,5 +1,6 @@
 // All that a peer knows of one other peer: whether its pass is valid, and the connection to it, which it makes anew when it is lost.
 
+import { exponentialMs } from '@rockpool/async/backoff';
 import { SerialQueue } from '@rockpool/async/serial-queue';
 import type { SignatureCheck } from '@rockpool/protocol';
 import { type Bytes, encodeCbor, equalBytes, toHex } from '@rockpool/protocol';
@@ -19,8 +20,7 @@ import { type Cipher, createCipher, verifyAll } from './keys.ts';
 import type { Platform } from './platform.ts';
 import { throwLater } from './room-error.ts';
 
-const RETRY_FIRST_MS = 250;
-const RETRY_MAX_MS = 10_000;
+const RETRY_PAUSES = { firstMs: 250, maxMs: 10_000 };
 const EARLY_SIGNALS_MAX = 64;
 
 export interface PeerDeps {
@@ -190,7 +190,7 @@ export class SignaledPeer {
     this.connection = undefined;
     this.peer = undefined;
     if (this.#isValid && this.#isOfferer) {
-      const delayMs = Math.min(RETRY_MAX_MS, RETRY_FIRST_MS * 2 ** this.#failures++);
+      const delayMs = exponentialMs(RETRY_PAUSES, this.#failures++);
       this.#retry = setTimeout(() => {
         this.#stopRetry();
         this.review();

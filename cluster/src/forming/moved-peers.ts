@@ -3,6 +3,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { TLSSocket } from 'node:tls';
+import { exponentialMs } from '@rockpool/async/backoff';
 import type { StartOptions } from '../options.ts';
 import { provenFingerprints } from '../peer/node-key.ts';
 import type { ClusterStatus } from '../ports.ts';
@@ -10,7 +11,7 @@ import { ask } from './secret-channel.ts';
 import { addressesOf } from './survey.ts';
 
 /** The pause doubles, because a peer may be away for good, or refuse this node's secret. */
-const PAUSE_MS = { min: 3_000, max: 60_000 };
+const PAUSES = { firstMs: 3_000, maxMs: 60_000 };
 
 type Options = Pick<StartOptions, 'secret' | 'namedNodes' | 'logger'>;
 type KnownNodes = Pick<ClusterStatus, 'self' | 'peers'>;
@@ -34,8 +35,8 @@ export class MovedPeers {
     const { secret, namedNodes = [] } = this.#options;
     if (secret === undefined || namedNodes.length === 0) return;
     const { signal } = this.#stopping;
-    for (let pauseMs = PAUSE_MS.min; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MS.max)) {
-      if (!(await sleep(pauseMs, true, { signal }).catch(() => false))) return;
+    for (let round = 0; ; round++) {
+      if (!(await sleep(exponentialMs(PAUSES, round), true, { signal }).catch(() => false))) return;
       const { self, peers } = known();
       if (peers.every(({ connected }) => connected)) return;
       const listed = [self.peerAddress, ...peers.map(({ node }) => node.peerAddress)];

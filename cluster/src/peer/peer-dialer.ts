@@ -3,6 +3,7 @@
 // refusal.
 
 import { connect, type TLSSocket } from 'node:tls';
+import { backoffMs } from '@rockpool/async/backoff';
 import { parseAddress } from '../format/address.ts';
 import {
   type DecodedFrame,
@@ -21,8 +22,7 @@ import { provenFingerprints } from './node-key.ts';
 import type { PeerPorts } from './peer-ports.ts';
 import { SilenceCounter } from './silence-counter.ts';
 
-const BACKOFF_MS_MIN = 50;
-const BACKOFF_MS_MAX = 1_000;
+const RETRY_PAUSES = { firstMs: 50, maxMs: 1_000 };
 /**
  * The system repeats a lost SYN after one second and then ever later, so a new attempt is faster than waiting
  * longer.
@@ -222,10 +222,8 @@ export class PeerDialer {
   #retry(): void {
     if (this.#stopped) return;
     this.#failures += 1;
-    const ceiling = Math.min(BACKOFF_MS_MAX, BACKOFF_MS_MIN * 2 ** Math.min(this.#failures, 10));
-    const delayMs = ceiling * (0.5 + Math.random() / 2);
     clearTimeout(this.#timer);
-    this.#timer = setTimeout(() => this.dial(), delayMs);
+    this.#timer = setTimeout(() => this.dial(), backoffMs(RETRY_PAUSES, this.#failures));
   }
 
   #hello(): void {

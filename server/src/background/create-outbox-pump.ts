@@ -1,6 +1,7 @@
 // Delivers the outbox messages of every group that this node leads to other shards: at least once, in any order, until each
 // has a final reply. Two nodes that both believe they lead do no harm, because the receiving command is idempotent.
 
+import { exponentialMs } from '@rockpool/async/backoff';
 import type { ErrorCode } from '@rockpool/protocol';
 import { encodeCommand } from '../directory/commands.ts';
 import { decodeEvent } from '../directory/events.ts';
@@ -13,8 +14,7 @@ import type { BackgroundCluster, Timers } from './background-cluster.ts';
 /** At most this many messages of one group are delivered at the same time. */
 const IN_FLIGHT_MAX = 16;
 const ROWS_PER_SCAN_MAX = 256;
-const RETRY_MIN_MS = 100;
-const RETRY_MAX_MS = 10_000;
+const RETRY_PAUSES = { firstMs: 100, maxMs: 10_000 };
 
 /** These refusals end the delivery of a message: the account no longer exists, or its list of pools is full. */
 const FINAL_REFUSALS: ReadonlySet<ErrorCode> = new Set(['CHAIN_UNKNOWN', 'CHAIN_QUOTA']);
@@ -58,7 +58,7 @@ class GroupPump {
   #running: Promise<void> | undefined;
   #wokenWhileRunning = false;
   #stopped = false;
-  #retryMs = RETRY_MIN_MS;
+  #failures = 0;
   #cancelRetry: (() => void) | undefined;
 
   constructor(group: number, options: OutboxPumpOptions) {
@@ -100,7 +100,7 @@ class GroupPump {
         if (rows.length === 0) {
           if (failure !== undefined) throw failure.reason;
           if (after === undefined) return;
-          this.#retryMs = RETRY_MIN_MS;
+          this.#failures = 0;
         }
         after = rows.at(-1);
         for (let at = 0; at < rows.length && !this.#stopped; at += IN_FLIGHT_MAX) {
@@ -118,11 +118,11 @@ class GroupPump {
   }
 
   #retryLater(): void {
-    this.#cancelRetry = this.#options.timers.after(this.#retryMs, () => {
+    const delayMs = exponentialMs(RETRY_PAUSES, this.#failures++);
+    this.#cancelRetry = this.#options.timers.after(delayMs, () => {
       this.#cancelRetry = undefined;
       this.wake();
     });
-    this.#retryMs = Math.min(this.#retryMs * 2, RETRY_MAX_MS);
   }
 
   async #deliver(row: SlotRow): Promise<void> {

@@ -1,6 +1,7 @@
 // [PUSH-4] Sends the pushes for this device's messages to a node at once, and replaces or cancels them while the node
 // still delays them.
 
+import { exponentialMs } from '@rockpool/async/backoff';
 import type { SerialQueue } from '@rockpool/async/serial-queue';
 import { equalRefs, type Ref } from '@rockpool/protocol';
 import {
@@ -112,8 +113,7 @@ export class PushSender {
    * is offline.
    */
   #queued: { keys: Promise<ServerKeys | undefined> | undefined } | undefined;
-  /** The retry delay is above 0 only after a failure. */
-  #retryMs = 0;
+  #failures = 0;
   #cancelRound: (() => void) | undefined;
 
   constructor(
@@ -228,7 +228,7 @@ export class PushSender {
    * have changed.
    */
   onPublished(): void {
-    if (this.#retryMs === 0) this.tryNow();
+    if (this.#failures === 0) this.tryNow();
   }
 
   /** Called when any pool changes, because a shared pool may have finished reading its mailbox or backup. */
@@ -357,13 +357,13 @@ export class PushSender {
     this.#listUnpushed();
     if (this.#unfinished === 0 && this.unpushed.length === 0) this.#row.remove();
     if (hasFailed) return this.#retryLater();
-    this.#retryMs = 0;
+    this.#failures = 0;
     if (this.#due.size > 0) this.#roundIn(PUSH_PAUSE_MS);
   }
 
   #retryLater(): void {
-    this.#retryMs = Math.min(2 * this.#retryMs || PUSH_RETRY_FIRST_MS, PUSH_RETRY_MS);
-    this.#roundIn(this.#retryMs);
+    const pauses = { firstMs: PUSH_RETRY_FIRST_MS, maxMs: PUSH_RETRY_MS };
+    this.#roundIn(exponentialMs(pauses, this.#failures++));
   }
 
   #roundIn(delayMs: number): void {

@@ -26,7 +26,7 @@ export const DELETIONS_LISTED_MAX = 50;
  */
 export const ON_DEMAND_COMPUTERS_MAX = 3;
 /** An on-demand device waits between these two times before it asks again for batches that it could not get. */
-export const LIST_AGAIN_MS = { first: 2_000, longest: 60_000 };
+export const LIST_AGAIN_PAUSES = { firstMs: 2_000, maxMs: 60_000 };
 /** A file read on an on-demand device waits this long for a connection to a computer that is online. */
 export const CONNECTION_WAIT_MS = 15_000;
 /** A bundle's manifest is not read if it is larger than this. */

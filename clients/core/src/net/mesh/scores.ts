@@ -1,6 +1,7 @@
 // [MESH-7] Counts the promises that other devices have broken (strikes). After too many strikes, a device is suspended
 // from a role for a while (a rest). A score comes only from what this device has seen itself, and is never sent.
 
+import { exponentialMs } from '@rockpool/async/backoff';
 import type { Clock } from '../../base/ports.ts';
 import {
   REST_FIRST_MS,
@@ -97,7 +98,7 @@ export class Scores {
     tally.strikesMs = [...tally.strikesMs, nowMs];
     if (tally.strikesMs.length < STRIKES_MAX) return;
     tally.strikesMs = [];
-    const restMs = Math.min(REST_MAX_MS, REST_FIRST_MS * 2 ** tally.rests++);
+    const restMs = exponentialMs({ firstMs: REST_FIRST_MS, maxMs: REST_MAX_MS }, tally.rests++);
     tally.cancelRest = this.#clock.after(restMs, () => this.#endRest(device, role));
     // The callback is deferred, because the caller may be in the middle of using the device's connection.
     this.#clock.after(0, () => this.#onRestChanged(device));

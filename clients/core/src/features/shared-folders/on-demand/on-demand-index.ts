@@ -1,6 +1,7 @@
 // [FOLD-20] Keeps the index of a shared folder on a device that has not joined the folder. The index follows the
 // batches of one connected computer.
 
+import { exponentialMs } from '@rockpool/async/backoff';
 import { type Bytes, sha256Bytes, toHex } from '@rockpool/protocol';
 import {
   FOLDER_BATCH_BYTES_MAX,
@@ -15,7 +16,7 @@ import type { ChunkRequests } from '../chunk-requests.ts';
 import { bytesOf } from '../file-chunks.ts';
 import { DeletedFiles } from '../folder-index/deleted-files.ts';
 import { FolderIndex } from '../folder-index/folder-index.ts';
-import { LIST_AGAIN_MS, ON_DEMAND_VERSIONS_MAX } from '../limits.ts';
+import { LIST_AGAIN_PAUSES, ON_DEMAND_VERSIONS_MAX } from '../limits.ts';
 
 export interface ComputerConnection {
   /** The device id is in hex. */
@@ -56,7 +57,7 @@ export class OnDemandIndex {
   /** This is the `after` value of the `list` request that has not been answered yet. */
   #awaited: number | undefined;
   #hasMissed = false;
-  #againMs = LIST_AGAIN_MS.first;
+  #partialListings = 0;
   #cancelAgain: (() => void) | undefined;
 
   constructor(id: string, definition: FolderDefinition, deps: OnDemandIndexDeps) {
@@ -121,8 +122,8 @@ export class OnDemandIndex {
     this.isCurrent = true;
     this.isPartial = this.#hasMissed;
     if (!this.#hasMissed || !this.hasSpace) return;
-    this.#cancelAgain ??= this.#deps.after(this.#againMs, () => this.#listAll());
-    this.#againMs = Math.min(2 * this.#againMs, LIST_AGAIN_MS.longest);
+    const delayMs = exponentialMs(LIST_AGAIN_PAUSES, this.#partialListings++);
+    this.#cancelAgain ??= this.#deps.after(delayMs, () => this.#listAll());
   }
 
   #listAll(): void {
