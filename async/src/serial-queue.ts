@@ -21,6 +21,7 @@ export class SerialQueue {
 
   /** Queues a step that handles its own failures. If a bug makes it throw, the platform reports the rejection. */
   push(step: () => unknown): void {
+    // `run` marks its own promise as handled, so a derived promise must carry the rejection.
     void this.run(step).then();
   }
 
