@@ -1,5 +1,7 @@
 // One call of `join`: keeps a socket to some node, follows the chains, and has a link to each other peer.
 
+import { backoffMs } from '@rockpool/async/backoff';
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import { type Bytes, toHex } from '@rockpool/protocol';
 import {
   type AppNodeFrame,
@@ -22,8 +24,7 @@ import type { Credentials, Platform } from './platform.ts';
 import { RoomError, throwLater } from './room-error.ts';
 import { type PeerDeps, SignaledPeer } from './signaled-peer.ts';
 
-const RECONNECT_FIRST_MS = 200;
-const RECONNECT_MAX_MS = 5000;
+const RECONNECT_PAUSES = { firstMs: 200, maxMs: 5000 };
 /** The front door needs some seconds to notice that a node has died. */
 const FIRST_TRIES = 6;
 /** How often passes are compared with the clock. */
@@ -61,7 +62,7 @@ export class Session {
   #aheadMs = 0;
   #syncedAtMs = 0;
   #sync: 'idle' | 'asked' | 'again' = 'asked';
-  #frames = Promise.resolve();
+  readonly #frames = new SerialQueue();
 
   /** `socket` was opened while the pass was being read. */
   constructor(options: SessionOptions, socket: NodeSocket) {
@@ -131,19 +132,19 @@ export class Session {
     if (hello) {
       const sig = await sign(key, appSocketSignInput(hello.nonce, this.id));
       // An update of the previous socket may still be changing the chains.
-      await this.#frames;
+      await this.#frames.settled();
       this.#aheadMs = Math.max(0, hello.time - Date.now());
       this.#sync = 'asked';
       socket.onFrame = (frame) => {
-        this.#frames = this.#frames
-          .then(() => this.#receive(frame))
+        this.#frames
+          .run(() => this.#receive(frame))
           .catch((error) => (error instanceof RoomError ? this.close(error) : throwLater(error)));
       };
       const card = { pass: grant.pass, ecdh: ecdh.point, sig: cardSig };
       socket.send({ type: 'enter', room, card, sig, ...this.#query() });
     }
     const error = await socket.ended;
-    await this.#frames;
+    await this.#frames.settled();
     this.#lost(error);
   }
 
@@ -160,8 +161,8 @@ export class Session {
       this.close(new RoomError(error.code, detail));
       return;
     }
-    const fullMs = Math.min(RECONNECT_MAX_MS, RECONNECT_FIRST_MS * 2 ** this.#failures++);
-    this.#reconnect = setTimeout(() => this.#connect(), (fullMs * (1 + Math.random())) / 2);
+    const delayMs = backoffMs(RECONNECT_PAUSES, this.#failures++);
+    this.#reconnect = setTimeout(() => this.#connect(), delayMs);
   }
 
   async #receive(frame: AppNodeFrame): Promise<void> {

@@ -1,5 +1,7 @@
 // All that a peer knows of one other peer: whether its pass is valid, and the connection to it, which it makes anew when it is lost.
 
+import { exponentialMs } from '@rockpool/async/backoff';
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import type { SignatureCheck } from '@rockpool/protocol';
 import { type Bytes, encodeCbor, equalBytes, toHex } from '@rockpool/protocol';
 import {
@@ -18,8 +20,7 @@ import { type Cipher, createCipher, verifyAll } from './keys.ts';
 import type { Platform } from './platform.ts';
 import { throwLater } from './room-error.ts';
 
-const RETRY_FIRST_MS = 250;
-const RETRY_MAX_MS = 10_000;
+const RETRY_PAUSES = { firstMs: 250, maxMs: 10_000 };
 const EARLY_SIGNALS_MAX = 64;
 
 export interface PeerDeps {
@@ -62,8 +63,8 @@ export class SignaledPeer {
   #failures = 0;
   #retry: ReturnType<typeof setTimeout> | undefined;
   readonly #early: Bytes[] = [];
-  #incoming = Promise.resolve();
-  #outgoing = Promise.resolve();
+  readonly #incoming = new SerialQueue();
+  readonly #outgoing = new SerialQueue();
 
   constructor(card: PeerCard, deps: PeerDeps) {
     this.card = card;
@@ -102,9 +103,7 @@ export class SignaledPeer {
   receive(encrypted: Bytes): void {
     const cipher = this.#cipher;
     if (cipher && this.#isValid) {
-      this.#incoming = this.#incoming
-        .then(async () => this.#receive(await cipher.open(encrypted)))
-        .catch(throwLater);
+      this.#incoming.run(async () => this.#receive(await cipher.open(encrypted))).catch(throwLater);
     } else if (this.#early.length < EARLY_SIGNALS_MAX) this.#early.push(encrypted);
   }
 
@@ -165,8 +164,8 @@ export class SignaledPeer {
 
   #send(plain: Bytes): void {
     const encryption = this.#cipher?.encrypt(plain);
-    this.#outgoing = this.#outgoing
-      .then(async () => encryption && this.#deps.sendSignal(this.#id, await encryption))
+    this.#outgoing
+      .run(async () => encryption && this.#deps.sendSignal(this.#id, await encryption))
       .catch(throwLater);
   }
 
@@ -191,7 +190,7 @@ export class SignaledPeer {
     this.connection = undefined;
     this.peer = undefined;
     if (this.#isValid && this.#isOfferer) {
-      const delayMs = Math.min(RETRY_MAX_MS, RETRY_FIRST_MS * 2 ** this.#failures++);
+      const delayMs = exponentialMs(RETRY_PAUSES, this.#failures++);
       this.#retry = setTimeout(() => {
         this.#stopRetry();
         this.review();

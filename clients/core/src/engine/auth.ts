@@ -2,7 +2,7 @@
 
 import { loadOnce } from '../base/load-once.ts';
 import type { Scope } from '../base/scope.ts';
-import { SerialQueue } from '../base/serial-queue.ts';
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import { loadHpke } from '../base/webcrypto/load-hpke.ts';
 import type { Swarm } from '../blocks/files/swarm.ts';
 import { type Account, saveAccount } from '../identity/account.ts';

@@ -3,7 +3,7 @@
 // whatever they answer.
 
 import { findDevice, type Ref, toHex } from '@rockpool/protocol';
-import { SerialQueue } from '../base/serial-queue.ts';
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import { isJustMade } from '../identity/chains/placeholder.ts';
 import { type RestoredChain, showLostChainEntries } from '../identity/chains/restore-chains.ts';
 import { newestState } from '../identity/chains/stored-chain.ts';

@@ -1,8 +1,8 @@
 // [BOX-6] to [BOX-8] Chooses the key with which this device encrypts in one pool's namespace, and creates one if none
 // fits. The namespace has the wrapped keys, so nothing depends on the copies that are stored locally.
 
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import { type Bytes, concatBytes, encodeCbor, signInput, toHex } from '@rockpool/protocol';
-import { SerialQueue } from '../base/serial-queue.ts';
 import { masked } from '../identity/person/opener.ts';
 import type { OpenPool } from '../pool/open-pool.ts';
 import { Cipher } from './cipher.ts';

@@ -1,13 +1,13 @@
 // Creates the components of a pool that is open on this device, and loads and closes them. The class knows no feature;
 // features add their plugins before the pool loads, and see the pool through the interfaces of open-pool.ts.
 
+import type { SerialQueue } from '@rockpool/async/serial-queue';
 import type { Head, RecordBodies, Ref, SecondBodies, SecondKind } from '@rockpool/protocol';
 import { toHex } from '@rockpool/protocol';
 import { EventEmitter } from 'eventemitter3';
 import type { Log } from '../base/log.ts';
 import { logOf } from '../base/log.ts';
 import { OwnScope } from '../base/scope.ts';
-import type { SerialQueue } from '../base/serial-queue.ts';
 import type { Account } from '../identity/account.ts';
 import { headOf, newestState } from '../identity/chains/stored-chain.ts';
 import type { PersonKeys } from '../identity/person/person-keys.ts';

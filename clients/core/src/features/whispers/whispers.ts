@@ -1,12 +1,12 @@
 // Turns the whispers that this person can read into timeline entries, and reports where the person's own whispers have
 // been delivered.
 
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import type { Bytes } from '@rockpool/protocol';
 import { toHex } from '@rockpool/protocol';
 import type { WhisperContent } from '@rockpool/protocol/conversation';
 import type { Log } from '../../base/log.ts';
 import { logOf } from '../../base/log.ts';
-import { SerialQueue } from '../../base/serial-queue.ts';
 import type { DevicePluginOf } from '../../engine/feature.ts';
 import { newestState } from '../../identity/chains/stored-chain.ts';
 import type { PrivateMessages } from '../../pool/entries/private-messages.ts';
@@ -29,7 +29,7 @@ export function start(): DevicePluginOf<typeof whispers, OpenPool> {
 class Whispers implements PoolPlugin, PrivateMessages, RecordReader {
   readonly readers = [this];
   readonly privateMessages = this;
-  opened: Promise<void> = Promise.resolve();
+  readonly #decryptions = new SerialQueue();
   readonly #openPool: OpenPool;
   readonly #keys: WhisperKeys;
   readonly #wrappedKeys: WrappedKeyWriter;
@@ -53,6 +53,10 @@ class Whispers implements PoolPlugin, PrivateMessages, RecordReader {
 
   hasWork(): boolean {
     return this.#wrappedKeys.isPending;
+  }
+
+  get opened(): Promise<void> {
+    return this.#decryptions.settled();
   }
 
   #onMembersChanged(): void {
@@ -105,7 +109,7 @@ class Whispers implements PoolPlugin, PrivateMessages, RecordReader {
     if (this.#opening.has(id) || (!isNew && this.#openPool.entries.isShown(record))) return;
     if (kind !== 'personGrant') this.#keys.add(record);
     this.#opening.set(id, record);
-    this.opened = this.opened.then(() =>
+    this.#decryptions.push(() =>
       kind === 'whisper' ? this.#show(id, record, isNew) : this.#useWrappedKey(id, record, isNew),
     );
   }

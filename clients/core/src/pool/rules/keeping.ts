@@ -15,7 +15,7 @@ import {
 import { kindPropertiesOf } from '@rockpool/protocol/conversation';
 import { logOf } from '../../base/log.ts';
 import type { Scope } from '../../base/scope.ts';
-import type { SerialQueue } from '../../base/serial-queue.ts';
+import type { SerialQueue } from '@rockpool/async/serial-queue';
 import { rowKeys } from '../../base/store/row-keys.ts';
 import type { RowWriter } from '../../base/store/row-writer.ts';
 import type { Session } from '../../net/session/session.ts';
@@ -109,7 +109,7 @@ export class Keeping {
   /** Starts deleting expired messages once `ready` resolves. */
   start(ready: Promise<unknown>): void {
     this.#isStarted = true;
-    void this.#queue.run(() => ready);
+    this.#queue.push(() => ready);
     this.check();
   }
 

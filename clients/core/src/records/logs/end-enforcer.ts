@@ -1,4 +1,4 @@
-import { SerialQueue } from '../../base/serial-queue.ts';
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import { RECORDS_PER_READ } from '../limits.ts';
 import { logIdOf, type StoredRecord } from './device-log.ts';
 import type { EarlyRecords } from './early-records.ts';
