@@ -1,7 +1,10 @@
 // How the `rockpool` command is bundled, for the package and for tests.
 
-import { join } from 'node:path';
+import { realpathSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import type { BuildOptions, Plugin } from 'rolldown';
+
+const ROOT = join(import.meta.dirname, '..', '..');
 
 /** The command, and every module that a thread or a child process loads by its file name. */
 const ENTRIES = {
@@ -39,6 +42,12 @@ const noTestRunner: Plugin = {
   },
 };
 
+/** Matches these modules. A module that has been renamed stops the build, because it would slow down every command. */
+function modules(...paths: readonly string[]): (id: string) => boolean {
+  const files = new Set(paths.map((path) => realpathSync(join(ROOT, `${path}.ts`))));
+  return (id) => files.has(resolve(id));
+}
+
 /**
  * What nearly every command loads. By itself the bundler makes 80 files of it, and loading a file costs more than its code.
  * Each group also takes what its modules import, unless an earlier group has that. Servers use the first two.
@@ -46,19 +55,27 @@ const noTestRunner: Plugin = {
 const groups = [
   {
     name: 'common',
-    test: /(protocol.src.encoding.shape|storage.src.whole-file|system.src.(directories|host-system|local-socket|stopping))\.ts$/,
+    test: modules(
+      'protocol/src/encoding/schema',
+      'storage/src/whole-file',
+      ...['directories', 'host-system', 'local-socket', 'stopping'].map((it) => `system/src/${it}`),
+    ),
   },
-  { name: 'cli', test: /cli.src.index\.ts$/ },
+  { name: 'cli', test: modules('cli/src/index') },
   {
     name: 'agent-client',
-    test: /desktop.src.(load-command|agent.act|cli.(with-agent|local-time|text-table))\.ts$/,
+    test: modules(
+      ...['load-command', 'agent/act', 'cli/with-agent', 'cli/local-time', 'cli/text-table'].map(
+        (it) => `clients/desktop/src/${it}`,
+      ),
+    ),
   },
 ];
 
 /** `external`: the packages that are installed beside the bundle. */
 export function bundleOptions(dir: string, external: string[]): BuildOptions {
   return {
-    cwd: join(import.meta.dirname, '..', '..'),
+    cwd: ROOT,
     input: ENTRIES,
     platform: 'node',
     external,

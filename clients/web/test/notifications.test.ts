@@ -5,7 +5,7 @@ import {
   UpdateWatcher,
   unreadCount,
   withdrawnIds,
-} from '@rockpool/client-core/news';
+} from '@rockpool/client-core/updates';
 import { encodeRecordHeader, joinRecord } from '@rockpool/protocol';
 import t from 'tap';
 import { subscribe } from '../src/features/notifications/push-subscription.ts';

@@ -1,8 +1,8 @@
 // Keeps this device's account: loads it, signs in, replaces the device's keys, and signs out when they have expired.
 
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import { loadOnce } from '../base/load-once.ts';
 import type { Scope } from '../base/scope.ts';
-import { SerialQueue } from '@rockpool/async/serial-queue';
 import { loadHpke } from '../base/webcrypto/load-hpke.ts';
 import type { Swarm } from '../blocks/files/swarm.ts';
 import { type Account, saveAccount } from '../identity/account.ts';

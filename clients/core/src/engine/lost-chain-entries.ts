@@ -2,8 +2,8 @@
 // their data was restored from a copy. The device presents the missing entries to the servers, and keeps its own chains
 // whatever they answer.
 
-import { findDevice, type Ref, toHex } from '@rockpool/protocol';
 import { SerialQueue } from '@rockpool/async/serial-queue';
+import { findDevice, type Ref, toHex } from '@rockpool/protocol';
 import { isJustMade } from '../identity/chains/placeholder.ts';
 import { type RestoredChain, showLostChainEntries } from '../identity/chains/restore-chains.ts';
 import { newestState } from '../identity/chains/stored-chain.ts';

@@ -1,6 +1,7 @@
 // Remembers, by their `sendId`, which messages are stored. A client that has stopped cannot know whether its messages
 // were stored, and sends them again.
 
+import { KeyedQueues } from '@rockpool/async/serial-queue';
 import { utf8 } from '@rockpool/protocol';
 import type { StorePort } from '../base/ports.ts';
 import { rowKeys } from '../base/store/row-keys.ts';
@@ -21,7 +22,7 @@ export class SentMessages {
   readonly #store: StorePort;
   /** The stored messages by `sendId`, oldest first. */
   readonly #sent = new Map<string, Sent>();
-  readonly #writing = new Map<string, Promise<unknown>>();
+  readonly #writes = new KeyedQueues();
   #loaded: Promise<void> | undefined;
   #lastNumber = 0;
 
@@ -49,14 +50,10 @@ export class SentMessages {
     write: (rowsOf?: (entryId: Id) => readonly Row[]) => Promise<Id | undefined>,
   ): Promise<Id | undefined> {
     if (sendId === undefined) return write();
-    const attempt = async () => (await this.find(sendId)) ?? this.#write(sendId, write);
-    const writing = this.#writing.get(sendId)?.then(attempt, attempt) ?? attempt();
-    this.#writing.set(sendId, writing);
-    try {
-      return await writing;
-    } finally {
-      if (this.#writing.get(sendId) === writing) this.#writing.delete(sendId);
-    }
+    return this.#writes.run(
+      sendId,
+      async () => (await this.find(sendId)) ?? this.#write(sendId, write),
+    );
   }
 
   async #write(sendId: string, write: Parameters<SentMessages['once']>[1]) {

@@ -4,7 +4,7 @@
 import type { ClientView } from '@rockpool/client-core';
 import { ENGINE_ERRORS } from '@rockpool/client-core/for-commands';
 import { MESSAGE_TEXT_BYTES_MAX, POOL_NAME_BYTES_MAX } from '@rockpool/protocol/limits';
-import { map } from '@rockpool/protocol/shape';
+import { map } from '@rockpool/protocol/schema';
 import { AgentError } from '../platform/agent-errors.ts';
 import { chooseRecipient } from './choose.ts';
 import { messageOf } from './event-of.ts';

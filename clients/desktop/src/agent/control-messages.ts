@@ -3,7 +3,7 @@
 // the file.
 
 import { FILE_BYTES_MAX } from '@rockpool/protocol/limits';
-import { uint } from '@rockpool/protocol/shape';
+import { uint } from '@rockpool/protocol/schema';
 import type { Failure } from '../platform/failure.ts';
 import { SLICE_BYTES_MAX } from '../platform/frames.ts';
 

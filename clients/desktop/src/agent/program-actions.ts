@@ -3,7 +3,7 @@
 import type { ActionInput, ActionResult } from '@rockpool/client-core';
 import { PROGRAM_ACTIONS, type ProgramActionName } from '@rockpool/client-core';
 import type { Schema } from '@rockpool/protocol';
-import { array, map, oneOf } from '@rockpool/protocol/shape';
+import { array, map, oneOf } from '@rockpool/protocol/schema';
 import { AgentError } from '../platform/agent-errors.ts';
 import { chooseRecipient, noPool } from './choose.ts';
 import { findPresent, shortMessageId } from './find-messages.ts';

@@ -3,7 +3,7 @@
 
 import type { ActionResult, ClientView, Log, Platform, Rockpool } from '@rockpool/client-core';
 import type { Schema, SchemaType } from '@rockpool/protocol';
-import { map } from '@rockpool/protocol/shape';
+import { map } from '@rockpool/protocol/schema';
 import { ReportedError } from '../platform/failure.ts';
 import type { Caller } from './control-server.ts';
 import type { MessageEvents } from './message-events.ts';

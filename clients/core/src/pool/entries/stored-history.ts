@@ -1,6 +1,7 @@
 // Reads a pool's records from the store: the newest records before the pool is shown, and the other needed records
 // afterwards.
 
+import { SerialQueue } from '@rockpool/async/serial-queue';
 import type { Bytes } from '@rockpool/protocol';
 import type { Scope } from '../../base/scope.ts';
 import type { Swarm } from '../../blocks/files/swarm.ts';
@@ -26,8 +27,7 @@ export interface StoredHistoryDeps {
 }
 
 export class StoredHistory {
-  /** Resolves once all file offers are known, except the settled offers that a start skips. */
-  read: Promise<void> = Promise.resolve();
+  readonly #reads = new SerialQueue();
   /** [FILE-26] True if the store has settled file offers, which a start skips and only `readSettled` reads. */
   hasSettled = false;
   #readingSettled: Promise<void> | undefined;
@@ -40,6 +40,11 @@ export class StoredHistory {
 
   constructor(deps: StoredHistoryDeps) {
     this.#deps = deps;
+  }
+
+  /** Resolves once all file offers are known, except the settled offers that a start skips. */
+  get read(): Promise<void> {
+    return this.#reads.settled();
   }
 
   /** Returns true while entries or file offers are still being read. */
@@ -105,7 +110,7 @@ export class StoredHistory {
     this.#startMs = this.#deps.startMs();
     this.#wasWithholding = this.#deps.isWithholding();
     this.#isReading = true;
-    this.read = this.#readRest();
+    this.#reads.push(() => this.#readRest());
   }
 
   /**
@@ -119,9 +124,8 @@ export class StoredHistory {
     this.#startMs = startMs();
     this.#wasWithholding = isWithholding();
     if (!isEarlier) return;
-    this.read = this.read
-      .then(() => (scope.isClosed ? undefined : window.readAgain(logs.logs())))
-      .then(onEnd, onFailed);
+    const readAgain = async () => (scope.isClosed ? undefined : window.readAgain(logs.logs()));
+    this.#reads.push(() => readAgain().then(onEnd, onFailed));
   }
 
   async #readRest(): Promise<void> {

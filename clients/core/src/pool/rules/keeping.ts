@@ -1,6 +1,7 @@
 // Decides which messages this device keeps and passes on: it deletes messages that are too old, and sends newcomers no
 // earlier messages if the rules say so. Headers always stay, because they form the hash chain of each log.
 
+import type { SerialQueue } from '@rockpool/async/serial-queue';
 import {
   array,
   decodeCbor,
@@ -15,7 +16,6 @@ import {
 import { kindPropertiesOf } from '@rockpool/protocol/conversation';
 import { logOf } from '../../base/log.ts';
 import type { Scope } from '../../base/scope.ts';
-import type { SerialQueue } from '@rockpool/async/serial-queue';
 import { rowKeys } from '../../base/store/row-keys.ts';
 import type { RowWriter } from '../../base/store/row-writer.ts';
 import type { Session } from '../../net/session/session.ts';

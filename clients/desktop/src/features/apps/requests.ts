@@ -1,7 +1,7 @@
 // Handles the agent requests of `rockpool pools app-pass`, `app-passes` and `end-app-pass`.
 
 import type { AppPassView, ClientView } from '@rockpool/client-core';
-import { map, text, uint } from '@rockpool/protocol/shape';
+import { map, text, uint } from '@rockpool/protocol/schema';
 import type { Named } from '../../agent/pool-events.ts';
 import { request, requestTable, unwrap } from '../../agent/request.ts';
 

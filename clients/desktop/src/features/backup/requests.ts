@@ -1,6 +1,6 @@
 // Handles the agent request that returns the state of a pool's backup.
 
-import { map } from '@rockpool/protocol/shape';
+import { map } from '@rockpool/protocol/schema';
 import { anyId, request, requestTable } from '../../agent/request.ts';
 import { poolIn } from '../mailbox/requests.ts';
 

@@ -3,7 +3,7 @@
 import { command, UsageError } from '@rockpool/cli';
 import type { EventPlan, ListedDate } from '@rockpool/client-core';
 import { clockIn, isDay } from '@rockpool/client-core/events';
-import { timeZone } from '@rockpool/client-core/news';
+import { timeZone } from '@rockpool/client-core/updates';
 import { act } from '../../agent/act.ts';
 import { AGENT } from '../../agent/agent-requests.ts';
 import { shortMessageId } from '../../agent/find-messages.ts';

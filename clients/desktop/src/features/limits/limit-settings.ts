@@ -1,7 +1,7 @@
 // Defines the person's limits for this device's transfers, and decides whether transfers are paused at a given moment.
 
 import type { SchemaType } from '@rockpool/protocol';
-import { map, oneOf, tuple, uint } from '@rockpool/protocol/shape';
+import { map, oneOf, tuple, uint } from '@rockpool/protocol/schema';
 
 export const MINUTES_PER_DAY = 24 * 60;
 /**

@@ -1,7 +1,7 @@
 // Defines the requests of `rockpool limits`, and of the commands that must obey the limits.
 
 import type { Schema } from '@rockpool/protocol';
-import { map, oneOf } from '@rockpool/protocol/shape';
+import { map, oneOf } from '@rockpool/protocol/schema';
 import { request, requestTable } from '../../agent/request.ts';
 import type { LimitSettings } from './limit-settings.ts';
 import { limitsSchema, NO_LIMITS } from './limit-settings.ts';

@@ -2,7 +2,7 @@
 
 import type { ClientView, Id, PoolView } from '@rockpool/client-core';
 import { deliveryStatus } from '@rockpool/client-core/for-commands';
-import { map } from '@rockpool/protocol/shape';
+import { map } from '@rockpool/protocol/schema';
 import { allPools } from '../../agent/pool-facts.ts';
 import { anyId, request, requestTable } from '../../agent/request.ts';
 import { unlessRefused, waitForView, waitForViewUpTo } from '../../agent/wait-for-view.ts';

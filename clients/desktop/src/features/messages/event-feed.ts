@@ -3,7 +3,7 @@
 
 import type { ClientView, Id } from '@rockpool/client-core';
 import type { SchemaType } from '@rockpool/protocol';
-import { map, uint } from '@rockpool/protocol/shape';
+import { map, uint } from '@rockpool/protocol/schema';
 import { eventOf } from '../../agent/event-of.ts';
 import {
   findMessage,

@@ -2,7 +2,7 @@
 
 import type { ActionResult, Delivery, Id } from '@rockpool/client-core';
 import { MESSAGE_TEXT_BYTES_MAX } from '@rockpool/protocol/limits';
-import { array, map } from '@rockpool/protocol/shape';
+import { array, map } from '@rockpool/protocol/schema';
 import { AGENT } from '../../agent/agent-requests.ts';
 import type { AgentConnection } from '../../agent/control-client.ts';
 import type { Caller } from '../../agent/control-server.ts';

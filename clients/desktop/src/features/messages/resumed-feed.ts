@@ -3,7 +3,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClientView } from '@rockpool/client-core';
-import { map, uint } from '@rockpool/protocol/shape';
+import { map, uint } from '@rockpool/protocol/schema';
 import type { AgentConnection } from '../../agent/control-client.ts';
 import { eventOf } from '../../agent/event-of.ts';
 import { isBlocked, storedMessage } from '../../agent/find-messages.ts';

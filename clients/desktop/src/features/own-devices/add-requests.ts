@@ -1,7 +1,7 @@
 // Defines the requests for the two steps of `rockpool devices add`. Between the steps, the person compares the digits.
 
 import type { ActionResult, LinkingView, Rockpool } from '@rockpool/client-core';
-import { map } from '@rockpool/protocol/shape';
+import { map } from '@rockpool/protocol/schema';
 import type { Caller } from '../../agent/control-server.ts';
 import { anyId, flag, request, requestTable, unwrap } from '../../agent/request.ts';
 import { waitForView } from '../../agent/wait-for-view.ts';

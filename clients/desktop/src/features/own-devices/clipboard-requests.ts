@@ -3,7 +3,7 @@
 import type { ClientView } from '@rockpool/client-core';
 import { deliveryStatus } from '@rockpool/client-core/for-commands';
 import { MESSAGE_TEXT_BYTES_MAX } from '@rockpool/protocol/limits';
-import { map } from '@rockpool/protocol/shape';
+import { map } from '@rockpool/protocol/schema';
 import { anyId, noInput, request, requestTable, typedText, unwrap } from '../../agent/request.ts';
 import { waitForViewUpTo } from '../../agent/wait-for-view.ts';
 import { AgentError } from '../../platform/agent-errors.ts';

@@ -2,7 +2,7 @@
 
 import type { ClientView, DeviceView } from '@rockpool/client-core';
 import { FULL_NAME_BYTES_MAX } from '@rockpool/protocol/limits';
-import { map, oneOf } from '@rockpool/protocol/shape';
+import { map, oneOf } from '@rockpool/protocol/schema';
 import { anyId, noInput, passOn, request, requestTable, typedText } from '../../agent/request.ts';
 import { waitForView } from '../../agent/wait-for-view.ts';
 import { AgentError } from '../../platform/agent-errors.ts';

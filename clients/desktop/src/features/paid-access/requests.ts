@@ -1,7 +1,7 @@
 // Defines the requests that set and list the end dates of invites, and the steps that the commands and the library
 // share.
 
-import { map, uint } from '@rockpool/protocol/shape';
+import { map, uint } from '@rockpool/protocol/schema';
 import { AGENT } from '../../agent/agent-requests.ts';
 import { choose, shortId } from '../../agent/choose.ts';
 import type { AgentConnection } from '../../agent/control-client.ts';

@@ -1,7 +1,7 @@
 // Defines the requests that create and change pools.
 
 import { INVITE_DAYS_MAX, INVITE_USES_MAX, POOL_NAME_BYTES_MAX } from '@rockpool/protocol/limits';
-import { map, oneOf, uint } from '@rockpool/protocol/shape';
+import { map, oneOf, uint } from '@rockpool/protocol/schema';
 import { poolWithId } from '../../agent/pool-facts.ts';
 import {
   anyId,

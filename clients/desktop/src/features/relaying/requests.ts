@@ -2,7 +2,7 @@
 
 import type { ClientView, Relaying } from '@rockpool/client-core';
 import { findMemberDevice } from '@rockpool/client-core/for-commands';
-import { map, uint } from '@rockpool/protocol/shape';
+import { map, uint } from '@rockpool/protocol/schema';
 import type { MemberDevice } from '../../agent/pool-events.ts';
 import { allPools } from '../../agent/pool-facts.ts';
 import { request, requestTable, unwrap } from '../../agent/request.ts';

@@ -1,7 +1,7 @@
 // Decides what the tray's icon and menu show.
 
 import type { ClientView } from '@rockpool/client-core';
-import { unreadCount } from '@rockpool/client-core/news';
+import { unreadCount } from '@rockpool/client-core/updates';
 import type { Menu } from './icon-messages.ts';
 import type { SyncState } from './sync-state.ts';
 import type { Texts } from './texts.ts';

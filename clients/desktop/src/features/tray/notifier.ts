@@ -17,7 +17,7 @@ import {
   type Update,
   UpdateWatcher,
   withdrawnIds,
-} from '@rockpool/client-core/news';
+} from '@rockpool/client-core/updates';
 import { allPools } from '../../agent/pool-facts.ts';
 import type { Notice } from './icon-messages.ts';
 import type { Texts } from './texts.ts';

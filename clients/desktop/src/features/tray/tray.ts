@@ -2,7 +2,7 @@
 // notifications.
 
 import { Log, type Rockpool } from '@rockpool/client-core';
-import { NOTIFICATION_CHOICES, notifiesWithoutWindow } from '@rockpool/client-core/news';
+import { NOTIFICATION_CHOICES, notifiesWithoutWindow } from '@rockpool/client-core/updates';
 import { askSelfToStop } from '@rockpool/system/stopping';
 import type { PoolWarning } from '../../agent/pool-warnings.ts';
 import type { Services } from '../../agent/request.ts';

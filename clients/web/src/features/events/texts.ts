@@ -2,7 +2,7 @@
 
 import type { EventAnswer, Times } from '@rockpool/client-core';
 import { clockMs, isDay, offsetMs, timeMsOf } from '@rockpool/client-core/events';
-import { timeZone } from '@rockpool/client-core/news';
+import { timeZone } from '@rockpool/client-core/updates';
 import english from '../../../messages/en/events.json' with { type: 'json' };
 import { formatter } from '../../platform/language/formatter.ts';
 import { texts } from '../../platform/language/texts.ts';

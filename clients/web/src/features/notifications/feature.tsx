@@ -1,7 +1,7 @@
 // The feature that notifies of new messages, even while the page is closed.
 
 import type { PoolView } from '@rockpool/client-core';
-import { levelOf } from '@rockpool/client-core/news';
+import { levelOf } from '@rockpool/client-core/updates';
 import { Bell } from 'lucide-react';
 import english from '../../../messages/en/notifications.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';

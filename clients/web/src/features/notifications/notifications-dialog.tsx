@@ -1,6 +1,6 @@
 // The dialog with the notification settings for this browser, and the quiet hours.
 
-import { notifiesWithoutWindow } from '@rockpool/client-core/news';
+import { notifiesWithoutWindow } from '@rockpool/client-core/updates';
 import type { QuietHours } from '@rockpool/protocol/push';
 import english from '../../../messages/en/notifications.json' with { type: 'json' };
 import trayEnglish from '../../../messages/en/tray.json' with { type: 'json' };

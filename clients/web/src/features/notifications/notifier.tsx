@@ -11,7 +11,7 @@ import {
   UpdateWatcher,
   unreadCount,
   withdrawnIds,
-} from '@rockpool/client-core/news';
+} from '@rockpool/client-core/updates';
 import { ALBUM_FILES_MAX } from '@rockpool/protocol/limits';
 import { useEffect, useEffectEvent, useMemo, useState } from 'react';
 import { createPortal } from 'react-dom';

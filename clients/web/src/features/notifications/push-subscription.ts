@@ -1,7 +1,7 @@
 // Keeps the browser's Web Push subscription in sync with the person's choice and the servers' key.
 
 import type { Rockpool } from '@rockpool/client-core';
-import { timeZone } from '@rockpool/client-core/news';
+import { timeZone } from '@rockpool/client-core/updates';
 import { equalBytes } from '@rockpool/protocol';
 import type { PushState } from './settings.ts';
 

@@ -1,6 +1,6 @@
 // The person's notification settings for this browser, and the browser's permission. All tabs share the settings.
 
-import { NOTIFICATION_CHOICES } from '@rockpool/client-core/news';
+import { NOTIFICATION_CHOICES } from '@rockpool/client-core/updates';
 import { useEffect, useState, useSyncExternalStore } from 'react';
 import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
 import {

@@ -1,7 +1,7 @@
 // Sends this browser a test push along the same route as the members' pushes, and says which step failed.
 
 import type { Rockpool } from '@rockpool/client-core';
-import { isQuietNow } from '@rockpool/client-core/news';
+import { isQuietNow } from '@rockpool/client-core/updates';
 import { useState } from 'react';
 import english from '../../../messages/en/notifications.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';

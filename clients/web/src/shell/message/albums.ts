@@ -2,7 +2,7 @@
 // caption are separate entries.
 
 import type { ActionResult, Entry, FileEntry, Id, PoolView } from '@rockpool/client-core';
-import { unreadWithAlbums } from '@rockpool/client-core/news';
+import { unreadWithAlbums } from '@rockpool/client-core/updates';
 import { isPicture } from '../pictures/preview-kind.ts';
 import type { Message } from '../rights.ts';
 
