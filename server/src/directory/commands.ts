@@ -35,7 +35,10 @@ export const EVIDENCE_ENTRIES_MAX = 256;
 /** The largest command consists of envelopes, evidence and a few more bytes. */
 export const COMMAND_BYTES_MAX = EVIDENCE_BYTES_MAX + (OFFER_ENTRIES_MAX + 1) * ENVELOPE_BYTES_MAX;
 
-/** Evidence is the entries of the signer's user chain after the head that the pool's shard keeps for the signer, in order. */
+/**
+ * Evidence consists of the entries of the signer's user chain that the pool's shard has not seen yet, oldest first.
+ * Commands carry these entries, because one shard cannot read another.
+ */
 const evidence = array(storedChainEntrySchema, EVIDENCE_ENTRIES_MAX);
 
 /** An offer has the entries of one branch in order, as clients keep them: each with the time of its original Raft entry. */

@@ -81,7 +81,7 @@ export function validateUserBranch(
 }
 
 export interface AuthorSources {
-  /** Returns the state that the pool's shard keeps of an author. */
+  /** Returns the pool's shard's stored copy of this user's chain state, because that shard cannot read other shards. */
   readonly kept: (user: Bytes) => UserState | undefined;
   /** A newer state of the first entry's author, built from pieces of evidence that were sent ahead. */
   readonly first?: UserState | undefined;

@@ -30,8 +30,8 @@ export async function loadCatalog(
   });
   await database.each(rowRange('i'), (key, payload) => {
     const row = payload && decodeItem(key, payload);
-    // A standby keeps its surplus items while the active mailbox has no space for them, and so may have missed their
-    // drop.
+    // An item that a device has dropped can still be on disk, because a standby keeps the items that only it has until
+    // the active mailbox has space for them. Such an item is deleted here.
     if (row !== undefined && drops.ends(row)) dropped.push(key);
     else if (row !== undefined && (row.kind !== 'file' || orphans.delete(row.id))) {
       catalog.add(row);

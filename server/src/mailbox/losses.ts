@@ -3,8 +3,8 @@
 import type { Replica } from './standby/replica.ts';
 
 /**
- * A loss is reported only for this long, because devices upload an item again under a new key, so that nothing shows
- * when the loss is made good.
+ * A loss is reported only for this long, because the mailbox cannot tell when a device has uploaded the lost item
+ * again: the new upload gets a different row key.
  */
 const REPORTED_MS = 24 * 3600_000;
 const CHECKED_AT_ONCE = 256;

@@ -223,7 +223,8 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
   }
 
   async followUpRemovals(): Promise<void> {
-    // All chains are read first, because nodes report new invites only in the pools in which this device is online.
+    // The follow-up withdraws invites that a removed person or device may know. All chains are read first, because
+    // nodes report new invites only in the pools in which this device is online.
     await this.#follower.readAll();
     await this.sleep.whileOpen(this.pools.keys(), () => this.signedIn?.followUp.run());
   }

@@ -137,8 +137,8 @@ export class RecordFetcher {
   }
 
   /**
-   * Returns whether the last `fetch` left records unverified and no node currently delivers their chains. Junk alone
-   * never makes the result true.
+   * Returns true if the last `fetch` left records unverified and no node currently delivers their chains. Records that
+   * stay unverified although the chains can be read do not count, because waiting would not make them valid.
    */
   async lacksChains(): Promise<boolean> {
     const { members, ref } = this.#openPool;

@@ -31,7 +31,10 @@ export class Removals {
   readonly #fetcher: RecordFetcher;
   /** Encodes the log ends and the streams that the last review saw. */
   #reviewed = '';
-  /** Maps a log key to the seq up to which the log was searched for rules. */
+  /**
+   * Maps a log key to the seq up to which the mailbox's copy of the log was searched for changes of the pool's
+   * settings, so that no record is searched twice.
+   */
   readonly #searched = new Map<string, number>();
 
   constructor(

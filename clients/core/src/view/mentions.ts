@@ -23,7 +23,7 @@ export function isMentioned(entry: TextEntry | FileEntry, { userId, name }: Pers
   if (entry.author.userId === userId) return false;
   if (entry.whisperTo !== undefined) return entry.whisperTo.userId === userId;
   if (entry.mentions !== undefined) return entry.mentions.includes(userId);
-  // Texts that early releases signed have no `mention`.
+  // The text itself is searched for the name, because early releases wrote no `mention` relation.
   return entry.kind === 'text' && mentionedIn(entry.text, [{ userId, name }]).length > 0;
 }
 

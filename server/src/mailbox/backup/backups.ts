@@ -352,8 +352,8 @@ export class Backups {
         add(name, this.#checked.isUnlisted(name));
       }
       for (const name of unlisted) add(name, true);
-      // The index keeps the objects that the store has lost, so that a copy can repair them and a deletion reaches that
-      // copy.
+      // An object that has vanished from the store stays in the index, marked as damaged. It can then be restored from
+      // another copy of the backup, and deleting the object still deletes it from that copy.
       for (const name of this.#pools.get(only ?? '')?.names() ?? [])
         if (!listed.has(name) && !unlisted.has(name) && !(await this.#options.isErased?.(name))) {
           this.#checked.trackLoss(name);

@@ -52,7 +52,7 @@ export class Follower {
   isWhole = false;
   /** Is true if damage was found since the last comparison began. */
   isInDoubt = false;
-  /** Is true if waiting longer for this standby to catch up would gain nothing. */
+  /** Is true if the active mailbox's last answer said that this standby is in sync, so that nobody need wait for it. */
   isSettled = false;
   readonly #deps: FollowerDeps;
   readonly #pause: Waiters;
@@ -255,7 +255,10 @@ function needsSpace(change: Change): boolean {
   return change.rows.some(({ key, data }) => data !== undefined && tableOf(key) !== 'e');
 }
 
-/** Keeps only the rows that record erasures. These rows are small, and they let a full standby remove files. */
+/**
+ * Returns only the rows that record erased backup objects. A standby with a full disk still applies these rows,
+ * because they are small and let it delete files.
+ */
 function erasuresIn(change: Change): readonly Change[] {
   if (change.type !== 'rows') return [];
   return [{ type: 'rows', rows: change.rows.filter(({ key }) => tableOf(key) === 'e') }];

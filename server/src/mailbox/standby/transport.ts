@@ -7,7 +7,7 @@ export interface Transport {
   close(): void;
 }
 
-/** The other mailbox does not know the request, for example because it keeps no backups in a directory. */
+/** The other mailbox has answered 404, for example to a request for pool backups if it stores none on its own disk. */
 export class UnknownRequest extends Error {}
 
 /** The other machine has refused or reset the connection, as it does when the process has ended. */

@@ -18,8 +18,9 @@ export class BoardRecords implements BoardSource {
   readonly #openPool: PoolWithMessages & PoolWithLogs;
   readonly #watchers = new Set<BoardWatcher>();
   /**
-   * The updates delivered to open boards depend on the next three fields: the rules, each author's standing, and the
-   * length of each log.
+   * The next three fields remember what the delivered updates were based on: the pool's rules, each author's status
+   * (owner, member or blocked) and each log's length. Open boards are read again if the rules or a status change, or if
+   * a log is cut below that length.
    */
   #rules: Rules['current'] | undefined;
   readonly #standings = new Map<string, string>();

@@ -205,8 +205,9 @@ export class Children {
   }
 
   /**
-   * A child that relays nothing gives up its place to a device that relays, or else three such children would fill the
-   * tree. So does a child on a weak path, because its own children would get as few pictures as it does.
+   * Finds a place for a device that can relay to `slots` others. If all places are taken, a device that relays replaces
+   * a child that does not, because the tree could not grow otherwise. Failing that, it replaces a child on a weak path,
+   * whose own children would get as few pictures as that child does.
    */
   #placeFor(slots: number): { place: Frame<'offer'>['place']; replaced?: Child } {
     if (this.slots === 0 || this.#deps.way().depth >= BROADCAST_DEPTH_MAX) return NO_PLACE;

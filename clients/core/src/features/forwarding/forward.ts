@@ -176,7 +176,8 @@ async function offerAgain(
   captionId: Id | undefined,
 ): Acted<{ readonly entryId: Id }> {
   const { swarm } = engine;
-  // A caption must be in the same log as its files, which is not the case if a private chat has opened between the two.
+  // The file refers to its caption only if both or neither are whispers, because they must be in the same log. They
+  // differ if a private chat has opened after the caption was sent and before the file is.
   const isWhispered = (id: Id) => openPool.logs.isSecond(recordPlace(id)[0]);
   const hasCaption = captionId !== undefined && isWhispered(captionId) === (to !== undefined);
   const album = place && { ...place, ...(hasCaption && { captionId }) };

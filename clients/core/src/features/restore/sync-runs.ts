@@ -274,8 +274,8 @@ export class SyncRuns {
     );
     await namespace.dropStreams(unneeded);
     if (syncRun.isThorough) await keyrings.trackCheck();
-    // The backup is checked again later, because another device may have dropped this device's streams at the same
-    // time.
+    // This device checks the backup again after deleting streams, because two devices may each delete the other's
+    // streams as redundant at the same time.
     if (unneeded.length > 0) this.#recheck.postpone(RECHECK_DELAY_MS);
     return true;
   }

@@ -286,8 +286,8 @@ export class Review {
   }
 
   /**
-   * A `pool.end` statement has space for only a limited number of logs. If this device stores further logs itself, it
-   * writes a ruling that keeps them, without asking the user.
+   * Keeps the removed author's logs that this device stores but that did not fit into the `pool.end` statement, because
+   * they would otherwise count as empty. The device writes a `ruling` record for them without asking the user.
    */
   async #keepUnnamed(): Promise<void> {
     const { logs, chainEnds } = this.#deps;

@@ -74,7 +74,10 @@ export class LogEnds {
   readonly #deps: LogEndsDeps;
   /** The map's keys are the ids (hex) of the devices that have closed their logs. */
   readonly #closed = new Map<string, Closing>();
-  /** The records that a device has moved after it renewed its keys, as `DEVICE/ID` strings. */
+  /**
+   * The records that a device wrote again in another log after renewing its keys, as `FORMER_DEVICE/RECORD_ID`. A
+   * `closed` record among them no longer ends its logs, because the device's store had been rolled back.
+   */
   readonly #movedLater = new Set<string>();
   /**
    * The rulings, by the log that a ruling is about and then by the log that contains the ruling. For each verdict, only

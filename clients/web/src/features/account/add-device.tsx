@@ -27,7 +27,7 @@ interface Props {
   readonly onCreatePaperKey: () => void;
 }
 
-/** Adds a new device to the account, from its code or scanned link to the confirmation. */
+/** Shows the steps that add a device: entering its code or scanning its link, comparing digits, and the result. */
 export function AddDevice(props: Props) {
   const { rockpool } = useServices();
   const { arrival, linking } = useView();

@@ -1,5 +1,5 @@
-// The feature that lists the passes that this device has given to other apps. The approval of a new pass is in
-// `approval.tsx`, which the page shows in place of the panes.
+// The feature that lists this device's passes. A pass permits another app to connect to members of a pool.
+// The person approves a new pass in `approval.tsx`, which fills the whole page.
 
 import { Blocks } from 'lucide-react';
 import english from '../../../messages/en/apps-row.json' with { type: 'json' };

@@ -19,7 +19,10 @@ const ShareDialog = dialogOnUse(async () => (await import('./share-and-join.tsx'
 
 const open = (id: string) => openDialog(`shared-folders/${id}`);
 
-/** A folder that waits for an answer does not sync, or is not backed up, so its question is shown above whichever pool is open. */
+/**
+ * Shows a banner for each shared folder that needs a decision from the person. The banners appear in every pool,
+ * because the folder's sync or backup waits for that decision.
+ */
 export function QuestionBars() {
   useFollowFolders();
   return useFolders()?.map(

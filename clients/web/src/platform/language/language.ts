@@ -75,8 +75,8 @@ export function bestLocale(tag: string, wanted: readonly string[]): string {
   // English defaults to en-GB: people who read it as a fallback rarely expect "PM" and dates with the month first.
   const locale = regional ?? (tag === ENGLISH ? 'en-GB' : tag);
   if (directionOf(tag) === 'ltr') return locale;
-  // Codes, counters and date fields always use Latin digits and the Gregorian calendar, and a screen should not mix two
-  // systems.
+  // Right-to-left locales may default to other digits or calendars. Latin digits and the Gregorian calendar are forced,
+  // because codes, counters and date fields always use them.
   return String(new Intl.Locale(locale, { numberingSystem: 'latn', calendar: 'gregory' }));
 }
 

@@ -62,8 +62,8 @@ export function rowFacts(
     return {
       mark: status.state === 'delivered' && status.isWithAll ? 'withAll' : shownState(status),
       statusWords: statusInWords(entry, status, upload, namesOf),
-      // The status text is shown only for a waiting message, because text that appeared briefly under every message
-      // would move the conversation.
+      // The status is spelled out only if the message is likely to stay on this device for a while. Otherwise the text
+      // would flash under each new message and shift the rows.
       isStatusSpelled:
         status.state === 'here' &&
         (upload !== undefined || (waitsLong && hasPart(row, newestOwn?.id))),

@@ -20,7 +20,10 @@ import { Unlock } from './unlock.tsx';
 
 interface LockedPage {
   show(screen: ReactNode): void;
-  /** Deletes everything that this browser stores, and leaves the page if a server answers. */
+  /**
+   * Deletes this site's data, and then opens the signed-out page, whose `Clear-Site-Data` header clears the rest.
+   * Resolves to 'offline' if no server delivers that page.
+   */
   deleteAll(): Promise<'reloading' | 'offline'>;
 }
 

@@ -32,7 +32,7 @@ const GROUPS = [1, 5, 20, 100];
 /** The choices for how many days a link works. The first is the default. */
 const DAYS = [7, 14, 30] as const;
 
-/** By default, a link admits several people only on servers with a mailbox. */
+/** Returns how many people a new link admits by default: the largest choice if the servers have a mailbox, else one. */
 function useDefaultUses({ mailbox }: PoolView): number {
   const { me } = useView();
   return me?.mailbox !== undefined || mailbox?.isOn ? Math.max(...GROUPS) : 1;
